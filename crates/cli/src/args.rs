@@ -1,5 +1,6 @@
 //! The commands and their arguments.
 
+mod grade;
 mod measure;
 mod options;
 mod values;
@@ -12,6 +13,7 @@ use lightcone_formats::export::Format as Export;
 use lightcone_formats::schema::Schema;
 use lightcone_sim::time::Ns;
 
+pub(crate) use self::grade::GradeArgs;
 pub(crate) use self::measure::{MeasureArgs, quantity};
 pub(crate) use self::options::{
     Budget, CheckArgs, ExploreArgs, Format, HuntArgs, LogArgs, Picture, SearchOrder, SourceArgs, Transport,
@@ -332,18 +334,7 @@ pub(crate) enum LabCommand {
         output: Option<PathBuf>,
     },
     /// Replay students' hand-ins, and print who solved what. Exit code 1: a file was not graded.
-    Grade {
-        /// The assignment.
-        assignment: PathBuf,
-        /// The files from "Hand in", or folders and zip archives of them. Without any, only check the assignment and list its items.
-        files: Vec<PathBuf>,
-        /// Write the table as CSV instead; `-` is standard output.
-        #[arg(long, value_name = "FILE")]
-        csv: Option<PathBuf>,
-        /// The seed of the random runs that test programs. The students' own check has the seed 1.
-        #[arg(long, value_name = "N", default_value_t = 1)]
-        seed: u64,
-    },
+    Grade(GradeArgs),
     /// Draw every step of some labs, or of the course's: FOLDER/raft/election/1.svg, ….
     Figures(FiguresArgs),
     /// Draw a preview of each of the course's labs, for sites that show one: FOLDER/raft/election/cover.png, ….

@@ -63,9 +63,7 @@ pub(super) fn run(
             }
             Ok(code)
         }
-        LabCommand::Grade { assignment, files, csv, seed } => {
-            grade::run(registry, (assignment, files), csv.as_deref(), *seed, streams)
-        }
+        LabCommand::Grade(args) => grade::run(registry, args, streams),
         LabCommand::Figures(args) => figures::write(registry, args, streams),
         LabCommand::Covers { folder } => figures::write_covers(registry, folder),
         LabCommand::Texts { folder } => texts::write(registry, folder),

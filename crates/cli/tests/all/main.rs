@@ -10,6 +10,7 @@ mod common;
 mod draw;
 mod explore;
 mod explore_how;
+mod gradebooks;
 mod hunt;
 mod legible;
 mod logs;

@@ -1,148 +1,179 @@
 //! `lightcone lab grade`
+//!
+//! The command finds the [`files`], sorts them into each student's [`submission`], and marks those. A [`roster`] of
+//! [`canvas`] or [`moodle`] says who owns a file. `docs/gradebooks.md` names the sources of the formats.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::fs::{self, File};
-use std::io::{self, Read, Write};
-use std::path::{Path, PathBuf};
+mod canvas;
+mod feedback;
+mod files;
+mod moodle;
+mod roster;
+mod sheet;
+mod submission;
+mod table;
+
+use std::collections::BTreeMap;
+use std::io::{self, IsTerminal, Write};
 use std::rc::Rc;
 
-use lightcone_class::{Assignment, CAVEAT, Grader, Grades, HandIn, MAX_BYTES, Mark, Upload};
+use lightcone_class::{Grader, Grades, HandIn, Points, Row};
 use lightcone_sim::registry::ProtocolEntry;
 
+use self::feedback::Feedback;
+use self::files::StudentFile;
+use self::roster::Roster;
+use self::submission::Submission;
+use super::assign::read_homework;
 use super::{open, put};
 use crate::Streams;
+use crate::args::GradeArgs;
 use crate::failure::{Code, Failure};
 
-/// The number of files that are held in memory and graded together.
-const BATCH: usize = 128;
+/// The most lines of progress that a log gets.
+const PROGRESS_LINES: usize = 20;
+
+#[derive(Default)]
+struct Class {
+    submissions: Vec<Submission>,
+    grades: Grades,
+    /// Lines for the lecturer that do not change the exit code.
+    notes: Vec<String>,
+}
 
 pub(super) fn run(
     registry: &[ProtocolEntry],
-    (path, files): (&Path, &[PathBuf]),
-    csv: Option<&Path>,
-    seed: u64,
+    args: &GradeArgs,
     streams: &mut Streams<'_>,
 ) -> Result<Code, Failure> {
-    let bad = |why: String| Failure::BadInput(format!("{}: {why}", path.display()));
-    let bytes = read(path).map_err(|error| bad(error.to_string()))?;
-    if bytes.len() > MAX_BYTES {
-        return Err(bad("this is too large for an assignment: the limit is 1 MiB".to_owned()));
+    // Grading takes minutes, so find every bad input first.
+    let grader = open_grader(registry, args, streams)?;
+    let roster = Roster::open(args, &grader, streams.err)?;
+    files::check_outputs(args)?;
+
+    let files = files::collect(&grader, args);
+    let mut class = if let Some(roster) = &roster {
+        grade_submissions(&grader, roster.sort(&files), streams.err)
+    } else if args.gradescope.is_some() {
+        grade_submissions(&grader, class_of_one(&files), streams.err)
+    } else {
+        grade_each_file(&grader, &files, streams.err)
+    };
+
+    if let (Some(roster), Some(path)) = (&roster, &args.marks) {
+        put(path, roster.import_file(&grader, &mut class)?)?;
     }
-    let text = lightcone_decode::text(&bytes).map_err(|error| bad(error.to_string()))?;
-    let assignment = Assignment::read(&text.text).map_err(|error| bad(error.to_string()))?;
+    let feedback = Feedback { grader: &grader, registry, address: args.address.as_deref() };
+    if let Some(path) = &args.gradescope {
+        put(path, feedback.gradescope(&class.submissions[0]))?;
+    }
+    if let Some(folder) = &args.feedback {
+        feedback.write_files(folder, &mut class)?;
+    }
+    match &args.csv {
+        Some(path) if path.as_os_str() == "-" => {
+            streams.out.write_all(grader.csv(&class.grades).as_bytes())?
+        }
+        Some(path) => put(path, grader.csv(&class.grades))?,
+        None => table::print(&grader, &class, streams.out)?,
+    }
+
+    report(&grader, &class, streams.err)
+}
+
+fn open_grader(
+    registry: &[ProtocolEntry],
+    args: &GradeArgs,
+    streams: &mut Streams<'_>,
+) -> Result<Grader, Failure> {
+    let bad = |why: &str| Failure::BadInput(format!("{}: {why}", args.assignment.display()));
+    let homework = read_homework(registry, &args.assignment)?;
     let mut labs = BTreeMap::new();
-    for id in assignment.labs() {
+    for id in homework.assignment.labs() {
         labs.insert(id.to_owned(), Rc::new(open(registry, id, streams)?));
     }
-    let grader = Grader::new(assignment, labs, registry).map_err(bad)?.with_seed(seed);
-    let (mut grades, mut batch) = (Grades::default(), Vec::new());
-    // Skip the assignment and the CSV output, which may be in the same folder as the hand-ins.
-    let mut visited = [Some(path), csv].into_iter().filter_map(|path| path?.canonicalize().ok()).collect();
-    for file in files.iter().filter(|file| *file != path) {
-        visit(file, &mut visited, &mut |upload| {
-            batch.push(upload);
-            if batch.len() == BATCH {
-                grade_batch(&grader, &mut grades, &mut batch);
-            }
-        });
+
+    let grader = Grader::for_homework(homework, labs, registry).map_err(|why| bad(&why))?;
+    if let Some(why) = grader.refusal()
+        && !args.files.is_empty()
+    {
+        return Err(bad(why));
     }
-    grade_batch(&grader, &mut grades, &mut batch);
-    match csv {
-        Some(path) if path.as_os_str() == "-" => {
-            streams.out.write_all(grades.csv(&grader.items).as_bytes())?
+    Ok(grader.with_seed(args.seed))
+}
+
+fn class_of_one(files: &[StudentFile]) -> Class {
+    let files: Vec<&StudentFile> = files.iter().collect();
+    let mut class = Class::default();
+    class.grades.refused = files.iter().filter_map(|file| submission::refusal(file)).collect();
+    class.submissions.push(Submission::of_files(&files, None));
+    class
+}
+
+fn grade_submissions(grader: &Grader, mut class: Class, err: &mut dyn Write) -> Class {
+    let works: Vec<HandIn> = class.submissions.iter().filter_map(|it| it.work.clone().ok()).collect();
+    check_programs(grader, &works, err);
+
+    for submission in &class.submissions {
+        let Ok(work) = &submission.work else { continue };
+        let cells = grader.items.iter().map(|item| grader.mark(item, work)).collect();
+        class.grades.rows.push(Row { file: submission.paths.clone(), work: work.clone(), cells });
+    }
+
+    // The warning about equal names compares neighbours. A group's members share one row.
+    class.grades.rows.sort_by_cached_key(|row| (row.work.name.to_lowercase(), row.file.clone()));
+    class.grades.rows.dedup();
+    class
+}
+
+/// Without a roster, nothing says which files belong together.
+fn grade_each_file(grader: &Grader, files: &[StudentFile], err: &mut dyn Write) -> Class {
+    let works: Vec<HandIn> = files.iter().filter_map(|file| file.work.clone().ok()).collect();
+    check_programs(grader, &works, err);
+
+    let mut grades = Grades::default();
+    for file in files {
+        grader.grade_upload(&mut grades, &file.upload);
+    }
+
+    let rows = grades.rows.iter().enumerate();
+    let submissions = rows.map(|(place, row)| Submission::of_row(row, grades.label(place))).collect();
+    Class { submissions, grades, notes: Vec::new() }
+}
+
+/// Tests the programs on all cores. On a terminal, each line of progress replaces the last.
+fn check_programs(grader: &Grader, works: &[HandIn], err: &mut dyn Write) {
+    let cores = std::thread::available_parallelism().map_or(1, usize::from);
+    let is_terminal = io::stderr().is_terminal();
+    grader.check_programs_with(works, cores, |done, all| {
+        if is_terminal || done == all || done.is_multiple_of(all.div_ceil(PROGRESS_LINES)) {
+            let end = if is_terminal && done < all { '\r' } else { '\n' };
+            let _ = write!(err, "Programs checked: {done} of {all}{end}");
         }
-        Some(path) => put(path, grades.csv(&grader.items))?,
-        None => print(&grader, &grades, streams.out)?,
-    }
-    for warning in grades.warnings() {
-        writeln!(streams.err, "Warning: {warning}")?;
-    }
-    for why in &grades.refused {
-        writeln!(streams.err, "Not graded: {why}")?;
-    }
-    Ok(if grades.refused.is_empty() { Code::Fine } else { Code::Violated })
+    });
 }
 
-/// Grades and removes the files. Their programs are tested on all cores.
-fn grade_batch(grader: &Grader, grades: &mut Grades, batch: &mut Vec<Upload>) {
-    if grader.items.iter().any(|item| item.program().is_some()) {
-        let works: Vec<HandIn> =
-            batch.iter().filter_map(|file| HandIn::read(file.content.as_ref().ok()?).ok()).collect();
-        grader.check_programs(&works, std::thread::available_parallelism().map_or(1, usize::from));
-    }
-    batch.drain(..).for_each(|file| grader.grade_upload(grades, &file));
-}
-
-/// Passes on a hand-in, the files of an archive, or all files below a folder. `visited` holds canonical paths, to stop
-/// symlink cycles.
-fn visit(path: &Path, visited: &mut BTreeSet<PathBuf>, found: &mut dyn FnMut(Upload)) {
-    if path.canonicalize().is_ok_and(|canonical| !visited.insert(canonical)) {
-        return;
-    }
-    let unreadable = |error: io::Error| format!("cannot be read: {error}");
-    let content = match path.is_dir().then(|| children(path)) {
-        None => read(path).map_err(unreadable),
-        Some(Err(error)) => Err(unreadable(error)),
-        Some(Ok(children)) if children.is_empty() => Err("holds no files".to_owned()),
-        Some(Ok(children)) => {
-            return children.iter().for_each(|child| visit(child, visited, found));
-        }
-    };
-    let upload = Upload { path: path.to_string_lossy().into_owned(), content };
-    upload.unpack().into_iter().for_each(found);
-}
-
-fn children(folder: &Path) -> io::Result<BTreeSet<PathBuf>> {
-    let mut paths = BTreeSet::new();
-    for entry in fs::read_dir(folder)? {
-        let entry = entry?;
-        // Skip special files: reading a named pipe could block forever.
-        let is_special = entry.path().metadata().is_ok_and(|it| !it.is_file() && !it.is_dir());
-        if !is_special && !Upload::is_hidden(&entry.file_name().to_string_lossy()) {
-            paths.insert(entry.path());
-        }
-    }
-    Ok(paths)
-}
-
-fn read(path: &Path) -> io::Result<Vec<u8>> {
-    let mut bytes = Vec::new();
-    File::open(path)?.take(Upload::bytes_to_read(&path.to_string_lossy())).read_to_end(&mut bytes)?;
-    Ok(bytes)
-}
-
-fn print(grader: &Grader, grades: &Grades, out: &mut dyn Write) -> io::Result<()> {
-    let (items, students) = (grader.items.len(), grades.rows.len());
-    writeln!(out, "{}\n", grader.assignment.title)?;
-    let numbers: String = (1..=items).map(|number| format!("{number:>3}")).collect();
-    writeln!(out, "{numbers}   points  name")?;
-    for (place, row) in grades.rows.iter().enumerate() {
-        let signs = row.cells.iter().map(|cell| match cell.mark {
-            Mark::Right => "  +",
-            Mark::Wrong(_) => "  x",
-            Mark::Missing => "  .",
-        });
-        writeln!(
-            out,
-            "{}  {:>7}  {}",
-            signs.collect::<String>(),
-            format!("{}/{items}", row.points()),
-            grades.label(place)
-        )?;
-    }
-    writeln!(out, "\n+ right, x wrong, . not tried\n")?;
-    for (place, item) in grader.items.iter().enumerate() {
-        writeln!(
-            out,
-            "{:>3}  {} ({}): {} of {students} right",
-            place + 1,
-            item.title,
-            item.id,
-            grades.solved(place)
-        )?;
-        for (answer, count) in grades.common_mistakes(place) {
-            writeln!(out, "       {count} × {answer}")?;
+fn report(grader: &Grader, class: &Class, err: &mut dyn Write) -> Result<Code, Failure> {
+    let mut problems: Vec<String> =
+        class.grades.refused.iter().map(|why| format!("Not graded: {why}")).collect();
+    for submission in &class.submissions {
+        if let Err(why) = &submission.work {
+            problems.push(format!("No mark: {}: {why}", submission.label));
         }
     }
-    writeln!(out, "\n{CAVEAT}")
+
+    for warning in class.grades.warnings().into_iter().chain(grader.undecided(&class.grades)) {
+        writeln!(err, "Warning: {warning}")?;
+    }
+    for line in class.notes.iter().chain(&problems) {
+        writeln!(err, "{}", line.replace(char::is_control, " "))?;
+    }
+    Ok(if problems.is_empty() { Code::Fine } else { Code::Violated })
+}
+
+fn possible(grader: &Grader) -> Points {
+    grader.items.iter().map(|item| grader.possible(item)).sum()
+}
+
+fn earned(grader: &Grader, work: &HandIn) -> Points {
+    grader.items.iter().map(|item| grader.score(item, work).earned).sum()
 }

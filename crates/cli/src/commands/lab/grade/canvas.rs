@@ -1,0 +1,130 @@
+//! Canvas's gradebook CSV, and the file names in its archive of submissions.
+
+use lightcone_class::tidy;
+
+use super::files::StudentFile;
+use super::roster::{self, Claim, Roster, Student};
+use super::sheet::{Record, Sheet, is_same};
+
+/// The importer wants these headings in this order. Canvas does not translate them.
+const HEADINGS: [&str; 5] = ["Student", "ID", "SIS User ID", "SIS Login ID", "Section"];
+const POINTS_POSSIBLE: &str = "Points Possible";
+
+pub(super) fn read(sheet: &Sheet, assignment: &str) -> Result<Roster, String> {
+    if sheet.column("ID").is_none() || sheet.column("Student").or(sheet.column("LastName")).is_none() {
+        let line = sheet.header.line;
+        return Err(format!("line {line}: a gradebook from Canvas has the headings “Student” and “ID”"));
+    }
+    let column = assignment_column(sheet, assignment)?;
+
+    let mut maximum = None;
+    let mut students = Vec::new();
+    for row in &sheet.rows {
+        let name = name(sheet, row);
+        match sheet.cell(row, "ID") {
+            "" if is_same(&name, POINTS_POSSIBLE) => maximum = Some(roster::read_maximum(row, column)?),
+            // This row says which assignments are posted manually.
+            "" if name.is_empty() => {}
+            _ => students.push(read_student(sheet, row, column)?),
+        }
+    }
+
+    // The import file has no row of possible points, so it cannot change the assignment.
+    let headings = HEADINGS.into_iter().chain([sheet.header.cell(column)]);
+    Ok(Roster {
+        students,
+        maximum: maximum.ok_or("the row “Points Possible” is missing. Export the gradebook again")?,
+        head: vec![headings.map(str::to_owned).collect()],
+        mark_column: HEADINGS.len(),
+        claims,
+    })
+}
+
+/// Finds a heading such as `Week 3 (4711)` by its title, its id, or both.
+fn assignment_column(sheet: &Sheet, wanted: &str) -> Result<usize, String> {
+    let mut headings = Vec::new();
+    let mut matches = Vec::new();
+    for (column, heading) in sheet.header.cells.iter().enumerate() {
+        let Some((title, id)) = heading.strip_suffix(')').and_then(|rest| rest.rsplit_once('(')) else {
+            continue;
+        };
+        if id.parse::<u64>().is_err() {
+            continue;
+        }
+
+        headings.push(format!("“{heading}”"));
+        if [heading, title, id].iter().any(|text| is_same(text, wanted)) {
+            matches.push(column);
+        }
+    }
+
+    let choices = headings.join(", ");
+    match matches[..] {
+        [column] => Ok(column),
+        [] if choices.is_empty() => {
+            Err("no column is an assignment. Publish it, and export again".to_owned())
+        }
+        [] => Err(format!("no column is called “{wanted}”. Choose one with --column: {choices}")),
+        _ => Err(format!("several columns are called “{wanted}”. Choose one with --column: {choices}")),
+    }
+}
+
+fn name(sheet: &Sheet, row: &Record) -> String {
+    let parts = ["Student", "LastName", "FirstName"].map(|heading| sheet.cell(row, heading));
+    let parts: Vec<&str> = parts.into_iter().filter(|part| !part.is_empty()).collect();
+    tidy(&parts.join(", "))
+}
+
+fn read_student(sheet: &Sheet, row: &Record, column: usize) -> Result<Student, String> {
+    let name = name(sheet, row);
+    let id = sheet.cell(row, "ID");
+    let Ok(id) = id.parse() else {
+        return Err(format!("line {}: the ID of “{name}” must be a whole number, not “{id}”", row.line));
+    };
+
+    // The importer takes any row with these words in its first cell for the assignment's points.
+    let mut cells = vec![name.replace(POINTS_POSSIBLE, "points possible")];
+    cells.extend(HEADINGS[1..].iter().map(|heading| sheet.cell(row, heading).to_owned()));
+    cells.push(row.cell(column).to_owned());
+
+    let lock = match row.cell(column).to_uppercase().as_str() {
+        "EX" => Some("is excused"),
+        "N/A" => Some("cannot be graded in Canvas (N/A)"),
+        _ => None,
+    };
+    Ok(Student { id, name, line: row.line, cells, lock, ..Student::default() })
+}
+
+/// Reads names of the form `lovelaceada_LATE_USER_ATTACHMENT_file.js`. The student's name and the file's name can hold
+/// underscores and numbers too, so one name can make two claims.
+fn claims(students: &[Student], file: &StudentFile) -> Vec<Claim> {
+    let mut claims = Vec::new();
+    for name in file.short_path.split(['/', '\\']) {
+        if name.trim_start_matches("LATE_").starts_with("anon_") {
+            let why = "is anonymous, and the roster has no anonymous ids".to_owned();
+            claims.push(Claim { owners: Err(why), is_late: false, feedback_suffix: None });
+            continue;
+        }
+
+        let words: Vec<&str> = name.split('_').collect();
+        let Some(start) = (1..words.len()).find(|&place| claim_at(students, &words, place).is_some()) else {
+            continue;
+        };
+        claims.extend(claim_at(students, &words, start));
+        claims.extend(claim_at(students, &words, start + 1));
+    }
+    claims
+}
+
+fn claim_at(students: &[Student], words: &[&str], place: usize) -> Option<Claim> {
+    let id = words.get(place)?.parse().ok()?;
+    let feedback_suffix = match words[place + 1..] {
+        ["text.html" | "link.html"] => None,
+        [attachment, _, ..] => Some(format!("_{id}_{}_feedback", attachment.parse::<u64>().ok()?)),
+        _ => return None,
+    };
+
+    let owners = roster::find(students, id).map(|student| vec![student.id]);
+    let is_late = place > 1 && words[place - 1].eq_ignore_ascii_case("late");
+    Some(Claim { owners, is_late, feedback_suffix })
+}

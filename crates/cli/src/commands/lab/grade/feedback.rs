@@ -1,0 +1,187 @@
+//! Tells a student their marks, in a text file or in Gradescope's `results.json`.
+//!
+//! A [`Score`](lightcone_class::Score) holds only the name and result of a hidden case, so all of it can be shown.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::Path;
+
+use lightcone_class::program::{CaseReport, Verdict};
+use lightcone_class::{Grader, HandIn, Item, Mark, Points};
+use lightcone_formats::link::{self, Document};
+use lightcone_sim::order::Key;
+use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::scenario::Scenario;
+use serde_json::{Value, json};
+
+use super::submission::Submission;
+use super::{Class, earned, possible, put};
+use crate::failure::Failure;
+
+/// Keeps a file's name below 255 bytes, with its ids, in any script.
+const MAX_NAME_LETTERS: usize = 40;
+
+pub(super) struct Feedback<'a> {
+    pub grader: &'a Grader,
+    pub registry: &'a [ProtocolEntry],
+    pub address: Option<&'a str>,
+}
+
+/// The feedback on an item, or on one part of a program.
+struct Section {
+    title: String,
+    earned: Points,
+    possible: Points,
+    lines: Vec<String>,
+}
+
+impl Feedback<'_> {
+    pub fn write_files(&self, folder: &Path, class: &mut Class) -> Result<(), Failure> {
+        let mut taken = BTreeSet::new();
+        for submission in &class.submissions {
+            put(&folder.join(file_name(submission, &mut taken)), self.text(submission))?;
+        }
+
+        for entry in fs::read_dir(folder)? {
+            let entry = entry?;
+            if !taken.contains(&entry.file_name().to_string_lossy().to_uppercase()) {
+                class.notes.push(format!("Warning: {} is not from this grading", entry.path().display()));
+            }
+        }
+        Ok(())
+    }
+
+    fn text(&self, submission: &Submission) -> String {
+        let mut lines = vec![self.grader.assignment.title.clone(), submission.name.clone()];
+        lines.extend(self.summary(submission));
+
+        for section in self.sections(submission) {
+            lines.push(String::new());
+            lines.push(format!("{}: {} of {}", section.title, section.earned, section.possible));
+            lines.extend(section.lines.iter().map(|line| format!("  {line}")));
+        }
+        join(&lines)
+    }
+
+    /// Gradescope needs a score, so work without a mark gets 0 and the reason.
+    pub fn gradescope(&self, submission: &Submission) -> String {
+        let test = |section: &Section| {
+            json!({
+                "name": section.title,
+                "score": section.earned.as_f64(),
+                "max_score": section.possible.as_f64(),
+                "output": join(&section.lines),
+            })
+        };
+        let tests: Vec<Value> = self.sections(submission).iter().map(test).collect();
+
+        let score = submission.work.as_ref().map_or(0.0, |work| earned(self.grader, work).as_f64());
+        let results = json!({ "score": score, "output": join(&self.summary(submission)), "tests": tests });
+        format!("{results:#}\n")
+    }
+
+    fn summary(&self, submission: &Submission) -> Vec<String> {
+        let mut lines = vec![match &submission.work {
+            Ok(work) => format!("Points: {} of {}", earned(self.grader, work), possible(self.grader)),
+            Err(why) => format!("No mark: {why}"),
+        }];
+        lines.extend(submission.unread.iter().map(|why| format!("Not graded: {why}")));
+        lines
+    }
+
+    fn sections(&self, submission: &Submission) -> Vec<Section> {
+        let Ok(work) = &submission.work else { return Vec::new() };
+
+        let mut sections = Vec::new();
+        for item in &self.grader.items {
+            let score = self.grader.score(item, work);
+            if score.parts.is_empty() {
+                sections.push(Section {
+                    title: format!("{} ({})", item.title, item.id),
+                    earned: score.earned,
+                    possible: score.possible,
+                    lines: self.item_lines(item, work),
+                });
+            }
+            for part in &score.parts {
+                sections.push(Section {
+                    title: format!("{}: {}", item.title, part.report.name),
+                    earned: part.earned,
+                    possible: part.possible,
+                    lines: part.report.cases.iter().flat_map(|case| self.case_lines(case)).collect(),
+                });
+            }
+        }
+        sections
+    }
+
+    fn item_lines(&self, item: &Item, work: &HandIn) -> Vec<String> {
+        let cell = self.grader.mark(item, work);
+        match cell.mark {
+            Mark::Right => vec!["Right".to_owned()],
+            Mark::Missing => vec!["Not tried".to_owned()],
+            Mark::Wrong(why) => {
+                let mut lines = vec![format!("Wrong: {why}")];
+                lines.extend(cell.run.map(|run| self.link(&run, Key::end_of(run.until))));
+                lines
+            }
+        }
+    }
+
+    fn case_lines(&self, case: &CaseReport) -> Vec<String> {
+        let (result, sentence) = match &case.verdict {
+            Verdict::Passed(sentence) => ("Passed", sentence.as_str()),
+            Verdict::Failed(failed) => ("Failed", failed.sentence.as_str()),
+            Verdict::Undecided(sentence) => ("Undecided", sentence.as_str()),
+            Verdict::Waiting => ("Not run", ""),
+        };
+        if case.is_hidden {
+            return vec![format!("{result}: {} (hidden)", case.name)];
+        }
+
+        let mut lines = vec![format!("{result}: {}", case.name)];
+        if !sentence.is_empty() {
+            lines.push(format!("  {sentence}"));
+        }
+        if let Verdict::Failed(failed) = &case.verdict
+            && let Some((scenario, at)) = &failed.run
+        {
+            let playhead = failed.cause.as_ref().map_or(Key::end_of(*at), |cause| cause.key);
+            lines.push(self.link(scenario, playhead));
+        }
+        lines
+    }
+
+    fn link(&self, scenario: &Scenario, playhead: Key) -> String {
+        let mut document = Document { playhead: Some(playhead), ..Document::from(scenario.clone()) };
+        document.view.insert("story".to_owned(), true.into());
+
+        let fragment = link::to_fragment(&document, self.registry);
+        match self.address.and_then(|address| address.split('#').next()) {
+            Some(address) => format!("  See the run: {address}#{fragment}"),
+            None => format!("  To see the run, put this after the page's address: #{fragment}"),
+        }
+    }
+}
+
+/// Joins lines. A student's text cannot add lines or terminal codes.
+fn join(lines: &[String]) -> String {
+    lines.iter().map(|line| line.replace(char::is_control, " ") + "\n").collect()
+}
+
+/// Returns a safe name that is not taken. `taken` is in upper case, as some file systems ignore case.
+fn file_name(submission: &Submission, taken: &mut BTreeSet<String>) -> String {
+    let name: String = submission.name.to_lowercase().chars().take(MAX_NAME_LETTERS).collect();
+    // The first word keeps a name from being empty, a device of Windows, or a number that Canvas would take for an id.
+    let mut words = vec!["for"];
+    words.extend(name.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty()));
+    let stem = words.join("-") + &submission.feedback_suffix;
+
+    let mut file = format!("{stem}.txt");
+    let mut number = 1;
+    while !taken.insert(file.to_uppercase()) {
+        number += 1;
+        file = format!("{stem}.{number}.txt");
+    }
+    file
+}

@@ -1,0 +1,136 @@
+//! Finds the files that students have handed in, and checks the paths that grading writes to.
+
+use std::collections::BTreeSet;
+use std::fs::{self, File};
+use std::io::{self, Read};
+use std::path::{Path, PathBuf};
+
+use lightcone_class::{Grader, HandIn, Upload};
+
+use crate::args::GradeArgs;
+use crate::failure::Failure;
+
+pub(super) struct StudentFile {
+    pub upload: Upload,
+    /// The path without the folders above the command's argument.
+    pub short_path: String,
+    /// An error is worded to follow the path.
+    pub work: Result<HandIn, String>,
+}
+
+impl StudentFile {
+    pub fn name(&self) -> &str {
+        self.upload.path.rsplit(['/', '\\']).next().unwrap_or_default()
+    }
+
+    /// Whether this is a file from “Hand in”, as opposed to a plain program.
+    pub fn is_hand_in(&self) -> bool {
+        self.upload.content.as_ref().is_ok_and(|bytes| HandIn::read(bytes).is_ok())
+    }
+
+    pub fn has_ending(&self, ending: &str) -> bool {
+        self.name().to_lowercase().ends_with(ending)
+    }
+}
+
+pub(super) fn collect(grader: &Grader, args: &GradeArgs) -> Vec<StudentFile> {
+    // Skip the lecturer's own files, which may be in the same folder as the hand-ins.
+    let others = [&args.csv, &args.canvas, &args.moodle, &args.marks, &args.gradescope, &args.feedback];
+    let own = others.into_iter().flatten().chain([&args.assignment]);
+    let mut visited = own.filter_map(|path| path.canonicalize().ok()).collect();
+
+    let mut files = Vec::new();
+    for argument in args.files.iter().filter(|file| **file != args.assignment) {
+        let above = argument.parent().map(Path::to_string_lossy).unwrap_or_default();
+        visit(argument, &mut visited, &mut |mut upload| {
+            let work = match &upload.content {
+                Ok(bytes) => grader.read_work(&upload.path, bytes),
+                Err(why) => Err(why.clone()),
+            };
+            if let Err(why) = &work {
+                // Free the bytes: a class may have uploaded many documents.
+                upload.content = Err(why.clone());
+            }
+
+            let short_path = upload.path.strip_prefix(&*above).unwrap_or(&upload.path).to_owned();
+            files.push(StudentFile { upload, short_path, work });
+        });
+    }
+    files
+}
+
+/// Fails if an output cannot be written, or would replace another file of the command. Changes no file.
+pub(super) fn check_outputs(args: &GradeArgs) -> Result<(), Failure> {
+    let resolve = |path: &PathBuf| path.canonicalize().or_else(|_| std::path::absolute(path)).ok();
+    let rosters = args.canvas.iter().chain(&args.moodle);
+    let mut taken: BTreeSet<PathBuf> = rosters.chain([&args.assignment]).filter_map(resolve).collect();
+    // A pattern such as `*` may match the table of an earlier run.
+    let table = args.csv.as_ref().and_then(resolve);
+    taken.extend(args.files.iter().filter_map(resolve).filter(|file| table.as_ref() != Some(file)));
+
+    let csv = args.csv.clone().filter(|path| path.as_os_str() != "-");
+    for output in [&csv, &args.marks, &args.gradescope, &args.feedback].into_iter().flatten() {
+        let cannot_write =
+            |why: String| Failure::BadInput(format!("cannot write {}: {why}", output.display()));
+        if resolve(output).is_some_and(|path| !taken.insert(path)) {
+            return Err(cannot_write("the command uses that path twice. Choose another".to_owned()));
+        }
+
+        let is_folder = args.feedback.as_ref() == Some(output);
+        let file = if is_folder { output.join("feedback.txt") } else { output.clone() };
+        try_writing(&file).map_err(|error| cannot_write(error.to_string()))?;
+    }
+    Ok(())
+}
+
+fn try_writing(path: &Path) -> io::Result<()> {
+    if path.symlink_metadata().is_err() {
+        path.parent().map_or(Ok(()), fs::create_dir_all)?;
+        File::create_new(path)?;
+        return fs::remove_file(path);
+    }
+
+    // Leave a pipe alone: closing it would end its reader.
+    if path.is_file() || path.is_dir() {
+        File::options().append(true).open(path)?;
+    }
+    Ok(())
+}
+
+/// Passes on a hand-in, the files of an archive, or all files below a folder. `visited` holds canonical paths, to stop
+/// symlink cycles.
+fn visit(path: &Path, visited: &mut BTreeSet<PathBuf>, found: &mut dyn FnMut(Upload)) {
+    if path.canonicalize().is_ok_and(|canonical| !visited.insert(canonical)) {
+        return;
+    }
+    let unreadable = |error: io::Error| format!("cannot be read: {error}");
+    let content = match path.is_dir().then(|| children(path)) {
+        None => read(path).map_err(unreadable),
+        Some(Err(error)) => Err(unreadable(error)),
+        Some(Ok(children)) if children.is_empty() => Err("holds no files".to_owned()),
+        Some(Ok(children)) => {
+            return children.iter().for_each(|child| visit(child, visited, found));
+        }
+    };
+    let upload = Upload { path: path.to_string_lossy().into_owned(), content };
+    upload.unpack().into_iter().for_each(found);
+}
+
+fn children(folder: &Path) -> io::Result<BTreeSet<PathBuf>> {
+    let mut paths = BTreeSet::new();
+    for entry in fs::read_dir(folder)? {
+        let entry = entry?;
+        // Skip special files: reading a named pipe could block forever.
+        let is_special = entry.path().metadata().is_ok_and(|it| !it.is_file() && !it.is_dir());
+        if !is_special && !Upload::is_hidden(&entry.file_name().to_string_lossy()) {
+            paths.insert(entry.path());
+        }
+    }
+    Ok(paths)
+}
+
+fn read(path: &Path) -> io::Result<Vec<u8>> {
+    let mut bytes = Vec::new();
+    File::open(path)?.take(Upload::bytes_to_read(&path.to_string_lossy())).read_to_end(&mut bytes)?;
+    Ok(bytes)
+}

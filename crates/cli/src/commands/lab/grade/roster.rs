@@ -1,0 +1,213 @@
+//! A course's students: gives each their files, and writes their marks for import.
+
+use std::collections::BTreeMap;
+use std::fmt;
+use std::io::{self, Write};
+
+use lightcone_class::Grader;
+
+use super::files::StudentFile;
+use super::sheet::{self, Record, Sheet};
+use super::submission::{self, Submission};
+use super::{Class, canvas, earned, moodle, possible};
+use crate::args::GradeArgs;
+use crate::failure::Failure;
+
+pub(super) struct Roster {
+    pub students: Vec<Student>,
+    pub maximum: f64,
+    /// The import file's rows above the students.
+    pub head: Vec<Vec<String>>,
+    /// The import file's column for the marks.
+    pub mark_column: usize,
+    /// Reads the service's file names. Returns every claim in a file's path, the outermost first.
+    pub claims: fn(&[Student], &StudentFile) -> Vec<Claim>,
+}
+
+#[derive(Clone, Default)]
+pub(super) struct Student {
+    pub id: u64,
+    pub name: String,
+    pub group: String,
+    pub line: usize,
+    /// The student's row in the import file, with the exported mark.
+    pub cells: Vec<String>,
+    /// The reason why the import must leave this student's mark alone.
+    pub lock: Option<&'static str>,
+    /// The submission's status, if it is late or a draft.
+    pub status: Option<String>,
+}
+
+impl fmt::Display for Student {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} (id {})", self.name, self.id)
+    }
+}
+
+/// The owner of a file, according to one name in its path.
+pub(super) struct Claim {
+    /// The id of a student, or those of a group's members. An error is worded to follow the path.
+    pub owners: Result<Vec<u64>, String>,
+    pub is_late: bool,
+    /// Lets the service route a feedback file to the owner.
+    pub feedback_suffix: Option<String>,
+}
+
+/// One student's files.
+#[derive(Default)]
+struct Pile<'a> {
+    files: Vec<&'a StudentFile>,
+    disputed: Option<&'a StudentFile>,
+    is_late: bool,
+    feedback_suffix: Option<String>,
+}
+
+impl Roster {
+    pub fn open(args: &GradeArgs, grader: &Grader, err: &mut dyn Write) -> Result<Option<Roster>, Failure> {
+        let Some(path) = args.canvas.as_ref().or(args.moodle.as_ref()) else { return Ok(None) };
+        let bad = |why: String| Failure::BadInput(format!("{}: {why}", path.display()));
+
+        let bytes = std::fs::read(path).map_err(|error| bad(error.to_string()))?;
+        let text =
+            lightcone_decode::text(&bytes).map_err(|error| bad(format!("a roster must be CSV: {error}")))?;
+        for note in &text.notes {
+            writeln!(err, "Warning: {}: {note}", path.display())?;
+        }
+        Roster::read(&text.text, args, grader).map(Some).map_err(bad)
+    }
+
+    fn read(text: &str, args: &GradeArgs, grader: &Grader) -> Result<Roster, String> {
+        let sheet = Sheet::read(text)?;
+        if sheet.rows.is_empty() {
+            return Err("the roster lists no students".to_owned());
+        }
+
+        let column = args.column.as_deref();
+        let roster = if args.canvas.is_some() {
+            canvas::read(&sheet, column.unwrap_or(&grader.assignment.title))?
+        } else {
+            moodle::read(&sheet, column)?
+        };
+
+        let mut lines = BTreeMap::new();
+        for Student { id, line, .. } in &roster.students {
+            if let Some(earlier) = lines.insert(id, line) {
+                return Err(format!("lines {earlier} and {line} both have the id {id}"));
+            }
+        }
+
+        let points = possible(grader).as_f64();
+        if args.scale && (points == 0.0 || roster.maximum == 0.0) {
+            return Err(format!("cannot scale {points} points to a maximum grade of {}", roster.maximum));
+        }
+        if !args.scale && points != roster.maximum {
+            return Err(format!(
+                "the maximum grade is {}, but the assignment's points add up to {points}. Change one of them, or add --scale",
+                roster.maximum
+            ));
+        }
+        Ok(roster)
+    }
+
+    /// Sorts the files by student, and names the files and students that are left over.
+    pub fn sort(&self, files: &[StudentFile]) -> Class {
+        let mut class = Class::default();
+        let mut piles = BTreeMap::new();
+        for file in files {
+            let refusal = match self.deal(file, &mut piles) {
+                Ok(()) => submission::refusal(file),
+                Err(why) => submission::refusal(file).or(Some(format!("{} {why}", file.upload.path))),
+            };
+            class.grades.refused.extend(refusal);
+        }
+
+        for student in &self.students {
+            let Some(pile) = piles.remove(&student.id) else {
+                class.notes.push(format!("No hand-in: {student}"));
+                continue;
+            };
+            if pile.is_late {
+                class.notes.push(format!("Late: {student}. No points were deducted"));
+            }
+            if let Some(status) = &student.status {
+                class
+                    .notes
+                    .push(format!("Warning: {student} has the status “{status}”. No points were deducted"));
+            }
+
+            let mut submission = Submission::of_files(&pile.files, Some(student));
+            submission.feedback_suffix = pile.feedback_suffix.unwrap_or(format!("-{}", student.id));
+            if let Some(file) = pile.disputed {
+                submission.work = Err(format!("{} may belong to another student", file.name()));
+            }
+            class.submissions.push(submission);
+        }
+        class
+    }
+
+    /// Adds a file to its owners' piles. Only the outermost claim can give it away: students choose the inner names.
+    fn deal<'a>(&self, file: &'a StudentFile, piles: &mut BTreeMap<u64, Pile<'a>>) -> Result<(), String> {
+        let mut claims = (self.claims)(&self.students, file).into_iter();
+        let claim =
+            claims.next().ok_or("has no student's id in its path. Keep the names of the downloaded files")?;
+        let owners = claim.owners?;
+        let rival = claims.filter_map(|claim| claim.owners.ok()).flatten().find(|id| !owners.contains(id));
+
+        for &id in &owners {
+            let pile = piles.entry(id).or_default();
+            if rival.is_some() {
+                pile.disputed = Some(file);
+            } else {
+                pile.files.push(file);
+                pile.is_late |= claim.is_late;
+                pile.feedback_suffix.clone_from(&claim.feedback_suffix);
+            }
+        }
+
+        match rival {
+            Some(rival) => Err(format!("has the ids of two students, {} and {rival}. Rename it", owners[0])),
+            None => Ok(()),
+        }
+    }
+
+    /// A student without a mark gets no row, because Canvas reads an empty cell as a change.
+    pub fn import_file(&self, grader: &Grader, class: &mut Class) -> io::Result<Vec<u8>> {
+        let points = possible(grader).as_f64();
+        let factor = if points > 0.0 { self.maximum / points } else { 1.0 };
+
+        let mut rows = self.head.clone();
+        for submission in &class.submissions {
+            let (Some(student), Ok(work)) = (&submission.student, &submission.work) else { continue };
+            if let Some(why) = student.lock {
+                class.notes.push(format!("Left out: {student} {why}"));
+                continue;
+            }
+
+            let mark = (earned(grader, work).as_f64() * factor * 100.0).round() / 100.0;
+            let exported = &student.cells[self.mark_column];
+            if !exported.is_empty() && sheet::number(exported) != Some(mark) {
+                class.notes.push(format!("Changed: {student} had {exported}, and gets {mark}"));
+            }
+
+            let mut row = student.cells.clone();
+            row[self.mark_column] = mark.to_string();
+            rows.push(row);
+        }
+
+        let marked = rows.len() - self.head.len();
+        class.notes.push(format!("Students with a mark to import: {marked} of {}", self.students.len()));
+        sheet::write(&rows)
+    }
+}
+
+pub(super) fn find(students: &[Student], id: u64) -> Result<&Student, String> {
+    let student = students.iter().find(|student| student.id == id);
+    student.ok_or_else(|| format!("has the id {id}, which is not in the roster"))
+}
+
+pub(super) fn read_maximum(row: &Record, column: usize) -> Result<f64, String> {
+    let cell = row.cell(column);
+    sheet::number(cell).filter(|maximum| maximum.is_finite() && *maximum >= 0.0).ok_or_else(|| {
+        format!("line {}: the maximum grade must be a number such as 10 or 7.50, not “{cell}”", row.line)
+    })
+}

@@ -1,0 +1,339 @@
+//! `lab grade` with the archives and rosters of Canvas and Moodle, for Gradescope, and with feedback.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::io::Write;
+use std::path::{Path, PathBuf};
+
+use lightcone_class::{Assignment, Grader, HandIn};
+use serde_json::Value;
+
+use crate::common::{Printed, lightcone, printed};
+
+const CUTS: &str = "assignment 1\ntitle Cuts\nexercise cut\nexercise cut\n";
+const PROGRAMS: &str = "assignment 1\ntitle Cuts\nexercise cut\nprogram abd\nprogram paxos\n";
+const CANVAS: &str = "\
+Student,ID,SIS User ID,SIS Login ID,Section,Essay (70),Cuts (71),Current Score
+,,,,,,Manual Posting,
+    Points Possible,,,,,15.00,2.00,(read only)
+\"Zola, Émile\",11,007,ez,A,9.00,,60.00
+\"Li, Wei\",12,008,wl,A,,0.50,
+\"Li, Wei\",13,009,wl2,B,,1.00,
+=1+1,14,010,x,B,,,
+\"Noether, Emmy\",15,011,en,B,,EX,
+";
+const MOODLE: &str = "\
+Identifier,Full name,Status,Group,Grade,Maximum Grade,Grade can be changed,Last modified (grade),Feedback comments
+Participant 1,Ann O'Neil,Submitted for grading - 2 hours late,Red,,2.00,Yes,-,- see me
+Participant 2,Bo Ek,Submitted for grading,Blue,1.00,2.00,Yes,\"Monday, 2 March 2026, 9:00 AM\",
+Participant 3,Cy ?uk,Submitted for grading,Blue,,2.00,Yes,-,
+Participant 4,Di Wu,Submitted for grading,Green,,2.00,No,-,
+";
+
+/// A lecturer's folder. The hand-ins are in `in`.
+struct Course(PathBuf);
+
+impl Course {
+    fn new(name: &str, assignment: &str, roster: &str) -> Course {
+        let course = Course(Path::new(env!("CARGO_TARGET_TMPDIR")).join("gradebooks").join(name));
+        let _ = fs::remove_dir_all(&course.0);
+        course.write("week.txt", assignment);
+        course.write("roster.csv", roster);
+        course
+    }
+
+    fn write(&self, name: &str, content: impl AsRef<[u8]>) {
+        let path = self.0.join(name);
+        fs::create_dir_all(path.parent().unwrap()).unwrap();
+        fs::write(path, content).unwrap();
+    }
+
+    fn read(&self, name: &str) -> String {
+        fs::read_to_string(self.0.join(name)).unwrap()
+    }
+
+    /// An option that begins with `./` is a path in the folder.
+    fn grade(&self, options: &str) -> Printed {
+        let folder = format!("{}/", self.0.display());
+        let line = format!("lab grade ./week.txt ./in {options}");
+        let words: Vec<String> = line.split_whitespace().map(|word| word.replace("./", &folder)).collect();
+        lightcone(&words.iter().map(String::as_str).collect::<Vec<_>>())
+    }
+
+    fn canvas(&self, options: &str) -> Printed {
+        self.grade(&format!("--canvas ./roster.csv --marks ./marks.csv {options}"))
+    }
+
+    fn moodle(&self, options: &str) -> Printed {
+        self.grade(&format!("--moodle ./roster.csv --marks ./marks.csv {options}"))
+    }
+
+    fn marks(&self) -> Vec<String> {
+        self.read("marks.csv").lines().skip(1).map(str::to_owned).collect()
+    }
+}
+
+/// A hand-in that solves the first exercises, and leaves the others out.
+fn hand_in(name: &str, solved: usize) -> Vec<u8> {
+    let grader = Grader::new(Assignment::read(CUTS).unwrap(), BTreeMap::new(), &[]).unwrap();
+    let mut work = HandIn { assignment: "Cuts".to_owned(), name: name.to_owned(), ..HandIn::default() };
+    for item in &grader.items[..solved] {
+        let exercise = grader.exercise(item, name).unwrap();
+        work.answers
+            .insert(item.id.clone(), exercise.blanks.iter().map(|blank| blank.answer.clone()).collect());
+    }
+    work.write().into_bytes()
+}
+
+fn zip(files: &[(&str, Vec<u8>)]) -> Vec<u8> {
+    let mut archive = rawzip::ZipArchiveWriter::new(Vec::new());
+    for (name, bytes) in files {
+        let (mut entry, config) = archive.new_file(*name).start().unwrap();
+        let mut writer = config.wrap(&mut entry);
+        writer.write_all(bytes).unwrap();
+        let (_, descriptor) = writer.finish().unwrap();
+        entry.finish(descriptor).unwrap();
+    }
+    archive.finish().unwrap()
+}
+
+#[track_caller]
+fn assert_has(text: &str, pieces: &[&str]) {
+    for piece in pieces {
+        assert!(text.contains(piece), "no “{piece}” in:\n{text}");
+    }
+}
+
+#[test]
+fn canvas_gets_marks_by_id_and_no_row_for_an_absent_or_excused_student() {
+    let course = Course::new("canvas_13_2026_spring", CUTS, CANVAS);
+    let archive = zip(&[
+        ("zolaémile_LATE_11_901_cuts.json", hand_in("Wei Li", 2)),
+        ("liwei_12_902_work.zip", zip(&[("hw_1_2_final/cuts.json", hand_in("Wei Li", 1))])),
+        ("11_14_903_cuts.json", hand_in("X", 0)),
+        ("noetheremmy_15_904_cuts.json", hand_in("Emmy", 1)),
+    ]);
+    course.write("in/submissions.zip", archive);
+
+    let graded = course.canvas("--feedback ./out");
+    assert_eq!(graded.code, 0, "{}", graded.err);
+    assert_eq!(
+        course.read("marks.csv"),
+        "\u{feff}Student,ID,SIS User ID,SIS Login ID,Section,Cuts (71)\n\
+         \"Zola, Émile\",11,007,ez,A,2\n\"Li, Wei\",12,008,wl,A,1\n'=1+1,14,010,x,B,0\n"
+    );
+    assert_has(&graded.err, &["No hand-in: Li, Wei (id 13)", "Late: Zola", "(id 15) is excused"]);
+    assert_has(&graded.err, &["(id 12) had 0.50, and gets 1", "2 hand-ins have the name “Wei Li”", "3 of 5"]);
+    assert_has(&course.read("out/for-li-wei_12_902_feedback.txt"), &["Points: 1 of 2", "Not tried"]);
+}
+
+#[test]
+fn doubtful_work_is_named_and_gets_no_mark() {
+    let course = Course::new("doubts", CUTS, CANVAS);
+    course.write("in/zola_11_901_a.json", hand_in("Émile", 1));
+    course.write("in/zola_11_902_b.json", hand_in("Émile", 2));
+    course.write("in/li_12_903_a.json", hand_in("Wei", 1));
+    course.write("in/li_12_904_b.json", &hand_in("Wei", 2)[..40]);
+    course.write("in/li_13_905_a.zip", zip(&[("x_14_1_a.json", hand_in("X", 0))]));
+    course.write("in/x_14_906_a.json", hand_in("X", 2));
+    course.write("in/x_14_907_copy.json", hand_in("X", 2));
+    course.write("in/x_14_908_report.pdf", "%PDF");
+    course.write("in/gone_99_909_a.zip", zip(&[("x_14_1_a.json", hand_in("X", 0))]));
+    course.write("in/anon_00014_910_a.json", hand_in("X", 0));
+    course.write("in/emmy.json", hand_in("Noether, Emmy", 2));
+
+    let graded = course.canvas("");
+    assert_eq!(graded.code, 1);
+    assert_eq!(course.marks(), ["'=1+1,14,010,x,B,2"]);
+    assert_has(
+        &graded.err,
+        &[
+            "(id 11): zola_11_901_a.json and zola_11_902_b.json are different hand-ins",
+            "(id 12): li_12_904_b.json may hold work",
+            "li_12_904_b.json is damaged",
+            "the ids of two students, 13 and 14",
+            "No mark: Li, Wei (id 13)",
+            "report.pdf is not a file",
+            "the id 99, which is not in the roster",
+            "910_a.json is anonymous",
+            "emmy.json has no student's id",
+        ],
+    );
+}
+
+#[test]
+fn a_roster_reads_the_same_however_a_spreadsheet_saved_it() {
+    let course = Course::new("saved", CUTS, "");
+    course.write("in/zola_11_901_a.json", hand_in("Émile", 1));
+    let saved = "sep=;\r\nMy course;;;;\r\n\r\nLastName;FirstName;ID;Section;Cuts (71)\r\n\
+                 Points Possible;;;;7,50\r\n;;;;\r\nZola;Émile; 11 ;A\r\n\r\n";
+    let latin: Vec<u8> = saved.chars().map(|letter| letter as u8).collect();
+    let with_tabs = format!("\u{feff}{}", saved.replace(';', "\t"));
+    let utf16: Vec<u8> = with_tabs.encode_utf16().flat_map(u16::to_le_bytes).collect();
+
+    for roster in [latin, utf16, saved.replace('\n', "").into_bytes()] {
+        course.write("roster.csv", roster);
+        let graded = course.canvas("--scale");
+        assert_eq!(graded.code, 0, "{}", graded.err);
+        assert_eq!(course.marks(), ["\"Zola, Émile\",11,,,A,3.75"]);
+    }
+}
+
+#[test]
+fn bad_rosters_and_outputs_fail_before_any_program_is_checked() {
+    let course = Course::new("early", PROGRAMS, CANVAS);
+    course.write("in/zola_11_901_abd.js", "(");
+    course.write("marks.csv", "earlier marks");
+
+    for (from, to, options, error) in [
+        ("", "", "", "the maximum grade is 2, but the assignment's points add up to 3"),
+        ("=1+1,14", "\n\nX,12", "--scale", "lines 5 and 9 both have the id 12"),
+        (",13,", ",1.3E+17,", "--scale", "line 6: the ID of “Li, Wei” must be a whole number"),
+        ("\"Zola, Émile\"", "Zola, Émile", "--scale", "line 4: the row has 9 cells"),
+        ("2.00", "\"1,000\"", "--scale", "line 3: the maximum grade must be a number"),
+        ("Essay", "Cuts", "--scale", "several columns"),
+        ("Cuts", "Week 3", "--scale", "--column: “Essay (70)”, “Week 3 (71)”"),
+        (CANVAS, MOODLE, "--scale", "a gradebook from Canvas has"),
+        ("", "", "--scale --feedback ./week.txt/out", "cannot write"),
+        ("", "", "--scale --feedback ./in", "uses that path twice"),
+        ("", "", "--scale --csv ./roster.csv", "uses that path twice"),
+    ] {
+        course.write("roster.csv", CANVAS.replace(from, to));
+        let graded = course.canvas(options);
+        assert_eq!(graded.code, 2, "{error}");
+        assert_has(&graded.err, &[error]);
+        assert!(!graded.err.contains("Programs checked"));
+        assert_eq!(course.read("marks.csv"), "earlier marks");
+    }
+
+    assert_has(&course.canvas("--scale --column 70").err, &["Programs checked: 1 of 1", "had 9.00"]);
+}
+
+#[test]
+fn moodle_gets_marks_with_their_dates_and_without_comments() {
+    let course = Course::new("moodle", CUTS, MOODLE);
+    course.write("in/Ann ONeil_1_assignsubmission_file/a.json", hand_in("Ann", 1));
+    course.write("in/Blue-Bo Ek_2_assignsubmission_file_/deep/a.json", hand_in("Bo", 2));
+    course.write("in/Cy Żuk_3_assignsubmission_file_a.json", hand_in("Cy", 0));
+    course.write("in/Participant_4_assignsubmission_file/a.json", hand_in("Di", 2));
+
+    let graded = course.moodle("--feedback ./out");
+    assert_eq!(graded.code, 0, "{}", graded.err);
+    assert_eq!(
+        course.read("marks.csv"),
+        "\u{feff}Identifier,Full name,Last modified (grade),Grade\nParticipant 1,Ann O'Neil,-,1\n\
+         Participant 2,Bo Ek,\"Monday, 2 March 2026, 9:00 AM\",2\nParticipant 3,Cy ?uk,-,0\n"
+    );
+    assert_has(&graded.err, &["2 hours late", "Di Wu (id 4) has a locked grade"]);
+    assert_has(&course.read("out/for-bo-ek_2_assignsubmission_file_feedback.txt"), &["Points: 2 of 2"]);
+}
+
+#[test]
+fn a_moodle_groups_id_is_not_taken_for_a_students() {
+    let course = Course::new("groups", CUTS, &MOODLE.replace("Ann O'Neil", "?? ??"));
+    course.write("in/Blue_1_assignsubmission_file/a.json", hand_in("Bo and Cy", 2));
+    course.write("in/Pink_4_assignsubmission_file/a.json", hand_in("Others", 1));
+
+    let graded = course.moodle("");
+    assert_eq!(
+        course.marks(),
+        ["Participant 2,Bo Ek,\"Monday, 2 March 2026, 9:00 AM\",2", "Participant 3,Cy ?uk,-,2"]
+    );
+    assert_has(&graded.err, &["No hand-in: ?? ?? (id 1)", "has the name “Pink”, but the id of Di Wu"]);
+}
+
+#[test]
+fn a_translated_worksheet_keeps_its_headings() {
+    let roster = "ID;Name;Matrikel;Status;Bewertung;Bestwertung;Änderbar;Zuletzt geändert;Kommentar\n\
+                  Teilnehmer/in7;Jörg Maß;4711;Abgegeben;;15,00;Ja;-;Siehe Blatt 2\n";
+    let course = Course::new("german", CUTS, roster);
+    course.write("in/Jo\u{308}rg Maß_7_assignsubmission_file/a.json", hand_in("Jörg", 1));
+
+    assert_eq!(course.moodle("--scale").code, 0);
+    assert_eq!(
+        course.read("marks.csv"),
+        "\u{feff}ID,Name,Zuletzt geändert,Bewertung\nTeilnehmer/in7,Jörg Maß,-,7.5\n"
+    );
+}
+
+#[test]
+fn gradescope_joins_a_students_files_unless_they_compete() {
+    let course = Course::new("gradescope", PROGRAMS, "");
+    course.write("in/abd.js", "throw new Error('first program');");
+    course.write("in/cuts.json", hand_in("Ada", 1));
+    course.write("in/paxos.js", "throw new Error('second program');");
+
+    assert_eq!(course.grade("--gradescope ./results.json").code, 0);
+    let results: Value = serde_json::from_str(&course.read("results.json")).unwrap();
+    assert_eq!(results["score"], 1.0);
+    assert_eq!(results["tests"][1]["score"], 0.0);
+    assert_eq!(results["tests"][1]["max_score"], 1.0);
+    assert_has(&results["tests"][1]["output"].to_string(), &["first program"]);
+    assert_has(&results["tests"][2]["output"].to_string(), &["second program"]);
+
+    course.write("in/abd-old.js", "(");
+    assert_eq!(course.grade("--gradescope ./results.json").code, 1);
+    assert_has(&course.read("results.json"), &["\"score\": 0.0", "abd-old.js and abd.js differ"]);
+}
+
+#[test]
+fn feedback_files_have_safe_and_distinct_names() {
+    let course = Course::new("names", CUTS, "");
+    for (number, name) in ["../../Ada", "ADA", "ada", "NUL", "?", &"𠀀".repeat(100)].iter().enumerate() {
+        course.write(&format!("in/{number}.json"), hand_in(name, 1));
+    }
+    course.write("in/out/old.txt", "");
+
+    let graded = course.grade("--feedback ./in/out");
+    assert_eq!(graded.code, 0, "{}", graded.err);
+    assert_has(&graded.out, &["  1  2   points  name\n  +  .      1/2  ../../Ada\n"]);
+    assert_has(&graded.err, &["old.txt is not from this grading"]);
+    assert_eq!(fs::read_dir(course.0.join("in/out")).unwrap().count(), 7);
+    for file in ["for-ada.txt", "for-ada.2.txt", "for-ada.3.txt", "for-nul.txt", "for.txt"] {
+        assert_has(&course.read(&format!("in/out/{file}")), &["Points: 1 of 2"]);
+    }
+}
+
+#[test]
+fn feedback_links_to_visible_failures_and_only_names_hidden_ones() {
+    let course = Course::new("hidden", "assignment 2\ntitle Cuts\nprogram register\n", "");
+    let abd = Path::new(env!("CARGO_MANIFEST_DIR")).join("../class/programs/abd");
+    for file in ["task.toml", "rules.js", "start.js", "solution.js"] {
+        course.write(&format!("register/{file}"), fs::read(abd.join(file)).unwrap());
+    }
+    let case = r#"
+        [[case]]
+        name = "A surprise"
+        part = "Puts and gets"
+        hidden = true
+        answers = ["ok"]
+        why = "The zebra must be stored."
+        [case.scenario]
+        until = "1s"
+        script = [{ at = "100ms", do = "op", client = "c1", op = "put zebra 2", node = "C" }]
+    "#;
+    let task = course.read("register/task.toml") + case;
+    course.write("register/task.toml", &task);
+    // This program tries to smuggle the hidden key out in an error.
+    let spy = "if (key.length > 1) throw new Error(key); reply(call);";
+    course.write("in/ada.js", course.read("register/start.js").replace("reply(call);", spy));
+
+    let options = "--gradescope ./results.json --feedback ./out --address https://example.org/";
+    let graded = course.grade(options);
+    assert_eq!(graded.code, 0, "{}", graded.err);
+    assert_has(&graded.out, &["/10  Student", "worth 10"]);
+
+    let feedback = course.read("out/for-student.txt");
+    assert_has(&feedback, &["Failed: A surprise (hidden)\n\n", "Passed: No faults", "Puts and gets: 0 of 2"]);
+    let links = feedback.lines().filter_map(|line| line.trim().strip_prefix("See the run: "));
+    let runs: String = links.map(|link| printed(&["scenario", link])).collect();
+    assert_has(&runs, &[spy]);
+    for text in [feedback, runs, course.read("results.json")] {
+        assert!(!text.contains("zebra") && !text.contains("isNewer"), "{text}");
+    }
+
+    // The search finds the case once it is visible.
+    course.write("register/task.toml", task.replace("hidden = true", ""));
+    course.grade(options);
+    assert_has(&course.read("results.json"), &["zebra"]);
+}
