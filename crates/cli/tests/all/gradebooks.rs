@@ -166,7 +166,7 @@ fn a_roster_reads_the_same_however_a_spreadsheet_saved_it() {
     let course = Course::new("saved", CUTS, "");
     course.write("in/zola_11_901_a.json", hand_in("Émile", 1));
     let saved = "sep=;\r\nMy course;;;;\r\n\r\nLastName;FirstName;ID;Section;Cuts (71)\r\n\
-                 Points Possible;;;;7,50\r\n;;;;\r\nZola;Émile; 11 ;A\r\n\r\n";
+                 Points Possible;;;;7,50\r\n;;;;\r\nZola;Émile; 11,0 ;A\r\n\r\n";
     let latin: Vec<u8> = saved.chars().map(|letter| letter as u8).collect();
     let with_tabs = format!("\u{feff}{}", saved.replace(';', "\t"));
     let utf16: Vec<u8> = with_tabs.encode_utf16().flat_map(u16::to_le_bytes).collect();

@@ -170,10 +170,6 @@ fn report(grader: &Grader, class: &Class, err: &mut dyn Write) -> Result<Code, F
     Ok(if problems.is_empty() { Code::Fine } else { Code::Violated })
 }
 
-fn possible(grader: &Grader) -> Points {
-    grader.items.iter().map(|item| grader.possible(item)).sum()
-}
-
 fn earned(grader: &Grader, work: &HandIn) -> Points {
     grader.items.iter().map(|item| grader.score(item, work).earned).sum()
 }

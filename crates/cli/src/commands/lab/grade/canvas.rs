@@ -78,13 +78,15 @@ fn name(sheet: &Sheet, row: &Record) -> String {
 fn read_student(sheet: &Sheet, row: &Record, column: usize) -> Result<Student, String> {
     let name = name(sheet, row);
     let id = sheet.cell(row, "ID");
-    let Ok(id) = id.parse() else {
+    // A spreadsheet may have given the column decimals.
+    let whole = id.split_once(['.', ',']).filter(|(_, decimals)| matches!(*decimals, "0" | "00"));
+    let Ok(id) = whole.map_or(id, |(whole, _)| whole).parse::<u64>() else {
         return Err(format!("line {}: the ID of “{name}” must be a whole number, not “{id}”", row.line));
     };
 
     // The importer takes any row with these words in its first cell for the assignment's points.
-    let mut cells = vec![name.replace(POINTS_POSSIBLE, "points possible")];
-    cells.extend(HEADINGS[1..].iter().map(|heading| sheet.cell(row, heading).to_owned()));
+    let mut cells = vec![name.replace(POINTS_POSSIBLE, "points possible"), id.to_string()];
+    cells.extend(HEADINGS[2..].iter().map(|heading| sheet.cell(row, heading).to_owned()));
     cells.push(row.cell(column).to_owned());
 
     let lock = match row.cell(column).to_uppercase().as_str() {

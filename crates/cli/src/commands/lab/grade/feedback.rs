@@ -15,7 +15,7 @@ use lightcone_sim::scenario::Scenario;
 use serde_json::{Value, json};
 
 use super::submission::Submission;
-use super::{Class, earned, possible, put};
+use super::{Class, earned, put};
 use crate::failure::Failure;
 
 /// Keeps a file's name below 255 bytes, with its ids, in any script.
@@ -82,7 +82,7 @@ impl Feedback<'_> {
 
     fn summary(&self, submission: &Submission) -> Vec<String> {
         let mut lines = vec![match &submission.work {
-            Ok(work) => format!("Points: {} of {}", earned(self.grader, work), possible(self.grader)),
+            Ok(work) => format!("Points: {} of {}", earned(self.grader, work), self.grader.total()),
             Err(why) => format!("No mark: {why}"),
         }];
         lines.extend(submission.unread.iter().map(|why| format!("Not graded: {why}")));

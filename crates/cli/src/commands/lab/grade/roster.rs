@@ -9,7 +9,7 @@ use lightcone_class::Grader;
 use super::files::StudentFile;
 use super::sheet::{self, Record, Sheet};
 use super::submission::{self, Submission};
-use super::{Class, canvas, earned, moodle, possible};
+use super::{Class, canvas, earned, moodle};
 use crate::args::GradeArgs;
 use crate::failure::Failure;
 
@@ -96,7 +96,7 @@ impl Roster {
             }
         }
 
-        let points = possible(grader).as_f64();
+        let points = grader.total().as_f64();
         if args.scale && (points == 0.0 || roster.maximum == 0.0) {
             return Err(format!("cannot scale {points} points to a maximum grade of {}", roster.maximum));
         }
@@ -172,7 +172,7 @@ impl Roster {
 
     /// A student without a mark gets no row, because Canvas reads an empty cell as a change.
     pub fn import_file(&self, grader: &Grader, class: &mut Class) -> io::Result<Vec<u8>> {
-        let points = possible(grader).as_f64();
+        let points = grader.total().as_f64();
         let factor = if points > 0.0 { self.maximum / points } else { 1.0 };
 
         let mut rows = self.head.clone();

@@ -4,7 +4,7 @@ use std::io::{self, Write};
 
 use lightcone_class::{Grader, Mark};
 
-use super::{Class, earned, possible};
+use super::{Class, earned};
 
 pub(super) fn print(grader: &Grader, class: &Class, out: &mut dyn Write) -> io::Result<()> {
     writeln!(out, "{}\n", grader.assignment.title)?;
@@ -45,7 +45,7 @@ fn print_marks(grader: &Grader, class: &Class, out: &mut dyn Write) -> io::Resul
             };
             write!(out, "{cell:>width$}")?;
         }
-        let total = format!("{}/{}", earned(grader, work), possible(grader));
+        let total = format!("{}/{}", earned(grader, work), grader.total());
         writeln!(out, "  {total:>total_width$}  {}", submission.label)?;
     }
 
