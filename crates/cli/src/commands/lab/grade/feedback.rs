@@ -5,6 +5,7 @@
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
+use std::rc::Rc;
 
 use lightcone_class::program::{CaseReport, Verdict};
 use lightcone_class::{Grader, HandIn, Item, Mark, Points};
@@ -103,12 +104,20 @@ impl Feedback<'_> {
                     lines: self.item_lines(item, work),
                 });
             }
+
+            // The grader keeps only the run of the first visible failure.
+            let mut run = self.grader.mark(item, work).run;
             for part in &score.parts {
                 sections.push(Section {
                     title: format!("{}: {}", item.title, part.report.name),
                     earned: part.earned,
                     possible: part.possible,
-                    lines: part.report.cases.iter().flat_map(|case| self.case_lines(case)).collect(),
+                    lines: part
+                        .report
+                        .cases
+                        .iter()
+                        .flat_map(|case| self.case_lines(case, &mut run))
+                        .collect(),
                 });
             }
         }
@@ -128,7 +137,7 @@ impl Feedback<'_> {
         }
     }
 
-    fn case_lines(&self, case: &CaseReport) -> Vec<String> {
+    fn case_lines(&self, case: &CaseReport, run: &mut Option<Rc<Scenario>>) -> Vec<String> {
         let (result, sentence) = match &case.verdict {
             Verdict::Passed(sentence) => ("Passed", sentence.as_str()),
             Verdict::Failed(failed) => ("Failed", failed.sentence.as_str()),
@@ -144,10 +153,10 @@ impl Feedback<'_> {
             lines.push(format!("  {sentence}"));
         }
         if let Verdict::Failed(failed) = &case.verdict
-            && let Some((scenario, at)) = &failed.run
+            && let Some(scenario) = run.take()
         {
-            let playhead = failed.cause.as_ref().map_or(Key::end_of(*at), |cause| cause.key);
-            lines.push(self.link(scenario, playhead));
+            let playhead = failed.cause.as_ref().map_or(Key::end_of(scenario.until), |cause| cause.key);
+            lines.push(self.link(&scenario, playhead));
         }
         lines
     }
