@@ -171,7 +171,7 @@ impl Grader {
             let run = failed.run.take().map(|(scenario, until)| Rc::new(Scenario { until, ..scenario }));
             if case.is_hidden {
                 hidden_failure.get_or_insert_with(|| {
-                    wrong(&format!("Fails the hidden case “{}”.", case.name), usual_run())
+                    wrong(&format!("Fails the hidden scenario “{}”.", case.name), usual_run())
                 });
             } else {
                 public_failure

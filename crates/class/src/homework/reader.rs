@@ -6,7 +6,7 @@ use super::Homework;
 use super::blocks::{self, Block};
 use crate::assignment::{PROGRAM, bare, lines};
 use crate::program::{NAMES, Problem};
-use crate::{Assignment, BadLine, Part, Points, tidy};
+use crate::{Assignment, BadLine, Part, tidy};
 
 const MAX_PARTS: usize = 50;
 const MAX_NAME: usize = 40;
@@ -116,7 +116,7 @@ impl Reader<'_> {
         };
         let part = match keyword {
             "lab" => lab(subject)?,
-            "program" => self.program(subject, points)?,
+            "program" => self.program(subject)?,
             _ => exercise(subject)?,
         };
         if matches!(part, Part::Lab(_)) && self.homework.assignment.parts.contains(&part) {
@@ -128,7 +128,7 @@ impl Reader<'_> {
         Ok(())
     }
 
-    fn program(&mut self, name: &str, points: Option<Points>) -> Result<Part, String> {
+    fn program(&mut self, name: &str) -> Result<Part, String> {
         let is_of_course = NAMES.contains(&name);
         match self.files(name)? {
             None if is_of_course => {}
@@ -136,7 +136,9 @@ impl Reader<'_> {
                 let advice = if self.homework.version == 1 {
                     USE_VERSION_2.to_owned()
                 } else {
-                    format!("put the folder `{name}` beside the assignment, or add it in the page")
+                    format!(
+                        "put the folder `{name}` beside the assignment. In the page, drop both together, or add the folder to the text"
+                    )
                 };
                 return Err(format!(
                     "there is no programming exercise `{name}`. There are: {}. For one of your own, {advice}",
@@ -151,9 +153,6 @@ impl Reader<'_> {
             Some(files) => {
                 let texts = files.each_ref().map(String::as_str);
                 let problem = Problem::read(name, texts).map_err(|why| format!("{name}/{why}"))?;
-                if problem.points() == 0 && points.is_some_and(|points| points > Points::default()) {
-                    return Err(format!("no part of `{name}` has points, so none can earn these"));
-                }
                 self.homework.own.push(problem);
             }
         }

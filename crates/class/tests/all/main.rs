@@ -1,5 +1,6 @@
 #![allow(clippy::unwrap_used)]
 
+mod assignments;
 mod causes;
 mod checks;
 mod exercises;
