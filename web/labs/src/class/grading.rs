@@ -1,24 +1,20 @@
 //! The table of a class's marks.
 
-use std::cell::Cell as Flag;
 use std::rc::Rc;
 
-use gloo::timers::future::TimeoutFuture;
-use lightcone_class::{Cell, Grader, Grades, Item, Mark, Subject, Upload};
+use lightcone_class::program::CaseReport;
+use lightcone_class::{Cell, Grader, Grades, Item, Mark, PartScore, Points, Score, Subject, Upload};
 use lightcone_web::base::dom;
 use lightcone_web::base::hooks::reveal::use_reveal;
 use lightcone_web::base::icons::{Sign, icon};
 use lightcone_web::routes::lab::place::Place;
 use lightcone_web::routes::lab::stage;
-use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 use super::exercise::Sheet;
 use super::homework::Shared;
+use super::marking::{State, Table, use_marking};
 use crate::lab::share::with_run;
-
-/// Grading yields to the browser at this interval, so that the page can render.
-const SLICE_MS: f64 = 100.0;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -29,26 +25,39 @@ pub struct Props {
 #[component]
 pub fn Grading(props: &Props) -> Html {
     let grader = &props.grader;
-    // The (row, item) indices of the table cell whose exercise is shown in detail.
+    // The (row, item) indices of the table cell whose exercise or program is shown in detail.
     let chosen = use_state_eq(|| None::<(usize, usize)>);
-    let (done, grades) = use_grades(props, chosen.setter());
+    let state = use_marking(grader, &props.files);
+    let choose = chosen.setter();
+    use_effect_with((grader.clone(), props.files.clone()), move |_| choose.set(None));
     let detail = use_reveal(*chosen, |_, now| now.is_some());
-    let Some(grades) = grades else {
-        return html! { <p role="status">{ format!("Replaying file {} of {}…", done + 1, props.files.len()) }</p> };
+    let table = match &*state {
+        State::Done(table) => table,
+        State::Busy { files, words } => return progress(*files, props.files.len(), words),
     };
+
+    let grades = &table.grades;
     let export = {
-        let (grader, grades) = (grader.clone(), grades.clone());
-        move |_| dom::download("grades.csv", &grades.csv(&grader.items))
+        let grader = grader.clone();
+        let table = table.clone();
+        move |_| dom::download("grades.csv", &grader.csv(&table.grades))
     };
-    let row = |place: usize| {
-        let (row, name) = (&grades.rows[place], grades.label(place));
+    let row = |(place, scores): (usize, &Vec<Score>)| {
+        let row = &grades.rows[place];
+        let name = grades.label(place);
+        let earned: Points = scores.iter().map(|score| score.earned).sum();
         let cells = grader.items.iter().zip(&row.cells).enumerate().map(|(column, (item, marked))| {
             let chosen = chosen.setter();
-            cell(&name, item, marked, Callback::from(move |_| chosen.set(Some((place, column)))))
+            let score = (grader.version() > 1).then_some(&scores[column]);
+            cell(&name, item, marked, score, Callback::from(move |_| chosen.set(Some((place, column)))))
         });
-        html! { <tr><th scope="row" title={row.file.clone()}>{ &name }</th><td>{ row.points() }</td>{ for cells }</tr> }
+        html! { <tr><th scope="row" title={row.file.clone()}>{ &name }</th><td>{ earned.to_string() }</td>{ for cells }</tr> }
     };
-    let head = |(place, item): (usize, &Item)| html! { <th scope="col" title={item.title.clone()}>{ place + 1 }</th> };
+    let head = |(place, item): (usize, &Item)| {
+        let possible = (grader.version() > 1)
+            .then(|| html! { <div class="small worth">{ format!("max. {}", grader.possible(item)) }</div> });
+        html! { <th scope="col" title={item.title.clone()}>{ place + 1 }{ possible }</th> }
+    };
     html! {
         <div>
             <div class="row">
@@ -58,58 +67,50 @@ pub fn Grading(props: &Props) -> Html {
             <ul class="alert refused" aria-label="Not graded" hidden={grades.refused.is_empty()}>
                 { for grades.refused.iter().map(|why| html! { <li>{ format!("Not graded: {why}.") }</li> }) }
             </ul>
-            <div>{ for grades.warnings().iter().map(|warning| html! { <p class="note">{ format!("{warning}.") }</p> }) }</div>
+            <div>{ for grades.warnings().iter().chain(&table.undecided).map(|warning| html! { <p class="note">{ format!("{warning}.") }</p> }) }</div>
             <div class="grades" tabindex="0" role="group" aria-label="Marks">
                 <table>
-                    <thead><tr><th scope="col">{ "Student" }</th><th scope="col">{ format!("Points of {}", grader.items.len()) }</th>{ for grader.items.iter().enumerate().map(head) }</tr></thead>
-                    <tbody>{ for (0..grades.rows.len()).map(row) }</tbody>
+                    <thead><tr><th scope="col">{ "Student" }</th><th scope="col">{ format!("Points of {}", grader.total()) }</th>{ for grader.items.iter().enumerate().map(head) }</tr></thead>
+                    <tbody>{ for table.scores.iter().enumerate().map(row) }</tbody>
                 </table>
             </div>
-            <div ref={detail}>{ chosen.and_then(|chosen| answers(grader, &grades, chosen)) }</div>
-            { mistakes(grader, &grades) }
+            <div ref={detail}>{ chosen.and_then(|chosen| answers(grader, grades, chosen).or_else(|| parts(grader, table, chosen))) }</div>
+            { mistakes(grader, grades) }
         </div>
     }
 }
 
-/// Returns the number of files graded so far, and the grades once all are done.
-#[hook]
-fn use_grades(props: &Props, chosen: UseStateSetter<Option<(usize, usize)>>) -> (usize, Option<Rc<Grades>>) {
-    let state = use_state(|| (0, None));
-    let set = state.setter();
-    use_effect_with((props.grader.clone(), props.files.clone()), move |input| {
-        let ((grader, files), is_wanted) = (input.clone(), Rc::new(Flag::new(true)));
-        let goes_on = is_wanted.clone();
-        chosen.set(None);
-        spawn_local(async move {
-            let (mut grades, mut drawn) = (Grades::default(), dom::ms());
-            for (done, file) in files.iter().enumerate() {
-                if dom::ms() - drawn > SLICE_MS {
-                    set.set((done, None));
-                    TimeoutFuture::new(0).await;
-                    drawn = dom::ms();
-                }
-                if !goes_on.get() {
-                    return;
-                }
-                grader.grade_upload(&mut grades, file);
-            }
-            set.set((files.len(), Some(Rc::new(grades))));
-        });
-        move || is_wanted.set(false)
-    });
-    (*state).clone()
+fn progress(done: f64, all: usize, words: &str) -> Html {
+    html! {
+        <section aria-label="Progress">
+            <p role="status">{ format!("Replaying file {} of {all}…", (done as usize + 1).min(all)) }</p>
+            <progress aria-label="Graded files" value={done.to_string()} max={all.to_string()} />
+            <p class="small">{ words }</p>
+        </section>
+    }
 }
 
-/// Renders one mark. Links open in a new tab, so that the table is not lost.
-fn cell(name: &str, item: &Item, cell: &Cell, onclick: Callback<MouseEvent>) -> Html {
+/// Renders one mark, as points if it has a score. Links open in a new tab, so that the table is not lost.
+fn cell(name: &str, item: &Item, cell: &Cell, score: Option<&Score>, onclick: Callback<MouseEvent>) -> Html {
     let (class, sign, words) = match &cell.mark {
         Mark::Right => ("right", "✓", "right".to_owned()),
+        Mark::Wrong(answer) if score.is_some_and(|score| score.earned > Points::default()) => {
+            ("partly", "✗", format!("partly right: {answer}"))
+        }
         Mark::Wrong(answer) => ("wrong", "✗", format!("wrong: {answer}")),
         Mark::Missing => return html! { <td><span role="img" aria-label="not tried">{ "·" }</span></td> },
     };
-    let label = AttrValue::from(format!("{name}, {}: {words}", item.id));
-    let (Subject::Question(id, step) | Subject::Task(id, step)) = &item.subject else {
-        return html! { <td {class}><button type="button" title={&label} aria-label={&label} {onclick}>{ sign }</button></td> };
+    let sign = score.map_or(sign.to_owned(), |score| score.earned.to_string());
+    let points = score.map(|score| format!("{} of {}, ", score.earned, score.possible)).unwrap_or_default();
+    let label = AttrValue::from(format!("{name}, {}: {points}{words}", item.id));
+
+    let parts = score.map_or(&[][..], |score| &score.parts);
+    let (id, step) = match &item.subject {
+        Subject::Question(id, step) | Subject::Task(id, step) if parts.is_empty() => (id, step),
+        _ => {
+            let signs = parts.iter().map(|part| part_sign(part.report.has_failed()));
+            return html! { <td {class}><button type="button" title={&label} aria-label={&label} {onclick}>{ sign }{ for signs }</button></td> };
+        }
     };
     let place = Place::Lab { id: id.clone(), step: *step };
     let href = match cell.run.as_deref().cloned() {
@@ -118,6 +119,37 @@ fn cell(name: &str, item: &Item, cell: &Cell, onclick: Callback<MouseEvent>) -> 
         None => place.fragment(),
     };
     html! { <td {class}><a {href} target="_blank" title={&label} aria-label={&label}>{ sign }</a></td> }
+}
+
+fn part_sign(has_failed: bool) -> Html {
+    html! { <span class={classes!("part-sign", has_failed.then_some("failed"))}>{ if has_failed { "✗" } else { "✓" } }</span> }
+}
+
+/// A program's points in each part, and the result of each scenario.
+fn parts(grader: &Grader, table: &Table, (row, item): (usize, usize)) -> Option<Html> {
+    let score = table.scores.get(row)?.get(item)?;
+    let run = table.grades.rows[row].cells[item].run.as_deref().cloned();
+    let link = run.map(|run| html! { <a href={super::program::address(run)} target="_blank">{ "Open the program and its run" }</a> });
+
+    let case = |CaseReport { name, is_hidden, verdict, .. }: &CaseReport| {
+        let hidden = if *is_hidden { " (hidden)" } else { "" };
+        html! { <li>{ format!("{name}{hidden}: {}. {}", verdict.word(), verdict.sentence()) }</li> }
+    };
+    let part = |PartScore { earned, possible, report, .. }: &PartScore| {
+        html! {
+            <li>
+                <b>{ format!("{}: {earned} of {possible}", report.name) }</b>{ part_sign(report.has_failed()) }
+                <ul>{ for report.cases.iter().map(case) }</ul>
+            </li>
+        }
+    };
+    Some(html! {
+        <section class="chapter" aria-label="Parts">
+            <h2>{ format!("{}: {}", table.grades.label(row), grader.items.get(item)?.title) }</h2>
+            <ul class="assigned">{ for score.parts.iter().map(part) }</ul>
+            <p>{ link }</p>
+        </section>
+    })
 }
 
 fn answers(grader: &Grader, grades: &Grades, (row, item): (usize, usize)) -> Option<Html> {

@@ -1,11 +1,14 @@
 //! Entry points for exercises and homework, whose code is a lazily loaded chunk.
 
+mod desk;
 mod exercise;
 mod files;
 mod grading;
 mod homework;
+mod marking;
 mod program;
 mod student;
+mod writing;
 
 use std::cell::RefCell;
 
@@ -42,7 +45,7 @@ enum Wanted {
 lazy::chunk! {
     static CLASS: homework(Wanted) = |wanted| match wanted {
         &Wanted::Practice(practice, beat) => html! { <exercise::Practising {practice} {beat} /> },
-        Wanted::Homework(progress) => html! { <homework::Homework progress={progress.clone()} /> },
+        Wanted::Homework(progress) => html! { <homework::Page progress={progress.clone()} /> },
         Wanted::Program(name) => html! { <program::Opening name={name.clone()} /> },
     };
 }
@@ -66,7 +69,7 @@ fn is_open() -> bool {
     matches!(Place::current(), Place::Lab { id, .. } if id == ROUTE)
 }
 
-/// Opens dropped files. A folder is assumed to contain hand-ins.
+/// Opens dropped files. A folder is assumed to contain hand-ins or an exercise.
 pub fn open_dropped(data: &DataTransfer, open: Callback<Opening>) {
     if let Some(entries) = files::entries_with_folder(data) {
         spawn_local(async move { deliver(files::read_entries(entries).await) });

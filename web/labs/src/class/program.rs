@@ -4,6 +4,7 @@ use gloo::utils::window;
 use lightcone_class::program::{NAMES, Problem};
 use lightcone_formats::link::Document;
 use lightcone_sim::order::Key;
+use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
 use lightcone_web::base::dom;
 use lightcone_web::state::{code, link};
@@ -13,6 +14,12 @@ use yew::prelude::*;
 /// The address of a run in the sandbox, with the playhead at its end.
 pub fn address(scenario: Scenario) -> String {
     let document = Document { playhead: Some(Key::end_of(scenario.until)), ..Document::from(scenario) };
+    format!("{}#{}", dom::home(), link::fragment(&document))
+}
+
+/// The address of an exercise's start in the sandbox. Of a lecturer's own exercise, it carries the students' copy.
+pub fn start_address(problem: &Problem, entry: &ProtocolEntry) -> String {
+    let document = Document::from(problem.scenario(entry, &problem.start));
     format!("{}#{}", dom::home(), link::fragment(&document))
 }
 
@@ -37,12 +44,7 @@ pub fn Opening(Props { name }: &Props) -> Html {
                         status.set("The exercise could not be loaded. Reload to try again.".to_owned())
                     }
                     (Some(problem), Ok(entry)) => {
-                        let document = Document::from(problem.scenario(entry, &problem.start));
-                        let _ = window().location().replace(&format!(
-                            "{}#{}",
-                            dom::home(),
-                            link::fragment(&document)
-                        ));
+                        let _ = window().location().replace(&start_address(&problem, entry));
                     }
                 }
             });

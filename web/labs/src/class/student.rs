@@ -5,17 +5,19 @@ use std::rc::Rc;
 
 use gloo::events::EventListener;
 use gloo::utils::window;
-use lightcone_class::{Grader, HandIn, Item, Mark, Subject, tidy};
+use lightcone_class::{Grader, HandIn, Item, Mark, PartScore, Points, Subject, tidy};
 use lightcone_web::base::dom;
 use lightcone_web::base::icons::{Sign, icon};
 use lightcone_web::routes::lab::place::Place;
 use lightcone_web::sandbox::program;
+use lightcone_web::state::code;
 use serde::{Deserialize, Serialize};
 use yew::prelude::*;
 
 use super::PROGRAM;
 use super::exercise::Sheet;
 use super::homework::{Shared, store, stored};
+use super::program::start_address;
 use crate::course::summary_of;
 use crate::progress::Progress;
 
@@ -61,15 +63,12 @@ pub fn Student(props: &Props) -> Html {
             EventListener::new(&window(), event, move |_| render.force_update())
         })
     });
+    let programs = use_memo(grader.clone(), |grader| programs(grader));
     let saved = use_state_eq(|| None::<HandIn>);
     let new_name = use_state_eq(|| None::<String>);
     let work = collect(grader, &draft, &props.progress);
     let has_name = !work.name.is_empty();
-    let tried = grader
-        .items
-        .iter()
-        .filter(|it| work.answers.contains_key(&it.id) || work.edits.contains_key(&it.id))
-        .count();
+    let tried = grader.items.iter().filter(|item| is_tried(grader, item, &work)).count();
     let status = match *saved == Some(work.clone()) {
         _ if new_name.is_some() => "Confirm or cancel the change of your name first.".to_owned(),
         true => format!("Saved {}. Give this file to your lecturer.", work.file_name()),
@@ -93,7 +92,7 @@ pub fn Student(props: &Props) -> Html {
         });
         Some(html! {
             <section key={item.id.clone()} class="chapter" aria-label={item.id.clone()}>
-                <h2>{ format!("Exercise: {}", item.title) }</h2>
+                <h2>{ format!("Exercise: {}", item.title) }{ worth(grader, item) }</h2>
                 <Sheet {exercise} {answers} is_marked=false {onchange} />
             </section>
         })
@@ -101,11 +100,12 @@ pub fn Student(props: &Props) -> Html {
     html! {
         <>
             <div>{ for grader.assignment.notes.iter().map(|note| html! { <p class="home-lead">{ note }</p> }) }</div>
+            <div>{ (grader.version() > 1).then(|| html! { <p class="home-lead">{ format!("This assignment is worth {}.", in_words(grader.total())) }</p> }) }</div>
             { name_field(&draft, &new_name, &change) }
             <p class="alert" hidden={!is_unsaved}>{ "This browser does not save your answers. Hand in before you leave this page." }</p>
             <div>{ for grader.assignment.labs().map(|id| lab(grader, id, &work)) }</div>
             <div>{ for grader.items.iter().filter_map(exercise) }</div>
-            <div>{ for grader.items.iter().filter_map(|item| programming(item, &work)) }</div>
+            <div>{ for programs.iter().map(|program| programming(grader, program, &work)) }</div>
             <div class="row hand-in">
                 <button type="button" class="button strong" disabled={!has_name || new_name.is_some()} {onclick}>{ icon(Sign::Save) }<span>{ "Hand in" }</span></button>
                 <span role="status">{ status }</span>
@@ -211,21 +211,67 @@ fn collect(grader: &Grader, draft: &Draft, progress: &Progress) -> HandIn {
     work
 }
 
-fn programming(item: &Item, work: &HandIn) -> Option<Html> {
-    let href = format!("#{PROGRAM}{}", item.program()?);
-    let state = match work.answers.get(&item.id).and_then(|answers| answers.first()) {
+fn is_tried(grader: &Grader, item: &Item, work: &HandIn) -> bool {
+    match item.program() {
+        Some(_) => grader.source(item, work).is_some(),
+        None => work.answers.contains_key(&item.id) || work.edits.contains_key(&item.id),
+    }
+}
+
+fn in_words(points: Points) -> String {
+    if points == Points::from(1) { "1 point".to_owned() } else { format!("{points} points") }
+}
+
+fn worth(grader: &Grader, item: &Item) -> Option<Html> {
+    (grader.version() > 1).then(
+        || html! { <span class="small worth">{ format!(" · {}", in_words(grader.possible(item))) }</span> },
+    )
+}
+
+/// An assigned programming exercise.
+struct Program {
+    item: Item,
+    address: String,
+    parts: Vec<PartScore>,
+}
+
+fn programs(grader: &Grader) -> Vec<Program> {
+    let program = |item: &Item| {
+        let problem = grader.problem(item)?;
+        let address = if problem.is_of_course() {
+            format!("#{PROGRAM}{}", problem.name)
+        } else {
+            start_address(problem, code::loaded().iter().find(|entry| entry.is_program())?)
+        };
+        Some(Program { item: item.clone(), address, parts: grader.parts(item) })
+    };
+    grader.items.iter().filter_map(program).collect()
+}
+
+fn part(PartScore { possible, report, .. }: &PartScore) -> Html {
+    let hidden = match report.withheld + report.cases.iter().filter(|case| case.is_hidden).count() {
+        0 => String::new(),
+        1 => ", with 1 hidden scenario".to_owned(),
+        count => format!(", with {count} hidden scenarios"),
+    };
+    html! { <li>{ format!("{}: {}{hidden}", report.name, in_words(*possible)) }</li> }
+}
+
+fn programming(grader: &Grader, Program { item, address, parts }: &Program, work: &HandIn) -> Html {
+    let state = match grader.source(item, work) {
         Some(source) => format!(
             "Your program has {} lines, and goes into the hand-in. Test it there with “Check”.",
             source.lines().count()
         ),
         None => "To do. This browser keeps what you type there, and the hand-in takes it.".to_owned(),
     };
-    Some(html! {
+    html! {
         <section class="chapter" aria-label={item.id.clone()}>
-            <h2><a {href}>{ format!("Program: {}", item.title) }</a></h2>
+            <h2><a href={address.clone()}>{ format!("Program: {}", item.title) }</a>{ worth(grader, item) }</h2>
+            <ul class="assigned" hidden={parts.is_empty()}>{ for parts.iter().map(part) }</ul>
             <p class="small">{ state }</p>
         </section>
-    })
+    }
 }
 
 /// The questions and tasks of one lab, with the marks that they would get.
@@ -244,7 +290,7 @@ fn lab(grader: &Grader, id: &str, work: &HandIn) -> Html {
         };
         let href = Place::Lab { id: id.to_owned(), step }.fragment();
         Some(
-            html! { <li><a {href}>{ format!("{what}: {}", item.title) }</a>{ " " }<span {class}>{ word }</span></li> },
+            html! { <li><a {href}>{ format!("{what}: {}", item.title) }</a>{ " " }<span {class}>{ word }</span>{ worth(grader, item) }</li> },
         )
     };
     html! {

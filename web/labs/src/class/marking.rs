@@ -1,0 +1,110 @@
+//! Grades files in slices of time, between which the page renders and takes input.
+
+use std::cell::Cell;
+use std::rc::Rc;
+
+use gloo::timers::future::TimeoutFuture;
+use gloo::utils::document;
+use lightcone_class::{Grader, Grades, Row, Score, Upload};
+use lightcone_web::base::dom;
+use wasm_bindgen_futures::spawn_local;
+use yew::prelude::*;
+
+use super::homework::Shared;
+
+const SLICE_MS: f64 = 50.0;
+/// A browser fires a hidden tab's timers at most once a second, so short slices would leave it idle.
+const HIDDEN_SLICE_MS: f64 = 900.0;
+
+pub struct Table {
+    pub grades: Grades,
+    /// By row and item.
+    pub scores: Vec<Vec<Score>>,
+    pub undecided: Vec<String>,
+}
+
+pub enum State {
+    /// `files` counts those that are graded, and the share of the present one.
+    Busy {
+        files: f64,
+        words: String,
+    },
+    Done(Rc<Table>),
+}
+
+impl State {
+    fn at_file(place: usize) -> State {
+        State::Busy { files: place as f64, words: String::new() }
+    }
+}
+
+#[hook]
+pub fn use_marking(grader: &Shared<Grader>, files: &[Shared<Upload>]) -> UseStateHandle<State> {
+    let state = use_state(|| State::at_file(0));
+    let setter = state.setter();
+    use_effect_with((grader.clone(), files.to_vec()), move |input| {
+        let (grader, files) = input.clone();
+        let is_wanted = Rc::new(Cell::new(true));
+        let mut slices = Slices { state: setter, is_wanted: is_wanted.clone(), end_ms: dom::ms() + SLICE_MS };
+        spawn_local(async move {
+            if let Some(table) = grade(&grader, &files, &mut slices).await {
+                slices.state.set(State::Done(Rc::new(table)));
+            }
+        });
+        move || is_wanted.set(false)
+    });
+    state
+}
+
+struct Slices {
+    state: UseStateSetter<State>,
+    is_wanted: Rc<Cell<bool>>,
+    end_ms: f64,
+}
+
+impl Slices {
+    /// Shows the progress and yields, if the slice is over. Returns `None` once the result is not wanted.
+    async fn pause(&mut self, progress: impl FnOnce() -> State) -> Option<()> {
+        if dom::ms() > self.end_ms {
+            self.state.set(progress());
+            TimeoutFuture::new(0).await;
+            self.end_ms = dom::ms() + if document().hidden() { HIDDEN_SLICE_MS } else { SLICE_MS };
+        }
+        self.is_wanted.get().then_some(())
+    }
+}
+
+async fn grade(grader: &Grader, files: &[Shared<Upload>], slices: &mut Slices) -> Option<Table> {
+    let mut grades = Grades::default();
+    for (place, file) in files.iter().enumerate() {
+        slices.pause(|| State::at_file(place)).await?;
+        check_programs(grader, file, place, slices).await?;
+        grader.grade_upload(&mut grades, file);
+    }
+
+    let mut scores = Vec::new();
+    for Row { work, .. } in &grades.rows {
+        slices.pause(|| State::at_file(files.len())).await?;
+        scores.push(grader.items.iter().map(|item| grader.score(item, work)).collect());
+    }
+    Some(Table { undecided: grader.undecided(&grades), grades, scores })
+}
+
+async fn check_programs(grader: &Grader, file: &Upload, place: usize, slices: &mut Slices) -> Option<()> {
+    let work = file.content.as_ref().ok().and_then(|bytes| grader.read_work(&file.path, bytes).ok());
+    let Some(work) = work else { return Some(()) };
+
+    let markings = grader.markings(&work);
+    let programs = markings.len() as f64;
+    for (done, mut marking) in markings.into_iter().enumerate() {
+        while marking.step() {
+            let progress = || {
+                let (share, words) = marking.progress();
+                let files = place as f64 + (done as f64 + share) / programs;
+                State::Busy { files, words: format!("{}: {words}", work.name) }
+            };
+            slices.pause(progress).await?;
+        }
+    }
+    Some(())
+}

@@ -1,0 +1,182 @@
+//! The lecturer's page: the text of an assignment, and the link and the files that come from it.
+
+use gloo::file::Blob;
+use lightcone_class::program::NAMES;
+use lightcone_class::{Homework, Upload};
+use lightcone_web::base::dom;
+use lightcone_web::base::icons::{Sign, icon};
+use lightcone_web::base::parts::button::Button;
+use lightcone_web::sandbox::parts::kept_list::KeptList;
+use lightcone_web::sandbox::top::share::link::copy;
+use lightcone_web::state::texts::{self, Keeper, Kept};
+use wasm_bindgen_futures::spawn_local;
+use web_sys::File;
+use yew::prelude::*;
+
+use super::desk::{Change, Desk, FOR_STUDENTS, Folder};
+use super::files::read_file;
+use super::homework::chooser;
+
+const WRITTEN: &str = "lightcone.homework.written";
+const EXAMPLE: &str = "assignment 1\ntitle Week 3: clocks\nnote Due on Friday.\nlab clocks/vector\nexercise lamport\nexercise vector 5";
+
+#[derive(Properties, PartialEq)]
+pub struct Props {
+    pub opened: Option<String>,
+    pub added: Option<Folder>,
+    pub has_files: bool,
+    pub desk: UseReducerDispatcher<Desk>,
+}
+
+/// A field for the text of an assignment. The browser keeps the text, so that the lecturer can come back to it.
+#[component]
+pub fn Writing(props: &Props) -> Html {
+    let text = use_state_eq(|| {
+        let latest = || texts::all(WRITTEN).into_iter().next().map(|kept| kept.text);
+        props.opened.clone().or_else(latest).unwrap_or_else(|| EXAMPLE.to_owned())
+    });
+    let keeper = use_mut_ref(|| Keeper::new(WRITTEN.to_owned(), &text));
+    let is_unsaved = keeper.borrow().has_failed;
+    let write = {
+        let (text, keeper) = (text.setter(), keeper.clone());
+        Callback::from(move |written: String| {
+            keeper.borrow_mut().edit(&written);
+            text.set(written);
+        })
+    };
+    use_effect_with(props.added.clone(), {
+        let text = text.clone();
+        let write = write.clone();
+        let desk = props.desk.clone();
+        move |added| {
+            if let Some(Folder { name, files }) = added {
+                write.emit(Homework::with_exercise(&text, name, files));
+                desk.dispatch(Change::Added);
+            }
+        }
+    });
+
+    let onopen = {
+        let text = text.setter();
+        Callback::from(move |kept: Kept| {
+            keeper.replace(Keeper::new(WRITTEN.to_owned(), &kept.text));
+            text.set(kept.text);
+        })
+    };
+    let title = Callback::from(|kept: Kept| {
+        kept.text.lines().find_map(|line| line.strip_prefix("title ")).unwrap_or("Without a title").to_owned()
+    });
+    let list = texts::all(WRITTEN).iter().any(|kept| kept.text != *text).then(|| {
+        html! { <><h2>{ "Your texts" }</h2><KeptList label="Your texts" prefix={WRITTEN} current={(*text).clone()} {title} {onopen} /></> }
+    });
+
+    let oninput = write.reform(|event: InputEvent| dom::written(&event));
+    let add = {
+        let text = text.clone();
+        write.reform(move |event: InputEvent| {
+            let (head, files) = text.split_at(text.find("\n\nfile ").unwrap_or(text.len()));
+            format!("{}\nlab {}{files}", head.trim_end(), dom::written(&event))
+        })
+    };
+    let read = Homework::read(&text);
+    let homework = read.as_ref().ok();
+    html! {
+        <>
+            <p class="alert" role="status" hidden={!props.has_files}>{ "To grade what you opened, open its assignment too. That is a text file which begins with the line “assignment 1” or “assignment 2”." }</p>
+            <p class="home-lead">{ "An assignment is a short text that names labs and exercises. The exercises are lamport, vector, concurrent, cut and linearizable, with a size from 3 to 8." }{ format!(" A line such as “program abd” asks for a protocol in JavaScript: {}.", NAMES.join(", ")) }</p>
+            <p class="home-lead">{ "After the first line “assignment 2”, an item can have points, as in “program abd points 20”. To assign a programming exercise of your own, add its folder or drop it here." }</p>
+            <textarea aria-label="Assignment" rows={(text.lines().count() + 1).clamp(7, 20).to_string()} spellcheck="false" value={(*text).clone()} {oninput} />
+            <div role="status" hidden={!is_unsaved}>{ is_unsaved.then(|| html! { <p class="alert">{ "This browser does not keep your text. Save it as a file." }</p> }) }</div>
+            <div role="status">{ read.as_ref().err().map(|bad| html! { <p class="alert">{ bad.to_string() }</p> }) }</div>
+            <div class="row">
+                // The key remounts the list when the text's length changes, which resets it to the placeholder.
+                <select key={text.len()} aria-label="Add a lab" oninput={add}>
+                    <option selected=true disabled=true>{ "Add a lab…" }</option>
+                    { for lightcone_labs::course().iter().map(|lab| html! { <option value={lab.id.clone()} selected=false>{ &lab.title }</option> }) }
+                </select>
+                <div key="folder">{ folder_chooser(props.desk.clone()) }</div>
+                <div key="open">{ homework.map(|homework| open_link(homework, &text, props.desk.clone())) }</div>
+            </div>
+            <div>{ homework.map(|homework| html! { <Link key={(*text).clone()} fragment={homework.fragment()} /> }) }</div>
+            <div>{ saving(&text, homework) }</div>
+            <div>{ list }</div>
+        </>
+    }
+}
+
+/// The address has only the students' copy, so a press opens the whole text without it.
+fn open_link(homework: &Homework, text: &str, desk: UseReducerDispatcher<Desk>) -> Html {
+    let text = text.to_owned();
+    let onclick = move |event: MouseEvent| {
+        if !event.ctrl_key() && !event.meta_key() && !event.shift_key() {
+            event.prevent_default();
+            let file = Upload { path: "The text".to_owned(), content: Ok(text.clone().into_bytes()) };
+            desk.dispatch(Change::Open(vec![file]));
+        }
+    };
+    html! { <a class="button strong" href={homework.fragment()} {onclick}>{ "Open this assignment" }</a> }
+}
+
+fn folder_chooser(desk: UseReducerDispatcher<Desk>) -> Html {
+    chooser("Add an exercise's folder…", true, move |list| {
+        let chosen: Vec<File> = (0..list.length()).filter_map(|place| list.get(place)).collect();
+        let desk = desk.clone();
+        spawn_local(async move {
+            let mut files = Vec::new();
+            for file in &chosen {
+                files.extend(read_file(file).await);
+            }
+            desk.dispatch(Change::Add(files));
+        });
+    })
+}
+
+/// `homework` is `None` while the text has an error.
+fn saving(text: &str, homework: Option<&Homework>) -> Html {
+    if !Homework::carries_files(text) {
+        return html! { <div class="row">{ save_button("Save as file", "assignment.txt".to_owned(), text.to_owned()) }</div> };
+    }
+
+    let is_own = homework.is_none_or(|homework| homework.withheld() == 0);
+    let note = if is_own {
+        "The text above is your own copy: keep it to grade with, and do not pass it on. The link and the file for students have no hidden cases, mistakes or solutions."
+    } else {
+        "The text above is the students' copy, which lacks the hidden cases. To grade, open your own file, or add the exercise's folder again."
+    };
+    html! {
+        <>
+            <div class="row">
+                { homework.map(|homework| save_button("Save the file for students", format!("assignment{FOR_STUDENTS}"), homework.for_students())) }
+                { is_own.then(|| save_button("Save your own copy, with solutions", "assignment.lecturer-only.txt".to_owned(), text.to_owned())) }
+            </div>
+            <p class="note">{ note }</p>
+        </>
+    }
+}
+
+fn save_button(label: &'static str, name: String, text: String) -> Html {
+    let onclick = move |_| dom::hand_over(&name, Blob::new_with_options(text.as_str(), Some("text/plain")));
+    html! { <button type="button" class="button" {onclick}>{ icon(Sign::Save) }<span>{ label }</span></button> }
+}
+
+#[derive(Properties, PartialEq)]
+struct LinkProps {
+    fragment: String,
+}
+
+#[component]
+fn Link(props: &LinkProps) -> Html {
+    let (field, status) = (use_node_ref(), use_state_eq(|| ""));
+    let link = dom::page() + &props.fragment;
+    let oncopy = {
+        let (link, field, status) = (link.clone(), field.clone(), status.setter());
+        Callback::from(move |_| copy(link.clone(), field.clone(), status.clone()))
+    };
+    html! {
+        <div class="row">
+            <label class="search"><span>{ "Link for students" }</span><input ref={field} type="text" readonly=true value={link} /></label>
+            { Button::new(Sign::Link, "Copy link", oncopy).worded().html() }
+            <span role="status" class="small">{ *status }</span>
+        </div>
+    }
+}
