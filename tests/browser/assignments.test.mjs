@@ -59,13 +59,14 @@ test("a student gets an own exercise without its secrets, and earns the points o
   const opening = lecturer.page.getByRole("link", { name: "Open this assignment" });
   const href = await opening.getAttribute("href");
   await opening.click();
-  await lecturer.page.getByLabel("Your name").waitFor();
+  await lecturer.page.getByText("You have opened the lecturer's own copy").waitFor();
   assert.deepEqual(secretsIn(copy.text + decodeURIComponent(link + href + lecturer.page.url())), []);
 
   const { page, context, shot } = await open(t, { url: `labs/${new URL(link).hash}`, viewport: DESK });
   await page.getByLabel("Your name").fill("Ada");
   await page.getByText("This assignment is worth 21.5 points.").waitFor();
   await page.getByText("Restarts: 6 points, with 1 hidden scenario").waitFor();
+  assert.equal(await page.getByText("own copy").count(), 0);
   await shot("assignment-student");
   const editor = await context.newPage();
   await editor.goto(await page.getByRole("link", { name: /^Program:/ }).evaluate((link) => link.href));

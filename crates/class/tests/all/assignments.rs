@@ -245,7 +245,7 @@ fn parts_earn_the_same_points_on_any_number_of_threads_and_run_by_run() {
 #[test]
 fn heavy_a_program_that_is_not_proved_wrong_keeps_its_points_with_a_warning() {
     // Only the hunt adds 1, and that starts a flood of timers.
-    let flood = "if (amount === 1) every(\"flood\", 1, () => { for (let i = 0; i < 9000; i++); });";
+    let flood = "if (amount === 1) setInterval(() => { for (let i = 0; i < 9000; i++); }, 1);";
     let solution = Problem::named("counter").unwrap().solution;
     let source = solution.replace("(call, amount) => {", &format!("(call, amount) => {{ {flood}"));
 
@@ -275,8 +275,11 @@ fn a_plain_program_is_matched_by_its_mark_or_its_name_and_never_guessed() {
     assert!(read("draft.js", "let a;").ends_with("Name it abd.js or raft.js"));
     assert!(read("raft-abd.js", "let a;").starts_with("does not say"));
 
-    let utf_16: Vec<u8> = "\u{feff}// é\r\n".encode_utf16().flat_map(u16::to_le_bytes).collect();
-    for bytes in [&utf_16[..], b"// \xe9\r\n"] {
-        assert_eq!(grader.read_work("abd.js", bytes).unwrap().answers["program abd"][0].trim(), "// é");
+    let utf_16: Vec<u8> = "\u{feff}let zähler;\r\n".encode_utf16().flat_map(u16::to_le_bytes).collect();
+    for bytes in [&utf_16[..], b"let z\xe4hler;\r\n"] {
+        assert_eq!(
+            grader.read_work("abd.js", bytes).unwrap().answers["program abd"][0].trim(),
+            "let zähler;"
+        );
     }
 }

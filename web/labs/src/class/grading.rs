@@ -147,7 +147,7 @@ fn parts(grader: &Grader, table: &Table, (row, item): (usize, usize)) -> Option<
         <section class="chapter" aria-label="Parts">
             <h2>{ format!("{}: {}", table.grades.label(row), grader.items.get(item)?.title) }</h2>
             <ul class="assigned">{ for score.parts.iter().map(part) }</ul>
-            <p>{ link }</p>
+            <div class="row">{ link }</div>
         </section>
     })
 }

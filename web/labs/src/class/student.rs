@@ -22,6 +22,8 @@ use crate::course::summary_of;
 use crate::progress::Progress;
 
 const KEPT: &str = "lightcone.homework.answers";
+const OWN_COPY: &str = "You have opened the lecturer's own copy, with hidden cases or solutions. Do not pass it on. \
+    “For lecturers” has the link and the file for students.";
 
 /// The student's name, and their answers by the seed of the exercise.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -99,6 +101,7 @@ pub fn Student(props: &Props) -> Html {
     };
     html! {
         <>
+            <div>{ programs.iter().any(|program| program.has_secrets).then(|| html! { <p class="note">{ OWN_COPY }</p> }) }</div>
             <div>{ for grader.assignment.notes.iter().map(|note| html! { <p class="home-lead">{ note }</p> }) }</div>
             <div>{ (grader.version() > 1).then(|| html! { <p class="home-lead">{ format!("This assignment is worth {}.", in_words(grader.total())) }</p> }) }</div>
             { name_field(&draft, &new_name, &change) }
@@ -233,6 +236,8 @@ struct Program {
     item: Item,
     address: String,
     parts: Vec<PartScore>,
+    /// Whether this is the lecturer's copy, with a solution or hidden cases.
+    has_secrets: bool,
 }
 
 fn programs(grader: &Grader) -> Vec<Program> {
@@ -243,7 +248,11 @@ fn programs(grader: &Grader) -> Vec<Program> {
         } else {
             start_address(problem, code::loaded().iter().find(|entry| entry.is_program())?)
         };
-        Some(Program { item: item.clone(), address, parts: grader.parts(item) })
+
+        let parts = grader.parts(item);
+        let has_hidden = parts.iter().flat_map(|part| &part.report.cases).any(|case| case.is_hidden);
+        let has_secrets = !problem.is_of_course() && (has_hidden || !problem.solution.is_empty());
+        Some(Program { item: item.clone(), address, parts, has_secrets })
     };
     grader.items.iter().filter_map(program).collect()
 }
@@ -257,7 +266,7 @@ fn part(PartScore { possible, report, .. }: &PartScore) -> Html {
     html! { <li>{ format!("{}: {}{hidden}", report.name, in_words(*possible)) }</li> }
 }
 
-fn programming(grader: &Grader, Program { item, address, parts }: &Program, work: &HandIn) -> Html {
+fn programming(grader: &Grader, Program { item, address, parts, .. }: &Program, work: &HandIn) -> Html {
     let state = match grader.source(item, work) {
         Some(source) => format!(
             "Your program has {} lines, and goes into the hand-in. Test it there with “Check”.",
