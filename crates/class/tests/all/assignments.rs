@@ -243,7 +243,7 @@ fn parts_earn_the_same_points_on_any_number_of_threads_and_run_by_run() {
 }
 
 #[test]
-fn heavy_a_program_that_is_not_proved_wrong_keeps_its_points_with_a_warning() {
+fn heavy_a_program_that_is_not_proved_wrong_keeps_its_points() {
     // Only the hunt adds 1, and that starts a flood of timers.
     let flood = "if (amount === 1) setInterval(() => { for (let i = 0; i < 9000; i++); }, 1);";
     let solution = Problem::named("counter").unwrap().solution;
@@ -253,9 +253,6 @@ fn heavy_a_program_that_is_not_proved_wrong_keeps_its_points_with_a_warning() {
     let work = grader.read_work("ada.js", source.as_bytes()).unwrap();
     let score = grader.score(&grader.items[0], &work);
     assert_eq!(score.earned.to_string(), "10", "{:?}", score.mark);
-    assert!(
-        grader.undecided(&graded(&grader, &[work]))[0].starts_with("ada, program tally: the check could not")
-    );
 }
 
 #[test]

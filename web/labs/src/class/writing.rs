@@ -78,6 +78,8 @@ pub fn Writing(props: &Props) -> Html {
             format!("{}\nlab {}{files}", head.trim_end(), dom::written(&event))
         })
     };
+    // Files make a long text, which must not push the note on who may get it out of view.
+    let most_rows = if Homework::carries_files(&text) { 9 } else { 20 };
     let read = Homework::read(&text);
     let homework = read.as_ref().ok();
     html! {
@@ -85,7 +87,7 @@ pub fn Writing(props: &Props) -> Html {
             <p class="alert" role="status" hidden={!props.has_files}>{ "To grade what you opened, open its assignment too. That is a text file which begins with the line “assignment 1” or “assignment 2”." }</p>
             <p class="home-lead">{ "An assignment is a short text that names labs and exercises. The exercises are lamport, vector, concurrent, cut and linearizable, with a size from 3 to 8." }{ format!(" A line such as “program abd” asks for a protocol in JavaScript: {}.", NAMES.join(", ")) }</p>
             <p class="home-lead">{ "After the first line “assignment 2”, an item can have points, as in “program abd points 20”. To assign a programming exercise of your own, add its folder or drop it here." }</p>
-            <textarea aria-label="Assignment" rows={(text.lines().count() + 1).clamp(7, 20).to_string()} spellcheck="false" value={(*text).clone()} {oninput} />
+            <textarea aria-label="Assignment" rows={(text.lines().count() + 1).clamp(7, most_rows).to_string()} spellcheck="false" value={(*text).clone()} {oninput} />
             <div role="status" hidden={!is_unsaved}>{ is_unsaved.then(|| html! { <p class="alert">{ "This browser does not keep your text. Save it as a file." }</p> }) }</div>
             <div role="status">{ read.as_ref().err().map(|bad| html! { <p class="alert">{ bad.to_string() }</p> }) }</div>
             <div class="row">
