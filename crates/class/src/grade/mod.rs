@@ -130,14 +130,10 @@ impl Grader {
             seed: 1,
         };
 
-        let problem_of = |id: &str| {
-            let name = id.strip_prefix(PROGRAM)?;
-            homework.own.iter().find(|own| own.name == name).cloned().or_else(|| Problem::named(name))
-        };
-        for (part, points) in homework.assignment.parts.iter().zip(homework.points) {
+        for (part, &points) in homework.assignment.parts.iter().zip(&homework.points) {
             match part {
                 Part::Exercise(practice) => grader.add_exercise(*practice, points),
-                Part::Lab(id) => match problem_of(id) {
+                Part::Lab(id) => match homework.problem(id) {
                     Some(problem) => grader.add_program(problem, points),
                     None => grader.add_lab(id, points)?,
                 },

@@ -51,6 +51,18 @@ impl Homework {
         Ok(())
     }
 
+    /// The assigned programming exercises.
+    pub fn problems(&self) -> Vec<Problem> {
+        let problem = |part: &Part| if let Part::Lab(id) = part { self.problem(id) } else { None };
+        self.assignment.parts.iter().filter_map(problem).collect()
+    }
+
+    /// The programming exercise that a [`Part::Lab`] with this id stands for.
+    pub(crate) fn problem(&self, id: &str) -> Option<Problem> {
+        let name = id.strip_prefix(PROGRAM)?;
+        self.own.iter().find(|own| own.name == name).cloned().or_else(|| Problem::named(name))
+    }
+
     pub fn has_programs(&self) -> bool {
         self.assignment.parts.iter().any(|part| matches!(part, Part::Lab(id) if id.starts_with(PROGRAM)))
     }

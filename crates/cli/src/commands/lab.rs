@@ -1,7 +1,7 @@
 //! `lightcone lab`
 
 pub(super) mod assets;
-mod assign;
+pub(super) mod assign;
 mod cards;
 mod figures;
 mod grade;

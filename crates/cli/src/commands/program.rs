@@ -11,6 +11,7 @@ use lightcone_class::program::{CHECK_WORK, Check, FILES, NAMES, Outcome, Problem
 use lightcone_sim::program;
 use lightcone_sim::registry::ProtocolEntry;
 
+use super::lab::assign::read_homework;
 use crate::failure::{Code, Failure};
 use crate::{Streams, log, source};
 
@@ -20,12 +21,12 @@ pub(crate) enum ProgramCommand {
     List,
     /// Print an exercise's task and hints as comments, and the program to start from.
     Start {
-        /// The exercise's name, or the folder of one of your own.
+        /// The exercise's name, its folder, or the file of its assignment. Of several there, `week4.txt:NAME` chooses one.
         exercise: String,
     },
     /// Test a program in an exercise's scenarios, and then in a hunt. Exit code 1: it fails.
     Check {
-        /// The exercise's name, or the folder of one of your own.
+        /// The exercise's name, its folder, or the file of its assignment. Of several there, `week4.txt:NAME` chooses one.
         exercise: String,
         file: PathBuf,
         /// The seed of the hunt.
@@ -60,6 +61,13 @@ fn problem(name: &str, entry: &ProtocolEntry) -> Result<Problem, Failure> {
     if let Some(problem) = Problem::named(&name.to_lowercase()) {
         return Ok(problem);
     }
+    if Path::new(name).is_file() {
+        return assigned_problem(name, None, entry);
+    }
+    if let Some((file, wanted)) = name.rsplit_once(':').filter(|(file, _)| Path::new(file).is_file()) {
+        return assigned_problem(file, Some(wanted), entry);
+    }
+
     let folder = Path::new(name);
     if !folder.is_dir() {
         return Failure::bad(format!(
@@ -68,10 +76,23 @@ fn problem(name: &str, entry: &ProtocolEntry) -> Result<Problem, Failure> {
         ));
     }
     let [task, rules, start, solution] = FILES.map(|file| read(&folder.join(file)));
-    let short = folder.file_name().unwrap_or_default().to_string_lossy();
+    let absolute = std::path::absolute(folder)?;
+    let short = absolute.file_name().unwrap_or_default().to_string_lossy();
     Problem::read(&short, [&task?, &rules?, &start?, &solution?])
         .and_then(|problem| problem.validate(entry).map(|()| problem))
         .or_else(|why| Failure::bad(format!("{name}/{why}")))
+}
+
+fn assigned_problem(file: &str, wanted: Option<&str>, entry: &ProtocolEntry) -> Result<Problem, Failure> {
+    let mut problems = read_homework(&[*entry], Path::new(file))?.problems();
+    let choices: Vec<String> = problems.iter().map(|problem| format!("{file}:{}", problem.name)).collect();
+    problems.retain(|problem| wanted.is_none_or(|name| name.eq_ignore_ascii_case(&problem.name)));
+
+    match problems.len() {
+        1 => Ok(problems.remove(0)),
+        _ if choices.is_empty() => Failure::bad(format!("{file} assigns no programming exercise")),
+        _ => Failure::bad(format!("choose an exercise of the assignment: {}", choices.join(" or "))),
+    }
 }
 
 pub(super) fn run(
@@ -100,8 +121,20 @@ pub(super) fn run(
         }
         ProgramCommand::Check { exercise, file, seed, times, json } => {
             let problem = problem(exercise, entry)?;
+            let source = read(file)?;
+            let [_, rules, ..] = problem.files_for_students();
+            for warning in lightcone_protocols::own::warnings(&source, &rules) {
+                writeln!(
+                    streams.err,
+                    "Warning: {}: line {}: {}",
+                    file.display(),
+                    warning.line,
+                    warning.text
+                )?;
+            }
+
             let budget = CHECK_WORK * u64::from(*times);
-            let mut check = Check::new(&problem, &read(file)?, entry, *seed, budget).through_all();
+            let mut check = Check::new(&problem, &source, entry, *seed, budget).through_all();
             let outcome = check.finish_on(cores());
             let has_passed = matches!(outcome, Outcome::Passed(_));
 

@@ -60,15 +60,15 @@ fn a_program_is_known_by_its_ending_or_its_first_line() {
 
 #[test]
 fn a_lecturers_new_exercise_is_checked_in_parts() {
-    let beside = TempFile::new("author", "");
-    let folder = format!("{}-tickets", beside.path());
+    let course = concat!(env!("CARGO_TARGET_TMPDIR"), "/new-exercise");
+    let _ = std::fs::remove_dir_all(course);
+    let folder = format!("{course}/tickets");
     printed(&["program", "new", &folder]);
     assert!(lightcone(&["program", "new", &folder]).err.contains("nothing was written"));
 
     let solution = std::fs::read_to_string(format!("{folder}/solution.js")).unwrap();
     let file = TempFile::new("forgets.js", &solution.replace("durable", ""));
     let checked = lightcone(&["program", "check", &folder, file.path(), "--json"]);
-    std::fs::remove_dir_all(folder).unwrap();
 
     let result: serde_json::Value = serde_json::from_str(&checked.out).unwrap();
     assert_eq!((checked.code, &result["points"], &result["possible"]), (1, &4.into(), &10.into()));
@@ -78,6 +78,18 @@ fn a_lecturers_new_exercise_is_checked_in_parts() {
     assert_eq!(result["parts"][1]["cases"][0], hidden);
     let link = result["parts"][2]["cases"][0]["link"].as_str().unwrap();
     assert!(lightcone(&["run", link]).out.contains("no number is given twice"));
+
+    let assignment = format!("{course}/week.txt");
+    std::fs::write(&assignment, "assignment 2\ntitle Week 4\nprogram tickets\nprogram abd\n").unwrap();
+    let copy = TempFile::new("students.txt", &printed(&["lab", "assign", &assignment, "-o", "-"]));
+    assert!(lightcone(&["program", "start", copy.path()]).err.contains("students.txt:tickets or"));
+
+    let typo = TempFile::new("typo.js", &solution.replace("disk.count *", "disk.cuont *"));
+    let checked = lightcone(&["program", "check", &format!("{}:tickets", copy.path()), typo.path()]);
+    assert!(
+        checked.err.starts_with("Warning: ") && checked.err.contains("only grading tries: 1"),
+        "{checked:?}"
+    );
 }
 
 #[test]

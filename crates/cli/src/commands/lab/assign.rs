@@ -48,7 +48,7 @@ pub(super) fn run(
 }
 
 /// Reads an assignment, and the folders of its own exercises beside it.
-pub(super) fn read_homework(registry: &[ProtocolEntry], path: &Path) -> Result<Homework, Failure> {
+pub(crate) fn read_homework(registry: &[ProtocolEntry], path: &Path) -> Result<Homework, Failure> {
     let bad = |why: String| Failure::BadInput(format!("{}: {why}", path.display()));
     let text = read_text(path).map_err(Failure::BadInput)?;
     let homework = Homework::read_with(&text, |name| read_folder(&path.with_file_name(name)))

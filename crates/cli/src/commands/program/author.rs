@@ -19,8 +19,11 @@ const TEMPLATE: [&str; 4] = [
 ];
 
 pub(super) fn new(folder: &Path, out: &mut dyn Write) -> Result<(), Failure> {
-    let name = folder.file_name().unwrap_or_default().to_string_lossy().to_lowercase();
-    if NAMES.contains(&name.as_str()) {
+    let name = folder.file_name().unwrap_or_default().to_string_lossy();
+    if !name.chars().all(|c| matches!(c, 'a'..='z' | '0'..='9' | '-' | '_')) {
+        return Failure::bad(format!("an assignment cannot name `{name}`. Use a to z, digits, `-` and `_`"));
+    }
+    if NAMES.contains(&&*name) {
         return Failure::bad(format!("the course has an exercise `{name}`. Choose another name"));
     }
     let paths = FILES.map(|file| folder.join(file));
