@@ -42,7 +42,8 @@ test("a wrong text keeps the last run, names its line, and survives a reload", a
   await drawn(page, "Copy");
   const start = await program(page);
   await field(page).press("Control+End");
-  await page.keyboard.type("if (true) {\nnote(new Date());\n}");
+  // The editor closes the brace.
+  await page.keyboard.type("if (true) {\nnote(new Date());");
   const typed = `${start}if (true) {\n  note(new Date());\n}`;
   await page.getByText(/Not run: line 14: `new Date` is not supported/).waitFor();
   assert.match(await page.locator(".code-wrong").innerText(), /new Date/);
@@ -75,7 +76,8 @@ test("a student fails an exercise, solves it, and is graded", async (t) => {
   await editor.getByText("Before your last change").waitFor();
   await editor.getByRole("button", { name: "Check", exact: true }).click();
   await editor.getByText(/^Passed\. .* no proof/).waitFor({ timeout: 180_000 });
-  await editor.getByRole("button", { name: "Try harder" }).waitFor();
+  await editor.getByRole("button", { name: "Try harder" }).click();
+  await editor.getByRole("button", { name: "Cancel" }).click();
 
   await page.bringToFront();
   await page.getByText("goes into the hand-in").waitFor();
@@ -113,7 +115,7 @@ test("a fresh protocol leaves the kept programs alone, and even a wrong one open
   const { page, context } = await open(t, { url: "#own", viewport: DESK });
   await page.evaluate((text) => localStorage.setItem("lightcone.program.", text), saying("Monday"));
   const start = await program(page);
-  await append(page, "(");
+  await append(page, "note(");
 
   const later = await context.newPage();
   await later.goto(new URL("#own", page.url()).href);
@@ -121,7 +123,7 @@ test("a fresh protocol leaves the kept programs alone, and even a wrong one open
   await openKept(later, "Monday");
   await hasProgram(later, saying("Monday"));
   await openKept(later, "");
-  await hasProgram(later, `${start}(`);
+  await hasProgram(later, `${start}note(`);
   await later.getByText(/^Not run/).waitFor();
 
   await append(later, "1);");

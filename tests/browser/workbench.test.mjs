@@ -109,7 +109,7 @@ why = "The till starts with 100."
 test("a lecturer's exercise comes back after a reload, from the list and from a file", async (t) => {
   const start = read("counter/start.js");
   const params = { source: start, rules: read("counter/rules.js"), exercise: { name: "till", task: TASK, start } };
-  const query = Object.entries(params).map(([name, value]) => `params.${name}=${encodeURIComponent(JSON.stringify(value))}`);
+  const query = Object.entries(params).map(([name, value]) => `p.${name}=${encodeURIComponent(JSON.stringify(value))}`);
   const { page, context } = await open(t, { url: `#own?${query.join("&")}`, ...DESK });
   const title = (page) => page.getByRole("heading", { name: "A <b>till</b>" });
   await tab(page, "Task").click();

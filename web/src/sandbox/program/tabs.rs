@@ -44,14 +44,14 @@ pub struct Tabs {
     pub show: Callback<Tab>,
 }
 
-/// A link to a particular run opens at that run. An exercise opens at its task.
-fn first_tab(work: &Work, problem: Option<&Problem>) -> Tab {
+/// A link to a particular run opens at that run. An exercise opens at its task. A lab's reader has asked for the program.
+fn first_tab(actions: &Actions, work: &Work, problem: Option<&Problem>) -> Tab {
     let source = program::source(&work.scenario).unwrap_or_default();
     let usual = problem.zip(protocol(program::NAME)).map(|(problem, entry)| problem.scenario(entry, source));
     match usual {
         _ if work.playing => Tab::Run,
         Some(usual) if is_same_run(&usual, &work.scenario) => Tab::Task,
-        None if work.scenario.script.is_empty() => Tab::Program,
+        None if actions.offer.is_hosted || work.scenario.script.is_empty() => Tab::Program,
         _ => Tab::Run,
     }
 }
@@ -65,7 +65,7 @@ pub fn use_tabs(
     has_failing_run: bool,
 ) -> Tabs {
     let render = use_force_update();
-    let chosen = use_memo(work.number, |_| Cell::new(first_tab(work, problem)));
+    let chosen = use_memo(work.number, |_| Cell::new(first_tab(actions, work, problem)));
     let has_run = |tab| tab == Tab::Run || (tab == Tab::Checks && has_failing_run);
 
     // Play, Panels and View act on the run, so they bring it into sight.
