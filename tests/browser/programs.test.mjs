@@ -221,5 +221,6 @@ test("an endless run stops with its cause, and the mended program runs", async (
   await page.locator(".program-report .wrong", { hasText: "No verdict" }).waitFor();
   await shot("program-endless");
   await setProgram(page, saying("Mended"));
+  await tab(page, "Run").click();
   await drawn(page, "Mended");
 });
