@@ -91,6 +91,13 @@ for (const colorScheme of ["light", "dark"]) {
   });
 }
 
+test("the help of a completion stays in sight at the editor's lower right corner", async (t) => {
+  const { page, keyboard } = await editing(t, "\n".repeat(80) + " ".repeat(55));
+  await keyboard.type("se");
+  await page.getByText(/Not run: line 81/).waitFor();
+  await inSight(page, page.locator(".code-help", { hasText: "Sends a copy" }));
+});
+
 test("the page's keys rest while one types, but it hears Ctrl+Enter and Ctrl+S", async (t) => {
   const { page, keyboard } = await editing(t, "// ");
   await keyboard.type("k l v ? s / 2 u c");
@@ -137,9 +144,9 @@ test("a lit line far down scrolls into sight, and 28 lines fit in 560 px", async
   assert.ok((await line.boundingBox()).height * 28 <= 560);
 });
 
-test("a frame has the editor, also if it is sandboxed", async (t) => {
+test("the page has the editor in a frame, also if that is sandboxed", async (t) => {
   const around = (attribute) => (lightcone) =>
-    `<!DOCTYPE html><iframe ${attribute} width="1200" height="600" src="${lightcone}?embed&rule#own"></iframe>`;
+    `<!DOCTYPE html><iframe ${attribute} width="1200" height="600" src="${lightcone}#own?view.rule=true"></iframe>`;
   const pages = { "usual.html": around(""), "sandboxed.html": around('sandbox="allow-scripts"') };
   const site = await elsewhere(t, pages);
 

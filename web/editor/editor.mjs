@@ -58,7 +58,7 @@ const EDITING = [
   indentOnInput(),
   bracketMatching(),
   closeBrackets(),
-  autocompletion({ icons: false }),
+  autocompletion({ icons: false, positionInfo: () => ({}) }),
   // The box around the editor cuts off whatever sticks out.
   tooltips({ position: "absolute", tooltipSpace: (view) => view.dom.getBoundingClientRect() }),
   search({ top: true }),
@@ -140,5 +140,16 @@ export function mount(host, reference) {
     }
   }
 
-  return { show, destroy: () => view.destroy() };
+  // A message under the editor takes some of its height, and must not hide the line that is being typed.
+  const resizing = new ResizeObserver(() => {
+    if (view.hasFocus) view.dispatch({ scrollIntoView: true });
+  });
+  resizing.observe(host);
+
+  function destroy() {
+    resizing.disconnect();
+    view.destroy();
+  }
+
+  return { show, destroy };
 }

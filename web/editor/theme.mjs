@@ -32,9 +32,10 @@ const parts = EditorView.theme({
   ".cm-lintRange-warning": { background: "none", textDecoration: "underline wavy var(--warning)", textDecorationSkipInk: "none" },
 
   ".cm-tooltip": { border: BORDER, borderRadius: "5px", background: "var(--surface)" },
-  ".cm-tooltip.cm-tooltip-autocomplete > ul": { minWidth: "11em", fontFamily: "var(--code-font)" },
+  ".cm-tooltip.cm-tooltip-autocomplete > ul": { width: "min(26em, 80vw)", fontFamily: "var(--code-font)" },
   ".cm-tooltip-autocomplete ul li[aria-selected]": { background: "var(--accent)", color: "var(--surface)" },
-  ".cm-tooltip.cm-completionInfo": { padding: "0" },
+  // The help stands under the list. Beside it, a narrow editor has no room.
+  ".cm-tooltip.cm-completionInfo": { position: "static", width: "min(26em, 80vw)", padding: "0", borderWidth: "1px 0 0", borderRadius: "0 0 5px 5px" },
   ".code-help, .cm-diagnostic": { maxWidth: "30em", padding: "4px 8px" },
   p: { margin: "2px 0" },
   code: { fontFamily: "var(--code-font)", fontWeight: "600" },
