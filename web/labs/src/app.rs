@@ -14,6 +14,7 @@ use yew::prelude::*;
 
 use crate::class;
 use crate::course::{LoadedLab, summary_of};
+use crate::end;
 use crate::home::{Home, short};
 use crate::lab::fetched::Fetching;
 use crate::lab::page::Page;
@@ -26,7 +27,12 @@ use crate::source::{self, Opening, Refused, describe_refusal};
 #[component]
 pub fn App() -> Html {
     let (place, has_navigated) = use_place();
-    use_effect_with((*place).clone(), origin::remember);
+    let previous = use_mut_ref(|| Place::Home);
+    // Not an effect: the page that renders next reads what this stores.
+    use_memo((*place).clone(), |place| {
+        origin::remember(place);
+        short::follow(&previous.replace(place.clone()), place);
+    });
     let progress = use_progress();
     let opened = use_state(source::recall);
     let refused = use_state_eq(|| None::<Refused>);
@@ -46,7 +52,7 @@ pub fn App() -> Html {
         let refused = refused.setter();
         Callback::from(move |_: MouseEvent| refused.set(None))
     };
-    let shown = match &*place {
+    let shown = end::page(&place, &progress).unwrap_or_else(|| match &*place {
         Place::Lab { id, .. } if id == class::ROUTE => class::homework(progress),
         Place::Lab { id, .. } if id.starts_with(class::PROGRAM) => class::program(id),
         Place::Lab { id, .. } if id == short::ROUTE => short::page(&progress),
@@ -69,7 +75,7 @@ pub fn App() -> Html {
                 html! { <Home key="home" {progress} strange={id.clone()} {open} /> }
             }
         },
-    };
+    });
     html! {
         <div class={classes!("labs", shade, size)} ondragover={Callback::from(|event: DragEvent| event.prevent_default())} {ondrop}>
             <div class="alerts" role="alert">{ refused.as_ref().map(|refused| alert(refused, dismiss)) }</div>

@@ -9,6 +9,7 @@ pub mod app;
 mod appearance;
 pub mod class;
 pub mod course;
+mod end;
 pub mod home;
 pub mod lab;
 pub mod lectures;
@@ -18,6 +19,7 @@ pub mod progress;
 pub mod progress_file;
 pub mod slide;
 pub mod source;
+mod standing;
 mod viewport;
 pub mod way;
 

@@ -19,13 +19,10 @@ pub fn remember(place: &Place) {
         Place::Lab { id, .. } if lectures::is_route(id) => {
             keep::set(KEPT, lectures::outline_of(id).as_deref().unwrap_or("#"));
         }
-        Place::Lab { id, .. } if id == short::ROUTE => {
-            keep::set(KEPT, &place.fragment());
-            short::set_followed(true);
-        }
-        // A reader who takes another lab from the full list has left the short course.
-        Place::Lab { id, .. } if short::place_of(id).is_none() && keep::get(KEPT).as_deref() == Some("#") => {
-            short::set_followed(false)
+        Place::Lab { id, .. } if id == short::ROUTE => keep::set(KEPT, &place.fragment()),
+        // A fresh tab has no origin, but its reader may be in the middle of the short course.
+        Place::Lab { id, .. } if short::place_of(id).is_some() && keep::get(KEPT).is_none() => {
+            keep::set(KEPT, &format!("#{}", short::ROUTE));
         }
         Place::Lab { .. } => {}
     }

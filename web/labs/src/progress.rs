@@ -46,6 +46,10 @@ pub struct Done {
     /// The day on which each step's question is due for review, in days since 1970.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     again: BTreeMap<usize, u32>,
+    /// The missed questions that the reader got right when asked again, each with its day in `again`. A later miss has a
+    /// later day, and so is not corrected. Kept apart from `answers`, which homework counts.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    corrected: BTreeMap<usize, u32>,
     /// The outstanding questions and tasks of visited steps. Progress stored without this field has none, so its
     /// finished labs stay finished.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
@@ -71,6 +75,8 @@ pub enum ProgressAction {
     See(Rc<str>, usize, Vec<Ask>),
     /// Answered the step's question. The flag is whether the answer is right.
     Answer(Rc<str>, usize, String, bool),
+    /// Got a missed question right at the first try, when it was asked again.
+    Correct(Rc<str>, usize),
     Solve(Rc<str>, usize),
     /// Attempted the step's task with these edits, as JSON. The flag is whether they solve it.
     Edit(Rc<str>, usize, String, bool),
@@ -138,6 +144,15 @@ impl Done {
         self.again.iter().filter(move |&(_, &day)| day <= today).map(|(&step, _)| step)
     }
 
+    /// Whether the first answer to a step's question was wrong, and has not been corrected.
+    pub fn is_missed(&self, step: usize) -> bool {
+        self.again.get(&step) > self.corrected.get(&step)
+    }
+
+    pub fn right_answers(&self) -> usize {
+        self.answers.keys().filter(|&&step| !self.is_missed(step)).count()
+    }
+
     /// The answers that were given to the question of a step since it was last asked.
     pub fn answers(&self, step: usize, today: u32) -> &[String] {
         self.answers.get(&step).filter(|_| !self.is_due(step, today)).map_or(&[], Vec::as_slice)
@@ -154,7 +169,7 @@ impl Done {
     }
 
     /// Records an answer. Only the first answer affects the review date, since later ones follow feedback.
-    fn answer(&mut self, step: usize, answer: String, is_right: bool, today: u32) {
+    pub(crate) fn answer(&mut self, step: usize, answer: String, is_right: bool, today: u32) {
         if self.is_due(step, today) {
             self.answers.remove(&step);
         }
@@ -191,6 +206,10 @@ impl Done {
             }
         }
         self.solved.extend(&other.solved);
+        for (&step, &theirs) in &other.corrected {
+            let ours = self.corrected.entry(step).or_default();
+            *ours = theirs.max(*ours);
+        }
         for (&step, theirs) in &other.answers {
             if self.round(step) > other.round(step) {
                 continue;
@@ -286,6 +305,11 @@ impl Progress {
             }
             ProgressAction::Answer(id, step, answer, is_right) => {
                 progress.done(&id).answer(step, answer, is_right, today)
+            }
+            ProgressAction::Correct(id, step) => {
+                if let Some(&day) = self.of(&id).again.get(&step) {
+                    progress.done(&id).corrected.insert(step, day);
+                }
             }
             ProgressAction::Solve(id, step) => {
                 let done = progress.done(&id);

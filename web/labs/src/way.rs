@@ -1,10 +1,69 @@
 //! Course navigation: where to start or resume, the next lab, and the questions due for review.
 
-use lightcone_labs::{SHORT_COURSE, Summary, course};
+use lightcone_labs::{CHAPTERS, SHORT_COURSE, Summary, course};
+use lightcone_web::routes::lab::place::Place;
 
 use crate::course::summary_of;
 use crate::home::short;
 use crate::progress::{Done, Progress};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Course {
+    Short,
+    Whole,
+}
+
+/// A chapter, or a part of the short course.
+pub struct Part {
+    pub title: &'static str,
+    pub labs: Vec<&'static Summary>,
+}
+
+impl Course {
+    /// The course in which the reader takes this lab.
+    pub fn of(id: &str) -> Course {
+        if short::place_of(id).is_some() { Course::Short } else { Course::Whole }
+    }
+
+    /// The course of the lab that the reader visited last.
+    pub fn current(progress: &Progress) -> Course {
+        progress.last().map_or(Course::Whole, |(id, _)| Course::of(id))
+    }
+
+    pub fn labs(self) -> Vec<&'static Summary> {
+        match self {
+            Course::Short => SHORT_COURSE.into_iter().filter_map(summary_of).collect(),
+            Course::Whole => course().iter().collect(),
+        }
+    }
+
+    pub fn has(self, id: &str) -> bool {
+        self.labs().iter().any(|lab| lab.id == id)
+    }
+
+    pub fn parts(self) -> Vec<Part> {
+        let labs = self.labs();
+        let chapter =
+            |title| Part { title, labs: course().iter().filter(|lab| lab.chapter == title).collect() };
+        match self {
+            Course::Short => {
+                short::PARTS.map(|(title, places)| Part { title, labs: labs[places].to_vec() }).into()
+            }
+            Course::Whole => CHAPTERS.map(chapter).into(),
+        }
+    }
+
+    pub fn end_route(self) -> &'static str {
+        match self {
+            Course::Short => "course/end",
+            Course::Whole => "end",
+        }
+    }
+
+    pub fn end(self) -> Place {
+        Place::Lab { id: self.end_route().to_owned(), step: 0 }
+    }
+}
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Onward {
@@ -12,7 +71,7 @@ pub enum Onward {
     /// Resume an unfinished lab at this step.
     Continue(&'static Summary, usize),
     Next(&'static Summary),
-    /// The whole course is finished.
+    /// The course is finished.
     Through,
 }
 
@@ -26,6 +85,11 @@ pub fn resume(lab: &Summary, done: &Done) -> usize {
     (0..steps).find(|step| !done.seen.contains(step)).or_else(|| done.unfinished(steps).next()).unwrap_or(0)
 }
 
+/// The link that resumes a lab.
+pub fn href(lab: &Summary, progress: &Progress) -> String {
+    Place::Lab { id: lab.id.clone(), step: resume(lab, &progress.of(&lab.id)) }.fragment()
+}
+
 pub fn next(id: &str) -> Option<&'static Summary> {
     course().iter().skip_while(|lab| lab.id != id).nth(1)
 }
@@ -35,7 +99,16 @@ pub fn next_for_reader(id: &str) -> Option<&'static Summary> {
     short::place_of(id).map_or_else(|| next(id), |place| summary_of(SHORT_COURSE.get(place + 1)?))
 }
 
-pub fn onward(progress: &Progress) -> Onward {
+/// The place after a lab's last step: the next lab, or the end of the course. A lab from a file leads to the list.
+pub fn after(id: &str) -> Place {
+    match next_for_reader(id) {
+        Some(next) => Place::Lab { id: next.id.clone(), step: 0 },
+        None if Course::Whole.has(id) => Course::of(id).end(),
+        None => Place::Home,
+    }
+}
+
+pub fn onward(progress: &Progress, followed: Course) -> Onward {
     let is_open = |lab: &Summary| !is_through(lab, &progress.of(&lab.id));
     let last = progress.last().and_then(|(id, step)| Some((summary_of(id)?, step)));
     // Imported progress may come from a later release, whose lab has more steps.
@@ -48,8 +121,9 @@ pub fn onward(progress: &Progress) -> Onward {
     }
     if let Some((lab, _)) = last {
         // Search forward from the last lab, then wrap around to skipped labs.
-        let after = course().iter().skip_while(|other| other.id != lab.id);
-        return after.chain(course()).find(|lab| is_open(lab)).map_or(Onward::Through, Onward::Next);
+        let labs = followed.labs();
+        let after = labs.iter().skip_while(|other| other.id != lab.id);
+        return after.chain(&labs).copied().find(|lab| is_open(lab)).map_or(Onward::Through, Onward::Next);
     }
     let begun = course().iter().find(|lab| is_open(lab) && !progress.of(&lab.id).seen.is_empty());
     if let Some(lab) = begun {
@@ -76,7 +150,7 @@ mod tests {
 
     fn at(labs: &str, last: &str) -> Onward {
         let text = format!(r#"{{"labs":{{{labs}}}{last}}}"#);
-        onward(&serde_json::from_str(&text).unwrap())
+        onward(&serde_json::from_str(&text).unwrap(), Course::Whole)
     }
 
     fn progress_after(lab: &Summary, steps: usize) -> String {

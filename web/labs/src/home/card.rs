@@ -1,12 +1,12 @@
 //! A lab's card on the home page.
 
 use lightcone_labs::Summary;
-use lightcone_web::base::icons::{Sign, icon};
 use lightcone_web::routes::lab::place::Place;
 use yew::prelude::*;
 
 use crate::home::thumbnail::Thumbnail;
 use crate::progress::Done;
+use crate::standing::{Standing, score};
 use crate::way::resume;
 
 #[derive(Properties, PartialEq)]
@@ -34,34 +34,27 @@ pub fn Card(props: &Props) -> Html {
             <div class="card-text">
                 <h3><a {href}>{ &lab.title }</a></h3>
                 <p class="card-claim">{ lab.lead() }</p>
-                <p class="card-progress small">
-                    <span class="card-steps">{ steps(&props.done, lab.steps.len()) }</span>
-                    <span class="card-tasks">{ tasks(props) }</span>
-                </p>
+                { progress(lab, &props.done) }
             </div>
         </li>
     }
 }
 
-pub(super) fn steps(done: &Done, steps: usize) -> Html {
+pub(super) fn progress(lab: &Summary, done: &Done) -> Html {
+    let badge = Standing::of(lab, done).badge();
+    html! {
+        <p class="card-progress small">
+            <span class="card-steps">{ badge.unwrap_or_else(|| steps(done, lab.steps.len())) }</span>
+            <span class="card-tasks">{ score(lab, done) }</span>
+        </p>
+    }
+}
+
+fn steps(done: &Done, steps: usize) -> Html {
     let words = match (done.seen.range(..steps).count(), done.unfinished(steps).count()) {
         (0, _) => format!("{steps} steps"),
-        (_, 0) => return html! { <span class="good">{ icon(Sign::Check) }{ "Finished" }</span> },
         (seen, left) if seen == steps => format!("all {steps} steps seen, {left} still to do"),
         (seen, _) => format!("{seen} of {steps} steps seen"),
     };
     html! { <span>{ words }</span> }
-}
-
-fn tasks(props: &Props) -> String {
-    let steps = props.lab.steps.iter().enumerate();
-    let challenges: Vec<usize> = steps.filter(|(_, of)| of.challenge).map(|(step, _)| step).collect();
-    let solved = challenges.iter().filter(|step| props.done.solved.contains(step)).count();
-    let all = challenges.len();
-    let word = if all == 1 { "challenge" } else { "challenges" };
-    match (solved, all) {
-        (_, 0) => String::new(),
-        (0, all) => format!("{all} {word}"),
-        (solved, all) => format!("{solved} of {all} {word} met"),
-    }
 }

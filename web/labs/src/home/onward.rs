@@ -5,18 +5,23 @@ use lightcone_web::base::icons::{Sign, icon};
 use lightcone_web::routes::lab::place::Place;
 use yew::prelude::*;
 
+use crate::home::short;
 use crate::progress::{Progress, today};
-use crate::way::{Onward, due, onward};
+use crate::standing::tally;
+use crate::way::{Course, Onward, due, onward};
 
 /// The maximum number of review questions listed.
 const MOST: usize = 5;
 
 pub fn way(progress: &Progress) -> Html {
-    let (word, verb, lab, step) = match onward(progress) {
+    let course = Course::current(progress);
+    let (word, verb, lab, step) = match onward(progress, course) {
         Onward::Start(lab) => ("Start here", "Start", lab, 0),
         Onward::Continue(lab, step) => ("Where you were", "Continue", lab, step),
         Onward::Next(lab) => ("Next lab", "Start", lab, 0),
-        Onward::Through => return html! { <div class="way">{ again(progress) }</div> },
+        Onward::Through => {
+            return html! { <div class="way">{ ended(course, progress) }{ again(progress) }</div> };
+        }
     };
     let href = to(lab, step);
     let place =
@@ -29,8 +34,31 @@ pub fn way(progress: &Progress) -> Html {
                 <p>{ place.unwrap_or_else(|| lab.lead().to_owned()) }</p>
                 <a class="button strong" {href} aria-label={format!("{verb}: {}", lab.title)}>{ verb }{ icon(Sign::Right) }</a>
             </section>
+            { short::is_followed().then(|| short_course(progress)) }
             { again(progress) }
         </div>
+    }
+}
+
+fn ended(course: Course, progress: &Progress) -> Html {
+    html! {
+        <section class="way-on" aria-label="The end">
+            <p class="way-word">{ "The end" }</p>
+            <h2>{ "What to remember, and where to go next" }</h2>
+            <p>{ tally(&course.labs(), progress) }</p>
+            <a class="button strong" href={course.end().fragment()}>{ "See the summary" }{ icon(Sign::Right) }</a>
+        </section>
+    }
+}
+
+fn short_course(progress: &Progress) -> Html {
+    html! {
+        <section aria-label="Your course">
+            <p class="way-word">{ "Your course" }</p>
+            <h2>{ "The short course" }</h2>
+            <p>{ tally(&Course::Short.labs(), progress) }</p>
+            <a class="button" href="#course">{ "Back to the course" }</a>
+        </section>
     }
 }
 

@@ -62,7 +62,7 @@ pub fn Remembered(props: &Props) -> Html {
     html! {
         <section class="remembered" aria-label="What this browser remembers">
             <h2>{ "What this browser remembers" }</h2>
-            <p class="home-lead">{ "Which steps you have seen, your answers, and which challenges you have solved. A lab gets its tick when you have answered its questions, and done its tasks or looked at their solutions. All this is kept only in this browser. Export it as a file to keep a copy, or to continue in another browser. An import adds to what is here. Your lecture and your homework are kept apart: remove them on their pages." }</p>
+            <p class="home-lead">{ "Which steps you have seen, your answers, and which challenges you have solved. A lab is finished when you have answered its questions, and done its tasks or looked at their solutions. It is solved when every answer is right and you have met its challenges yourself. The " }<a href="#end">{ "summary" }</a>{ " asks the missed questions again. All this is kept only in this browser. Export it as a file to keep a copy, or to continue in another browser. An import adds to what is here. Your lecture and your homework are kept apart: remove them on their pages." }</p>
             <div class="row">
                 <button key="export" type="button" class="button" disabled={progress.lasting().is_empty()} onclick={export}>{ icon(Sign::Save) }<span>{ "Export progress" }</span></button>
                 { importer(progress.dispatcher(), outcome.setter()) }

@@ -10,14 +10,16 @@ use yew::prelude::*;
 
 use crate::course::summary_of;
 use crate::progress::Progress;
-use crate::way::{is_through, resume};
+use crate::standing::{Standing, tally};
+use crate::way::{self, Course, href, is_through};
 
 pub const ROUTE: &str = "course";
-/// The storage key that is set while *Next lab* follows the short course.
+/// The storage key that is "1" while *Next lab* follows the short course. Each tab has its own value, so that another tab cannot
+/// change it. A fresh tab starts with the value in local storage.
 const KEPT: &str = "lightcone.labs.short";
 
 /// The title of each part, and the indices of its labs.
-const PARTS: [(&str, std::ops::Range<usize>); 5] = [
+pub(crate) const PARTS: [(&str, std::ops::Range<usize>); 5] = [
     ("What can go wrong", 0..3),
     ("Time and order", 3..6),
     ("Keeping copies", 6..10),
@@ -25,7 +27,30 @@ const PARTS: [(&str, std::ops::Range<usize>); 5] = [
     ("In production", 14..15),
 ];
 
-pub fn set_followed(is_followed: bool) {
+/// Joins or leaves the short course after a navigation. A look at another lab or page is a side trip: the reader leaves
+/// only by going on from the end of such a lab to its next one.
+pub fn follow(from: &Place, to: &Place) {
+    let Place::Lab { id, .. } = to else { return };
+    if leaves(from, to) {
+        set_followed(false);
+    } else if id == ROUTE || place_of(id).is_some() {
+        set_followed(true);
+    }
+}
+
+fn leaves(from: &Place, to: &Place) -> bool {
+    let Place::Lab { id, step } = from else { return false };
+    let is_last_step = summary_of(id).is_some_and(|lab| step + 1 >= lab.steps.len());
+    is_last_step && !Course::Short.has(id) && way::after(id) == *to
+}
+
+pub(super) fn is_followed() -> bool {
+    let kept = keep::get(KEPT).or_else(|| keep::browser()?.get_item(KEPT).ok()?);
+    kept.as_deref() == Some("1")
+}
+
+fn set_followed(is_followed: bool) {
+    keep::set(KEPT, if is_followed { "1" } else { "0" });
     if let Some(store) = keep::browser() {
         // Without storage, the labs follow each other in the order of their chapters.
         let _ = if is_followed { store.set_item(KEPT, "1") } else { store.remove_item(KEPT) };
@@ -34,26 +59,20 @@ pub fn set_followed(is_followed: bool) {
 
 /// Returns the lab's index in the short course, if the reader follows that.
 pub fn place_of(id: &str) -> Option<usize> {
-    keep::browser()?.get_item(KEPT).ok()??;
-    SHORT_COURSE.iter().position(|lab| *lab == id)
-}
-
-fn href(lab: &Summary, progress: &Progress) -> String {
-    Place::Lab { id: lab.id.clone(), step: resume(lab, &progress.of(&lab.id)) }.fragment()
+    SHORT_COURSE.iter().position(|lab| *lab == id).filter(|_| is_followed())
 }
 
 pub fn page(progress: &Progress) -> Html {
-    let labs = SHORT_COURSE.into_iter().filter_map(summary_of);
-    let open: Vec<_> = labs.filter(|lab| !is_through(lab, &progress.of(&lab.id))).collect();
+    let labs = Course::Short.labs();
+    let open: Vec<_> = labs.iter().copied().filter(|lab| !is_through(lab, &progress.of(&lab.id))).collect();
     let last = open.iter().find(|lab| progress.last().is_some_and(|(id, _)| id == lab.id));
     let next = last.or(open.first()).copied();
-    let (total, finished) = (SHORT_COURSE.len(), SHORT_COURSE.len() - open.len());
     let (to, label) = match next {
         Some(lab) if progress.of(&lab.id).seen.is_empty() => {
             (href(lab, progress), format!("Start: {}", lab.title))
         }
         Some(lab) => (href(lab, progress), format!("Continue: {}", lab.title)),
-        None => ("#".to_owned(), "You have finished the course. See all labs".to_owned()),
+        None => (Course::Short.end().fragment(), "You have finished the course. See its summary".to_owned()),
     };
     html! {
         <div key="short" class="home">
@@ -63,7 +82,7 @@ pub fn page(progress: &Progress) -> Html {
                 <p class="home-lead">{ "Fifteen labs lead from a single message to Paxos, Raft and an outage that feeds itself. You need to know how to program, and nothing else. This browser remembers where you stop." }</p>
                 <div class="row">
                     <a class="button strong" href={to}>{ label }{ icon(Sign::Right) }</a>
-                    <span class="small">{ format!("{finished} of {total} labs finished") }</span>
+                    <span class="small">{ tally(&labs, progress) }</span>
                 </div>
                 { for PARTS.into_iter().map(|(title, places)| html! {
                     <section key={title} aria-label={title}>
@@ -71,7 +90,10 @@ pub fn page(progress: &Progress) -> Html {
                         <ol>{ for places.filter_map(|place| entry(place, next, progress)) }</ol>
                     </section>
                 }) }
-                <a class="button" href="#">{ "All labs" }</a>
+                <div class="row">
+                    <a class="button" href={Course::Short.end().fragment()}>{ "Summary and missed questions" }</a>
+                    <a class="button" href="#">{ "All labs" }</a>
+                </div>
             </main>
         </div>
     }
@@ -81,11 +103,11 @@ fn entry(place: usize, next: Option<&Summary>, progress: &Progress) -> Option<Ht
     let lab = summary_of(SHORT_COURSE.get(place)?)?;
     let done = progress.of(&lab.id);
     Some(html! {
-        <li key={lab.id.clone()} class={is_through(lab, &done).then_some("finished")} aria-current={(next == Some(lab)).then_some("step")}>
+        <li key={lab.id.clone()} class={Standing::of(lab, &done).class()} aria-current={(next == Some(lab)).then_some("step")}>
             <span class="path-number" aria-hidden="true">{ place + 1 }</span>
             <h3><a href={href(lab, progress)}>{ &lab.title }</a></h3>
             <p class="card-claim">{ lab.lead() }</p>
-            <p class="card-steps small">{ super::card::steps(&done, lab.steps.len()) }</p>
+            { super::card::progress(lab, &done) }
         </li>
     })
 }

@@ -34,7 +34,7 @@ pub fn Fetching(props: &Props) -> Html {
     }
 }
 
-fn failed(summary: &Summary, why: &Refused, again: &Callback<()>) -> Html {
+pub(crate) fn failed(summary: &Summary, why: &Refused, again: &Callback<()>) -> Html {
     let (place, why) = match why {
         Refused::Missing(why) => (String::new(), format!("{why}.")),
         bad => describe_refusal(bad),

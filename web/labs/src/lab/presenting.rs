@@ -45,9 +45,8 @@ pub fn use_orders(
                 Order::Step | Order::StepBack
                     if build_up.step == step && build_up.advance(order == Order::Step) => {}
                 Order::Step | Order::Highlight(true) if step + 1 < known.lab.steps.len() => go(step + 1),
-                Order::Step | Order::Highlight(true) => {
-                    way::next_for_reader(&known.id)
-                        .inspect(|next| Place::Lab { id: next.id.clone(), step: 0 }.go());
+                Order::Step | Order::Highlight(true) if way::Course::Whole.has(&known.id) => {
+                    way::after(&known.id).go()
                 }
                 Order::StepBack | Order::Highlight(false) if step > 0 => go(step - 1),
                 Order::ToStart => go(0),

@@ -5,11 +5,10 @@ use lightcone_web::routes::lab::place::Place;
 use yew::prelude::*;
 
 use crate::course::LoadedLab;
-use crate::home::short;
 use crate::lab::build_up::BuildUp;
 use crate::lab::unread::cue;
 use crate::progress::{Ask, Done};
-use crate::way;
+use crate::{standing, way};
 
 /// On a phone, the cue to read on stands in place of the dots.
 pub fn steps(
@@ -54,8 +53,8 @@ pub fn steps(
                 <button key="next" type="button" class={onward} title="The next step (N)" onclick={going(to(step + 1))}>{ "Next" }{ icon(Sign::Right) }</button>
             } else if let Some(next) = way::next_for_reader(&known.id) {
                 <button key="lab" type="button" class={onward} title={format!("The next lab: {} (N)", next.title)} onclick={going(Place::Lab { id: next.id.clone(), step: 0 })}>{ "Next lab" }{ icon(Sign::Right) }</button>
-            } else if short::place_of(&known.id).is_some() {
-                <button key="end" type="button" class={onward} onclick={going(Place::Lab { id: short::ROUTE.to_owned(), step: 0 })}>{ "Finish" }</button>
+            } else if way::Course::Whole.has(&known.id) {
+                <button key="end" type="button" class={onward} onclick={going(way::after(&known.id))}>{ "Finish" }</button>
             } else {
                 <button key="end" type="button" class={onward} onclick={going(Place::Home)}>{ "All labs" }</button>
             }
@@ -66,7 +65,7 @@ pub fn steps(
 pub fn tick(known: &LoadedLab, done: &Done) -> Html {
     let steps = &known.lab.steps;
     if done.unfinished(steps.len()).next().is_none() {
-        return html! { <p class="tick good">{ icon(Sign::Check) }{ "You have finished this lab." }</p> };
+        return standing::result(&known.id, done);
     }
     let one = |step: usize| {
         let verb = match done.open_at(step) {
