@@ -133,6 +133,7 @@ test("with reduced motion, a solved task shows its result at once", async (t) =>
 
 test("one drop in Choose the next message solves a task, and the run goes on", async (t) => {
   const { page, shot } = await lab(t, "net/two-generals/4", OPTIONS);
+  await page.getByRole("button", { name: "Offer all tools" }).click();
   await page.getByRole("switch", { name: "Choose the next message" }).click();
   await page.getByText("Both still attack.").waitFor();
   await shot("choosing");

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use crate::beats::Beat;
 use crate::error::TextError;
 use crate::head::PredictionBlock;
-use crate::lab::Prediction;
+use crate::lab::{Prediction, Selection};
 use crate::scene::Scenes;
 
 /// The way in which a reader answers a question.
@@ -174,6 +174,12 @@ impl Prediction {
             AnswerKind::Number => format!("Answer with a number, in {}.", self.unit()),
             AnswerKind::Value => "Answer with a value.".to_owned(),
         })
+    }
+
+    /// The event or message that a reader points at for the choice with this index.
+    pub(crate) fn mark_of(&self, choice: usize) -> Option<Selection> {
+        let [input] = &self.outcome.answers.inputs.get(choice)?[..] else { return None };
+        input.parse().ok().filter(|_| self.kind().is_pointed())
     }
 
     /// Checks the form of an input, so that a slip does not count as an answer. The error describes the right form.

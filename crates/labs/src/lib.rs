@@ -15,6 +15,7 @@
 
 mod answers;
 mod asides;
+mod audience;
 mod beats;
 mod blocks;
 mod by_protocol;
@@ -39,6 +40,7 @@ mod lessons;
 mod means;
 mod measure;
 mod missing;
+mod mistakes;
 mod panels;
 mod pauses;
 mod place;
@@ -56,6 +58,7 @@ mod single_faults;
 mod strict;
 mod summary;
 mod table;
+mod tools;
 mod world;
 
 pub use answers::AnswerKind;
@@ -86,6 +89,7 @@ pub use scene::{Room, Scene, Scenes};
 pub use search::{find_labs, find_lessons, find_protocols, has_all_words};
 pub use summary::{Outline, Summary};
 pub use table::{Case, Cell, CellQuery, Row, Table};
+pub use tools::Tool;
 pub use world::moment_of;
 
 #[doc(hidden)]

@@ -194,7 +194,7 @@ pub fn paragraphs(prose: &[Block]) -> Vec<String> {
         Block::Quote(blocks) => paragraphs(blocks),
         Block::List { items, .. } => items.iter().flat_map(|item| paragraphs(item)).collect(),
     };
-    prose.iter().flat_map(of).collect()
+    prose.iter().flat_map(of).filter(|text| !text.is_empty()).collect()
 }
 
 pub(crate) fn phrases(block: &Block) -> Vec<&[String]> {

@@ -41,6 +41,8 @@ pub struct Scene {
     /// For an answer or a solution: the moment at which the animation starts.
     pub plays_from: Option<Key>,
     pub select: Option<Selection>,
+    /// Replaces the step's view, such as with the cut that an answer names.
+    pub illustration: Option<String>,
     /// The time range searched for focus subjects.
     pub(crate) span: (Ns, Ns),
 }
@@ -78,7 +80,7 @@ impl Scene {
     /// Draws the illustration that `step` asks for, or else the diagram. Also returns the range of px to show.
     pub fn shapes(&self, step: &Step, room: Room) -> (lightcone_diagram::Scene, (f64, f64)) {
         let view = View { text_px: room.text_px, ..self.view.clone() };
-        let name = step.look.view.as_deref().unwrap_or_default();
+        let name = self.illustration.as_deref().or(step.look.view.as_deref()).unwrap_or_default();
         if let Some(shapes) = illustrate(&*self.run, name, &view, self.playhead, (room.width, room.height)) {
             let whole = (0.0, shapes.width);
             return (shapes, whole);
@@ -158,7 +160,12 @@ impl<'a> Scenes<'a> {
             && let Some(scene) = self.earlier_answer(step).filter(|scene| scene.run.scenario() == scenario)
         {
             let state = own.look.state.clone().or(scene.view.state);
-            return Ok(Scene { view: View { state, order, ..scene.view }, plays_from: None, ..scene });
+            return Ok(Scene {
+                view: View { state, order, ..scene.view },
+                plays_from: None,
+                illustration: None,
+                ..scene
+            });
         }
         let select = look.select.filter(|select| select.is_in(run.trace()));
         let from = look.from.unwrap_or_default();
@@ -191,7 +198,7 @@ impl<'a> Scenes<'a> {
         let focus = Some(around(&*run, within(on, span), look.to.is_some(), playhead.at));
         let state = own.look.state.clone().or_else(|| look.state.clone());
         let view = View { focus, state, order, hide_future: hides_future, ..view_of(&own.look) };
-        Ok(Scene { run, view, playhead, plays_from: None, select, span })
+        Ok(Scene { run, view, playhead, plays_from: None, select, illustration: None, span })
     }
 
     /// Whether a subject means the same in a changed run as in the step's own. The id of an event or a message may have
@@ -217,7 +224,11 @@ impl<'a> Scenes<'a> {
         // The author's view settings apply only to the correct choice's run.
         let is_right = self.right(step).is_ok_and(|right| right.given == choice.given);
         let outcome = self.step(step)?.prediction.as_ref().filter(|_| is_right).map(|it| it.outcome.clone());
-        self.outcome(step, &choice.given, &choice.when, &outcome.unwrap_or_default())
+        let mut scene = self.outcome(step, &choice.given, &choice.when, &outcome.unwrap_or_default())?;
+        if let Predicate::ConsistentCut(cut) = &choice.when {
+            scene.show_cut(cut);
+        }
+        Ok(scene)
     }
 
     /// The scene in which a reader's own script entries reach the goal of a step's task. It adds the subjects of the
@@ -351,6 +362,7 @@ impl<'a> Scenes<'a> {
             playhead: stop,
             plays_from: Some(start).filter(|&start| start < stop),
             select,
+            illustration: None,
             span,
         })
     }

@@ -85,7 +85,9 @@ impl Beat {
         Beat { label, press: 0, presses: 1, content }
     }
 
+    /// The beats hold the lab as an audience reads it: see [`Lab::for_audience`].
     pub fn of_lab(id: &str, lab: &Rc<Lab>, steps: Range<usize>) -> Vec<Beat> {
+        let lab = Rc::new(lab.for_audience());
         let first_step = steps.start;
         let shown = lab.steps.iter().enumerate().take(steps.end).skip(first_step);
         let parts = shown.flat_map(|(step, of)| {

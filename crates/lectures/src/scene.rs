@@ -13,7 +13,7 @@ pub fn scene_document(step: &Step, scene: Scene) -> Document {
     let view = [
         ("scale", step.look.scale.clone().map(Value::from)),
         ("stamps", step.look.clocks.clone().map(Value::from)),
-        ("as", step.look.view.clone().map(Value::from)),
+        ("as", scene.illustration.or_else(|| step.look.view.clone()).map(Value::from)),
         ("focus", scene.view.focus.and_then(|focus| serde_json::to_value(focus).ok())),
         ("order", serde_json::to_value(scene.view.order).ok()),
         ("marked", scene.view.marked.map(|event| Value::from(event.to_string()))),

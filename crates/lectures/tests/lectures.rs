@@ -1,6 +1,10 @@
-use lightcone_labs::{Step, find, read};
+use std::rc::Rc;
+
+use lightcone_diagram::Theme;
+use lightcone_labs::{Step, catalog, find, lessons, read};
+use lightcone_lectures::deck::SlideMaker;
 use lightcone_lectures::handout::{self, Page};
-use lightcone_lectures::{Item, Lecture, course, is_lecture};
+use lightcone_lectures::{Beat, Item, LabBeat, Lecture, course, is_lecture};
 use lightcone_protocols::all;
 
 fn example() -> &'static str {
@@ -196,4 +200,71 @@ fn a_lab_has_a_beat_for_each_press_and_hides_the_answer_from_the_class() {
     let (asked, answered) = (question.scene(all()).unwrap(), answer.scene(all()).unwrap());
     assert!(asked.quiz && !asked.view.contains_key("plays"));
     assert!(answered.playhead == asked.playhead && answered.view.contains_key("plays"));
+}
+
+/// Whether a text has a word for working the page. The list is wider than the rule that removes directions.
+fn speaks_of_the_page(text: &str) -> bool {
+    const WORDS: [&str; 11] = [
+        "click",
+        "press",
+        "tap",
+        "drag",
+        "button",
+        "buttons",
+        "slider",
+        "sliders",
+        "panel",
+        "menu",
+        "arrowhead",
+    ];
+    const PHRASES: [&str; 7] =
+        ["Select ", " select ", "Switch ", "Start again", "Try to break it", "Choose the next", "Try it."];
+    let has_word = text.to_lowercase().split(|it: char| !it.is_alphabetic()).any(|it| WORDS.contains(&it));
+    has_word || PHRASES.iter().any(|phrase| text.contains(phrase))
+}
+
+/// A step's notes hold all the text from which its slides and pages are made.
+#[test]
+fn no_lab_or_lesson_tells_a_class_to_work_the_page() {
+    let mut said = Vec::new();
+    for (id, text) in catalog() {
+        let lab = Rc::new(read(&id, text, all()).expect("a lab"));
+        for beat in Beat::of_lab(&id, &lab, 0..lab.steps.len()) {
+            said.extend(beat.sentence());
+            if beat.in_lab().is_some_and(LabBeat::opens_step) {
+                // Without protocols, no run is computed to mark the right choice.
+                said.extend(beat.notes(&[]));
+            }
+        }
+    }
+    for lesson in lessons() {
+        said.extend([&lesson.point, &lesson.ask, &lesson.answer].map(String::clone));
+        said.extend(lesson.stops.iter().map(|stop| stop.says.clone()));
+    }
+
+    said.retain(|text| speaks_of_the_page(text));
+    assert!(said.is_empty(), "{said:#?}");
+}
+
+#[test]
+fn slides_and_handouts_keep_the_task_and_the_story_without_the_directions() {
+    const STORY: &str = "Users load a page, click twice, and wait.";
+    let text = find("nodes/reading").expect("a lab").replace("This picture is not a drawing.", STORY);
+    let lab = Rc::new(read("reading", &text, all()).expect("a lab"));
+    let summary = lightcone_labs::course().iter().find(|it| it.id == "nodes/reading").expect("its summary");
+    let item = Item::Lab { lab: summary, steps: 0..lab.steps.len() };
+
+    let pages = handout::pages(&item, Some(&lab), all()).expect("a handout");
+    let slides = SlideMaker::new(all(), Theme::Light, None).item(&item, Some(lab.clone())).expect("slides");
+    let printed: Vec<_> = pages.into_iter().flat_map(|page| page.text).collect();
+    let shown: Vec<_> =
+        slides.into_iter().flat_map(|it| [vec![it.title], it.text, it.notes].concat()).collect();
+    for text in [printed.join("\n"), shown.join("\n")] {
+        assert!(text.contains("Task: Lose the echo.\n") && text.contains(STORY), "{text}");
+        assert!(!speaks_of_the_page(&text.replace(STORY, "")), "{text}");
+    }
+
+    for (own, shown) in lab.steps.iter().zip(lab.for_audience().steps) {
+        assert_eq!(own.pauses(), shown.pauses());
+    }
 }

@@ -2,11 +2,13 @@
 
 use std::rc::Rc;
 
-use lightcone_labs::Choice;
+use lightcone_labs::{Choice, Scenes};
+use lightcone_lectures::scene_document;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
 use lightcone_web::routes::lab::stage;
 use lightcone_web::state::actions::Actions;
+use lightcone_web::state::code;
 use yew::prelude::*;
 
 use crate::course::LoadedLab;
@@ -79,11 +81,23 @@ pub fn use_acts(
             sandbox.open_scene(&answer);
         })
     };
+    // The step whose picture shows a wrong answer. The next answer replaces that picture.
+    let mistaken_step = use_mut_ref(|| None);
     let onanswer = {
-        let (id, progress, onreplay) = (known.id.clone(), progress.dispatcher(), onreplay.clone());
-        Callback::from(move |(answer, is_right)| {
-            progress.dispatch(ProgressAction::Answer(id.clone(), step, answer, is_right));
-            if is_asked {
+        let sandbox = sandbox.clone();
+        let known = known.clone();
+        let helped = helped.setter();
+        let progress = progress.dispatcher();
+        let onreplay = onreplay.clone();
+        Callback::from(move |(answer, is_right): (String, bool)| {
+            let mistake = Scenes::new(&known.lab, &code::loaded()).mistake(step, &answer);
+            let was_mistaken = mistaken_step.replace(mistake.is_some().then_some(step)) == Some(step);
+            progress.dispatch(ProgressAction::Answer(known.id.clone(), step, answer, is_right));
+
+            if let Some(scene) = mistake {
+                helped.set(scene.run.scenario() != known.lab.scenario_of(step));
+                sandbox.open_scene(&scene_document(&known.lab.steps[step], scene));
+            } else if is_asked || was_mistaken {
                 onreplay.emit(());
             }
         })

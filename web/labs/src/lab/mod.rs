@@ -21,5 +21,6 @@ pub mod staging;
 mod steps;
 pub mod table;
 mod task;
+mod tools;
 mod unread;
 pub mod verdict;

@@ -32,6 +32,7 @@ use crate::lab::staging::{differs, use_stage};
 use crate::lab::steps::{steps, tick};
 use crate::lab::table::Table;
 use crate::lab::task::Task;
+use crate::lab::tools;
 use crate::lab::unread::Watched;
 use crate::lab::verdict::Verdict;
 use crate::origin;
@@ -113,7 +114,7 @@ pub fn Page(props: &Props) -> Html {
         ProseRenderer::new(&acts.onspot, terms).folding(of).blocks_with(prose, divided)
     };
     html! {
-        <main class={classes!("lab", is_asked.then_some("unanswered"), parts.class(), slide::classes(&player))}>
+        <main data-tools={tools::names(lab, step).filter(|_| shown.is_none())} class={classes!("lab", is_asked.then_some("unanswered"), parts.class(), slide::classes(&player))}>
             <section class="text" aria-label="Text" hidden={shown.is_some()}>
                 <header class="text-top">
                     { origin::links() }
@@ -187,7 +188,7 @@ fn asks(
             </div>
             <div>
                 if let Some(task) = of.task.clone() {
-                    <Task key={format!("task {step}")} {task} terms={terms.goal.clone()} {verdict} shown={helped} solved={done.solved.contains(&step)} onplay={acts.onplay.clone()} onsolution={acts.onsolution.clone()} onagain={acts.onagain.clone()} />
+                    <Task key={format!("task {step}")} {task} tools={known.lab.tools(step)} terms={terms.goal.clone()} {verdict} shown={helped} solved={done.solved.contains(&step)} onplay={acts.onplay.clone()} onsolution={acts.onsolution.clone()} onagain={acts.onagain.clone()} />
                 }
             </div>
         </>

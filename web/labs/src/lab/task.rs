@@ -1,11 +1,12 @@
 //! A step's task: an action to perform, or a challenge with a goal to reach.
 
-use lightcone_labs::{Task as Assignment, TaskKind, Term};
+use lightcone_labs::{Task as Assignment, TaskKind, Term, Tool};
 use lightcone_web::base::hooks::reveal::use_reveal;
 use lightcone_web::base::icons::{Sign, icon};
 use yew::prelude::*;
 
 use crate::lab::prose::{explained, marked};
+use crate::lab::tools::Tools;
 use crate::lab::verdict::Verdict;
 
 #[derive(Properties, PartialEq)]
@@ -13,6 +14,7 @@ pub struct Props {
     pub task: Assignment,
     /// The terms that first appear in the task's goal.
     pub terms: Vec<&'static Term>,
+    pub tools: Option<Vec<&'static Tool>>,
     pub verdict: Verdict,
     pub shown: bool,
     /// Whether the reader has ever solved this task.
@@ -44,6 +46,9 @@ pub fn Task(props: &Props) -> Html {
         <section class="ask task" aria-label={label}>
             <h3>{ title }</h3>
             <p class="question">{ explained(&task.goal, &props.terms) }</p>
+            if let Some(tools) = props.tools.clone() {
+                <Tools {tools} has_directions={task.kind == TaskKind::Challenge} />
+            }
             <div ref={feedback} class="feedback">
                 <p class={classes!("verdict", sort(&props.verdict))} role="status" data-verdict={sort(&props.verdict)}>{ sign(&props.verdict) }<span>{ words(props) }</span></p>
                 { missing(&props.verdict) }

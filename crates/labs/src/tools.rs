@@ -1,0 +1,98 @@
+//! Chooses the tools that a task offers.
+
+use lightcone_sim::scenario::Action;
+
+use crate::lab::{Lab, Task};
+use crate::predicate::Predicate;
+use crate::prose::paragraphs;
+
+/// A way in which the reader changes a run.
+#[derive(Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Tool {
+    pub name: &'static str,
+    /// The label of its button below the diagram.
+    pub button: Option<&'static str>,
+    /// Directions to a tool that has no such button.
+    pub directions: Option<&'static str>,
+    /// The kinds of script entry that it writes.
+    pub kinds: &'static [&'static str],
+}
+
+const fn button(name: &'static str, label: &'static str, kinds: &'static [&'static str]) -> Tool {
+    Tool { name, button: Some(label), directions: None, kinds }
+}
+
+const fn in_menu(name: &'static str, kinds: &'static [&'static str], directions: &'static str) -> Tool {
+    Tool { name, button: None, directions: Some(directions), kinds }
+}
+
+static TOOLS: [Tool; 12] = [
+    button("load", "Load", &["load"]),
+    button("partition", "Partition", &["partition", "cut", "heal"]),
+    button("crash", "Crash", &["crash", "recover"]),
+    button("clock", "Skew a clock", &["clock"]),
+    button("choose", "Choose the next message", &["hold-all", "fire", "suppress"]),
+    in_menu(
+        "message",
+        &["drop", "hold", "release", "deliver", "duplicate", "rewrite"],
+        "To change what happens to a message, select its arrow.",
+    ),
+    in_menu("call", &["op"], "To make a call, click a node's name."),
+    in_menu("pause", &["pause", "resume"], "To pause or resume a node, click its name."),
+    in_menu("disk", &["amnesia"], "To erase a disk, click a running node's name: *Crash and lose disk*."),
+    in_menu("event", &["crash-inside"], "To crash a node inside an event, select the event."),
+    in_menu("slow", &["slow"], "To slow a node down, click its name: *Clocks, slowness and lies*."),
+    in_menu("lie", &["byzantine"], "To make a node lie, click its name: *Clocks, slowness and lies*."),
+];
+
+/// A goal that asks for a crash or a delay accepts these kinds too. They alone are no reason to offer a tool.
+const VARIANTS: [&str; 5] = ["crash-inside", "amnesia", "hold-all", "pause", "slow"];
+
+impl Lab {
+    /// The tools that a step's task needs: for its solution, for the changes that its goal asks for, and the buttons
+    /// that its texts name. `None` if there is no task, or no solution to go by.
+    pub fn tools(&self, step: usize) -> Option<Vec<&'static Tool>> {
+        let of = self.steps.get(step)?;
+        let task = of.task.as_ref().filter(|task| !task.solution.is_empty())?;
+
+        let mut kinds = wanted_changes(&task.when);
+        kinds.retain(|kind| !VARIANTS.contains(kind));
+        for entry in &task.solution {
+            kinds.push(entry.action.name());
+        }
+        if self.scenario_of(step).script.iter().any(|entry| matches!(entry.action, Action::HoldAll { .. })) {
+            kinds.push("hold-all");
+        }
+
+        let text = [paragraphs(&of.prose), texts(task), paragraphs(&of.after)].concat().join(" ");
+        let suits = |tool: &&Tool| {
+            let is_named = tool.button.is_some_and(|label| names_button(&text, label));
+            is_named || tool.kinds.iter().any(|kind| kinds.contains(kind))
+        };
+        Some(TOOLS.iter().filter(suits).collect())
+    }
+}
+
+/// *Crash and lose disk* and *Crash inside this event* are other controls than *Crash*.
+fn names_button(text: &str, label: &str) -> bool {
+    text.split(label).skip(1).any(|rest| !rest.starts_with(" and lose") && !rest.starts_with(" inside"))
+}
+
+fn texts(task: &Task) -> Vec<String> {
+    let mut texts = vec![task.goal.clone()];
+    texts.extend(task.hint.clone());
+    texts.extend(task.late.clone());
+    texts.extend(task.misses.iter().map(|miss| miss.say.clone()));
+    texts
+}
+
+fn wanted_changes(goal: &Predicate) -> Vec<&str> {
+    match goal {
+        Predicate::All(parts) | Predicate::Any(parts) => parts.iter().flat_map(wanted_changes).collect(),
+        Predicate::Ever(part) | Predicate::Always(part) => wanted_changes(part),
+        Predicate::At(moment) => wanted_changes(&moment.that),
+        Predicate::Done(done) if done.at_most != Some(0) => vec![done.what.as_str()],
+        _ => Vec::new(),
+    }
+}
