@@ -99,7 +99,7 @@
     shown.querySelectorAll("[data-orders]").forEach(shuffle);
     const src = `../figures/${id}/${shown.dataset.step}.svg`;
     const figure = element("img", { className: "stage-figure", src, alt: "The run of this step, as a diagram" });
-    return element("main", { className: "lab both" }, shown, element("section", { className: "stage-frame" }, figure, line()));
+    return element("main", { className: "lab" }, shown, element("section", { className: "stage-frame" }, figure, line()));
   }
 
   async function show() {

@@ -13,10 +13,6 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use crate::course::LoadedLab;
-use crate::lab::unread::page_down;
-
-/// The height in px of the button and the padding below the last paragraph.
-const FOOT_PX: i32 = 64;
 
 #[derive(Clone, PartialEq)]
 pub struct BuildUp {
@@ -70,8 +66,7 @@ impl BuildUp {
     /// Moves by one part. Returns `false` if the step has none in that direction.
     pub fn advance(&self, is_forward: bool) -> bool {
         let has_part = if is_forward { !self.player.is_at_end() } else { self.previous().is_some() };
-        // Scroll first, so that the picture does not run ahead of the reader.
-        if has_part && !(is_forward && page_down(FOOT_PX)) {
+        if has_part {
             self.player.advance(is_forward);
         }
         has_part

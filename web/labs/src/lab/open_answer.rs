@@ -16,7 +16,7 @@ use crate::lab::prediction::{because, sign, sort};
 use crate::lab::prose::marked;
 
 /// Stored as the first answer of a reader who gives up, so that looking earns no point.
-const GAVE_UP: &str = "I don't know";
+pub(super) const GAVE_UP: &str = "I don't know";
 
 #[derive(Properties, PartialEq)]
 pub struct Props {

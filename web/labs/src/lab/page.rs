@@ -1,5 +1,6 @@
 //! A lab beside its sandbox.
 
+use gloo::utils::document;
 use lightcone_formats::link::Document;
 use lightcone_labs::{Explained, SHORT_COURSE, Summary, explained, linked};
 use lightcone_lectures::Beat;
@@ -19,9 +20,10 @@ use crate::lab::acts::{StepActions, use_acts};
 use crate::lab::build_up::use_build_up;
 use crate::lab::charts::{Charts, TEXT_PX};
 use crate::lab::controls::use_controls;
+use crate::lab::focus::use_kept_focus;
 use crate::lab::judging::{use_edits, use_mended, use_solved, use_verdict};
+use crate::lab::lead::{Lead, use_reading, use_visit};
 use crate::lab::mine::{recall, use_remembering};
-use crate::lab::parts::{Parts, choose_parts};
 use crate::lab::phrases::{Phrases, use_phrases};
 use crate::lab::prediction::Prediction;
 use crate::lab::presenting::use_orders;
@@ -33,10 +35,9 @@ use crate::lab::steps::{steps, tick};
 use crate::lab::table::Table;
 use crate::lab::task::Task;
 use crate::lab::tools;
-use crate::lab::unread::Watched;
 use crate::lab::verdict::Verdict;
 use crate::origin;
-use crate::progress::{Progress, today};
+use crate::progress::{Ask, Progress, today};
 use crate::slide::{self, Slide};
 use crate::way;
 
@@ -54,8 +55,6 @@ pub struct Props {
 pub fn Page(props: &Props) -> Html {
     let Props { known, progress, .. } = props;
     let (lab, done) = (&known.lab, progress.of(&known.id));
-    let (has_unread, is_ask_below) = (use_state_eq(|| false), use_state_eq(|| false));
-    let parts = use_state_eq(|| Parts::Both);
     let player = use_player(|| Beat::of_lab(&known.id, lab, 0..lab.steps.len()));
     let sandbox = &player.actions;
     let shown = player.beat().in_lab().filter(|_| sandbox.lecture.get().on);
@@ -72,7 +71,7 @@ pub fn Page(props: &Props) -> Html {
     let is_staged = use_stage(sandbox, known, (step, pause), progress, &helped, controls.were_touched);
     let made = sandbox.document().filter(|_| is_staged && is_whole && !controls.are_moved);
     let save = use_remembering(sandbox, known, made.as_ref().map(|_| (step, *helped)));
-    let obey = use_orders(&player, known, &build_up, save);
+    let visit = use_visit(known, step);
     let now = use_playhead(sandbox, !of.charts.is_empty());
     use_effect_with((sandbox.claimed_models.clone(), of.claimed_models()), |(store, models)| {
         store.set(models.clone())
@@ -93,11 +92,36 @@ pub fn Page(props: &Props) -> Html {
     let is_over = of.task.is_none()
         || verdict == Verdict::Done
         || done.solved.contains(&step)
+        || *visit.has_solution.get()
         || (*helped && controls.were_touched);
+
+    let hides_solution = !is_over && of.task.as_ref().is_some_and(|task| !task.solution.is_empty());
+    let lead = Lead {
+        sandbox: sandbox.clone(),
+        known: known.clone(),
+        build_up: build_up.clone(),
+        visit: visit.clone(),
+        acts: acts.clone(),
+        answers: done.answers(step, today()).to_vec(),
+        open: if is_asked { Some(Ask::Question) } else { hides_solution.then_some(Ask::Task) },
+    };
+    let obey = use_orders(&player, known, &lead, save);
+    use_reading(&lead);
+    use_kept_focus(shown.is_none());
+    let onscroll = use_callback(visit.clone(), |_: Event, visit| visit.unread.measure());
+
     let charts =
         Charts { step: (of, step), controls: &controls, now, ongo: acts.onspot.reform(Spot::Moment) };
     let has_wide_stage = !use_media(NARROW);
     let staged = (has_wide_stage && shown.is_none()).then(|| charts.on_stage(!is_asked && is_over)).flatten();
+    // A search reports in a panel, which a phone keeps in its sheet.
+    let sheet = visit.has_sheet.clone();
+    let onspot = acts.onspot.reform(move |spot| {
+        if !has_wide_stage && matches!(spot, Spot::Search(_)) {
+            sheet.set(true);
+        }
+        spot
+    });
     let render = |prose, terms, is_after: bool| {
         let between = |place: usize| {
             let controls = controls.html(|control| (control.is_after, control.place) == (is_after, place));
@@ -111,20 +135,19 @@ pub fn Page(props: &Props) -> Html {
             Some(divider) => Some(html! { <>{ between(place) }{ divider }</> }),
             None => between(place),
         };
-        ProseRenderer::new(&acts.onspot, terms).folding(of).blocks_with(prose, divided)
+        ProseRenderer::new(&onspot, terms).folding(of).blocks_with(prose, divided)
     };
     html! {
-        <main data-tools={tools::names(lab, step).filter(|_| shown.is_none())} class={classes!("lab", is_asked.then_some("unanswered"), parts.class(), slide::classes(&player))}>
+        <main data-tools={tools::names(lab, step).filter(|_| shown.is_none())} class={classes!("lab", is_asked.then_some("unanswered"), visit.has_sheet.get().then_some("with-sheet"), slide::classes(&player))}>
             <section class="text" aria-label="Text" hidden={shown.is_some()}>
                 <header class="text-top">
                     { origin::links() }
                     <span class="text-gap"></span>
                     <Share known={known.clone()} {step} {solved} />
                     { present(&obey) }
-                    { choose_parts(&parts) }
                 </header>
                 <ContextProvider<Phrases> context={phrases}>
-                    <div class="text-scroll" key={step.to_string()} tabindex="0" role="group" aria-label="Step">
+                    <div class="text-scroll" key={step.to_string()} tabindex="0" role="group" aria-label="Step" {onscroll}>
                         <h1 ref={title} class={(step > 0).then_some("known")} tabindex="-1">{ &lab.title }</h1>
                         <div class="intro">{ (step == 0).then(|| intro(known, &acts.onspot, &terms, progress)) }</div>
                         <p class="small step-count">{ format!("{} · Step {} of {}", context(known), step + 1, lab.steps.len()) }</p>
@@ -133,19 +156,19 @@ pub fn Page(props: &Props) -> Html {
                         <div>{ build_up.switch() }</div>
                         if is_whole {
                             <div class="tables">{ tables(known, step, &acts.onrun, TEXT_PX.0) }</div>
-                            <Watched class="asks-all" is_out_of_sight={is_ask_below.setter()}>{ asks(props, sandbox, step, (&acts, *helped), (verdict, &terms)) }</Watched>
+                            <div class="asks-all">{ asks(props, sandbox, step, (&acts, *helped), (verdict, &terms)) }</div>
                             <div class="after">{ (!is_asked && is_over).then(|| render(&of.after, &terms.after, true)) }</div>
                             <div class="recap">{ (!is_asked && step + 1 == lab.steps.len()).then(|| closing(known)) }</div>
-                            <Watched class="text-end" is_out_of_sight={has_unread.setter()}>
+                            <div>
                                 <div class="changed">{ changed(known, step, made.as_ref(), &acts.onagain) }</div>
                                 <p class="small source">{ lab.source.as_ref().filter(|_| step == 0).map(|source| self::source(source)) }</p>
                                 <div>{ (step + 1 == lab.steps.len()).then(|| tick(known, &done)) }</div>
                                 <div>{ is_first_visit.then(keys_line) }</div>
-                            </Watched>
+                            </div>
                         }
                     </div>
                 </ContextProvider<Phrases>>
-                { steps(known, &build_up, &done, *has_unread && is_whole && *parts != Parts::Run, *is_ask_below) }
+                { steps(&lead, &done, &obey) }
             </section>
             { mounted(sandbox, of.exercise.map(|practice| (practice, step, shown.map(|beat| beat.part)))) }
             <section class="stage-charts" aria-label="Charts" hidden={staged.is_none()}>{ staged }</section>
@@ -205,7 +228,7 @@ fn present(obey: &Callback<Order>) -> Html {
 fn keys_line() -> Html {
     html! {
         <p class="small keys-line">
-            <kbd>{ "N" }</kbd>{ " next step, " }<kbd>{ "Shift+N" }</kbd>{ " previous step, " }<kbd>{ "v" }</kbd>{ " lecture mode. A number answers an open question. Other keys work as in the sandbox: " }
+            <kbd>{ "N" }</kbd>{ " continues, " }<kbd>{ "Shift+N" }</kbd>{ " goes back, " }<kbd>{ "v" }</kbd>{ " lecture mode. A number answers an open question. Other keys work as in the sandbox: " }
             <kbd>{ "→" }</kbd>{ " steps the run, " }<kbd>{ "Space" }</kbd>{ " plays it, " }<kbd>{ "?" }</kbd>{ " lists all keys." }
         </p>
     }
@@ -286,7 +309,8 @@ fn changed(known: &LoadedLab, step: usize, made: Option<&Document>, onagain: &Ca
 }
 
 /// Returns refs for the lab's title and the step's heading. After navigation, focuses the title if a lab opens at its
-/// first step, and the heading otherwise, so that reading starts there. The initial page load moves no focus.
+/// first step, and the heading otherwise, so that reading starts there. The initial page load moves no focus, and
+/// neither does a key on *Continue*, so that the reader can press it again.
 #[hook]
 fn use_headings(step: usize, has_navigated: bool) -> (NodeRef, NodeRef) {
     let (title, heading) = (use_node_ref(), use_node_ref());
@@ -296,7 +320,11 @@ fn use_headings(step: usize, has_navigated: bool) -> (NodeRef, NodeRef) {
         move |&step| {
             let opens_lab = is_first.replace(false);
             let target = if opens_lab && step == 0 { title } else { heading };
-            if has_navigated && let Some(target) = target.cast::<HtmlElement>() {
+            let is_on_continue = matches!(document().query_selector(".continue:focus-visible"), Ok(Some(_)));
+            if has_navigated
+                && !is_on_continue
+                && let Some(target) = target.cast::<HtmlElement>()
+            {
                 let _ = target.focus();
             }
         }

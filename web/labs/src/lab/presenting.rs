@@ -2,16 +2,17 @@
 
 use gloo::events::EventListener;
 use gloo::utils::window;
+use lightcone_web::base::hooks::latest::use_latest;
 use lightcone_web::player::Player;
 use lightcone_web::routes::lab::place::Place;
 use lightcone_web::state::lecture::Order;
 use yew::prelude::*;
 
 use crate::course::LoadedLab;
-use crate::lab::build_up::BuildUp;
 use crate::lab::keys::use_keys;
+use crate::lab::lead::Lead;
 use crate::slide::use_presenter_window;
-use crate::way;
+use crate::way::Course;
 
 /// Listens to the keys and the presenter window, and returns the callback for buttons. `onpresent` is called just before a
 /// presentation replaces the reader's run.
@@ -19,16 +20,19 @@ use crate::way;
 pub fn use_orders(
     player: &Player,
     known: &LoadedLab,
-    build_up: &BuildUp,
+    lead: &Lead,
     onpresent: Callback<()>,
 ) -> Callback<Order> {
-    let obey = use_callback(
-        (player.clone(), known.clone(), build_up.clone(), onpresent),
-        |order, (player, known, build_up, onpresent)| {
+    let lead = use_latest(lead.clone());
+    let obey =
+        use_callback((player.clone(), known.clone(), onpresent), move |order, (player, known, onpresent)| {
             // Read the step from the URL, which may be ahead of the last render, so that rapid key presses are not
             // lost.
             let Some(step) = step_in_address(known) else { return };
             let go = |step| Place::Lab { id: known.id.to_string(), step }.go();
+            let lead = lead.borrow().clone();
+            let is_rendered = lead.build_up.step == step;
+
             match order {
                 _ if player.actions.lecture.get().on => {
                     player.obey(order);
@@ -42,18 +46,16 @@ pub fn use_orders(
                     player.obey(order);
                     present_step(player, step);
                 }
-                Order::Step | Order::StepBack
-                    if build_up.step == step && build_up.advance(order == Order::Step) => {}
-                Order::Step | Order::Highlight(true) if step + 1 < known.lab.steps.len() => go(step + 1),
-                Order::Step | Order::Highlight(true) if way::Course::Whole.has(&known.id) => {
-                    way::after(&known.id).go()
-                }
+                // A step that is not rendered yet has not been in sight.
+                Order::Step if is_rendered => lead.advance(),
+                Order::StepBack if is_rendered && lead.build_up.advance(false) => {}
+                Order::Highlight(true) if step + 1 < known.lab.steps.len() => go(step + 1),
+                Order::Highlight(true) if Course::Whole.has(&known.id) => lead.exit().go(),
                 Order::StepBack | Order::Highlight(false) if step > 0 => go(step - 1),
                 Order::ToStart => go(0),
                 _ => {}
             }
-        },
-    );
+        });
     use_memo((player.clone(), known.clone()), |given| {
         let (player, known) = given.clone();
         EventListener::new(&window(), "hashchange", move |_| {

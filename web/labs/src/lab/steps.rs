@@ -1,41 +1,26 @@
-//! Lab navigation: back, next, and a dot for each step.
+//! Lab navigation: *Back*, *Continue*, and a dot for each step.
 
-use lightcone_web::base::icons::{Sign, icon};
 use lightcone_web::routes::lab::place::Place;
+use lightcone_web::state::lecture::Order;
 use yew::prelude::*;
 
 use crate::course::LoadedLab;
-use crate::lab::build_up::BuildUp;
-use crate::lab::unread::cue;
+use crate::lab::lead::Lead;
 use crate::progress::{Ask, Done};
-use crate::{standing, way};
+use crate::standing;
 
-/// On a phone, the cue to read on stands in place of the dots.
-pub fn steps(
-    known: &LoadedLab,
-    build_up: &BuildUp,
-    done: &Done,
-    has_unread: bool,
-    is_ask_below: bool,
-) -> Html {
-    let (lab, step) = (&known.lab, build_up.step);
-    let last = lab.steps.len().saturating_sub(1);
+pub fn steps(lead: &Lead, done: &Done, obey: &Callback<Order>) -> Html {
+    let Lead { known, build_up, visit, .. } = lead;
+    let lab = &known.lab;
+    let step = build_up.step;
     let to = |step: usize| Place::Lab { id: known.id.to_string(), step };
-    let going = |place: Place| Callback::from(move |_: MouseEvent| place.go());
-    let moving = |is_forward: bool, otherwise: usize| {
-        let (build_up, place) = (build_up.clone(), to(otherwise));
-        Callback::from(move |_: MouseEvent| {
-            if !build_up.advance(is_forward) {
-                place.go();
-            }
-        })
-    };
-    // Do not highlight Next while the step has unread text, or an open question or task.
-    let onward = classes!("button", (!has_unread && done.open_at(step).is_none()).then_some("strong"));
+
+    let sheet = visit.has_sheet.clone();
+    let has_sheet = *sheet.get();
     html! {
         <nav class="steps" aria-label="Steps">
-            <button type="button" class="button" title="The previous step (Shift+N)" disabled={step == 0 && build_up.previous().is_none()} onclick={moving(false, step.saturating_sub(1))}>{ "Back" }</button>
-            { cue(has_unread, done.open_at(step).filter(|_| is_ask_below)) }
+            <div class="stop-note" aria-live="polite">{ stop_note(lead) }</div>
+            <button type="button" class="button" title="The previous step (Shift+N)" disabled={step == 0 && build_up.previous().is_none()} onclick={obey.reform(|_| Order::StepBack)}>{ "Back" }</button>
             <ol class="dots">
                 { for lab.steps.iter().enumerate().map(|(place, of)| {
                     let is_here = place == step;
@@ -47,19 +32,20 @@ pub fn steps(
                     </li> }
                 }) }
             </ol>
-            if build_up.pause().is_some() {
-                <button key="next" type="button" class="button strong" title="The next part of this step (N)" onclick={moving(true, step)}>{ "Continue" }</button>
-            } else if step < last {
-                <button key="next" type="button" class={onward} title="The next step (N)" onclick={going(to(step + 1))}>{ "Next" }{ icon(Sign::Right) }</button>
-            } else if let Some(next) = way::next_for_reader(&known.id) {
-                <button key="lab" type="button" class={onward} title={format!("The next lab: {} (N)", next.title)} onclick={going(Place::Lab { id: next.id.clone(), step: 0 })}>{ "Next lab" }{ icon(Sign::Right) }</button>
-            } else if way::Course::Whole.has(&known.id) {
-                <button key="end" type="button" class={onward} onclick={going(way::after(&known.id))}>{ "Finish" }</button>
-            } else {
-                <button key="end" type="button" class={onward} onclick={going(Place::Home)}>{ "All labs" }</button>
-            }
+            <button type="button" class="button sheet-key" aria-expanded={has_sheet.to_string()} onclick={move |_| sheet.set(!has_sheet)}>{ "Controls and panels" }</button>
+            <button type="button" class={classes!("button", "continue", lead.stop().is_none().then_some("strong"))} title="Read on (N)" onclick={obey.reform(|_| Order::Step)}>{ "Continue" }</button>
+            <span class="unseen" aria-live="polite">{ format!("Step {}", step + 1) }</span>
         </nav>
     }
+}
+
+/// Warns that the next press gives an answer or a solution away, and offers to leave it for later.
+fn stop_note(lead: &Lead) -> Option<Html> {
+    let words = match lead.stop()? {
+        Ask::Question => "Your turn. Or continue for the answer.",
+        Ask::Task => "Your turn. Or continue for a solution.",
+    };
+    Some(html! { <p>{ words }<a href={lead.exit().fragment()}>{ "Skip" }</a></p> })
 }
 
 pub fn tick(known: &LoadedLab, done: &Done) -> Html {

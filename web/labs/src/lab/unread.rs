@@ -1,47 +1,99 @@
-//! Tells the reader that a step's text goes on below the edge, and scrolls there.
+//! Measures which pieces of a step's text have been in sight, and scrolls to the first that has not.
 
-use lightcone_web::base::icons::{Sign, icon};
-use yew::prelude::*;
+use std::cell::RefCell;
 
-use crate::progress::Ask;
-use crate::viewport::use_in_sight;
+use wasm_bindgen::JsCast;
+use web_sys::Element;
 
-#[derive(Properties, PartialEq)]
-pub struct WatchedProps {
-    pub class: &'static str,
-    pub is_out_of_sight: UseStateSetter<bool>,
-    pub children: Html,
+const PIECES: &str = "h1, h2, h3, p, li:not(.choices > li), pre, summary, tr, figcaption, .lab-chart, .choice, .control-row, .answer-row, .row";
+/// Elements that have a box, but are not for reading.
+const IGNORED: &str = ".unseen, .build-up, .lab-chart *, details:not([open]) :not(summary)";
+/// Pieces that are best read together, if they fit.
+const GROUPS: &str = ".ask, .lab-controls, .table, .recap";
+
+/// The room above a piece that was scrolled to.
+const MARGIN_PX: f64 = 8.0;
+/// Allows for rounded scroll positions.
+const SLACK_PX: f64 = 1.5;
+/// The part of a tall piece that stays in sight from one page to the next.
+const OVERLAP: f64 = 0.15;
+
+#[derive(PartialEq)]
+struct Piece {
+    element: Element,
+    /// The height, from the piece's top, that has been in sight.
+    seen_px: f64,
 }
 
-/// A part of a step's text that reports whether it lies beyond the edge.
-#[component]
-pub fn Watched(props: &WatchedProps) -> Html {
-    let node = use_node_ref();
-    let is_out_of_sight = props.is_out_of_sight.clone();
-    let in_sight = use_in_sight(&node);
-    use_effect_with(in_sight, move |&in_sight| is_out_of_sight.set(in_sight == Some(false)));
-    html! { <div ref={node} class={props.class}>{ props.children.clone() }</div> }
-}
+/// The pieces of the text, in reading order. A piece that appears later, such as an explanation, starts unseen.
+#[derive(Default, PartialEq)]
+pub struct Unread(RefCell<Vec<Piece>>);
 
-/// Screen readers and keyboards reach the text without this cue, so it is hidden from them.
-pub fn cue(has_unread: bool, ask: Option<Ask>) -> Html {
-    let word = match ask {
-        Some(Ask::Question) => "A question follows",
-        Some(Ask::Task) => "A task follows",
-        None => "Read on",
-    };
-    let onclick = |_: MouseEvent| {
-        page_down(0);
-    };
-    html! { <p class="follows" aria-hidden="true" hidden={!has_unread} {onclick}>{ word }{ icon(Sign::Down) }</p> }
-}
+impl Unread {
+    /// Records the pieces that are in sight.
+    pub fn measure(&self) {
+        let Some(text) = crate::text() else { return };
+        let Ok(nodes) = text.query_selector_all(PIECES) else { return };
+        let window = text.get_bounding_client_rect();
+        let earlier = self.0.take();
 
-/// Scrolls the text by most of its height, unless only `foot_px` are left below. Returns whether it did.
-pub fn page_down(foot_px: i32) -> bool {
-    let Some(text) = crate::text() else { return false };
-    let (top, height) = (text.scroll_top(), text.client_height());
-    if text.scroll_height() - top - height > foot_px {
-        text.set_scroll_top(top + height * 5 / 6);
+        for element in (0..nodes.length()).filter_map(|index| nodes.get(index)?.dyn_into::<Element>().ok()) {
+            if element.matches(IGNORED).unwrap_or(false) {
+                continue;
+            }
+
+            let rect = element.get_bounding_client_rect();
+            let mut seen_px =
+                earlier.iter().find(|piece| piece.element == element).map_or(0.0, |piece| piece.seen_px);
+            if rect.top() + seen_px + SLACK_PX >= window.top() {
+                seen_px = seen_px.max(rect.bottom().min(window.bottom()) - rect.top());
+            }
+            self.0.borrow_mut().push(Piece { element, seen_px });
+        }
     }
-    text.scroll_top() > top
+
+    /// Scrolls to the first piece that has not been wholly in sight. Returns `false` if scrolling can show nothing more.
+    pub fn show_next(&self) -> bool {
+        let Some(text) = crate::text() else { return false };
+        let height = f64::from(text.client_height());
+        self.measure();
+
+        let has_scrolled =
+            self.0.borrow().iter().filter_map(|piece| piece.unseen_top(height)).any(|top| scroll(&text, top));
+        self.measure();
+        has_scrolled
+    }
+}
+
+impl Piece {
+    /// The position to read on from in a window of this height, or `None` if all of the piece has been in sight.
+    fn unseen_top(&self, height: f64) -> Option<f64> {
+        let rect = self.element.get_bounding_client_rect();
+        if self.seen_px + SLACK_PX >= rect.height() {
+            return None;
+        }
+
+        let group = self.element.closest(GROUPS).ok().flatten();
+        let group_top = group.map(|group| group.get_bounding_client_rect().top());
+        let fitting =
+            group_top.into_iter().chain([rect.top()]).find(|top| rect.bottom() - top + MARGIN_PX <= height);
+        Some(fitting.unwrap_or(rect.top() + (self.seen_px - height * OVERLAP).max(0.0)))
+    }
+}
+
+/// Scrolls the text's first element that matches `selector` to the top.
+pub fn show(selector: &str) {
+    if let Some(text) = crate::text()
+        && let Ok(Some(element)) = text.query_selector(selector)
+    {
+        scroll(&text, element.get_bounding_client_rect().top());
+    }
+}
+
+/// Brings the viewport position `top` to the top of the text. Returns whether the text has moved.
+fn scroll(text: &Element, top: f64) -> bool {
+    let before = text.scroll_top();
+    let distance = top - text.get_bounding_client_rect().top() - MARGIN_PX;
+    text.set_scroll_top(before + distance.round() as i32);
+    text.scroll_top() != before
 }

@@ -1,0 +1,156 @@
+//! *Continue*: leads through a step's parts, question, task and explanation, and then out of the step.
+
+use std::rc::Rc;
+
+use lightcone_web::base::hooks::media::{NARROW, matches};
+use lightcone_web::base::hooks::store::use_store;
+use lightcone_web::base::store::Store;
+use lightcone_web::routes::lab::place::Place;
+use lightcone_web::routes::lab::stage;
+use lightcone_web::state::actions::Actions;
+use yew::prelude::*;
+
+use crate::course::LoadedLab;
+use crate::lab::acts::StepActions;
+use crate::lab::build_up::BuildUp;
+use crate::lab::open_answer::GAVE_UP;
+use crate::lab::unread::{Unread, show};
+use crate::progress::Ask;
+use crate::way;
+
+/// The state of one visit to a step.
+#[derive(Default, PartialEq)]
+pub struct Visit {
+    pub unread: Unread,
+    /// The question or task at which *Continue* has stopped. The next press gives it away.
+    stop: Store<Option<Ask>>,
+    /// Whether *Continue* has shown the task's solution.
+    pub has_solution: Store<bool>,
+    /// Whether a phone shows the run's controls and panels.
+    pub has_sheet: Store<bool>,
+}
+
+#[hook]
+pub fn use_visit(known: &LoadedLab, step: usize) -> Rc<Visit> {
+    let visit = use_memo((known.clone(), step), |_| Visit::default());
+    use_store(&visit.stop);
+    use_store(&visit.has_solution);
+    use_store(&visit.has_sheet);
+    visit
+}
+
+#[derive(Clone, PartialEq)]
+pub struct Lead {
+    pub sandbox: Actions,
+    pub known: LoadedLab,
+    pub build_up: BuildUp,
+    pub visit: Rc<Visit>,
+    pub acts: StepActions,
+    /// The reader's answers to the step's question, oldest first.
+    pub answers: Vec<String>,
+    /// The question or task that holds back the step's explanation.
+    pub open: Option<Ask>,
+}
+
+/// Measures the text after each render. A right answer moves to the top, which makes room for its explanation.
+#[hook]
+pub fn use_reading(lead: &Lead) {
+    // The sheet leaves only a few lines of text, and a task's goal needs them most.
+    let shows_goal = *lead.visit.has_sheet.get() && lead.open == Some(Ask::Task);
+    use_effect_with(shows_goal, |&shows_goal| {
+        if shows_goal {
+            show(".task .question");
+        }
+    });
+
+    let last = use_mut_ref(|| lead.clone());
+    let lead = lead.clone();
+    use_effect(move || {
+        let before = last.replace(lead.clone());
+        let has_answered = Rc::ptr_eq(&before.visit, &lead.visit) && before.answers != lead.answers;
+        if has_answered && before.missing_answer().is_some() {
+            show(".choices > .right");
+        }
+        lead.visit.unread.measure();
+    });
+}
+
+impl Lead {
+    /// Handles one press of *Continue*.
+    pub fn advance(&self) {
+        let visit = &self.visit;
+        if matches(NARROW) && self.close_sheet() {
+            return;
+        }
+
+        // Scroll first, so that the picture does not run ahead of the reader.
+        if visit.unread.show_next() || self.build_up.advance(true) {
+            return;
+        }
+
+        if self.open != Some(Ask::Question)
+            && let Some(answer) = self.missing_answer()
+        {
+            return self.acts.onanswer.emit((answer, true));
+        }
+
+        match self.open {
+            Some(ask) if self.stop().is_none() => {
+                visit.stop.set(Some(ask));
+                show(if ask == Ask::Question { ".prediction .question" } else { ".task .question" });
+            }
+            Some(Ask::Question) => {
+                self.acts.onanswer.emit((GAVE_UP.to_owned(), false));
+                if let Some(answer) = self.missing_answer() {
+                    self.acts.onanswer.emit((answer, true));
+                }
+            }
+            Some(Ask::Task) => {
+                visit.has_solution.set(true);
+                self.acts.onsolution.emit(());
+            }
+            None => self.exit().go(),
+        }
+    }
+
+    /// Closes a phone's sheet, which the reader's own selection opens too. Returns whether it was open.
+    fn close_sheet(&self) -> bool {
+        let pick = *self.sandbox.pick.get();
+        let is_looking = pick.is_some() && pick != self.sandbox.look.get().opens.pick;
+        if is_looking {
+            self.sandbox.pick.set(None);
+        }
+
+        let was_open = is_looking || *self.visit.has_sheet.get();
+        self.visit.has_sheet.set(false);
+        was_open
+    }
+
+    /// The open question or task that the next press gives away.
+    pub fn stop(&self) -> Option<Ask> {
+        self.open.filter(|&ask| *self.visit.stop.get() == Some(ask))
+    }
+
+    /// The place that follows this step.
+    pub fn exit(&self) -> Place {
+        let id = &self.known.id;
+        let step = self.build_up.step + 1;
+        if step < self.known.lab.steps.len() {
+            Place::Lab { id: id.to_string(), step }
+        } else {
+            way::after(id)
+        }
+    }
+
+    /// The right answer to the step's question, unless the reader has given it.
+    fn missing_answer(&self) -> Option<String> {
+        let step = self.build_up.step;
+        let question = self.known.lab.steps[step].prediction.as_ref()?;
+        let right = stage::answers(&self.known.lab, step)?.iter().position(|&is_right| is_right)?;
+        let text = &question.choices[right].text;
+
+        let is_given =
+            self.answers.iter().any(|answer| answer == text || question.choice_of(answer) == Some(right));
+        (!is_given).then(|| text.clone())
+    }
+}
