@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { KINDS, lab, verdict, wholeStep } from "./in-labs.mjs";
+import { continueUntil, KINDS, lab, verdict, wholeStep } from "./in-labs.mjs";
 
 for (const [id, what] of Object.entries(KINDS)) {
   test(`${id}, ${what}, from start to end: one choice of each question is right, and each task can be done`, async (t) => {
@@ -34,7 +34,7 @@ for (const [id, what] of Object.entries(KINDS)) {
         await verdict(page, "done");
       }
       assert.equal(await sandbox.locator(".banner.trouble").isVisible(), false, `step ${step}`);
-      if (step < steps) await page.keyboard.press("n");
+      if (step < steps) await continueUntil(page, page.getByText(`Step ${step + 1} of ${steps}`), "n");
     }
     await page.getByText("You have finished this lab.").waitFor();
   });

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { root } from "./browser.mjs";
-import { ready, showPanels } from "./hands.mjs";
+import { painted, ready, showPanels, until } from "./hands.mjs";
 import { address, open } from "./harness.mjs";
 
 export const DESK = { width: 1440, height: 900 };
@@ -68,7 +68,34 @@ export async function wholeStep(page) {
   await page.waitForFunction(() => !document.querySelector('.dot[aria-current][aria-label$="still to do"]') || document.querySelector(".asks-all :is(.choices, .task)"));
 }
 
-export const next = (page) => page.locator(".steps").getByRole("button", { name: "Next" }).click();
+/** Skips to the next step by its dot. @type {(page: import("playwright-core").Page) => Promise<void>} */
+export const next = (page) => page.locator(".dots li:has([aria-current]) + li .dot").click();
+
+/** @type {(page: import("playwright-core").Page) => import("playwright-core").Locator} */
+export const onward = (page) => page.locator(".steps").getByRole("button", { name: "Continue" });
+
+/**
+ * Presses Continue, or a key in its place, until `goal` is on the page.
+ * @type {(page: import("playwright-core").Page, goal: import("playwright-core").Locator, key?: string) => Promise<void>}
+ */
+export async function continueUntil(page, goal, key) {
+  await until(async () => {
+    // Another lab may be loading.
+    await onward(page).or(goal).first().waitFor();
+    if (await goal.count()) return true;
+
+    await (key ? page.keyboard.press(key) : onward(page).click());
+    await painted(page);
+    return false;
+  }, `${goal}`);
+}
+
+/** Opens the sheet of a lab on a phone. @type {(page: import("playwright-core").Page) => Promise<void>} */
+export async function showControls(page) {
+  await page.getByRole("button", { name: "Controls and panels" }).click();
+  await page.locator(".transport").waitFor();
+}
+
 export const heading = (page, name) => page.getByRole("heading", { level: 2, name }).waitFor();
 /** The step of this number is shown, from 1. @type {(page: import("playwright-core").Page, step: number) => Promise<void>} */
 export const atStep = (page, step) => page.locator(".step-count", { hasText: `Step ${step} of` }).waitFor();

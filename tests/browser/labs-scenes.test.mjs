@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 
 import { toNode, until } from "./hands.mjs";
-import { at, atStep, LAPTOP, names, next, own, PHONE } from "./in-labs.mjs";
+import { at, atStep, LAPTOP, names, next, onward, own, PHONE } from "./in-labs.mjs";
 import { sideways, smallTargets, violations } from "./sight.mjs";
 
 const TOUCH = { viewport: PHONE, context: { hasTouch: true, isMobile: true } };
@@ -62,17 +62,16 @@ test("a phrase lights its marks, a mark lights its phrase, and a press makes the
   await at(sandbox, 201.7);
 });
 
-test("on a phone, Next is in sight beside the way to the question, the diagram has room, and the list of labs is short", async (t) => {
+test("on a phone, Continue leads to the question, the diagram has room, and the list of labs is short", async (t) => {
   const { page, sandbox, shot } = await own(t, 1, TOUCH);
   const { height } = await sandbox.locator(".scroll").boundingBox();
   assert.ok(height >= 380, `the diagram is ${height} px high`);
-  const [question, onward, text] = await Promise.all([".choices", ".steps", ".text-scroll"].map((part) => page.locator(part).boundingBox()));
+  const [question, steps, text] = await Promise.all([".choices", ".steps", ".text-scroll"].map((part) => page.locator(part).boundingBox()));
   assert.ok(question.y > text.y + text.height, "this question begins out of sight");
-  assert.ok(onward.y >= text.y + text.height - 1 && onward.y + onward.height < PHONE.height);
-  await page.locator(".steps").getByText("A question follows").waitFor();
+  assert.ok(steps.y >= text.y + text.height - 1 && steps.y + steps.height < PHONE.height);
   await shot("lab-phone-question-follows");
   await until(async () => {
-    await page.locator(".steps .follows").tap();
+    await onward(page).tap();
     return (await page.locator(".question").boundingBox()).y < text.y + text.height;
   }, "the question");
 

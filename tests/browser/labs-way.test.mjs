@@ -5,7 +5,7 @@ import test from "node:test";
 
 import { painted, renderSlowly, telling, toNode, until } from "./hands.mjs";
 import { address, open } from "./harness.mjs";
-import { at, atStep, DESK, heading, lab, LAPTOP, names, own, sandboxOf, verdict } from "./in-labs.mjs";
+import { at, atStep, continueUntil, DESK, heading, lab, LAPTOP, names, own, sandboxOf, showControls, verdict } from "./in-labs.mjs";
 
 const kept = (page) => page.evaluate(() => JSON.parse(localStorage.getItem("lightcone.labs")));
 
@@ -54,18 +54,19 @@ test("the list leads to the first lab, back to where one was, and to what was an
 test("the last step leads to the next lab, by its button and by a key", async (t) => {
   const [first, second] = [names("nodes/state-machine"), names("nodes/crash-models")];
   const { page } = await lab(t, `nodes/state-machine/${first.headings.length}`);
-  await page.getByRole("button", { name: "Next lab" }).click();
+  await continueUntil(page, page.getByRole("heading", { level: 1, name: second.title }));
   await page.locator(".text-scroll h1:focus", { hasText: second.title }).waitFor();
   await page.locator(".needs").getByRole("link", { name: names("nodes/reading").title }).waitFor();
   await page.evaluate(() => (location.hash = "#nodes/crash-models/99"));
   await atStep(page, second.headings.length);
-  const onward = await page.locator(".dots ~ button").getAttribute("title");
-  await page.keyboard.press("n");
-  await atStep(page, 1);
-  assert.equal(onward, `The next lab: ${await page.locator(".text-scroll h1").innerText()} (N)`);
+  const link = page.locator(".next-lab a");
+  await continueUntil(page, link, "n");
+  const third = await link.innerText();
+  await continueUntil(page, page.getByText("Step 1 of"), "n");
+  assert.equal(await page.locator(".text-scroll h1").innerText(), third);
 });
 
-test("a key right after a slow jump to another step goes on from that step", async (t) => {
+test("a key right after a slow jump to another step goes back from that step", async (t) => {
   const { page } = await lab(t, "nodes/crash-models/1");
   await renderSlowly(page);
   await page.evaluate(async () => {
@@ -76,14 +77,15 @@ test("a key right after a slow jump to another step goes on from that step", asy
     });
     // Input comes after all microtasks, and may come before any timer.
     for (let microtasks = 0; microtasks < 10; microtasks += 1) await null;
-    document.body.dispatchEvent(new KeyboardEvent("keydown", { key: "n", bubbles: true }));
+    document.body.dispatchEvent(new KeyboardEvent("keydown", { key: "N", bubbles: true }));
   });
-  await atStep(page, 4);
+  await atStep(page, 2);
 });
 
 test("on a phone, a violation and a look at it leave the diagram room", async (t) => {
   const { sandbox, shot } = await lab(t, "elect/bully/5", { viewport: { width: 390, height: 844 }, context: { reducedMotion: "reduce" } });
   await sandbox.getByRole("button", { name: "D alone" }).click();
+  await showControls(sandbox);
   const height = async (selector) => (await sandbox.locator(selector).boundingBox()).height;
   await sandbox.getByRole("button", { name: /invariants violated/ }).click();
   await sandbox.locator(".looking [data-pick]").waitFor();

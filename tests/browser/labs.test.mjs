@@ -5,7 +5,7 @@ import test from "node:test";
 
 import { fromMore, script, showPanels, toNode, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
-import { at, atStep, COURSE, DESK, drop, heading, KINDS, lab, lose, names, next, OWN, own, PHONE, pictures, sandboxOf, verdict, wholeStep } from "./in-labs.mjs";
+import { at, atStep, continueUntil, COURSE, DESK, drop, heading, KINDS, lab, lose, names, next, OWN, own, PHONE, pictures, sandboxOf, showControls, verdict, wholeStep } from "./in-labs.mjs";
 import { schemes, sideways, smallTargets, violations } from "./sight.mjs";
 
 const choice = (page, words, exact) => page.locator(".choices li", { has: page.getByRole("button", { name: words, exact }) });
@@ -87,15 +87,12 @@ test("a lab from start to end, with a wrong and a right prediction and a challen
   await page.locator(".text").getByRole("button", { name: "165 ms" }).click();
   await at(sandbox, 165.5);
 
-  await page.keyboard.press("n");
-  await heading(page, "A majority answers");
+  await continueUntil(page, page.getByRole("heading", { name: "A majority answers" }), "n");
   assert.match(await predict(page, "No: a majority"), /^Right/);
-  await page.keyboard.press("n");
-  await heading(page, "The leader falls");
+  await continueUntil(page, page.getByRole("heading", { name: "The leader falls" }), "n");
   await page.keyboard.press("Shift+N");
   await heading(page, "A majority answers");
-  await page.keyboard.press("n");
-  await heading(page, "The leader falls");
+  await continueUntil(page, page.getByRole("heading", { name: "The leader falls" }), "n");
   await next(page);
   await heading(page, "A split vote");
   await next(page);
@@ -368,6 +365,7 @@ for (const [place, viewport] of [["desk", DESK], ["phone", PHONE]]) {
         await sandboxOf(page);
         await look(step.replaceAll("/", "-"));
       }
+      if (place === "phone") await showControls(page);
       const frame = await page.locator(".sandbox").boundingBox();
       const share = (frame.width * frame.height) / (viewport.width * viewport.height);
       assert.ok(share >= 0.59, `the sandbox has ${(share * 100).toFixed(0)} % of the window`);
@@ -385,10 +383,8 @@ for (const [place, viewport] of [["desk", DESK], ["phone", PHONE]]) {
         const dot = await sandbox.locator("svg.body [data-target='event B:3']").first().boundingBox();
         await page.touchscreen.tap(dot.x + dot.width / 2, dot.y + dot.height / 2);
         await sandbox.locator(".side").waitFor();
-        for (const part of ["Text", "Run"]) {
-          await page.getByRole("button", { name: part, exact: true }).click();
-          await look(`only-${part}`);
-        }
+        await showControls(page);
+        await look("sheet");
       }
     });
   }

@@ -122,4 +122,5 @@ test("on a phone, a lab shows the logs of seven servers at once", async (t) => {
     const last = document.querySelectorAll(".log-row")[6];
     return last && last.getBoundingClientRect().bottom <= last.closest(".logs").getBoundingClientRect().bottom;
   });
+  await page.waitForFunction(() => document.querySelector(".logs").scrollWidth <= innerWidth);
 });

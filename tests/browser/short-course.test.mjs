@@ -3,9 +3,9 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { painted, until } from "./hands.mjs";
+import { until } from "./hands.mjs";
 import { open } from "./harness.mjs";
-import { at, atStep, lab, LAPTOP, names, next, sandboxOf, verdict, wholeStep } from "./in-labs.mjs";
+import { at, atStep, continueUntil, lab, LAPTOP, names, next, sandboxOf, verdict, wholeStep } from "./in-labs.mjs";
 
 const OPTIONS = { viewport: LAPTOP, context: { reducedMotion: "reduce" } };
 
@@ -15,15 +15,13 @@ test("the short course builds a step up, and leads to its own next lab", async (
   await at(await sandboxOf(page), 150);
   const later = page.getByText("something that happens at the node");
   assert.equal(await later.count(), 0);
-  await page.getByRole("button", { name: "Continue" }).click();
-  await later.waitFor();
+  await continueUntil(page, later);
   await at(page, 350);
   await page.locator(".keys-line").waitFor();
   await page.evaluate(() => (location.hash = "#nodes/reading/8"));
   await atStep(page, 8);
   assert.equal(await page.locator(".keys-line").count(), 0);
-  await page.getByRole("button", { name: "Next lab" }).click();
-  await page.getByRole("heading", { level: 1, name: names("nodes/crash-models").title }).waitFor();
+  await continueUntil(page, page.getByRole("heading", { level: 1, name: names("nodes/crash-models").title }));
 });
 
 test("a click on a node answers a question, and opens no menu", async (t) => {
@@ -71,20 +69,6 @@ test("the panel of a clicked arrow does not hide that arrow", async (t) => {
   }, "the arrow in sight");
 });
 
-test("Next lights up only when the text has been read to its end", async (t) => {
-  const { page } = await lab(t, "nodes/reading/8", { ...OPTIONS, viewport: { width: 390, height: 844 } });
-  await wholeStep(page);
-  const [cue, lit] = [page.getByText("Read on", { exact: true }), page.locator(".steps .strong")];
-  await cue.waitFor();
-  assert.equal(await lit.count(), 0);
-  await until(async () => {
-    await cue.dispatchEvent("click");
-    await painted(page);
-    return !(await cue.isVisible());
-  }, "the end of the text");
-  await lit.waitFor();
-});
-
 test("an edit removes the author's remarks, and a reload does not bring them back", async (t) => {
   const { page } = await lab(t, "nodes/reading/5", OPTIONS);
   const remark = page.locator("text.remark").first();
@@ -113,12 +97,7 @@ test("a heading in a lab's picture outlasts an edit that leaves its outcome alon
 
 test("the parts of a step scroll its text, and never the whole page", async (t) => {
   const { page } = await lab(t, "txn/2pc", OPTIONS);
-  const onward = page.getByRole("button", { name: "Continue" });
-  while (await onward.count()) {
-    await onward.dispatchEvent("click");
-    await painted(page);
-  }
-  await page.locator(".choices").waitFor();
+  await continueUntil(page, page.getByText("Your turn."));
   assert.equal((await page.locator(".text-top").boundingBox()).y, 0);
 });
 
@@ -142,10 +121,4 @@ test("one drop in Choose the next message solves a task, and the run goes on", a
   await page.getByRole("switch", { name: "Choose the next message", checked: false }).waitFor();
   await verdict(page, "done");
   await shot("chosen");
-});
-
-test("the cue does not announce a task that is in sight", async (t) => {
-  const { page } = await lab(t, "net/two-generals/2", { ...OPTIONS, viewport: { width: 390, height: 844 } });
-  await page.locator(".task").waitFor();
-  await page.getByText("Read on", { exact: true }).waitFor();
 });

@@ -15,7 +15,7 @@ use crate::course::LoadedLab;
 use crate::lab::prose::Spot;
 use crate::progress::{Progress, ProgressAction, today};
 
-#[derive(Clone, PartialEq)]
+#[derive(Clone)]
 pub struct StepActions {
     /// The number of restarts.
     pub again: u32,

@@ -39,7 +39,7 @@ pub fn use_visit(known: &LoadedLab, step: usize) -> Rc<Visit> {
     visit
 }
 
-#[derive(Clone, PartialEq)]
+#[derive(Clone)]
 pub struct Lead {
     pub sandbox: Actions,
     pub known: LoadedLab,
@@ -88,7 +88,8 @@ impl Lead {
             return;
         }
 
-        if self.open != Some(Ask::Question)
+        // After a wrong answer, the reason for the right one is still unread.
+        if !self.answers.is_empty()
             && let Some(answer) = self.missing_answer()
         {
             return self.acts.onanswer.emit((answer, true));

@@ -42,8 +42,8 @@ pub fn steps(lead: &Lead, done: &Done, obey: &Callback<Order>) -> Html {
 /// Warns that the next press gives an answer or a solution away, and offers to leave it for later.
 fn stop_note(lead: &Lead) -> Option<Html> {
     let words = match lead.stop()? {
-        Ask::Question => "Your turn. Or continue for the answer.",
-        Ask::Task => "Your turn. Or continue for a solution.",
+        Ask::Question => "Your turn. Continuing means “I don't know”.",
+        Ask::Task => "Your turn. Continuing shows a solution.",
     };
     Some(html! { <p>{ words }<a href={lead.exit().fragment()}>{ "Skip" }</a></p> })
 }

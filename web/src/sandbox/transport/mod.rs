@@ -99,7 +99,7 @@ pub fn keys(actions: &Actions, work: &Work) -> Html {
         key(Sign::StepBack, "Back one event", Order::StepBack, "←")
     };
 
-    // A lab has its own Back and Next, for its steps.
+    // A lab has its own Back and Continue, for its steps.
     let is_in_lab = actions.offer.arranges_views;
     let keys = if is_in_lab {
         [

@@ -24,8 +24,8 @@ const WIDTHS: (f64, f64) = (5.6, 8.6);
 /// The name column's width in text heights: (normal, phone).
 const NAMES: (f64, f64) = (15.0, 10.4);
 
-/// The minimum width of an entry that shows only its epoch, in text heights.
-const NARROW: f64 = 2.2;
+/// The minimum width of an entry that shows only its epoch, in text heights: (normal, phone).
+const NARROW: (f64, f64) = (2.2, 1.7);
 /// The longest log that `are_alike` scans.
 const LOOKED_THROUGH: u64 = 40;
 
@@ -67,8 +67,8 @@ pub fn Logs(props: &ViewProps) -> Html {
     let room = (size.map_or(0.0, |(width, _)| width) - name).max(cell);
     let alike = are_alike(&*session, &servers, work.now, longest);
     // If all entries have the same text, show only their epochs so that more fit.
-    let cell =
-        if alike { cell.min((room / longest as f64).floor()).max(props.text_px * NARROW) } else { cell };
+    let least = props.text_px * if props.narrow { NARROW.1 } else { NARROW.0 };
+    let cell = if alike { cell.min((room / longest as f64).floor()).max(least) } else { cell };
     let count = (room / cell).ceil() as u64 + 1;
     let before = ((scrolled / cell) as u64).min(longest.saturating_sub(1));
     let window = Window { before, count: count.min(longest - before), longest, cell };
