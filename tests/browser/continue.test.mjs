@@ -10,6 +10,7 @@ import { painted, until } from "./hands.mjs";
 import { atStep, continueUntil, lab, onward, PHONE, showControls, verdict, wholeStep } from "./in-labs.mjs";
 
 const SMALL_LAPTOP = { width: 1366, height: 768 };
+const ASIDE = /^\s*(The|This) model|`lightcone (?!explore)/;
 const context = { reducedMotion: "reduce" };
 
 /** @type {(text: string) => string} */
@@ -23,7 +24,7 @@ function paragraphs(id) {
   const file = readFileSync(join(root, "crates", "labs", "labs", `${id}.md`), "utf8");
   const asks = [...file.matchAll(/^(?:question|goal) = "(.+)"$/gm)].map(([, text]) => text);
   const prose = file.replace(/^(```|\+\+\+)[^]*?^\1$/gm, "").split(/\n\n+/);
-  return [...prose, ...asks].filter((text) => !/^\s*>/.test(text)).map((text) => text.replace(/\]\((?:<[^>]*>|[^)]*)\)/g, ""));
+  return [...prose, ...asks].filter((text) => !ASIDE.test(text)).map((text) => text.replace(/\]\((?:<[^>]*>|[^)]*)\)/g, ""));
 }
 
 /**

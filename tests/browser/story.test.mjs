@@ -218,6 +218,14 @@ test("on a phone the story's end stays in sight", async (t) => {
   assert.match(await page.evaluate((y) => document.elementFromPoint(40, y).ariaLabel, y), /C steps down/);
 });
 
+test("on a phone a prepared story has its verbs in a sheet", async (t) => {
+  const page = await visit(t, link(1480), { viewport: { width: 390, height: 844 } });
+  assert.equal(await button(page, "Crash…").count(), 0);
+  await button(page, "What if…").click();
+  await button(page, "Crash…").click();
+  await page.locator(".sheet.aims").waitFor();
+});
+
 test("Share writes a frame that steps by episodes; without the option a step is an event", async (t) => {
   const page = await visit(t, link(1480));
   const code = await (await sharing(page, "Embed")).getByLabel("Code to embed").inputValue();

@@ -7,6 +7,8 @@ use yew::prelude::*;
 use crate::base::dom;
 use crate::base::hooks::html::use_html;
 use crate::base::hooks::store::use_store;
+use crate::base::icons::Sign;
+use crate::base::parts::button::Button;
 use crate::sandbox::hooks::computing::use_computing;
 use crate::sandbox::hooks::playback::use_playback;
 use crate::sandbox::popped::Overlay;
@@ -19,7 +21,7 @@ use crate::sandbox::transport::caption::use_caption;
 use crate::sandbox::transport::health::Health;
 use crate::sandbox::transport::verbs::{Switches, verbs};
 use crate::sandbox::transport::{Transport, keys, speeds, transport};
-use crate::state::actions::use_actions;
+use crate::state::actions::{Pop, use_actions};
 use crate::state::offer::StageProps;
 use crate::state::run::is_program;
 use crate::state::words;
@@ -64,12 +66,19 @@ pub fn Footer(FooterProps { chrome, lesson, has_strip, is_narrow, own_transport 
     };
     let keys = use_html((work.playing, work.is_story()), || keys(&actions, &work));
     let speeds = use_html(speed, || speeds(&actions, speed));
+    // A story that opens with a script is somebody's prepared run. A phone gives its picture the room of the verbs.
+    let is_prepared = *use_memo(work.number, |_| !work.scenario.script.is_empty());
+    let folds_verbs = *is_narrow && is_prepared && work.is_story() && !chrome.is_slim && !chrome.has_tools;
     let buttons = use_html(
-        (chrome.clone(), work.run.clone(), work.can_undo(), Switches::of(&work), pop.clone()),
+        (chrome.clone(), folds_verbs, work.run.clone(), work.can_undo(), Switches::of(&work), pop.clone()),
         || {
             html! {
                 <>
-                    if chrome.has_verbs { { verbs(&actions, &work, &pop) } }
+                    if chrome.has_verbs && folds_verbs {
+                        <div class="verbs">{ Button::new(Sign::Pointer, "What if…", actions.popping(Some(Pop::WhatIf))).worded().html() }</div>
+                    } else if chrome.has_verbs {
+                        { verbs(&actions, &work, &pop) }
+                    }
                     if chrome.is_slim { { slim_buttons(&actions, chrome, &work, &pop) } }
                 </>
             }
