@@ -11,6 +11,7 @@ import { atStep, continueUntil, lab, onward, PHONE, showControls, verdict, whole
 
 const SMALL_LAPTOP = { width: 1366, height: 768 };
 const ASIDE = /^\s*(The|This) model|`lightcone (?!explore)/;
+const DIFFERENCES = /^- (?<=## Where this model differs[^#]*).*$/gm;
 const context = { reducedMotion: "reduce" };
 
 /** @type {(text: string) => string} */
@@ -23,8 +24,11 @@ const letters = (text) => text.replace(/[^a-z]/gi, "");
 function paragraphs(id) {
   const file = readFileSync(join(root, "crates", "labs", "labs", `${id}.md`), "utf8");
   const asks = [...file.matchAll(/^(?:question|goal) = "(.+)"$/gm)].map(([, text]) => text);
-  const prose = file.replace(/^(```|\+\+\+)[^]*?^\1$/gm, "").split(/\n\n+/);
-  return [...prose, ...asks].filter((text) => !ASIDE.test(text)).map((text) => text.replace(/\]\((?:<[^>]*>|[^)]*)\)/g, ""));
+  const prose = file.replace(/^(```|\+\+\+)[^]*?^\1$/gm, "").replace(DIFFERENCES, "").split(/\n\n+/);
+
+  // The page shows no link targets, and a button in place of a search's command.
+  const shown = (text) => text.replace(/\]\([^)]*\)|`lightcone explore .*?`/g, "");
+  return [...prose, ...asks].filter((text) => !ASIDE.test(text)).map(shown);
 }
 
 /**
@@ -134,4 +138,9 @@ test("on a phone the picture has half the screen, and controls come on request a
   await verdict(page, "done");
   await onward(page).click();
   await page.locator(".transport").waitFor({ state: "hidden" });
+
+  await page.locator('svg.body [data-target="message A#1"]').first().dispatchEvent("click");
+  await page.locator(".look-message").waitFor();
+  await onward(page).click();
+  await page.locator(".side").waitFor({ state: "hidden" });
 });

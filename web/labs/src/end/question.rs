@@ -129,7 +129,7 @@ fn Asking(AskingProps { known, review, progress }: &AskingProps) -> Html {
         Charts { step: (of, step), controls: &controls, now: None, ongo: acts.onspot.reform(Spot::Moment) };
     let renderer = ProseRenderer::new(&acts.onspot, &[]).folding(of);
     html! {
-        <main class={classes!("lab", "both", "asked-again", is_asked.then_some("unanswered"))}>
+        <main class={classes!("lab", "asked-again", is_asked.then_some("unanswered"))}>
             <section class="text" aria-label="Text">
                 <header class="text-top">
                     { site::menu(Area::Learn) }
