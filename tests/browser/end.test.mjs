@@ -33,7 +33,7 @@ const progress = (labs) => ({ "lightcone.labs": JSON.stringify({ labs }) });
 /** @type {(t: import("node:test").TestContext, route: string, storage: Record<string, string>) => ReturnType<typeof open>} */
 async function returning(t, route, storage) {
   const opened = await open(t, { url: "about:blank", ...OPTIONS });
-  await opened.context.addInitScript((storage) => {
+  await opened.page.addInitScript((storage) => {
     for (const [key, value] of Object.entries(storage)) localStorage[key] ??= value;
   }, storage);
   await go(opened.page, route);

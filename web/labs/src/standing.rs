@@ -107,6 +107,9 @@ pub fn result(id: &str, done: &Done) -> Html {
         html! { <li><a {href}>{ format!("Answer the question of step {} again", step + 1) }</a></li> }
     });
     let tasks = unmet(lab, done).map(|step| {
+        if step + 1 == lab.steps.len() {
+            return html! { <li>{ "Meet the challenge above yourself" }</li> };
+        }
         let href = Place::Lab { id: lab.id.clone(), step }.fragment();
         html! { <li><a {href}>{ format!("Meet the challenge of step {} yourself", step + 1) }</a></li> }
     });

@@ -14,6 +14,9 @@ use crate::standing::{Standing, counted, tally};
 use crate::viewport::use_in_sight;
 use crate::way::{Course, Part, href, is_through};
 
+/// A longer list of missed questions starts folded, so that it does not bury the rest of the page.
+const MOST_UNFOLDED: usize = 5;
+
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub course: Course,
@@ -60,7 +63,10 @@ fn questions(course: Course, progress: &Progress) -> Html {
             if let Some(first) = questions.first() {
                 <p class="home-lead">{ "Each is asked again beside its run, and leaves this list when your first try is right. These answers do not count for homework." }</p>
                 <a class="button strong" href={first.place().fragment()}>{ format!("Try {} again", counted(questions.len(), "question")) }{ icon(Sign::Right) }</a>
-                <ol>{ for questions.iter().map(|&review| html! { <Missed key={review.place().fragment()} {review} /> }) }</ol>
+                <details open={questions.len() <= MOST_UNFOLDED}>
+                    <summary>{ "Choose a question" }</summary>
+                    <ol>{ for questions.iter().map(|&review| html! { <Missed key={review.place().fragment()} {review} /> }) }</ol>
+                </details>
             } else {
                 <p class="home-lead">{ "There is no missed question to ask again." }</p>
             }

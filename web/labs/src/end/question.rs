@@ -15,6 +15,7 @@ use crate::lab::acts::use_acts;
 use crate::lab::charts::{Charts, TEXT_PX};
 use crate::lab::controls::use_controls;
 use crate::lab::fetched::failed;
+use crate::lab::focus::use_kept_focus;
 use crate::lab::keys::use_keys;
 use crate::lab::page::tables;
 use crate::lab::phrases::{Phrases, use_phrases};
@@ -84,6 +85,8 @@ fn Asking(AskingProps { known, review, progress }: &AskingProps) -> Html {
     let step = review.step;
     let of = &known.lab.steps[step];
     let heading = use_heading();
+    let sheet = use_state_eq(|| false);
+    let has_sheet = *sheet;
 
     let player = use_player(|| Beat::of_lab(&known.id, &known.lab, step..step + 1));
     let sandbox = &player.actions;
@@ -123,17 +126,19 @@ fn Asking(AskingProps { known, review, progress }: &AskingProps) -> Html {
         }
     });
     use_keys(sandbox, obey);
+    use_kept_focus(true);
 
     let controls = use_controls(sandbox, known, step, is_asked, false);
     let charts =
         Charts { step: (of, step), controls: &controls, now: None, ongo: acts.onspot.reform(Spot::Moment) };
     let renderer = ProseRenderer::new(&acts.onspot, &[]).folding(of);
     html! {
-        <main class={classes!("lab", "asked-again", is_asked.then_some("unanswered"))}>
+        <main class={classes!("lab", "asked-again", has_sheet.then_some("with-sheet"), is_asked.then_some("unanswered"))}>
             <section class="text" aria-label="Text">
                 <header class="text-top">
                     { site::menu(Area::Learn) }
                     <a class="button quiet" href={review.origin().fragment()}>{ icon(Sign::Right) }<span>{ "Summary" }</span></a>
+                    <span class="small questions-left">{ if rest.is_empty() { "The last question".to_owned() } else { format!("{} more after this", rest.len()) } }</span>
                 </header>
                 <ContextProvider<Phrases> context={phrases}>
                     <div class="text-scroll" tabindex="0" role="group" aria-label="Question">
@@ -149,7 +154,7 @@ fn Asking(AskingProps { known, review, progress }: &AskingProps) -> Html {
                     </div>
                 </ContextProvider<Phrases>>
                 <nav class="steps" aria-label="Review">
-                    <span class="small">{ if rest.is_empty() { "The last question".to_owned() } else { format!("{} more after this", rest.len()) } }</span>
+                    <button type="button" class="button sheet-key" aria-expanded={has_sheet.to_string()} onclick={move |_| sheet.set(!has_sheet)}>{ "Controls and panels" }</button>
                     <a class={classes!("button", (!is_asked).then_some("strong"))} {href}>{ if rest.is_empty() { "Back to the summary" } else { "Next question" } }</a>
                 </nav>
             </section>

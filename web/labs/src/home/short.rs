@@ -14,7 +14,7 @@ use crate::standing::{Standing, tally};
 use crate::way::{self, Course, href, is_through};
 
 pub const ROUTE: &str = "course";
-/// The storage key that is "1" while *Next lab* follows the short course. Each tab has its own value, so that another tab cannot
+/// The storage key that is "1" while the reader follows the short course. Each tab has its own value, so that another tab cannot
 /// change it. A fresh tab starts with the value in local storage.
 const KEPT: &str = "lightcone.labs.short";
 

@@ -5,7 +5,7 @@ mod build_up;
 pub mod charts;
 pub mod controls;
 pub mod fetched;
-mod focus;
+pub(crate) mod focus;
 mod judging;
 pub mod keys;
 mod lead;
