@@ -22,6 +22,8 @@ test("a challenge offers its own tools, and the others on request", async (t) =>
 
   await page.getByRole("button", { name: "Crash…" }).click();
   await page.getByRole("button", { name: "Recover A" }).click();
+  await page.getByText("You need one more change").waitFor();
+  await toNode(page, "B", "Crash");
   await verdict(page, "done");
   await shot("tools-recovered");
 });
