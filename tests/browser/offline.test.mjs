@@ -93,6 +93,8 @@ sweep("after one visit of the labs' home every lab opens without a network", asy
   await sandboxOf(page);
   await page.goto(`${site.url}labs/#manual/limits`);
   await page.getByRole("heading", { level: 1, name: "Limits" }).waitFor();
+  await page.getByRole("searchbox", { name: "Find a topic" }).fill("only two of the five disks hold the entry");
+  await page.getByRole("region", { name: "Labs" }).getByText("Only two of the five disks").waitFor();
 });
 
 test("a host that answers with an error page, or not at all, does not keep anybody from the page", async (t) => {

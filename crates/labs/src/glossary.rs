@@ -8,6 +8,10 @@ use serde::Deserialize;
 use crate::lab::Lab;
 use crate::prose::{Block, Inline};
 
+/// Terms that labs do not mark. They are everyday words, and often part of a name that means something else, such as
+/// "commit wait" or "leader epoch".
+const UNMARKED: [&str; 3] = ["commit", "leader", "majority"];
+
 #[derive(Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Term {
@@ -58,7 +62,8 @@ pub struct NewTerms {
 
 /// Returns the terms first used in a step. `step` counts from 0.
 pub fn explained(lab: &Lab, step: usize) -> NewTerms {
-    let mut open: Vec<&'static Term> = glossary().iter().collect();
+    let is_marked = |term: &&Term| !term.names.iter().any(|name| UNMARKED.contains(&name.as_str()));
+    let mut open: Vec<&'static Term> = glossary().iter().filter(is_marked).collect();
     let mut take = |texts: Vec<&str>| -> Vec<&'static Term> {
         let (found, rest) =
             open.iter().partition(|term| texts.iter().any(|text| term.place_in(text).is_some()));

@@ -1,4 +1,5 @@
-//! Finds labs, lessons and protocols by what they teach.
+//! Filters that need every word to match. The `find_` functions remain for released callers: the site ranks with
+//! `lightcone-search`.
 
 use lightcone_sim::registry::ProtocolEntry;
 

@@ -8,6 +8,8 @@ use std::fs;
 use std::hash::{Hash, Hasher};
 use std::path::{Path, PathBuf};
 
+use serde_json::Value;
+
 use crate::failure::Failure;
 use crate::manual;
 use crate::project::Project;
@@ -20,9 +22,11 @@ const NAMELESS: &str = "data-labs=\"\"";
 /// Puts the labs and the manual into dist/labs, and tells both pages where they are.
 pub fn write(project: &Project) -> Result<(), Failure> {
     let mut files = manual::files(project)?;
-    files.extend(
-        labs(project)?.into_iter().map(|(path, text)| (path.with_extension("txt"), text.into_bytes())),
-    );
+    let labs = labs(project)?;
+    let searched: Vec<_> = labs.iter().map(|(path, text)| vec![id(path), prose(text)]).collect();
+    files.push((PathBuf::from("search.json"), Value::from(searched).to_string().into_bytes()));
+    files.extend(labs.into_iter().map(|(path, text)| (path.with_extension("txt"), text.into_bytes())));
+
     let dist = project.dist().join("labs");
     let folder = folder(&files);
     for (path, bytes) in &files {
@@ -34,6 +38,23 @@ pub fn write(project: &Project) -> Result<(), Failure> {
     write_course_path(&dist, &folder)?;
     // The sandbox page needs the labs too, because it renders those embedded in other sites.
     write_course_path(&project.dist(), &format!("labs/{folder}"))
+}
+
+/// Returns a lab's Markdown without its head and its fenced blocks, which the search does not read.
+fn prose(lab: &str) -> String {
+    let mut prose = String::new();
+    let mut is_fenced = false;
+    for line in lab.lines() {
+        if line.starts_with("```") || line == "+++" {
+            is_fenced = !is_fenced;
+        } else if is_fenced {
+            continue;
+        } else {
+            prose.push_str(line);
+        }
+        prose.push('\n');
+    }
+    prose
 }
 
 /// Writes the lab ids into the labs page, so that web/labs/first.js can show a lab's text before the WebAssembly loads.
@@ -118,6 +139,12 @@ mod tests {
         assert_ne!(one, folder(&[lab("raft/election.md", "two")]));
         assert_ne!(one, folder(&[lab("raft/elections.md", "one")]));
         assert!(one.starts_with("course-"), "{one}");
+    }
+
+    #[test]
+    fn the_search_gets_headings_and_paragraphs_only() {
+        let lab = "+++\nformat = 1\n+++\n## Step\nBefore.\n```look\nat = 1\n```\nAfter.\n";
+        assert_eq!(prose(lab), "\n\n## Step\nBefore.\n\n\nAfter.\n");
     }
 
     #[test]

@@ -45,3 +45,18 @@ fn a_term_is_explained_in_the_step_that_uses_it_first() {
     assert!(second.question.contains(&term("byzantine")));
     assert!(!explained(&lab, 2).prose.contains(&quorum));
 }
+
+#[test]
+fn everyday_words_are_defined_but_not_marked() {
+    let text = "The leader of a majority runs two-phase commit on CRDTs, with a Lamport clock.";
+    let lab = read("my.md", &TEMPLATE.replace("At two seconds C crashes.", text), all()).unwrap();
+
+    let steps = [explained(&lab, 0), explained(&lab, 1)];
+    let marked: Vec<_> = steps.into_iter().flat_map(|step| [step.lead, step.prose]).flatten().collect();
+    for name in ["CRDT", "Lamport clock"] {
+        assert!(marked.contains(&term(name)), "{name}");
+    }
+    for name in ["leader", "majority", "commit"] {
+        assert!(!marked.contains(&term(name)), "{name}");
+    }
+}

@@ -15,7 +15,6 @@ mod missing;
 mod mistakes;
 mod network;
 mod order;
-mod outline;
 mod scenes;
 mod short_course;
 mod steady;

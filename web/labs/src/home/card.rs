@@ -15,6 +15,15 @@ pub struct Props {
     pub done: Done,
     /// Whether the thumbnail is animated even without hover or focus.
     pub plays: bool,
+    #[prop_or_default]
+    pub excerpt: Option<Excerpt>,
+}
+
+/// The sentence that a search found. The card shows it, and opens its step.
+#[derive(Clone, Copy, PartialEq)]
+pub struct Excerpt {
+    pub step: Option<usize>,
+    pub sentence: &'static str,
 }
 
 #[component]
@@ -27,13 +36,19 @@ pub fn Card(props: &Props) -> Html {
     let (enter, leave) = (over(true), over(false));
     let (focus, blur) = (over(true), over(false));
     let lab = props.lab;
-    let href = Place::Lab { id: lab.id.clone(), step: resume(lab, &props.done) }.fragment();
+    let step = props.excerpt.map_or_else(|| resume(lab, &props.done), |excerpt| excerpt.step.unwrap_or(0));
+    let href = Place::Lab { id: lab.id.clone(), step }.fragment();
+    let text = match props.excerpt {
+        Some(Excerpt { step: Some(step), sentence }) => format!("Step {}: {sentence}", step + 1),
+        Some(excerpt) => excerpt.sentence.to_owned(),
+        None => lab.lead().to_owned(),
+    };
     html! {
         <li class="card" onpointerenter={move |_| enter()} onpointerleave={move |_| leave()} onfocusin={move |_| focus()} onfocusout={move |_| blur()}>
             <Thumbnail id={lab.id.as_str()} plays={props.plays || *hovered} />
             <div class="card-text">
                 <h3><a {href}>{ &lab.title }</a></h3>
-                <p class="card-claim">{ lab.lead() }</p>
+                <p class="card-claim">{ text }</p>
                 { progress(lab, &props.done) }
             </div>
         </li>

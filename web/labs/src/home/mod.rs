@@ -2,16 +2,18 @@
 
 mod card;
 mod contents;
+mod found;
 mod onward;
 mod remembered;
 pub mod short;
 mod thumbnail;
 
-use lightcone_labs::{Summary, find_labs, find_protocols};
+use lightcone_labs::{Summary, course};
 use lightcone_protocols::with_summaries;
 use lightcone_web::base::hooks::media::{NARROW, use_media};
 use lightcone_web::base::hooks::reveal::use_reveal;
 use lightcone_web::base::icons::{Sign, icon};
+use lightcone_web::base::lazy::Lazy;
 use lightcone_web::base::site::Area;
 use lightcone_web::routes::bar::site_bar;
 use web_sys::{Event, HtmlInputElement, InputEvent};
@@ -35,14 +37,12 @@ pub struct Props {
 #[component]
 pub fn Home(props: &Props) -> Html {
     let words = use_state_eq(String::new);
-    let found = find_labs(&words);
     let is_search = !words.trim().is_empty();
     let chapter = use_state_eq(|| first_chapter(&props.progress));
     // On a phone the chapter's list is below the fold, so scroll to it.
     let is_narrow = use_media(NARROW);
     let list = use_reveal((*chapter, is_narrow), |before, now| before.0 != now.0 && now.1);
-    let title = if is_search { "Found" } else { *chapter };
-    let listed: Vec<_> = found.iter().copied().filter(|lab| is_search || lab.chapter == *chapter).collect();
+    let listed: Vec<_> = course().iter().filter(|lab| lab.chapter == *chapter).collect();
     let oninput = {
         let words = words.setter();
         Callback::from(move |event: InputEvent| {
@@ -50,11 +50,6 @@ pub fn Home(props: &Props) -> Html {
                 words.set(field.value());
             }
         })
-    };
-    let count = match found.len() {
-        0 => "No lab matches these words.".to_owned(),
-        1 => "1 lab".to_owned(),
-        count => format!("{count} labs"),
     };
     html! {
         <div class="home">
@@ -70,19 +65,24 @@ pub fn Home(props: &Props) -> Html {
                 <div class="home-tools">
                     <label class="search">
                         <span>{ "Search" }</span>
-                        <input type="search" name="search" placeholder="Filter the labs" value={(*words).clone()} {oninput} />
+                        <input type="search" name="search" placeholder="Ask in your own words" value={(*words).clone()} {oninput} />
                     </label>
-                    <span role="status" class="small">{ count }</span>
+                    <span class="small" hidden={is_search}>{ format!("{} labs", course().len()) }</span>
                     <span class="home-gap"></span>
                     { chooser(props.open.clone()) }
                 </div>
                 { contents(&chapter, &props.progress, is_search) }
                 <div ref={list} class="chapters">
-                    <section class="chapter" aria-label={title} hidden={listed.is_empty()}>
-                        <h2 class={is_search.then_some("unseen")}>{ title }</h2>
-                        { cards(&listed, &props.progress) }
-                    </section>
-                    { sandboxes(&words, &found, is_search || *chapter == SANDBOXES) }
+                    if is_search {
+                        <Lazy part={found::FOUND.with(found::Props { words: (*words).clone(), progress: props.progress.clone() })} />
+                    } else if *chapter == SANDBOXES {
+                        { sandboxes() }
+                    } else {
+                        <section class="chapter" aria-label={*chapter}>
+                            <h2>{ *chapter }</h2>
+                            { cards(&listed, &props.progress) }
+                        </section>
+                    }
                 </div>
                 { lectures() }
                 { more() }
@@ -106,14 +106,12 @@ fn cards(labs: &[&'static Summary], progress: &Progress) -> Html {
     }
 }
 
-/// Renders a sandbox link for each protocol that matches the search or is used by a matching lab.
-fn sandboxes(words: &str, found: &[&'static Summary], are_wanted: bool) -> Html {
-    let entries = if are_wanted { find_protocols(words, found, with_summaries()) } else { Vec::new() };
+fn sandboxes() -> Html {
     html! {
-        <section class="chapter" aria-label="Sandboxes" hidden={entries.is_empty()}>
+        <section class="chapter" aria-label="Sandboxes">
             <h2>{ "Sandboxes" }</h2>
             <ul class="sandboxes">
-                { for entries.into_iter().map(|entry| html! {
+                { for with_summaries().iter().map(|entry| html! {
                     <li key={entry.name}>
                         <a href={format!("../#{}", entry.name)}>{ entry.title }</a>
                         <p class="small">{ entry.summary }</p>

@@ -1,6 +1,6 @@
 //! The search finds a lab for the mechanisms of the course's outline (github.com/aphyr/distsys-class).
 
-use lightcone_labs::find_labs;
+use crate::labs;
 
 /// Labs in the outline's order, each with the searches that must find it.
 const SEARCHES: &[(&str, &str)] = &[
@@ -123,15 +123,14 @@ const BEYOND: [&str; 2] = ["sys/mapreduce", "dht/chord"];
 fn the_outlines_words_find_their_labs() {
     let searches =
         SEARCHES.iter().flat_map(|(id, searches)| searches.split(", ").map(move |words| (*id, words)));
-    let missed: Vec<_> =
-        searches.filter(|(id, words)| find_labs(words).iter().all(|lab| lab.id != *id)).collect();
+    let missed: Vec<_> = searches.filter(|(id, words)| !labs(words).contains(id)).collect();
     assert!(missed.is_empty(), "{missed:?}");
 }
 
 #[test]
 fn the_second_half_of_the_course_is_listed_in_the_outlines_order() {
     let is_before = |id: &&str| *id != "scale/multicore";
-    let in_outline = find_labs("").into_iter().map(|lab| lab.id.as_str()).filter(|id| !BEYOND.contains(id));
+    let in_outline = labs("").into_iter().filter(|id| !BEYOND.contains(id));
     let listed: Vec<_> = in_outline.skip_while(is_before).collect();
     let outline: Vec<_> = SEARCHES.iter().map(|(id, _)| *id).skip_while(is_before).collect();
     assert_eq!(outline.len(), 38);

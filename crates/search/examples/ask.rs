@@ -1,0 +1,31 @@
+//! Prints the first three hits for each question on standard input, in the order of the page's groups.
+
+use std::io;
+
+use lightcone_search::{Index, Target};
+
+fn main() -> io::Result<()> {
+    let index = Index::new(lightcone_protocols::with_summaries(), lightcone_labs::find);
+    for question in io::stdin().lines() {
+        let question = question?;
+        println!("{question}");
+
+        let mut hits = index.search(&question);
+        hits.sort_by_key(|hit| match hit.target {
+            Target::Lab(_) => 0,
+            Target::Lesson(_) => 1,
+            Target::Scenario { .. } => 2,
+            Target::Protocol(_) => 3,
+        });
+        for hit in hits.iter().take(3) {
+            let target = match hit.target {
+                Target::Lab(lab) => format!("lab\t{}\tstep {}", lab.id, hit.step.unwrap_or(0) + 1),
+                Target::Lesson(lesson) => format!("lesson\t{}", lesson.name),
+                Target::Scenario { protocol, title } => format!("scenario\t{}\t{title}", protocol.name),
+                Target::Protocol(protocol) => format!("protocol\t{}", protocol.name),
+            };
+            println!("\t{target}\t{}", hit.sentence);
+        }
+    }
+    Ok(())
+}

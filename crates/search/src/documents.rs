@@ -1,0 +1,131 @@
+//! Collects the searched texts, sentence by sentence.
+
+use lightcone_labs::{Lesson, Summary};
+use lightcone_sim::registry::ProtocolEntry;
+use pulldown_cmark::{Event, HeadingLevel, Options, Parser, Tag, TagEnd};
+
+use crate::Target;
+
+/// Each example's protocol and title. The page cannot ask the protocols without downloading the code of them all.
+const SCENARIOS: &str = include_str!("scenarios.tsv");
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Field {
+    Title,
+    Keyword,
+    /// Searched but not shown, such as a lab's claim, which would give the ending away.
+    Background,
+    Heading,
+    Prose,
+}
+
+pub(crate) struct Sentence {
+    pub field: Field,
+    /// Counted from 0. `None` outside a lab's steps.
+    pub step: Option<usize>,
+    pub text: String,
+}
+
+pub(crate) struct Document {
+    pub target: Target,
+    pub sentences: Vec<Sentence>,
+}
+
+impl Document {
+    fn new(target: Target) -> Document {
+        let mut document = Document { target, sentences: Vec::new() };
+        document.add(Field::Title, None, target.title());
+        document
+    }
+
+    pub fn of_lab(lab: &'static Summary, markdown: &str) -> Document {
+        let mut document = Document::new(Target::Lab(lab));
+        for keyword in lab.keywords.iter().chain([&lab.id]) {
+            document.add(Field::Keyword, None, keyword);
+        }
+        document.add(Field::Background, None, &lab.claim);
+        document.add(Field::Prose, None, lab.lead());
+        for (step, outline) in lab.steps.iter().enumerate() {
+            document.add(Field::Heading, Some(step), &outline.title);
+        }
+        document.add_paragraphs(markdown);
+        document
+    }
+
+    pub fn of_lesson(lesson: &'static Lesson) -> Document {
+        let mut document = Document::new(Target::Lesson(lesson));
+        for keyword in &lesson.keywords {
+            document.add(Field::Keyword, None, keyword);
+        }
+        document.add(Field::Background, None, &lesson.answer);
+        document.add(Field::Prose, None, &lesson.point);
+        document.add(Field::Prose, None, &lesson.ask);
+        for stop in &lesson.stops {
+            document.add(Field::Prose, None, &stop.says);
+        }
+        document
+    }
+
+    /// A protocol is also found by the keywords of the labs and lessons that run it.
+    pub fn of_protocol(protocol: &'static ProtocolEntry) -> Document {
+        let mut document = Document::new(Target::Protocol(protocol));
+        document.add(Field::Keyword, None, protocol.name);
+        document.add(Field::Prose, None, protocol.summary);
+
+        for lab in lightcone_labs::course().iter().filter(|lab| lab.protocol == protocol.name) {
+            document.add(Field::Background, None, &lab.keywords.join(", "));
+        }
+        for lesson in lightcone_labs::lessons().iter().filter(|lesson| lesson.protocol() == protocol.name) {
+            document.add(Field::Background, None, &lesson.keywords.join(", "));
+        }
+        document
+    }
+
+    pub fn of_scenarios(protocol: &'static ProtocolEntry) -> impl Iterator<Item = Document> {
+        let titles =
+            SCENARIOS.lines().filter_map(|line| line.strip_prefix(protocol.name)?.strip_prefix('\t'));
+        titles.map(move |title| {
+            let mut document = Document::new(Target::Scenario { protocol, title });
+            document.add(Field::Keyword, None, protocol.title);
+            document
+        })
+    }
+
+    fn add_paragraphs(&mut self, markdown: &str) {
+        let mut step = None;
+        let mut paragraph = String::new();
+        for event in Parser::new_ext(markdown, Options::ENABLE_PLUSES_DELIMITED_METADATA_BLOCKS) {
+            match event {
+                Event::Start(Tag::Heading { level: HeadingLevel::H2, .. }) => {
+                    step = Some(step.map_or(0, |step| step + 1));
+                }
+                Event::Text(text) | Event::Code(text) | Event::InlineHtml(text) => paragraph.push_str(&text),
+                Event::SoftBreak | Event::HardBreak => paragraph.push(' '),
+                Event::Start(Tag::List(_)) | Event::End(TagEnd::Paragraph | TagEnd::Item) => {
+                    self.add(Field::Prose, step, &paragraph);
+                    paragraph.clear();
+                }
+                Event::End(TagEnd::Heading(_) | TagEnd::CodeBlock | TagEnd::MetadataBlock(_)) => {
+                    paragraph.clear()
+                }
+                _ => {}
+            }
+        }
+    }
+
+    fn add(&mut self, field: Field, step: Option<usize>, paragraph: &str) {
+        let mut text = String::new();
+        for word in paragraph.split_whitespace() {
+            if text.ends_with(['.', '?', '!']) && !text.ends_with(" et al.") {
+                self.sentences.push(Sentence { field, step, text: std::mem::take(&mut text) });
+            } else if !text.is_empty() {
+                text.push(' ');
+            }
+            text.push_str(word);
+        }
+
+        if !text.is_empty() {
+            self.sentences.push(Sentence { field, step, text });
+        }
+    }
+}

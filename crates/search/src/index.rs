@@ -1,0 +1,212 @@
+//! Ranks documents with BM25, and picks the sentence to show.
+
+use std::ops::Range;
+
+use lightcone_labs::{course, lessons};
+use lightcone_sim::registry::ProtocolEntry;
+
+use crate::documents::{Document, Field, Sentence};
+use crate::query::{Clue, Query, QueryReader, contains};
+use crate::words::{Term, Vocabulary};
+use crate::{Hit, Target};
+
+/// BM25's saturation. It is above the usual 1.2, because a match in a title counts as several.
+const K1: f32 = 3.0;
+/// BM25's penalty for length.
+const B: f32 = 0.5;
+/// The share of its best sentence's score that a document gains. It rewards words that stand together.
+const SENTENCE_WEIGHT: f32 = 0.2;
+/// The share of the best score that a hit needs.
+const LEAST_SHARE: f32 = 0.45;
+
+struct IndexedSentence {
+    document: usize,
+    source: Sentence,
+    terms: Vec<Term>,
+}
+
+struct IndexedDocument {
+    target: Target,
+    sentences: Range<usize>,
+    /// In terms.
+    length: usize,
+}
+
+struct Scores {
+    documents: Vec<f32>,
+    sentences: Vec<f32>,
+}
+
+pub struct Index {
+    /// The labs come first, in the course's order.
+    documents: Vec<IndexedDocument>,
+    sentences: Vec<IndexedSentence>,
+    /// For each term, the sentences that have it.
+    postings: Vec<Vec<usize>>,
+    mean_lab_length: f32,
+    reader: QueryReader,
+}
+
+impl Index {
+    /// `lab_text` gives a lab's Markdown by its id. A lab without it is found by its summary and its steps' titles.
+    pub fn new<'a>(protocols: &'static [ProtocolEntry], lab_text: impl Fn(&str) -> Option<&'a str>) -> Index {
+        let mut sources = Vec::new();
+        sources
+            .extend(course().iter().map(|lab| Document::of_lab(lab, lab_text(&lab.id).unwrap_or_default())));
+        sources.extend(lessons().iter().map(Document::of_lesson));
+        sources.extend(protocols.iter().flat_map(Document::of_scenarios));
+        sources.extend(protocols.iter().map(Document::of_protocol));
+
+        let mut vocabulary = Vocabulary::new();
+        let mut documents = Vec::new();
+        let mut sentences = Vec::new();
+        for document in sources {
+            let first = sentences.len();
+            let mut length = 0;
+            for source in document.sentences {
+                let terms = vocabulary.add(&source.text);
+                length += terms.len();
+                sentences.push(IndexedSentence { document: documents.len(), source, terms });
+            }
+            documents.push(IndexedDocument {
+                target: document.target,
+                sentences: first..sentences.len(),
+                length,
+            });
+        }
+
+        let mut postings = vec![Vec::new(); vocabulary.term_count()];
+        for (place, sentence) in sentences.iter().enumerate() {
+            for &term in &sentence.terms {
+                postings[term].push(place);
+            }
+        }
+        postings.iter_mut().for_each(Vec::dedup);
+
+        let labs = &documents[..course().len()];
+        let mean_lab_length = labs.iter().map(|lab| lab.length).sum::<usize>() as f32 / labs.len() as f32;
+        Index { documents, sentences, postings, mean_lab_length, reader: QueryReader::new(vocabulary) }
+    }
+
+    /// Returns the hits, best first, with at most one for each lab. A blank question lists everything.
+    pub fn search(&self, question: &str) -> Vec<Hit<'_>> {
+        if question.trim().is_empty() {
+            return self.documents.iter().map(|document| Hit::whole(document.target)).collect();
+        }
+        let Some(query) = self.reader.read(question, |term| self.sentences_with(term).len()) else {
+            return Vec::new();
+        };
+
+        let scores = self.score(&query);
+        let least = highest(&scores.documents) * LEAST_SHARE;
+        let mut places: Vec<usize> = (0..self.documents.len()).collect();
+        places.retain(|&place| scores.documents[place] > least);
+        places.sort_by(|&one, &other| scores.documents[other].total_cmp(&scores.documents[one]));
+
+        places.into_iter().map(|place| self.hit(&self.documents[place], &query, &scores)).collect()
+    }
+
+    /// Empty for a term that only the synonyms know.
+    fn sentences_with(&self, term: Term) -> &[usize] {
+        self.postings.get(term).map_or(&[], Vec::as_slice)
+    }
+
+    fn zero_scores(&self) -> Scores {
+        Scores { documents: vec![0.0; self.documents.len()], sentences: vec![0.0; self.sentences.len()] }
+    }
+
+    fn score(&self, query: &Query) -> Scores {
+        let mut total = self.zero_scores();
+        for clue in &query.clues {
+            let scores = self.score_clue(clue);
+            add(&mut total.documents, &scores.documents);
+            add(&mut total.sentences, &scores.sentences);
+        }
+
+        for (score, document) in total.documents.iter_mut().zip(&self.documents) {
+            *score += SENTENCE_WEIGHT * highest(&total.sentences[document.sentences.clone()]);
+        }
+        total
+    }
+
+    fn score_clue(&self, clue: &Clue) -> Scores {
+        let mut best = self.zero_scores();
+        for phrase in &clue.phrases {
+            let mut matches = self.sentences_with(phrase[0]).to_vec();
+            matches.retain(|&place| contains(&self.sentences[place].terms, phrase));
+
+            let mut counts = vec![0.0; self.documents.len()];
+            for &place in &matches {
+                let sentence = &self.sentences[place];
+                counts[sentence.document] += self.count_of_match(sentence);
+            }
+
+            let weight = clue.weight * rarity(&counts[..course().len()]);
+            for (score, count) in best.documents.iter_mut().zip(counts) {
+                *score = score.max(weight * count / (count + K1));
+            }
+            for place in matches {
+                best.sentences[place] = best.sentences[place].max(weight);
+            }
+        }
+        best
+    }
+
+    /// The number of occurrences that a match in this sentence is worth.
+    fn count_of_match(&self, sentence: &IndexedSentence) -> f32 {
+        match sentence.source.field {
+            Field::Title => 6.0,
+            Field::Keyword => 4.0,
+            Field::Background => 2.0,
+            Field::Heading => 1.5,
+            Field::Prose => {
+                let length = self.documents[sentence.document].length as f32 / self.mean_lab_length;
+                1.0 / (1.0 - B + B * length)
+            }
+        }
+    }
+
+    fn hit(&self, document: &IndexedDocument, query: &Query, scores: &Scores) -> Hit<'_> {
+        let mut hit = Hit::whole(document.target);
+
+        // A reader who types a lab's name wants its beginning.
+        let title = &self.sentences[document.sentences.start].terms;
+        if !query.subject.is_empty() && query.subject.iter().all(|term| title.contains(term)) {
+            return hit;
+        }
+
+        let mut best = 0.0;
+        for place in document.sentences.clone() {
+            let sentence = &self.sentences[place].source;
+            let score = match sentence.field {
+                Field::Prose => scores.sentences[place],
+                // A sentence says more than a heading with the same words.
+                Field::Heading => scores.sentences[place] * 0.8,
+                Field::Title | Field::Keyword | Field::Background => continue,
+            };
+            if score > best {
+                best = score;
+                hit.step = sentence.step;
+                hit.sentence = &sentence.text;
+            }
+        }
+        hit
+    }
+}
+
+/// BM25's inverse document frequency, from a phrase's count in each lab. A passing mention counts as part of a lab, so
+/// that the subject of a few labs stays rare although many refer to it.
+fn rarity(counts: &[f32]) -> f32 {
+    let labs: f32 = counts.iter().map(|count| (count / 2.0).min(1.0)).sum();
+    ((counts.len() as f32 + 3.0) / (labs + 2.0)).ln()
+}
+
+fn highest(scores: &[f32]) -> f32 {
+    scores.iter().copied().fold(0.0, f32::max)
+}
+
+fn add(totals: &mut [f32], scores: &[f32]) {
+    for (total, score) in totals.iter_mut().zip(scores) {
+        *total += score;
+    }
+}

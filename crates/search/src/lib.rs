@@ -1,0 +1,60 @@
+//! Ranked search of the labs, lessons, scenarios and protocols. `docs/searching.md` describes it for readers.
+//!
+//! `documents` splits the texts into sentences, and `words` turns those into terms. `query` reads a question, with the
+//! help of `synonyms.txt`. [`Index`] ranks.
+
+mod documents;
+mod index;
+mod query;
+mod words;
+
+use lightcone_labs::{Lesson, Summary};
+use lightcone_sim::registry::ProtocolEntry;
+
+pub use index::Index;
+
+/// The lab or run that a hit opens.
+#[derive(Clone, Copy)]
+pub enum Target {
+    Lab(&'static Summary),
+    Lesson(&'static Lesson),
+    /// One of a protocol's examples.
+    Scenario {
+        protocol: &'static ProtocolEntry,
+        title: &'static str,
+    },
+    Protocol(&'static ProtocolEntry),
+}
+
+impl Target {
+    pub fn title(self) -> &'static str {
+        match self {
+            Target::Lab(lab) => &lab.title,
+            Target::Lesson(lesson) => &lesson.title,
+            Target::Scenario { title, .. } => title,
+            Target::Protocol(protocol) => protocol.title,
+        }
+    }
+}
+
+#[derive(Clone, Copy)]
+#[non_exhaustive]
+pub struct Hit<'a> {
+    pub target: Target,
+    /// The lab's step that has the sentence, counted from 0.
+    pub step: Option<usize>,
+    /// The sentence that matches best. If the title matches, or only a keyword does, it introduces the target.
+    pub sentence: &'a str,
+}
+
+impl Hit<'_> {
+    fn whole(target: Target) -> Self {
+        let sentence = match target {
+            Target::Lab(lab) => lab.lead(),
+            Target::Lesson(lesson) => &lesson.point,
+            Target::Scenario { protocol, .. } => protocol.title,
+            Target::Protocol(protocol) => protocol.summary,
+        };
+        Hit { target, step: None, sentence }
+    }
+}

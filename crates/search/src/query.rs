@@ -1,0 +1,114 @@
+//! Reads a question as weighted clues: its words, its pairs of words, and their synonyms.
+
+use crate::words::{self, Term, Vocabulary};
+
+/// Words that frame a question. They count little, except in a pair such as "happens before".
+const FILLERS: &str = "actually after all also always another anyway bad before best better between big come deal \
+    difference different each even ever exactly example explain get give go good handle happen help instead just keep \
+    know like look make many matter mean much need no not one only other out over people point possible problem real \
+    really same simple some someone something still sure system take tell thing too understand up use want way while \
+    without work wrong";
+const FILLER_WEIGHT: f32 = 0.2;
+const PAIR_WEIGHT: f32 = 0.4;
+const SYNONYM_WEIGHT: f32 = 0.7;
+/// The fewest letters of an unfinished word that are completed.
+const SHORTEST_START: usize = 2;
+
+pub(crate) type Phrase = Vec<Term>;
+
+/// Phrases that stand for each other. A text scores with the best of them.
+pub(crate) struct Clue {
+    pub phrases: Vec<Phrase>,
+    pub weight: f32,
+}
+
+pub(crate) struct Query {
+    pub clues: Vec<Clue>,
+    /// The terms of the question's own words, without fillers.
+    pub subject: Vec<Term>,
+}
+
+/// A line of `synonyms.txt`.
+struct Synonyms {
+    triggers: Vec<Phrase>,
+    meanings: Vec<Phrase>,
+}
+
+pub(crate) struct QueryReader {
+    vocabulary: Vocabulary,
+    fillers: Vec<Term>,
+    synonyms: Vec<Synonyms>,
+}
+
+impl QueryReader {
+    pub fn new(mut vocabulary: Vocabulary) -> QueryReader {
+        let fillers = vocabulary.add(FILLERS);
+        let mut phrases = |list: &str| -> Vec<Phrase> {
+            list.split(',').map(|phrase| vocabulary.add(phrase)).filter(|terms| !terms.is_empty()).collect()
+        };
+
+        let mut synonyms = Vec::new();
+        for line in include_str!("synonyms.txt").lines().filter(|line| !line.starts_with('#')) {
+            let (triggers, meanings) = line.split_once("->").unwrap_or((line, line));
+            synonyms.push(Synonyms { triggers: phrases(triggers), meanings: phrases(meanings) });
+        }
+        QueryReader { vocabulary, fillers, synonyms }
+    }
+
+    /// Returns `None` for a question about something else: most of its words are unknown.
+    pub fn read(&self, question: &str, frequency: impl Fn(Term) -> usize) -> Option<Query> {
+        let mut words = words::split(question);
+        words.retain(|word| !self.vocabulary.is_stop_word(word));
+
+        let mut terms = Vec::new();
+        for (place, word) in words.iter().enumerate() {
+            let candidates = self.candidates(word, place + 1 == words.len());
+            terms.extend(candidates.into_iter().max_by_key(|&term| frequency(term)));
+        }
+        let subject: Vec<Term> = terms.iter().copied().filter(|term| !self.fillers.contains(term)).collect();
+        if words.len() - terms.len() > subject.len() {
+            return None;
+        }
+
+        Some(Query { clues: self.clues(&terms), subject })
+    }
+
+    /// The terms that a typed word may mean. The last word may be unfinished.
+    fn candidates(&self, word: &str, is_last: bool) -> Vec<Term> {
+        if let Some(term) = self.vocabulary.term(word) {
+            return vec![term];
+        }
+
+        let may_be_unfinished = is_last && word.len() >= SHORTEST_START;
+        let completions = if may_be_unfinished { self.vocabulary.completions(word) } else { Vec::new() };
+        if completions.is_empty() { self.vocabulary.corrections(word) } else { completions }
+    }
+
+    fn clues(&self, terms: &[Term]) -> Vec<Clue> {
+        let mut clues: Vec<Clue> = Vec::new();
+        let mut add = |phrases: Vec<Phrase>, weight| {
+            if clues.iter().all(|clue| clue.phrases != phrases) {
+                clues.push(Clue { phrases, weight });
+            }
+        };
+
+        for term in terms {
+            add(vec![vec![*term]], if self.fillers.contains(term) { FILLER_WEIGHT } else { 1.0 });
+        }
+        for pair in terms.windows(2) {
+            let has_filler = pair.iter().any(|term| self.fillers.contains(term));
+            add(vec![pair.to_vec()], if has_filler { FILLER_WEIGHT } else { PAIR_WEIGHT });
+        }
+        for synonyms in &self.synonyms {
+            if synonyms.triggers.iter().any(|trigger| contains(terms, trigger)) {
+                let others = synonyms.meanings.iter().filter(|meaning| !contains(terms, meaning));
+                add(others.cloned().collect(), SYNONYM_WEIGHT);
+            }
+        }
+        clues
+    }
+}
+
+pub(crate) fn contains(terms: &[Term], phrase: &[Term]) -> bool {
+    terms.windows(phrase.len()).any(|window| window == phrase)
+}

@@ -1,0 +1,19 @@
+mod outline;
+mod questions;
+mod runs;
+
+use std::sync::LazyLock;
+
+use lightcone_protocols::with_summaries;
+use lightcone_search::{Index, Target};
+
+static INDEX: LazyLock<Index> = LazyLock::new(|| Index::new(with_summaries(), lightcone_labs::find));
+
+/// The ids of the labs that a question finds, best first.
+fn labs(question: &str) -> Vec<&'static str> {
+    let id = |target| match target {
+        Target::Lab(lab) => Some(lab.id.as_str()),
+        _ => None,
+    };
+    INDEX.search(question).iter().filter_map(|hit| id(hit.target)).collect()
+}

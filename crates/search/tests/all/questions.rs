@@ -1,0 +1,90 @@
+use std::fs;
+
+use lightcone_protocols::with_summaries;
+use lightcone_search::{Index, Target};
+
+use crate::{INDEX, labs};
+
+/// Each line has a question, a tab, and the labs that answer it. One of them must be among the first three.
+fn assert_answered(table: &str, least_percent: usize) {
+    let mut missed = Vec::new();
+    for (question, right) in table.lines().filter_map(|line| line.split_once('\t')) {
+        let mut found = labs(question);
+        found.truncate(3);
+        if !right.split(' ').any(|id| found.contains(&id)) {
+            missed.push(format!("{question}: {found:?}"));
+        }
+    }
+
+    let asked = table.matches('\t').count();
+    let answered = asked - missed.len();
+    println!("{answered} of {asked}. Missed: {missed:#?}");
+    assert!(100 * answered / asked >= least_percent);
+}
+
+/// The questions are model-written and model-labelled.
+#[test]
+fn learners_questions_find_their_labs() {
+    assert_answered(include_str!("questions.tsv"), 90);
+}
+
+#[test]
+fn the_test_datas_questions_find_their_labs() {
+    let Some(folder) = lightcone_test_data::find("more-trials/labs") else { return };
+    assert_answered(&fs::read_to_string(folder.join("questions.tsv")).unwrap(), 85);
+    for words in fs::read_to_string(folder.join("searches.txt")).unwrap().lines() {
+        assert!(!INDEX.search(words).is_empty(), "{words}");
+    }
+}
+
+#[test]
+fn a_hit_has_the_matching_sentence_and_its_step() {
+    let text = "## One\nNothing here.\n```look\nwalrus = 1\n```\n## Two\nFirst. A [walrus](at:1s) *swims*\nby. Last.";
+    let index = Index::new(with_summaries(), |id| (id == "chain").then_some(text));
+
+    let hits = index.search("walruses");
+    assert_eq!(hits.len(), 1);
+    assert!(matches!(hits[0].target, Target::Lab(lab) if lab.id == "chain"));
+    assert_eq!(hits[0].step, Some(1));
+    assert_eq!(hits[0].sentence, "A walrus swims by.");
+}
+
+#[test]
+fn a_labs_name_finds_its_beginning_once() {
+    let hits = INDEX.search("vector clocks");
+    let named: Vec<_> = hits
+        .iter()
+        .filter(|hit| matches!(hit.target, Target::Lab(lab) if lab.id == "clocks/vector"))
+        .collect();
+    assert_eq!(named.len(), 1);
+    assert_eq!(named[0].step, None);
+}
+
+#[test]
+fn typos_spellings_and_unfinished_words_find_the_same() {
+    for (typed, meant) in [
+        ("paxso", "paxos"),
+        ("rfat electoin", "raft election"),
+        ("kuberntes", "kubernetes"),
+        ("Linearisability", "linearizability"),
+        ("byzan", "byzantine"),
+    ] {
+        assert!(!labs(meant).is_empty());
+        assert_eq!(labs(typed), labs(meant), "{typed}");
+    }
+}
+
+#[test]
+fn nonsense_finds_nothing() {
+    for words in [
+        "xylophone",
+        "marzipan giraffe",
+        "best pizza recipe",
+        "how do I bake a cake",
+        "asdf qwer",
+        "?!",
+        "日本語 🙂",
+    ] {
+        assert!(INDEX.search(words).is_empty(), "{words}: {:?}", labs(words));
+    }
+}

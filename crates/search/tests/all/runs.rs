@@ -1,0 +1,42 @@
+use std::{env, fs};
+
+use lightcone_protocols::all;
+use lightcone_search::Target;
+
+use crate::INDEX;
+
+#[test]
+fn the_list_of_scenarios_is_current() {
+    let mut list = String::new();
+    for protocol in all() {
+        for (title, _) in (protocol.examples)() {
+            list += &format!("{}\t{title}\n", protocol.name);
+        }
+    }
+
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/src/scenarios.tsv");
+    if env::var_os("RENEW_GOLDEN").is_some() {
+        fs::write(path, &list).unwrap();
+    }
+    let stored = fs::read_to_string(path).unwrap();
+    assert!(stored.lines().eq(list.lines()), "run `RENEW_GOLDEN=1 cargo test -p lightcone-search the_list`");
+}
+
+#[test]
+fn every_lab_and_run_is_found_by_its_title() {
+    let mut missed: Vec<_> = INDEX.search("").iter().map(|hit| hit.target.title()).collect();
+    assert!(missed.len() > 300);
+
+    missed.retain(|title| INDEX.search(title).iter().all(|hit| hit.target.title() != *title));
+    assert!(missed.is_empty(), "{missed:?}");
+}
+
+#[test]
+fn lessons_and_protocols_are_found_by_what_they_teach() {
+    let hits = INDEX.search("fencing");
+    assert!(hits.iter().any(|hit| matches!(hit.target, Target::Protocol(entry) if entry.name == "lease")));
+    assert!(
+        hits.iter().any(|hit| matches!(hit.target, Target::Lesson(lesson) if lesson.protocol() == "lease"))
+    );
+    assert!(hits.len() < 20);
+}

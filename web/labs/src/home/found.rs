@@ -1,0 +1,75 @@
+//! The results of the search in the list of labs. They are a chunk.
+
+use lightcone_search::{Hit, Target};
+use lightcone_web::base::lazy;
+use lightcone_web::sandbox::topics::index::use_index;
+use lightcone_web::sandbox::topics::row::use_opener;
+use yew::prelude::*;
+
+use crate::home::card::{Card, Excerpt};
+use crate::progress::Progress;
+
+/// The hits that a group shows at first.
+const FIRST_HITS: usize = 6;
+
+lazy::chunk! {
+    pub static FOUND: found_labs(Props) = |props| html! { <Found ..props.clone() /> };
+}
+
+#[derive(Clone, Properties, PartialEq)]
+pub struct Props {
+    pub words: String,
+    pub progress: UseReducerHandle<Progress>,
+}
+
+#[component]
+fn Found(Props { words, progress }: &Props) -> Html {
+    let opener = use_opener();
+    let loaded = use_index();
+    let hits = loaded.as_ref().map(|loaded| loaded.index.search(words)).unwrap_or_default();
+
+    let mut cards = Vec::new();
+    let mut runs = Vec::new();
+    for hit in &hits {
+        let Hit { target: Target::Lab(lab), step, sentence, .. } = *hit else {
+            runs.push(opener.row(hit));
+            continue;
+        };
+        let excerpt = Excerpt { step, sentence };
+        cards.push(html! { <Card key={lab.id.clone()} {lab} done={progress.of(&lab.id)} plays={false} excerpt={Some(excerpt)} /> });
+    }
+
+    let status = match cards.len() {
+        _ if loaded.is_none() => "Searching…".to_owned(),
+        0 => "No lab matches these words.".to_owned(),
+        1 => "1 lab".to_owned(),
+        count => format!("{count} labs, best first"),
+    };
+    html! {
+        <div class="found-labs">
+            <p role="status" class="small">{ status }</p>
+            <div>{ loaded.map(|loaded| loaded.notice) }</div>
+            <section class="chapter" aria-label="Found" hidden={cards.is_empty()}>
+                <h2 class="unseen">{ "Found" }</h2>
+                { folded("cards", cards) }
+            </section>
+            <section class="chapter" aria-label="Runs" hidden={runs.is_empty()}>
+                <h2>{ "Runs in the sandbox" }</h2>
+                { folded("sandboxes", runs) }
+            </section>
+        </div>
+    }
+}
+
+fn folded(class: &'static str, mut items: Vec<Html>) -> Html {
+    let rest = items.split_off(items.len().min(FIRST_HITS));
+    html! {
+        <>
+            <ul {class}>{ for items }</ul>
+            <details hidden={rest.is_empty()}>
+                <summary>{ format!("{} more", rest.len()) }</summary>
+                <ul {class}>{ for rest }</ul>
+            </details>
+        </>
+    }
+}
