@@ -8,6 +8,7 @@ use crate::Target;
 
 /// Each example's protocol and title. The page cannot ask the protocols without downloading the code of them all.
 const SCENARIOS: &str = include_str!("scenarios.tsv");
+const PLAIN_WORDS: &str = include_str!("plain_words.txt");
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Field {
@@ -43,6 +44,10 @@ impl Document {
         for keyword in lab.keywords.iter().chain([&lab.id]) {
             document.add(Field::Keyword, None, keyword);
         }
+        for words in PLAIN_WORDS.lines().filter_map(|line| line.strip_prefix(&lab.id)?.strip_prefix(':')) {
+            document.add(Field::Keyword, None, words);
+        }
+
         document.add(Field::Background, None, &lab.claim);
         document.add(Field::Prose, None, lab.lead());
         for (step, outline) in lab.steps.iter().enumerate() {
@@ -116,7 +121,7 @@ impl Document {
     fn add(&mut self, field: Field, step: Option<usize>, paragraph: &str) {
         let mut text = String::new();
         for word in paragraph.split_whitespace() {
-            if text.ends_with(['.', '?', '!']) && !text.ends_with(" et al.") {
+            if text.trim_end_matches(')').ends_with(['.', '?', '!']) && !text.ends_with(" et al.") {
                 self.sentences.push(Sentence { field, step, text: std::mem::take(&mut text) });
             } else if !text.is_empty() {
                 text.push(' ');

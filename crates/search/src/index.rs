@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use lightcone_labs::{course, lessons};
+use lightcone_labs::{SHORT_COURSE, course, lessons};
 use lightcone_sim::registry::ProtocolEntry;
 
 use crate::documents::{Document, Field, Sentence};
@@ -11,13 +11,15 @@ use crate::words::{Term, Vocabulary};
 use crate::{Hit, Target};
 
 /// BM25's saturation. It is above the usual 1.2, because a match in a title counts as several.
-const K1: f32 = 3.0;
+const K1: f32 = 4.0;
 /// BM25's penalty for length.
 const B: f32 = 0.5;
 /// The share of its best sentence's score that a document gains. It rewards words that stand together.
-const SENTENCE_WEIGHT: f32 = 0.2;
+const SENTENCE_WEIGHT: f32 = 0.15;
+/// Favours the labs of the short course, which introduce their subjects.
+const SHORT_COURSE_FACTOR: f32 = 1.12;
 /// The share of the best score that a hit needs.
-const LEAST_SHARE: f32 = 0.45;
+const LEAST_SHARE: f32 = 0.33;
 
 struct IndexedSentence {
     document: usize,
@@ -93,9 +95,11 @@ impl Index {
         if question.trim().is_empty() {
             return self.documents.iter().map(|document| Hit::whole(document.target)).collect();
         }
-        let Some(query) = self.reader.read(question, |term| self.sentences_with(term).len()) else {
+
+        let query = self.reader.read(question, |term| self.sentences_with(term).len());
+        if self.is_off_topic(&query) {
             return Vec::new();
-        };
+        }
 
         let scores = self.score(&query);
         let least = highest(&scores.documents) * LEAST_SHARE;
@@ -104,6 +108,14 @@ impl Index {
         places.sort_by(|&one, &other| scores.documents[other].total_cmp(&scores.documents[one]));
 
         places.into_iter().map(|place| self.hit(&self.documents[place], &query, &scores)).collect()
+    }
+
+    /// Whether half of the words are unknown, and none of the others names a subject.
+    fn is_off_topic(&self, query: &Query) -> bool {
+        let is_name =
+            |&place: &usize| matches!(self.sentences[place].source.field, Field::Title | Field::Keyword);
+        let has_subject = query.subject.iter().any(|&term| self.sentences_with(term).iter().any(is_name));
+        query.unknown_words >= query.subject.len().max(1) && !has_subject
     }
 
     /// Empty for a term that only the synonyms know.
@@ -125,6 +137,9 @@ impl Index {
 
         for (score, document) in total.documents.iter_mut().zip(&self.documents) {
             *score += SENTENCE_WEIGHT * highest(&total.sentences[document.sentences.clone()]);
+            if matches!(document.target, Target::Lab(lab) if SHORT_COURSE.contains(&lab.id.as_str())) {
+                *score *= SHORT_COURSE_FACTOR;
+            }
         }
         total
     }
@@ -141,7 +156,7 @@ impl Index {
                 counts[sentence.document] += self.count_of_match(sentence);
             }
 
-            let weight = clue.weight * rarity(&counts[..course().len()]);
+            let weight = clue.weight * rarity(&counts[..course().len()]) * prominence(&counts);
             for (score, count) in best.documents.iter_mut().zip(counts) {
                 *score = score.max(weight * count / (count + K1));
             }
@@ -198,7 +213,13 @@ impl Index {
 /// that the subject of a few labs stays rare although many refer to it.
 fn rarity(counts: &[f32]) -> f32 {
     let labs: f32 = counts.iter().map(|count| (count / 2.0).min(1.0)).sum();
-    ((counts.len() as f32 + 3.0) / (labs + 2.0)).ln()
+    ((counts.len() as f32 + 3.0) / (labs + 2.0)).ln() + 0.5
+}
+
+/// Near 1 for a phrase that some document is about, and lower for one that is rare only by chance, such as "today".
+fn prominence(counts: &[f32]) -> f32 {
+    let most = highest(counts);
+    most / (most + 2.0)
 }
 
 fn highest(scores: &[f32]) -> f32 {

@@ -8,9 +8,9 @@ const FILLERS: &str = "actually after all also always another anyway bad before 
     know like look make many matter mean much need no not one only other out over people point possible problem real \
     really same simple some someone something still sure system take tell thing too understand up use want way while \
     without work wrong";
-const FILLER_WEIGHT: f32 = 0.2;
+const FILLER_WEIGHT: f32 = 0.25;
 const PAIR_WEIGHT: f32 = 0.4;
-const SYNONYM_WEIGHT: f32 = 0.7;
+const SYNONYM_WEIGHT: f32 = 0.55;
 /// The fewest letters of an unfinished word that are completed.
 const SHORTEST_START: usize = 2;
 
@@ -26,6 +26,7 @@ pub(crate) struct Query {
     pub clues: Vec<Clue>,
     /// The terms of the question's own words, without fillers.
     pub subject: Vec<Term>,
+    pub unknown_words: usize,
 }
 
 /// A line of `synonyms.txt`.
@@ -55,8 +56,8 @@ impl QueryReader {
         QueryReader { vocabulary, fillers, synonyms }
     }
 
-    /// Returns `None` for a question about something else: most of its words are unknown.
-    pub fn read(&self, question: &str, frequency: impl Fn(Term) -> usize) -> Option<Query> {
+    /// A mistyped or unfinished word becomes the candidate with the highest `frequency`.
+    pub fn read(&self, question: &str, frequency: impl Fn(Term) -> usize) -> Query {
         let mut words = words::split(question);
         words.retain(|word| !self.vocabulary.is_stop_word(word));
 
@@ -66,11 +67,8 @@ impl QueryReader {
             terms.extend(candidates.into_iter().max_by_key(|&term| frequency(term)));
         }
         let subject: Vec<Term> = terms.iter().copied().filter(|term| !self.fillers.contains(term)).collect();
-        if words.len() - terms.len() > subject.len() {
-            return None;
-        }
 
-        Some(Query { clues: self.clues(&terms), subject })
+        Query { clues: self.clues(&terms), subject, unknown_words: words.len() - terms.len() }
     }
 
     /// The terms that a typed word may mean. The last word may be unfinished.

@@ -88,3 +88,11 @@ fn nonsense_finds_nothing() {
         assert!(INDEX.search(words).is_empty(), "{words}: {:?}", labs(words));
     }
 }
+
+#[test]
+fn plain_words_belong_to_labs_that_exist() {
+    for line in include_str!("../../src/plain_words.txt").lines().filter(|line| !line.starts_with('#')) {
+        let (id, _) = line.split_once(':').unwrap();
+        assert!(lightcone_labs::find(id).is_some(), "{id}");
+    }
+}

@@ -19,7 +19,7 @@ pub struct Props {
     pub excerpt: Option<Excerpt>,
 }
 
-/// The sentence that a search found. The card shows it, and opens its step.
+/// The sentence that a search found. The card shows it instead of a picture, and opens its step.
 #[derive(Clone, Copy, PartialEq)]
 pub struct Excerpt {
     pub step: Option<usize>,
@@ -45,7 +45,9 @@ pub fn Card(props: &Props) -> Html {
     };
     html! {
         <li class="card" onpointerenter={move |_| enter()} onpointerleave={move |_| leave()} onfocusin={move |_| focus()} onfocusout={move |_| blur()}>
-            <Thumbnail id={lab.id.as_str()} plays={props.plays || *hovered} />
+            if props.excerpt.is_none() {
+                <Thumbnail id={lab.id.as_str()} plays={props.plays || *hovered} />
+            }
             <div class="card-text">
                 <h3><a {href}>{ &lab.title }</a></h3>
                 <p class="card-claim">{ text }</p>

@@ -56,7 +56,7 @@ fn prepare(lesson: &Lesson) -> Option<(Document, Story)> {
     Some((first, story))
 }
 
-pub fn open(actions: &Actions, name: &str) {
+fn open(actions: &Actions, name: &str) {
     let (actions, name) = (actions.clone(), name.to_owned());
     spawn_local(async move {
         match fetched(name).await {
