@@ -79,7 +79,7 @@ fn nonsense_finds_nothing() {
     for words in [
         "xylophone",
         "marzipan giraffe",
-        "best pizza recipe",
+        "best lasagne recipe",
         "how do I bake a cake",
         "asdf qwer",
         "?!",
