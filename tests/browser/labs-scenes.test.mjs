@@ -68,7 +68,7 @@ test("on a phone, Continue leads to the question, the diagram has room, and the 
   assert.ok(height >= 380, `the diagram is ${height} px high`);
   const [question, steps, text] = await Promise.all([".choices", ".steps", ".text-scroll"].map((part) => page.locator(part).boundingBox()));
   assert.ok(question.y > text.y + text.height, "this question begins out of sight");
-  assert.ok(steps.y >= text.y + text.height - 1 && steps.y + steps.height < PHONE.height);
+  assert.ok(steps.y >= text.y + text.height - 1 && steps.y + steps.height <= PHONE.height);
   await shot("lab-phone-question-follows");
   await until(async () => {
     await onward(page).tap();
