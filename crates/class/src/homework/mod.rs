@@ -41,12 +41,13 @@ impl Homework {
         Homework { assignment, version: 1, points, own: Vec::new(), public_text: String::new() }
     }
 
-    /// Finds errors in the rules and scenarios of the own exercises.
+    /// Finds errors in the rules, scenarios and solutions of the own exercises.
     pub fn validate(&self, registry: &[ProtocolEntry]) -> Result<(), String> {
         for problem in &self.own {
             let entry =
                 registry.iter().find(|entry| entry.is_program()).ok_or("there is no protocol `own`")?;
-            problem.validate(entry).map_err(|why| format!("{}/{why}", problem.name))?;
+            let checked = problem.validate(entry).and_then(|()| problem.validate_solution(entry));
+            checked.map_err(|why| format!("{}/{why}", problem.name))?;
         }
         Ok(())
     }

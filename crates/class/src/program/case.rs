@@ -79,7 +79,7 @@ impl Case {
             scenario.script.iter().filter(|it| matches!(it.action, Action::Op { .. })).collect();
         if calls.len() != self.answers.len() {
             return Some(format!(
-                "“{}” has {} calls, but {} answers.",
+                "“{}” needs as many answers as calls: {}, not {}.",
                 self.name,
                 calls.len(),
                 self.answers.len()
@@ -92,6 +92,21 @@ impl Case {
         let (call, _) =
             calls.iter().zip(&self.answers).find(|(call, wanted)| !wanted.is_empty() && !is_made(call.id))?;
         Some(format!("“{}” ends before its call of {} is made. Raise `scenario.until`.", self.name, call.at))
+    }
+
+    /// Says so if the script has a time without a unit, or calls a server that does not exist.
+    pub fn odd_entry(&self, base: &Scenario, entry: &ProtocolEntry) -> Option<String> {
+        let scenario = self.scenario(base, entry).ok()?;
+        let why = scenario.script.iter().find_map(|it| match it.action {
+            Action::Op { node: Some(node), .. } if !scenario.node_set().contains(node) => {
+                Some(format!("calls {node}, but has {} servers", scenario.nodes))
+            }
+            _ if Ns(0) < it.at && it.at < Ns(100_000) => {
+                Some(format!("has `at = {0}`, which counts nanoseconds. Write `at = \"{0}ms\"`", it.at.0))
+            }
+            _ => None,
+        })?;
+        Some(format!("“{}” {why}.", self.name))
     }
 
     /// Runs and judges a timed scenario.

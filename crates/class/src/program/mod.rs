@@ -1,5 +1,6 @@
 //! Programming exercises. Each is a folder of `crates/class/programs`, which `docs/own-exercises.md` describes.
 
+mod author;
 mod case;
 mod cause;
 mod check;
@@ -7,8 +8,6 @@ mod parts;
 mod report;
 mod rounds;
 mod students;
-
-use std::collections::BTreeSet;
 
 use lightcone_hunt::{FixedParts, Hunt};
 use lightcone_sim::program::{self, EXERCISE, RULES};
@@ -98,7 +97,11 @@ pub struct Mistake {
 
 fn toml_error(text: &str, error: &toml::de::Error) -> String {
     let before = error.span().and_then(|span| text.get(..span.start)).unwrap_or_default();
-    format!("task.toml: line {}: {}", before.matches('\n').count() + 1, error.message())
+    format!(
+        "task.toml: line {}: {}",
+        before.matches('\n').count() + 1,
+        error.message().replace("expected u32", "expected a whole number")
+    )
 }
 
 impl Problem {
@@ -148,29 +151,6 @@ impl Problem {
             }
         }
         Ok(())
-    }
-
-    /// Sentences about likely slips of the author, which do not keep a check from running.
-    pub fn warnings(&self, entry: &ProtocolEntry) -> Vec<String> {
-        let base = self.scenario(entry, &self.solution);
-        let mut warnings: Vec<String> =
-            self.cases.iter().filter_map(|case| case.unused_answer(&base, entry)).collect();
-        if !self.lab.is_empty() && lightcone_labs::course().iter().all(|lab| lab.id != self.lab) {
-            warnings.push(format!("The course has no lab `{}`.", self.lab));
-        }
-
-        let mut check = Check::new(self, &self.silent_program(entry), entry, 1, CHECK_WORK).through_all();
-        check.finish();
-        for part in check.report().parts.iter().filter(|part| part.points > 0 && !part.has_failed()) {
-            warnings.push(format!("A program that ignores every call earns the points of “{}”.", part.name));
-        }
-        warnings
-    }
-
-    fn silent_program(&self, entry: &ProtocolEntry) -> String {
-        let calls = self.scenario(entry, &self.start).workload.ops;
-        let verbs: BTreeSet<&str> = calls.iter().filter_map(|call| call.op.split(' ').next()).collect();
-        verbs.iter().map(|verb| format!("onCall({verb:?}, () => {{}});\n")).collect()
     }
 
     /// The scenario of *Check*: the entries that the program applies are judged, but not its own invariants.

@@ -73,7 +73,7 @@ fn a_hidden_case_is_tried_only_by_the_lecturer_and_tells_only_its_name() {
 }
 
 #[test]
-fn an_authors_slips_are_named() {
+fn an_authors_mistakes_are_named() {
     let error = |old, new| tickets(&TASK.replace(old, new)).unwrap_err();
     assert!(error("part = \"Restarts\"", "part = \"Restart\"").contains("two tickets” needs a `part`"));
     assert!(error("part = \"Restarts\"", "part = \"Several servers\"").contains("“Restarts” has no case"));
@@ -82,7 +82,9 @@ fn an_authors_slips_are_named() {
     let warnings =
         |old, new| tickets(&TASK.replace(old, new)).unwrap().warnings(find("own").unwrap()).concat();
     assert_eq!(warnings("Ticket", "Seat"), "");
-    assert!(warnings("[\"*\", \"*\"]", "[\"*\"]").contains("has 2 calls, but 1 answers"));
+    assert!(warnings("[\"*\", \"*\"]", "[\"*\"]").contains("as many answers as calls: 2, not 1"));
+    assert!(warnings("\"200ms\"", "200").contains("counts nanoseconds"));
+    assert!(warnings("node = \"B\"", "node = \"D\"").contains("calls D, but has 3 servers"));
     assert!(warnings("\"3s\"", "\"900ms\"").contains("ends before its call"));
     assert!(warnings("[\"*\", \"*\"]", "[]").contains("ignores every call earns the points of “Restarts”"));
 }

@@ -1,6 +1,6 @@
 //! `lightcone program`
 
-mod author;
+pub(super) mod author;
 mod report;
 
 use std::fs::File;

@@ -84,6 +84,9 @@ fn a_lecturers_new_exercise_is_checked_in_parts() {
     let copy = TempFile::new("students.txt", &printed(&["lab", "assign", &assignment, "-o", "-"]));
     assert!(lightcone(&["program", "start", copy.path()]).err.contains("students.txt:tickets or"));
 
+    std::fs::copy(file.path(), format!("{folder}/solution.js")).unwrap();
+    assert!(lightcone(&["lab", "grade", &assignment]).err.contains("tickets/solution.js fails"));
+
     let typo = TempFile::new("typo.js", &solution.replace("disk.count *", "disk.cuont *"));
     let checked = lightcone(&["program", "check", &format!("{}:tickets", copy.path()), typo.path()]);
     assert!(

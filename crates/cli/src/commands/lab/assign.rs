@@ -5,12 +5,14 @@ use std::io::Read;
 use std::path::Path;
 
 use lightcone_class::program::FILES;
-use lightcone_class::{Homework, MAX_BYTES};
+use lightcone_class::{Homework, MAX_BYTES, Upload};
+use lightcone_sim::program;
 use lightcone_sim::registry::ProtocolEntry;
 
 use super::put;
-use crate::Streams;
+use crate::commands::program::author;
 use crate::failure::{Code, Failure};
+use crate::{Streams, source};
 
 pub(super) fn run(
     registry: &[ProtocolEntry],
@@ -19,6 +21,10 @@ pub(super) fn run(
     streams: &mut Streams<'_>,
 ) -> Result<Code, Failure> {
     let homework = read_homework(registry, path)?;
+    for problem in homework.problems().iter().filter(|it| !it.is_of_course() && !it.solution.is_empty()) {
+        author::warn(problem, source::entry(registry, program::NAME)?, streams.err)?;
+    }
+
     let text = homework.for_students();
     if text.len() > MAX_BYTES {
         return Failure::bad(format!(
@@ -42,7 +48,7 @@ pub(super) fn run(
     put(output, text)?;
 
     writeln!(streams.err, "Wrote {} for students. Keep {} to grade with.", output.display(), path.display())?;
-    writeln!(streams.err, "For their link, put this after the page's address:")?;
+    writeln!(streams.err, "For their link, put this after the address at which they open Lightcone:")?;
     writeln!(streams.out, "labs/{}", homework.fragment())?;
     Ok(Code::Fine)
 }
@@ -50,6 +56,10 @@ pub(super) fn run(
 /// Reads an assignment, and the folders of its own exercises beside it.
 pub(crate) fn read_homework(registry: &[ProtocolEntry], path: &Path) -> Result<Homework, Failure> {
     let bad = |why: String| Failure::BadInput(format!("{}: {why}", path.display()));
+    if Upload::is_archive(&path.to_string_lossy()) {
+        return Err(bad("this is an archive. Name the assignment's text file first".to_owned()));
+    }
+
     let text = read_text(path).map_err(Failure::BadInput)?;
     let homework = Homework::read_with(&text, |name| read_folder(&path.with_file_name(name)))
         .map_err(|error| bad(error.to_string()))?;

@@ -42,14 +42,20 @@ pub(super) fn new(folder: &Path, out: &mut dyn Write) -> Result<(), Failure> {
     Ok(writeln!(out, "Change these files, then run: lightcone program verify {}", folder.display())?)
 }
 
+/// Prints the likely mistakes of an exercise's author.
+pub(crate) fn warn(problem: &Problem, entry: &ProtocolEntry, err: &mut dyn Write) -> Result<(), Failure> {
+    for warning in problem.warnings(entry) {
+        writeln!(err, "Warning: {}: {warning}", problem.name)?;
+    }
+    Ok(())
+}
+
 pub(super) fn verify(
     problem: &Problem,
     entry: &ProtocolEntry,
     streams: &mut Streams<'_>,
 ) -> Result<Code, Failure> {
-    for warning in problem.warnings(entry) {
-        writeln!(streams.err, "Warning: {warning}")?;
-    }
+    warn(problem, entry, streams.err)?;
 
     // Each program, and the words of its failure; `None` if it must pass.
     let mut programs = vec![
@@ -80,6 +86,12 @@ pub(super) fn verify(
             if is_right { "ok   " } else { "WRONG" },
             check.progress().0 * 100.0
         )?;
+        if words.is_none() && has_failed {
+            writeln!(
+                streams.err,
+                "`lightcone program check FOLDER FOLDER/solution.js` gives a link to that run."
+            )?;
+        }
     }
     Ok(code)
 }
