@@ -98,7 +98,7 @@ impl Case {
     pub fn odd_entry(&self, base: &Scenario, entry: &ProtocolEntry) -> Option<String> {
         let scenario = self.scenario(base, entry).ok()?;
         let why = scenario.script.iter().find_map(|it| match it.action {
-            Action::Op { node: Some(node), .. } if !scenario.node_set().contains(node) => {
+            Action::Op { node: Some(node), .. } if scenario.node_set().index(node).is_none() => {
                 Some(format!("calls {node}, but has {} servers", scenario.nodes))
             }
             _ if Ns(0) < it.at && it.at < Ns(100_000) => {

@@ -248,13 +248,13 @@ impl Check {
 
     fn verdict_of_hunt(&self) -> Verdict {
         let tally = self.tally();
-        let is_unjudged = tally.is_given_up || tally.unjudged.values().sum::<u64>() * 2 > tally.runs;
+        let is_undecided = self.rounds.as_ref().is_some_and(Rounds::is_undecided);
         let commonest = tally.unjudged.iter().max_by_key(|(_, count)| **count);
-        let Some((reason, _)) = commonest.filter(|_| is_unjudged) else {
+        let Some((reason, _)) = commonest.filter(|_| is_undecided) else {
             return Verdict::Passed(self.nothing_failed(""));
         };
 
-        let sentence = format!("Most runs could not be judged: {reason}.");
+        let sentence = format!("Too many runs could not be judged: {reason}.");
         // A program that is proved wrong elsewhere must not earn points by running away.
         match self.report.first_failure() {
             Some(_) => failed(IN_THE_HUNT.to_owned(), sentence, None),

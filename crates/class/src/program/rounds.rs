@@ -27,6 +27,8 @@ pub(super) struct Rounds {
     block: Block,
     /// The totals of the finished rounds.
     earlier: Tally,
+    /// The number of finished rounds in which most runs could not be judged.
+    unjudged_rounds: u64,
 }
 
 fn hunt_of(hunts: &[Hunt], number: u64) -> Hunt {
@@ -39,10 +41,20 @@ fn is_finished(block: &Block) -> bool {
     work(block.tally()) >= ROUND_WORK || block.tally().is_given_up
 }
 
+fn is_mostly_unjudged(tally: &Tally) -> bool {
+    tally.is_given_up || tally.unjudged.values().sum::<u64>() * 2 > tally.runs
+}
+
 impl Rounds {
     /// `hunts` must not be empty.
     pub fn new(hunts: Vec<Hunt>) -> Rounds {
-        Rounds { block: hunt_of(&hunts, 0).block(0), hunts, number: 0, earlier: Tally::default() }
+        Rounds {
+            block: hunt_of(&hunts, 0).block(0),
+            hunts,
+            number: 0,
+            earlier: Tally::default(),
+            unjudged_rounds: 0,
+        }
     }
 
     /// The hunt of the present round.
@@ -61,6 +73,11 @@ impl Rounds {
         work(&tally) >= budget || tally.is_given_up
     }
 
+    /// Whether too few runs were judged. A runaway uses up a round in one run, so the totals alone would hide it.
+    pub fn is_undecided(&self) -> bool {
+        self.unjudged_rounds > 1 || is_mostly_unjudged(&self.tally())
+    }
+
     /// Tries one run.
     pub fn step(&mut self) -> Option<Finding> {
         if is_finished(&self.block) {
@@ -71,6 +88,7 @@ impl Rounds {
 
     fn pass(&mut self, tally: &Tally) {
         self.earlier.add(tally);
+        self.unjudged_rounds += u64::from(is_mostly_unjudged(tally));
         self.number += 1;
         self.block = self.hunt().block(self.number);
     }

@@ -253,6 +253,10 @@ fn heavy_a_program_that_is_not_proved_wrong_keeps_its_points() {
     let work = grader.read_work("ada.js", source.as_bytes()).unwrap();
     let score = grader.score(&grader.items[0], &work);
     assert_eq!(score.earned.to_string(), "10", "{:?}", score.mark);
+
+    let mut grades = Grades::default();
+    grader.grade(&mut grades, "ada.js", source.as_bytes());
+    assert!(grader.undecided(&grades).concat().contains("read the program"));
 }
 
 #[test]

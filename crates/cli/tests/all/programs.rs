@@ -84,6 +84,7 @@ fn a_lecturers_new_exercise_is_checked_in_parts() {
     let copy = TempFile::new("students.txt", &printed(&["lab", "assign", &assignment, "-o", "-"]));
     assert!(lightcone(&["program", "start", copy.path()]).err.contains("students.txt:tickets or"));
 
+    assert!(printed(&["lab", "grade", &assignment, course]).contains("0 of 0"), "the exercise is no hand-in");
     std::fs::copy(file.path(), format!("{folder}/solution.js")).unwrap();
     assert!(lightcone(&["lab", "grade", &assignment]).err.contains("tickets/solution.js fails"));
 

@@ -36,7 +36,10 @@ impl StudentFile {
 pub(super) fn collect(grader: &Grader, args: &GradeArgs) -> Vec<StudentFile> {
     // Skip the lecturer's own files, which may be in the same folder as the hand-ins.
     let others = [&args.csv, &args.canvas, &args.moodle, &args.marks, &args.gradescope, &args.feedback];
-    let own = others.into_iter().flatten().chain([&args.assignment]);
+    let exercises =
+        grader.items.iter().filter_map(|item| Some(args.assignment.with_file_name(item.program()?)));
+    let exercises: Vec<PathBuf> = exercises.filter(|folder| folder.join("task.toml").exists()).collect();
+    let own = others.into_iter().flatten().chain([&args.assignment]).chain(&exercises);
     let mut visited = own.filter_map(|path| path.canonicalize().ok()).collect();
 
     let mut files = Vec::new();
