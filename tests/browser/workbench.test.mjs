@@ -72,6 +72,15 @@ test("Check lists every scenario, and each failure opens beside 28 lines", async
   assert.deepEqual(await violations(page), []);
 });
 
+test("after Ctrl+Enter, a long program scrolls to the lines of the failure", async (t) => {
+  const { page } = await open(t, { url: "labs/#program/counter", ...DESK });
+  await setProgram(page, read("counter/start.js") + "// more\n".repeat(200));
+  await field(page).press("Control+End");
+  await page.keyboard.press("Control+Enter");
+  await report(page, "An answer is lost").waitFor();
+  await until(async () => (await page.locator(".code-lit").last().boundingBox())?.y > 0, "the lit lines");
+});
+
 test("the keys check and save the text as just typed, and Cancel keeps the results", async (t) => {
   const { page } = await open(t, { url: "labs/#program/counter", ...DESK });
   await setProgram(page, `${read("counter/solution.js")}(`);

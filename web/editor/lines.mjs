@@ -39,8 +39,19 @@ const decorations = EditorView.decorations.compute([field, "doc"], (state) => {
 
 const validity = EditorView.contentAttributes.from(field, ({ wrong }) => ({ "aria-invalid": String(wrong !== null) }));
 
+/** @type {WeakSet<EditorView>} The editors whose author has pressed Ctrl+Enter, and done nothing since. */
+const awaitingCheck = new WeakSet();
+
+const activity = EditorView.domEventObservers({
+  keydown({ key, ctrlKey, metaKey }, view) {
+    if (key === "Enter" && (ctrlKey || metaKey)) awaitingCheck.add(view);
+    else awaitingCheck.delete(view);
+  },
+  pointerdown: (_, view) => awaitingCheck.delete(view),
+});
+
 /** @param {EditorView} view */
-const isInUse = (view) => view.root.activeElement !== null;
+const isInUse = (view) => view.root.activeElement !== null && !awaitingCheck.has(view);
 
 // CodeMirror would scroll the page, too, and so take a failure's report out of sight.
 const scrolling = EditorView.scrollHandler.of((view, range) => {
@@ -56,7 +67,7 @@ const scrolling = EditorView.scrollHandler.of((view, range) => {
   return true;
 });
 
-export const litLines = [field, decorations, validity, scrolling];
+export const litLines = [field, decorations, validity, activity, scrolling];
 
 /**
  * @param {EditorView} view
