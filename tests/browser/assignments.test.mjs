@@ -73,6 +73,8 @@ test("a student gets an own exercise without its secrets, and earns the points o
   await editor.getByText("Three servers give out tickets.").waitFor();
   await setProgram(editor, FORGETFUL);
   await page.getByText("goes into the hand-in").waitFor();
+  await editor.getByRole("link", { name: "Hand in…" }).click();
+  await editor.getByText("goes into the hand-in").waitFor();
   await editor.close();
   const ada = await saved(page, "Hand in");
 

@@ -4,12 +4,12 @@ use std::rc::Rc;
 
 use lightcone_class::program::FILES;
 use lightcone_class::{Assignment, Homework, MAX_BYTES, Upload};
+use lightcone_web::sandbox::program::ASSIGNMENT;
 use yew::prelude::*;
 
 use super::homework::{Shared, store, stored};
 use super::student;
 
-const KEPT: &str = "lightcone.homework.assignment";
 /// Ends the name of a file for students.
 pub const FOR_STUDENTS: &str = ".students.txt";
 
@@ -59,7 +59,7 @@ impl Reducible for Desk {
                 desk.files.clear();
             }
             Change::Close => {
-                store(KEPT, None);
+                store(ASSIGNMENT, None);
                 student::forget();
                 desk = Desk::default();
             }
@@ -70,7 +70,7 @@ impl Reducible for Desk {
 
 impl Desk {
     pub fn recall() -> Desk {
-        Desk { text: stored(KEPT), ..Desk::default() }
+        Desk { text: stored(ASSIGNMENT), ..Desk::default() }
     }
 
     fn add_exercise(&mut self, files: &[Upload]) -> Result<(), String> {
@@ -130,7 +130,7 @@ impl Desk {
 
         match read {
             Ok(_) => {
-                store(KEPT, Some(&whole));
+                store(ASSIGNMENT, Some(&whole));
                 self.text = Some(whole);
                 self.is_setting = false;
             }

@@ -269,7 +269,7 @@ fn part(PartScore { possible, report, .. }: &PartScore) -> Html {
 fn programming(grader: &Grader, Program { item, address, parts, .. }: &Program, work: &HandIn) -> Html {
     let state = match grader.source(item, work) {
         Some(source) => format!(
-            "Your program has {} lines, and goes into the hand-in. Test it there with “Check”.",
+            "Your program has {} lines, and goes into the hand-in. “Check”, in the exercise, tests it.",
             source.lines().count()
         ),
         None => "To do. This browser keeps what you type there, and the hand-in takes it.".to_owned(),

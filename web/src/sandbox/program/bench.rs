@@ -16,15 +16,15 @@ use super::draft::{Draft, use_draft};
 use super::editor::Editor;
 use super::exercise::Task;
 use super::failure::FailureReport;
-use super::files;
 use super::reference::reference;
 use super::splitter::Splitter;
 use super::tabs::{Tab, Tabs, use_tabs};
+use super::{files, stored};
 use crate::base::hooks::latest::use_latest;
 use crate::base::hooks::store::use_store_by;
 use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
-use crate::base::style;
+use crate::base::{dom, style};
 use crate::state::actions::use_actions;
 
 const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/bench.css"));
@@ -41,6 +41,7 @@ pub fn Bench(&BenchProps { is_narrow }: &BenchProps) -> Html {
     let work = use_store_by(&actions.work, |work| (work.number, work.scenario.clone(), work.playing));
     let problem = use_memo(work.number, |_| Problem::of_scenario(&work.scenario).map(Rc::new));
     let problem = (*problem).clone();
+    let is_assigned = use_memo(work.number, |_| problem.as_deref().is_some_and(stored::is_assigned));
     let draft = use_draft(&actions, &work, problem.as_deref());
 
     let checker = use_checker(&actions, &work, problem.clone());
@@ -79,6 +80,7 @@ pub fn Bench(&BenchProps { is_narrow }: &BenchProps) -> Html {
                     { check_button(&checker, &draft, &tabs, &oncheck).worded().html() }
                     { progress(&checker.results(), &draft) }
                     { save.hint("Ctrl+S: drop the file on the page to open it again").class("quiet").html() }
+                    <a class="button" href={format!("{}#homework", dom::labs())} hidden={!*is_assigned}>{ "Hand in…" }</a>
                 </div>
                 <Splitter />
             </section>

@@ -78,7 +78,7 @@ fn describe_step(work: &Work, event: EventId, marks: &[Mark]) -> String {
     let condition = marks.iter().rev().find_map(|mark| {
         mark.condition.as_ref().map(|(values, holds)| format!(" Line {}: {values} is {holds}.", mark.label))
     });
-    format!("Lit: {title}.{}", condition.unwrap_or_default())
+    format!("The lit lines ran at “{title}”.{}", condition.unwrap_or_default())
 }
 
 /// The number in the first `line 7:` of a sentence.
@@ -89,7 +89,8 @@ fn line_in(sentence: &str) -> Option<usize> {
 /// Tells of the text's error, of a runaway, or else of the run's first violation. Also returns the line at fault.
 fn status(actions: &Actions, work: &Work, props: &EditorProps) -> (Html, Option<usize>) {
     if let Some(error) = &props.draft.error {
-        let text = format!("Not run: {error}. The diagram shows the last program that ran.");
+        let diagram = if props.follows_run { " The diagram shows the last program that ran." } else { "" };
+        let text = format!("Not run: {error}.{diagram}");
         return (html! { <p class="wrong">{ text }</p> }, line_in(error));
     }
     if let Some(runaway) = work.run.runaway() {

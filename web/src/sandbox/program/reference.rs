@@ -5,7 +5,7 @@ use yew::prelude::*;
 use super::exercise::with_code;
 use crate::base::dom;
 
-pub(super) const ENTRIES: [(&str, &str); 20] = [
+pub(super) const ENTRIES: [(&str, &str); 24] = [
     (
         "let x = 0",
         "Top-level variables are the server's memory. A crash loses them, and a restart runs the program from the top.",
@@ -18,7 +18,7 @@ pub(super) const ENTRIES: [(&str, &str); 20] = [
     ("on(kind, (m, from) => …)", "Handles the messages of a kind."),
     (
         "onCall(verb, (call, ...words) => …)",
-        "Handles a client's call, such as `put x 1`. `call` is plain data with an `id`: you can keep it, or send it on.",
+        "Handles a client's call, such as `put x 1`, whose words are `\"x\"` and the number `1`. `call` is plain data with an `id`: you can keep it, or send it on.",
     ),
     (
         "reply(call, value), refuse(call, server)",
@@ -26,12 +26,11 @@ pub(super) const ENTRIES: [(&str, &str); 20] = [
     ),
     (
         "setTimer(name, ms), setTimer(name, min, max)",
-        "Sets or restarts a timer. `onTimer(name, () => …)` handles it, and `cancelTimer(name)` stops it.",
+        "Sets or restarts a timer. With two times, the delay is random between them.",
     ),
-    (
-        "every(name, ms, () => …)",
-        "A timer that repeats. `setTimeout`, `setInterval` and `await sleep(ms)` work too.",
-    ),
+    ("onTimer(name, () => …), cancelTimer(name)", "Handles or stops a timer."),
+    ("every(name, ms, () => …)", "A timer that repeats."),
+    ("await sleep(ms)", "Waits. `setTimeout`, `setInterval`, `clearTimeout` and `clearInterval` work too."),
     (
         "onRequest(kind, (m, from) => answer)",
         "Answers the requests of `rpc` and `quorum`. Copies of a request reach it again.",
@@ -42,7 +41,7 @@ pub(super) const ENTRIES: [(&str, &str); 20] = [
     ),
     (
         "await quorum(list, kind, m, n)",
-        "The answers of `n` servers, a majority by default. Asks the silent ones again, and throws after a second.",
+        "An array with the answers of `n` servers, a majority by default. Asks the silent ones again, and throws after a second.",
     ),
     (
         "me, servers, peers, majority",
@@ -50,7 +49,7 @@ pub(super) const ENTRIES: [(&str, &str); 20] = [
     ),
     (
         "now(), pick(n), note(text)",
-        "The local clock in ms, a random whole number below n, and a note in the panel of the event.",
+        "The local clock in ms, a random whole number below n, and a note in the panel of the event, as from `console.log`.",
     ),
     (
         "headline(topic, text), toward(topic, text)",
@@ -72,6 +71,14 @@ pub(super) const ENTRIES: [(&str, &str); 20] = [
     (
         "picture(name, () => value), role(() => ({ name, epoch }))",
         "The state at the lane's end, and the lane's role and colour.",
+    ),
+    (
+        "label(kind, (m) => text), drawing(kind, (nodes) => …)",
+        "An arrow's label, and a ring or a tree that shows the whole system.",
+    ),
+    (
+        "judge(name, (call, calls) => …)",
+        "Runs when a call ends, and returns a sentence if the call is wrong.",
     ),
     (
         "protocol({ servers, calls, promises, retries })",

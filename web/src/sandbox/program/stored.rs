@@ -1,5 +1,6 @@
 //! The reader's programs, in the browser's storage and in files.
 
+use lightcone_class::Homework;
 use lightcone_class::program::Problem;
 use lightcone_formats::link::Document;
 use lightcone_sim::program;
@@ -14,6 +15,14 @@ pub const PROGRAMS: &str = "lightcone.program.";
 
 /// Begins the key of a lecturer's own exercise. The value is the list of its files, in JSON.
 const PROBLEMS: &str = "lightcone.problem.";
+
+/// The key of the assignment that is open under *Homework*.
+pub const ASSIGNMENT: &str = "lightcone.homework.assignment";
+
+pub fn is_assigned(problem: &Problem) -> bool {
+    let homework = texts::get(ASSIGNMENT).and_then(|text| Homework::read(&text).ok());
+    homework.is_some_and(|homework| homework.problems().iter().any(|it| it.name == problem.name))
+}
 
 pub fn family(problem: Option<&Problem>) -> String {
     format!("{PROGRAMS}{}", problem.map_or("", |problem| &problem.name))
