@@ -19,7 +19,7 @@ impl Problem {
         match Check::new(self, &self.solution, entry, 1, 0).finish() {
             Outcome::Passed(_) => Ok(()),
             Outcome::Failed(failed) => Err(format!(
-                "solution.js fails. {}: {} `lightcone program verify` tells more",
+                "solution.js fails, so run `lightcone program verify`. {}: {}",
                 failed.place, failed.sentence
             )),
         }

@@ -54,7 +54,8 @@ onCall("read", (call) => reply(call, it.sum));
 "#;
 
 fn files() -> [String; 4] {
-    [TASK, RULES, START, "  let SECRET; # |\n\n| file x\n"].map(str::to_owned)
+    let solution = Problem::named("counter").unwrap().solution + "  let SECRET; /* # |\n\n| file x\n*/\n";
+    [TASK, RULES, START, &solution].map(str::to_owned)
 }
 
 fn own_text() -> String {
