@@ -154,7 +154,7 @@ test("a lab can be read before its program has come", async (t) => {
   const [first, second] = names("raft/election").headings;
   await heading(page, first);
   await page.locator(".stage-figure").waitFor();
-  await page.getByRole("link", { name: "Next" }).click();
+  await page.getByRole("link", { name: "Continue" }).click();
   await heading(page, second);
   goOn();
   await sandboxOf(page);

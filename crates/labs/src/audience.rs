@@ -20,21 +20,35 @@ impl Lab {
     /// Returns the lab without its directions for the page. A paragraph may become empty, but keeps its place, since
     /// pauses, controls and charts count paragraphs.
     pub fn for_audience(&self) -> Lab {
-        let mut lab = self.clone();
-        Filter { has_controls: false }.blocks(&mut lab.intro);
-        for step in &mut lab.steps {
-            Filter { has_controls: !step.controls.is_empty() }.step(step);
-        }
-        lab
+        Filter::default().lab(self.clone())
+    }
+
+    /// The sentences that [`Lab::for_audience`] takes for directions.
+    pub fn directions(&self) -> Vec<String> {
+        let mut filter = Filter::default();
+        filter.lab(self.clone());
+        filter.directions
     }
 }
 
+#[derive(Default)]
 struct Filter {
+    /// Whether the present step has controls.
     has_controls: bool,
+    directions: Vec<String>,
 }
 
 impl Filter {
-    fn step(&self, step: &mut Step) {
+    fn lab(&mut self, mut lab: Lab) -> Lab {
+        self.blocks(&mut lab.intro);
+        for step in &mut lab.steps {
+            self.has_controls = !step.controls.is_empty();
+            self.step(step);
+        }
+        lab
+    }
+
+    fn step(&mut self, step: &mut Step) {
         self.blocks(&mut step.prose);
         self.blocks(&mut step.after);
 
@@ -51,19 +65,19 @@ impl Filter {
     }
 
     /// A text that has only directions stays whole: a slide needs its question or goal.
-    fn shorten(&self, text: &mut String) {
+    fn shorten(&mut self, text: &mut String) {
         if let Some(rest) = self.rest(text) {
             *text = rest;
         }
     }
 
-    fn rest(&self, text: &str) -> Option<String> {
+    fn rest(&mut self, text: &str) -> Option<String> {
         let mut content = vec![Inline::Text(text.to_owned())];
         self.paragraph(&mut content);
         (!content.is_empty()).then(|| plain(&content).trim_end().to_owned())
     }
 
-    fn blocks(&self, blocks: &mut [Block]) {
+    fn blocks(&mut self, blocks: &mut [Block]) {
         for block in blocks {
             match block {
                 Block::Paragraph(content) => self.paragraph(content),
@@ -77,10 +91,15 @@ impl Filter {
         }
     }
 
-    fn paragraph(&self, content: &mut Vec<Inline>) {
+    fn paragraph(&mut self, content: &mut Vec<Inline>) {
         let mut sentences = sentences(content);
         let mut is_changed = false;
-        for sentence in sentences.iter_mut().filter(|sentence| self.is_direction(sentence)) {
+        for sentence in &mut sentences {
+            if !self.is_direction(sentence) {
+                continue;
+            }
+
+            self.directions.push(plain(sentence).trim().to_owned());
             // A link without words is a pause.
             sentence.retain(|inline| matches!(inline, Inline::Link { content, .. } if content.is_empty()));
             is_changed = true;

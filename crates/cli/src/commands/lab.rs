@@ -53,6 +53,15 @@ pub(super) fn run(
                     }
                 }
 
+                if !*quiet && labs::find(source).is_none() {
+                    for direction in lab.directions() {
+                        writeln!(
+                            streams.err,
+                            "lightcone: {source}: a direction, which slides leave out: {direction}"
+                        )?;
+                    }
+                }
+
                 print_claims(source, &checked, *quiet, streams)?;
                 if !checked.holds() {
                     code = Code::Violated;

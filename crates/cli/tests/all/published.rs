@@ -158,3 +158,10 @@ fn a_text_without_room_is_a_warning_and_fails_only_the_audit() {
     assert_eq!(audited.code, 1);
     assert!(audited.out.contains("at 390×844, \"a very long note"), "{}", audited.out);
 }
+
+#[test]
+fn an_author_is_told_which_sentences_slides_leave_out() {
+    let lab = printed(&["lab", "new"]) + "\nNodes can fail. Click one to crash it.\n";
+    let said = crate::common::lightcone_reading(&lab, &["lab", "check", "-"]);
+    assert!(said.err.ends_with("slides leave out: Click one to crash it.\n"), "{}", said.err);
+}

@@ -97,7 +97,7 @@ fn step(id: &str, lab: &Lab, place: usize) -> String {
 <nav class=\"steps\" aria-label=\"Steps\">{}<span class=\"dots\"></span>{}</nav>
 </section>\n",
         to(place > 0, place, "Back", ""),
-        to(number < count, number + 1, "Next", " strong"),
+        to(number < count, number + 1, "Continue", " strong"),
     )
 }
 
