@@ -98,6 +98,17 @@ test("Continue warns before it gives an answer away, Skip leaves the question op
   await atStep(page, 1);
   await continueUntil(page, page.locator(".choices .right"));
   assert.equal((await answers())[0], "I don't know");
+  await page.locator(".because").getByText("This is the answer.").waitFor();
+});
+
+test("Continue does not scroll past an open question to the challenge below it", async (t) => {
+  const { page } = await lab(t, "clocks/vector/4", { viewport: PHONE, context });
+  await wholeStep(page);
+  while (!(await page.getByRole("link", { name: "Skip" }).count())) {
+    await onward(page).click();
+    await painted(page);
+    assert.ok(!(await page.evaluate(wordsSeen)).includes(letters("Show a solution")));
+  }
 });
 
 test("the keyboard's focus survives Check, the next step, and Drop", async (t) => {

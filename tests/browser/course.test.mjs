@@ -27,7 +27,7 @@ for (const [id, what] of Object.entries(KINDS)) {
         await page.locator(".because p").nth(place).waitFor();
       }
       const words = await page.locator(".because strong").allTextContents();
-      assert.equal(words.filter((word) => word === "Right. ").length, all > 0 || isOpen ? 1 : 0, `step ${step}`);
+      assert.equal(words.filter((word) => word === (isOpen ? "This is the answer. " : "Right. ")).length, all > 0 || isOpen ? 1 : 0, `step ${step}`);
       if ((await page.locator(".task").count()) > 0) {
         await verdict(page, "not-yet");
         await page.getByRole("button", { name: "Show a solution" }).click();

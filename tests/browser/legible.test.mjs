@@ -107,6 +107,7 @@ test("on a phone, Show all covers neither the switch of views nor the heads' tex
   const { page } = await lab(t, "clocks/vector/3", { viewport: PHONE });
   await page.locator(".sight-switch").getByText("Space-time").click();
   await page.locator("svg.heads text").first().waitFor();
+  await page.getByRole("button", { name: "Controls and panels" }).click();
   const covered = await page.getByRole("button", { name: "Show all" }).evaluate((button) => {
     const own = button.getBoundingClientRect();
     const overlaps = ({ left, right, top, bottom }) => left < own.right && own.left < right && top < own.bottom && own.top < bottom;

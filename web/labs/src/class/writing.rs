@@ -38,7 +38,8 @@ pub fn Writing(props: &Props) -> Html {
     let keeper = use_mut_ref(|| Keeper::new(WRITTEN.to_owned(), &text));
     let is_unsaved = keeper.borrow().has_failed;
     let write = {
-        let (text, keeper) = (text.setter(), keeper.clone());
+        let text = text.setter();
+        let keeper = keeper.clone();
         Callback::from(move |written: String| {
             keeper.borrow_mut().edit(&written);
             text.set(written);
@@ -168,10 +169,13 @@ struct LinkProps {
 
 #[component]
 fn Link(props: &LinkProps) -> Html {
-    let (field, status) = (use_node_ref(), use_state_eq(|| ""));
+    let field = use_node_ref();
+    let status = use_state_eq(|| "");
     let link = dom::page() + &props.fragment;
     let oncopy = {
-        let (link, field, status) = (link.clone(), field.clone(), status.setter());
+        let link = link.clone();
+        let field = field.clone();
+        let status = status.setter();
         Callback::from(move |_| copy(link.clone(), field.clone(), status.clone()))
     };
     html! {

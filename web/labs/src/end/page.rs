@@ -39,7 +39,7 @@ pub fn End(Props { course, progress }: &Props) -> Html {
             <main class="home-main course-end">
                 <h1 ref={heading} tabindex="-1">{ title }</h1>
                 <p class="home-lead">
-                    { tally(&labs, progress) }{ ". " }
+                    { tally(&labs, progress) }{ ". A lab is solved once you have got each question right and met each challenge yourself. " }
                     if let Some(lab) = open {
                         { "The first one still to finish is " }<a href={href(lab, progress)}>{ &lab.title }</a>{ "." }
                     }
@@ -61,7 +61,7 @@ fn questions(course: Course, progress: &Progress) -> Html {
         <section class="end-questions" aria-label="Questions that you missed">
             <h2>{ "Questions that you missed" }</h2>
             if let Some(first) = questions.first() {
-                <p class="home-lead">{ "Each is asked again beside its run, and leaves this list when your first try is right. These answers do not count for homework." }</p>
+                <p class="home-lead">{ "Each is asked again beside its run, and leaves this list when your first try is right. If a lab is homework, these answers do not count for it." }</p>
                 <a class="button strong" href={first.place().fragment()}>{ format!("Try {} again", counted(questions.len(), "question")) }{ icon(Sign::Right) }</a>
                 <details open={questions.len() <= MOST_UNFOLDED}>
                     <summary>{ "Choose a question" }</summary>

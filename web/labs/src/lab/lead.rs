@@ -63,6 +63,13 @@ pub fn use_reading(lead: &Lead) {
         }
     });
 
+    // The note at a stop takes room from the text, so scroll once it is there.
+    use_effect_with(lead.stop(), |stop| {
+        if let Some(ask) = *stop {
+            show(&format!("{} .question", selector(ask)));
+        }
+    });
+
     let last = use_mut_ref(|| lead.clone());
     let lead = lead.clone();
     use_effect(move || {
@@ -75,6 +82,13 @@ pub fn use_reading(lead: &Lead) {
     });
 }
 
+fn selector(ask: Ask) -> &'static str {
+    match ask {
+        Ask::Question => ".prediction",
+        Ask::Task => ".task",
+    }
+}
+
 impl Lead {
     /// Handles one press of *Continue*.
     pub fn advance(&self) {
@@ -84,7 +98,7 @@ impl Lead {
         }
 
         // Scroll first, so that the picture does not run ahead of the reader.
-        if visit.unread.show_next() || self.build_up.advance(true) {
+        if visit.unread.show_next(self.open.map(selector)) || self.build_up.advance(true) {
             return;
         }
 
@@ -96,10 +110,7 @@ impl Lead {
         }
 
         match self.open {
-            Some(ask) if self.stop().is_none() => {
-                visit.stop.set(Some(ask));
-                show(if ask == Ask::Question { ".prediction .question" } else { ".task .question" });
-            }
+            Some(ask) if self.stop().is_none() => visit.stop.set(Some(ask)),
             Some(Ask::Question) => {
                 self.acts.onanswer.emit((GAVE_UP.to_owned(), false));
                 if let Some(answer) = self.missing_answer() {

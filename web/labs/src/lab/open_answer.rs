@@ -74,7 +74,7 @@ pub fn OpenAnswer(props: &Props) -> Html {
     };
     let attempts = answers.iter().filter(|answer| *answer != GAVE_UP).map(|answer| {
         let node = if answers.last() == Some(answer) { latest.clone() } else { NodeRef::default() };
-        let content = attempt(question, answer, is_right(answer), &marks, &props.onif);
+        let content = attempt(question, answer, is_right(answer), &marks, props);
         html! { <li key={answer.clone()} ref={node} class={sort(Some(is_right(answer)))}>{ content }</li> }
     });
     html! {
@@ -98,10 +98,10 @@ fn attempt(
     answer: &str,
     is_right: bool,
     marks: &[(String, String)],
-    onif: &Callback<Choice>,
+    props: &Props,
 ) -> Html {
     let (text, reason) = match question.choice_of(answer).map(|place| &question.choices[place]) {
-        Some(choice) => (marked(&choice.text), because(is_right, choice, onif)),
+        Some(choice) => (marked(&choice.text), because(is_right, &props.answers, choice, &props.onif)),
         None => (
             Html::from(marks.iter().find(|mark| mark.0 == answer).map_or(answer, |mark| &mark.1)),
             html! { <p><strong>{ "Not so. " }</strong>{ marked(question.otherwise()) }</p> },

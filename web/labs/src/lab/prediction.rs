@@ -14,7 +14,7 @@ use web_sys::HtmlElement;
 use yew::prelude::*;
 
 use crate::course::LoadedLab;
-use crate::lab::open_answer::OpenAnswer;
+use crate::lab::open_answer::{GAVE_UP, OpenAnswer};
 use crate::lab::prose::{explained, marked};
 use crate::progress::{Done, today};
 
@@ -79,7 +79,7 @@ pub fn Prediction(props: &Props) -> Html {
                             <button type="button" class="choice" aria-keyshortcuts={shortcut} aria-pressed={if chosen.contains(&place) { "true" } else { "false" }} {onclick}>
                                 <span class="choice-number" aria-hidden="true">{ number }</span>{ sign(is_right) }<span>{ marked(&choice.text) }</span>
                             </button>
-                            <div class="because">{ is_right.map(|right| because(right, choice, &props.onif)) }</div>
+                            <div class="because">{ is_right.map(|right| because(right, props.done.answers(step, today), choice, &props.onif)) }</div>
                         </li> }
                     }) }
                 </ol>
@@ -146,8 +146,12 @@ pub fn sign(right: Option<bool>) -> Html {
     }
 }
 
-pub fn because(right: bool, choice: &Choice, onif: &Callback<Choice>) -> Html {
-    let word = if right { "Right. " } else { "Not so. " };
+pub fn because(right: bool, answers: &[String], choice: &Choice, onif: &Callback<Choice>) -> Html {
+    let word = match right {
+        true if answers.iter().any(|answer| answer == GAVE_UP) => "This is the answer. ",
+        true => "Right. ",
+        false => "Not so. ",
+    };
     let (onif, of) = (onif.clone(), choice.clone());
     let onclick = Callback::from(move |_: MouseEvent| onif.emit(of.clone()));
     html! {

@@ -29,6 +29,7 @@ pub fn Tools(props: &Props) -> Html {
     html! {
         <p class="small task-tools">
             <span hidden={!props.has_directions}>{ marked(&directions.join(" ")) }{ " " }</span>
+            <span class="sheet-note">{ marked("The run's buttons are under *Controls and panels*.") }{ " " }</span>
             <button type="button" class="spot all-tools" aria-expanded={shows_all.to_string()} {onclick}>
                 { if *shows_all { "Hide the other tools" } else { "Offer all tools" } }
             </button>

@@ -7,7 +7,8 @@ use web_sys::Element;
 
 const PIECES: &str = "h1, h2, h3, p, li:not(.choices > li), pre, summary, tr, figcaption, .lab-chart, .choice, .control-row, .answer-row, .row";
 /// Elements that have a box, but are not for reading.
-const IGNORED: &str = ".unseen, .build-up, .lab-chart *, details:not([open]) :not(summary)";
+const IGNORED: &str =
+    ".unseen, .build-up, .prediction > .small, .lab-chart *, details:not([open]) :not(summary)";
 /// Pieces that are best read together, if they fit.
 const GROUPS: &str = ".ask, .lab-controls, .table, .recap";
 
@@ -52,14 +53,21 @@ impl Unread {
         }
     }
 
-    /// Scrolls to the first piece that has not been wholly in sight. Returns `false` if scrolling can show nothing more.
-    pub fn show_next(&self) -> bool {
+    /// Scrolls to the first piece that has not been wholly in sight, but to none below the element that matches `last`.
+    /// Returns `false` if scrolling can show nothing more.
+    pub fn show_next(&self, last: Option<&str>) -> bool {
         let Some(text) = crate::text() else { return false };
         let height = f64::from(text.client_height());
         self.measure();
 
-        let has_scrolled =
-            self.0.borrow().iter().filter_map(|piece| piece.unseen_top(height)).any(|top| scroll(&text, top));
+        let last = last.and_then(|selector| text.query_selector(selector).ok()?);
+        let end = last.map_or(f64::INFINITY, |last| last.get_bounding_client_rect().bottom());
+        let has_scrolled = self
+            .0
+            .borrow()
+            .iter()
+            .filter_map(|piece| piece.unseen_top(height))
+            .any(|top| top < end && scroll(&text, top));
         self.measure();
         has_scrolled
     }
