@@ -1,12 +1,12 @@
 // The editor of programs. web/src/sandbox/program/code/rich.rs mounts it, and tells it what to show.
 
-import { acceptCompletion, autocompletion, closeBrackets, closeBracketsKeymap } from "@codemirror/autocomplete";
+import { acceptCompletion, autocompletion, closeBrackets, closeBracketsKeymap, closeCompletion, currentCompletions } from "@codemirror/autocomplete";
 import { defaultKeymap, history, historyKeymap, indentWithTab } from "@codemirror/commands";
 import { javascriptLanguage } from "@codemirror/lang-javascript";
 import { bracketMatching, indentOnInput } from "@codemirror/language";
 import { nextDiagnostic, setDiagnostics } from "@codemirror/lint";
 import { search, searchKeymap } from "@codemirror/search";
-import { EditorState } from "@codemirror/state";
+import { EditorState, Prec } from "@codemirror/state";
 import { EditorView, highlightSpecialChars, keymap, lineNumbers, tooltips } from "@codemirror/view";
 
 import { api, paragraph } from "./api.mjs";
@@ -23,6 +23,15 @@ import { theme } from "./theme.mjs";
 function leave(view) {
   view.contentDOM.blur();
   return true;
+}
+
+/**
+ * Completions that are not shown yet would use up the key Escape. This cancels them, and passes the key on.
+ * @param {EditorView} view
+ */
+function cancelUnseenCompletions(view) {
+  if (currentCompletions(view.state).length === 0) closeCompletion(view);
+  return false;
 }
 
 const keys = keymap.of([
@@ -58,6 +67,7 @@ const EDITING = [
   indentOnInput(),
   bracketMatching(),
   closeBrackets(),
+  Prec.highest(keymap.of([{ key: "Escape", run: cancelUnseenCompletions }])),
   autocompletion({ icons: false, positionInfo: () => ({}) }),
   // The box around the editor cuts off whatever sticks out.
   tooltips({ position: "absolute", tooltipSpace: (view) => view.dom.getBoundingClientRect() }),
