@@ -72,7 +72,7 @@ test("a newcomer crashes the leader, skews a clock and chooses a message, with l
 
   await button(page, "Skew a clock…").click();
   const skew = page.locator('[data-sheet="skew"]');
-  await button(page, "D").click();
+  await button(page, /^D\b/).click();
   await skew.getByText("D's clock: true time").waitFor();
   await telling(page, () => button(page, "+40 %").click());
   assert.match(await skew.getByRole("status").innerText(), /^D's clock: .*40/);

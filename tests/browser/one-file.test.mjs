@@ -104,6 +104,8 @@ sweep("such a file has every protocol, view and part in it, and saves itself", a
   await page.keyboard.press("1");
   for (const name of ["paxos", "2pc", "gossip"]) {
     await openProtocol(page, name);
+    await page.getByRole("switch", { name: "Traffic" }).click();
+    await ready(page);
     await pause(page);
     await press(page, "ArrowRight", "ArrowRight");
   }

@@ -59,7 +59,7 @@ fn Nodes(props: &NodesProps) -> Html {
             .map_or("down".to_owned(), |status| session.role_words(status));
         let pressed = props.chosen.map(|chosen| (chosen == node).to_string());
         html! {
-            <button key={node.to_string()} type="button" class="button" aria-label={text.clone()} aria-description={role.clone()} aria-pressed={pressed} onclick={props.onchoose.reform(move |_| node)}>
+            <button key={node.to_string()} type="button" class="button" aria-pressed={pressed} onclick={props.onchoose.reform(move |_| node)}>
                 <b>{ text }</b><span class="small">{ role }</span>
             </button>
         }
