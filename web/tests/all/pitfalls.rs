@@ -98,7 +98,7 @@ async fn panels_menus_and_picks_come_and_go() {
     click(&root, "[aria-label=Pause], [aria-label=Play]").await;
     click(&root, "[aria-label=Panels]").await;
     for _ in 0..3 {
-        click(&root, "[aria-label=Step]").await;
+        click(&root, "[aria-label='One message']").await;
     }
     for sheet in ["Share", "Help", "Diagram options", "Partition…", "Skew a clock…", "Lessons", "More"] {
         for _ in 0..2 {
