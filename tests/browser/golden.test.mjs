@@ -7,10 +7,13 @@ import test from "node:test";
 
 import { built, root } from "./browser.mjs";
 import { firstScreen } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { isSample, open } from "./harness.mjs";
 
 /** Runs per call into the page. A call costs more than most runs. */
 const BATCH = 20;
+
+/** A sample has one run in this many. Each protocol has at least 16 runs in a row, so a sample misses no protocol. */
+const STEP = 11;
 
 /**
  * Runs in the page.
@@ -27,7 +30,7 @@ async function hashes(runs) {
   return results;
 }
 
-test("every golden run has its hash in the page", async (t) => {
+test("golden runs have their hashes in the page", async (t) => {
   const lines = readFileSync(join(root, "tests/determinism/golden.txt"), "utf8").matchAll(/^(.*): scenario .*, run (\w+)$/gm);
   const golden = Array.from(lines, ([, name, hash]) => [name, hash]);
   assert.ok(golden.length > 1_000, `only ${golden.length} golden runs`);
@@ -35,8 +38,9 @@ test("every golden run has its hash in the page", async (t) => {
   assert.deepEqual(golden.filter(([name]) => !scenarios.has(name)), [], "golden runs without a scenario");
   const { page } = await open(t, { url: "#raft?t=0s" });
   await firstScreen(page);
-  for (let first = 0; first < golden.length; first += BATCH) {
-    const batch = golden.slice(first, first + BATCH);
+  const runs = golden.filter((_, place) => !isSample || place % STEP === 0);
+  for (let first = 0; first < runs.length; first += BATCH) {
+    const batch = runs.slice(first, first + BATCH);
     assert.deepEqual(await page.evaluate(hashes, batch.map(([name]) => [name, scenarios.get(name)])), batch);
   }
 });

@@ -26,6 +26,12 @@ export { address };
 /** Like `test`, for a slow test that goes through all labs, protocols, panels or benchmarks. `.ci/run` leaves these to a release. */
 export const sweep = process.env.LIGHTCONE_SWEEPS === "none" ? () => {} : test;
 
+/** Whether this is the stage `stories`. It runs on the draft, where opening a page takes seconds. */
+export const isSample = Boolean(process.env.LIGHTCONE_SAMPLE);
+
+/** Like `test`, for a test that stands beside the main stories. The stage `stories` leaves these to the stage `browser`. */
+export const detail = isSample ? () => {} : test;
+
 /** Where screenshots go; git ignores it. They are a good part of what a test costs, so they are taken only on request. */
 const screens = join(root, "target", "screens");
 const areWanted = Boolean(process.env.SCREENS);

@@ -12,8 +12,8 @@ import { built, download, undrivable } from "./browser.mjs";
 import { choose, copyLink, pause, press, ready, sharing, toNode, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
 
-const program = join(built, "debug", process.platform === "win32" ? "lightcone.exe" : "lightcone");
-const skip = !existsSync(program) && "there is no command line to compare with: `cargo build` makes it";
+const program = join(built, "quick", process.platform === "win32" ? "lightcone.exe" : "lightcone");
+const skip = !existsSync(program) && "there is no command line to compare with: `cargo xtask build` makes it";
 const TOOLS = ["mermaid", "plantuml", "tikz", "shiviz", "otlp", "chrome", "jsonl", "rust-test"];
 
 /** What the command line prints. It says with its exit code whether an invariant was violated. */

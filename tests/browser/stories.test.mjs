@@ -26,7 +26,7 @@ import {
   typeInto,
   until,
 } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { detail, open } from "./harness.mjs";
 
 const SIZE = { width: 1440, height: 900 };
 
@@ -50,7 +50,7 @@ test("a diagram stands there soon, and nothing goes on loading", async (t) => {
   assert.ok((await cards(page)).length >= 5);
 });
 
-test("keys work wherever one has clicked before", async (t) => {
+detail("keys work wherever one has clicked before", async (t) => {
   const { page } = await raft(t);
   const pane = await page.locator(".scroll").boundingBox();
   const clicks = {
@@ -75,7 +75,7 @@ test("keys work wherever one has clicked before", async (t) => {
 
 const LIST = undrivable("a list that has dropped down is Firefox's own, where no keys can be sent");
 
-test("keys work after an example was chosen with the mouse", LIST, async (t) => {
+detail("keys work after an example was chosen with the mouse", LIST, async (t) => {
   const { page } = await raft(t);
   const list = page.getByRole("combobox", { name: "Scenarios" });
   await list.click();
@@ -90,7 +90,7 @@ test("keys work after an example was chosen with the mouse", LIST, async (t) => 
   assert.equal(await list.inputValue(), "0", "still the same example");
 });
 
-test("Space plays and pauses once, whatever has the focus", async (t) => {
+detail("Space plays and pauses once, whatever has the focus", async (t) => {
   const { page } = await raft(t);
   const plays = () => page.getByRole("button", { name: "Pause", exact: true }).waitFor();
   const stands = () => page.getByRole("button", { name: "Play", exact: true }).waitFor();
@@ -163,7 +163,7 @@ test("an edit is undone and done again, with the playhead where it was", async (
   assert.ok(await page.getByRole("button", { name: "Redo" }).isDisabled());
 });
 
-test("what was done is changed and taken out in the script", async (t) => {
+detail("what was done is changed and taken out in the script", async (t) => {
   const { page } = await raft(t);
   await toNode(page, "B", "Crash");
   const row = page.getByRole("list", { name: "Script" }).getByRole("listitem").first();
@@ -189,7 +189,7 @@ test("what was done is changed and taken out in the script", async (t) => {
   assert.equal((await card(page, "D")).condition, "up");
 });
 
-test("stepping leaves the browser's history alone; Back returns to the work that was left", async (t) => {
+detail("stepping leaves the browser's history alone; Back returns to the work that was left", async (t) => {
   const { page } = await raft(t, { steps: 5 });
   const length = () => page.evaluate(() => history.length);
   const hash = () => page.evaluate(() => location.hash);
@@ -226,7 +226,7 @@ test("stepping leaves the browser's history alone; Back returns to the work that
   assert.deepEqual(await playhead(page), left);
 });
 
-test("a quiz shows nothing of what comes after its moment, until it is revealed", async (t) => {
+detail("a quiz shows nothing of what comes after its moment, until it is revealed", async (t) => {
   const permissions = ["clipboard-read", "clipboard-write"];
   const { page } = await raft(t, { steps: 30, context: { permissions } });
   const link = await copyLink(page, { quiz: true });
@@ -300,7 +300,7 @@ test("an event that is picked tells its clocks, and what it could know and bring
   assert.equal(await page.locator("svg.body .selected").count(), 0);
 });
 
-test("a message that is picked says what it carries and what becomes of it", async (t) => {
+detail("a message that is picked says what it carries and what becomes of it", async (t) => {
   const { page } = await raft(t, { steps: 12 });
   const rows = page.getByRole("list", { name: "What may happen next" }).getByRole("listitem");
   await rows.getByTitle("Inspect this message").first().click();
@@ -311,7 +311,7 @@ test("a message that is picked says what it carries and what becomes of it", asy
   await page.locator('.look-message [data-fate="dropped"]').waitFor();
 });
 
-test("lanes are hidden and come back", async (t) => {
+detail("lanes are hidden and come back", async (t) => {
   const { page } = await raft(t);
   const heads = () => page.locator("svg.heads .head-name").allTextContents();
   const names = async () => (await heads()).map((text) => text.match(/^[A-E]|^c1/)[0]);
@@ -328,7 +328,7 @@ test("lanes are hidden and come back", async (t) => {
   assert.deepEqual(await names(), ["B", "A", "C", "D", "E", "c1"]);
 });
 
-test("labels say all, the kind only, or nothing", async (t) => {
+detail("labels say all, the kind only, or nothing", async (t) => {
   const { page } = await raft(t, { steps: 30 });
   const labels = () => page.locator("svg.body text.label").allTextContents();
   const full = await labels();
@@ -341,7 +341,7 @@ test("labels say all, the kind only, or nothing", async (t) => {
   await page.waitForFunction(() => document.querySelectorAll("svg.body text.label").length === 0);
 });
 
-test("the axis of time is true, warped or logical, and runs across or down", async (t) => {
+detail("the axis of time is true, warped or logical, and runs across or down", async (t) => {
   const { page, shot } = await raft(t, { steps: 30 });
   const places = async () => {
     const dots = await marks(page, "circle[data-target^='event ']");
@@ -362,7 +362,7 @@ test("the axis of time is true, warped or logical, and runs across or down", asy
   assert.deepEqual(heads, heads.toSorted((a, b) => a - b), "lanes stand side by side");
 });
 
-test("the list of keys is a key away", async (t) => {
+detail("the list of keys is a key away", async (t) => {
   const { page } = await raft(t, { steps: 0 });
   await page.keyboard.press("?");
   const help = page.getByRole("dialog", { name: "Help" });

@@ -5,7 +5,7 @@ import test from "node:test";
 import { deflateRawSync } from "node:zlib";
 
 import { choose, drop, firstScreen, painted, playhead, press, script, sharing, telling, trouble, until } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { detail, open } from "./harness.mjs";
 
 /** @typedef {import("playwright-core").Page} Page */
 
@@ -91,7 +91,7 @@ test("a scenario file opens as a story, and Next plays it into one view", async 
   }
 });
 
-test("a step passes over heartbeats, and says when nothing else follows", async (t) => {
+detail("a step passes over heartbeats, and says when nothing else follows", async (t) => {
   const page = await visit(t, link(1300));
   const before = await playhead(page);
   await press(page, "ArrowRight");
@@ -105,7 +105,7 @@ test("a step passes over heartbeats, and says when nothing else follows", async 
   await banner.waitFor({ state: "hidden" });
 });
 
-test("a folded column unfolds, and folds again", async (t) => {
+detail("a folded column unfolds, and folds again", async (t) => {
   const page = await visit(t, link(1480), { viewport: { width: 1000, height: 720 } });
   const arrows = () => page.locator("svg.body .arrow").evaluateAll((all) => all.map((one) => one.dataset.target));
   const before = await arrows();
@@ -118,7 +118,7 @@ test("a folded column unfolds, and folds again", async (t) => {
   assert.deepEqual(await arrows(), before);
 });
 
-test("the count, the switch and every option that needs them lead to all messages, and one click leads back", async (t) => {
+detail("the count, the switch and every option that needs them lead to all messages, and one click leads back", async (t) => {
   const page = await visit(t, link(1480));
   await button(page, "View").click();
   const ways = [
@@ -137,14 +137,14 @@ test("the count, the switch and every option that needs them lead to all message
   }
 });
 
-test("a selected event that is folded shows all messages until Escape", async (t) => {
+detail("a selected event that is folded shows all messages until Escape", async (t) => {
   const page = await visit(t, link(1480, { story: true, pick: "A:6" }));
   await seesAll(page);
   await page.keyboard.press("Escape");
   await seesStory(page);
 });
 
-test("selecting a partition, which has a band in place of events, keeps the story", async (t) => {
+detail("selecting a partition, which has a band in place of events, keeps the story", async (t) => {
   const page = await visit(t, link(1400));
   await page.keyboard.press("e");
   await page.locator("[data-pick]").waitFor();
@@ -152,7 +152,7 @@ test("selecting a partition, which has a band in place of events, keeps the stor
   assert.equal(await page.locator(".pane.story").count(), 1);
 });
 
-test("a run in which no message leads to an outcome opens with all messages", async (t) => {
+detail("a run in which no message leads to an outcome opens with all messages", async (t) => {
   const workload = { clients: 1, every: "3s", ops: [{ op: "rumour {n}", weight: 1 }] };
   const network = { ...scenario.network, loss_ppm: 1_000_000 };
   const allLost = { version: 1, protocol: "gossip", nodes: 6, seed: 1, until: "5s", network, workload };
@@ -160,7 +160,7 @@ test("a run in which no message leads to an outcome opens with all messages", as
   await seesStory(await visit(t, "#gossip"));
 });
 
-test("the address keeps either view", async (t) => {
+detail("the address keeps either view", async (t) => {
   const page = await visit(t, "#raft", { context: { reducedMotion: "reduce" } });
   await seesStory(page);
   await page.waitForURL(/t=/);
@@ -198,7 +198,7 @@ test("gestures change the run in the story", async (t) => {
   assert.equal((await script(page)).length, scenario.script.length);
 });
 
-test("a dragged playhead comes back with the pointer, although the columns move", async (t) => {
+detail("a dragged playhead comes back with the pointer, although the columns move", async (t) => {
   const page = await visit(t, link(1480));
   const before = await headings(page);
   const [x, y] = await middle(page, 'svg.body [data-target="now"]');
@@ -212,13 +212,13 @@ test("a dragged playhead comes back with the pointer, although the columns move"
   assert.equal(await headings(page), before);
 });
 
-test("on a phone the story's end stays in sight", async (t) => {
+detail("on a phone the story's end stays in sight", async (t) => {
   const page = await visit(t, link(1480), { viewport: { width: 390, height: 844 } });
   const [, y] = await middle(page, ".episodes button");
   assert.match(await page.evaluate((y) => document.elementFromPoint(40, y).ariaLabel, y), /C steps down/);
 });
 
-test("on a phone a prepared story has its verbs in a sheet", async (t) => {
+detail("on a phone a prepared story has its verbs in a sheet", async (t) => {
   const page = await visit(t, link(1480), { viewport: { width: 390, height: 844 } });
   assert.equal(await button(page, "Crash…").count(), 0);
   await button(page, "What if…").click();
@@ -226,7 +226,7 @@ test("on a phone a prepared story has its verbs in a sheet", async (t) => {
   await page.locator(".sheet.aims").waitFor();
 });
 
-test("Share writes a frame that steps by episodes; without the option a step is an event", async (t) => {
+detail("Share writes a frame that steps by episodes; without the option a step is an event", async (t) => {
   const page = await visit(t, link(1480));
   const code = await (await sharing(page, "Embed")).getByLabel("Code to embed").inputValue();
   const frame = await visit(t, code.match(/src="(.*?)"/)[1].replaceAll("&amp;", "&"));

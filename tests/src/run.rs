@@ -1,8 +1,5 @@
 //! Helpers that compute whole runs, at once or in batches.
 
-use std::ops::Range;
-use std::{env, thread};
-
 use lightcone_protocols::{all, find};
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
@@ -14,26 +11,8 @@ const MOST_EVENTS: u64 = 1_000_000;
 /// Yields `scenarios` (protocol, seed) pairs, cycling through the protocols. The total is fixed, so engine tests do not
 /// slow down as protocols are added.
 pub fn in_turn(scenarios: u64) -> impl Iterator<Item = (&'static ProtocolEntry, u64)> {
-    (0..scenarios).map(protocol_and_seed)
-}
-
-pub fn protocol_and_seed(number: u64) -> (&'static ProtocolEntry, u64) {
     let protocols = all().len() as u64;
-    (&all()[(number % protocols) as usize], number / protocols)
-}
-
-/// Returns the seeds `0..count`, for a test whose seeds are independent. `LIGHTCONE_SEEDS=first` selects the first
-/// fifth, and `rest` the others.
-pub fn seeds(count: u64) -> Range<u64> {
-    let is_marked = thread::current().name().is_some_and(|test| test.contains("::seeded_"));
-    assert!(is_marked, "begin the test's name with `seeded_`, or CI will not run its remaining seeds");
-    let first = count.div_ceil(5);
-    match env::var("LIGHTCONE_SEEDS").as_deref() {
-        Err(_) => 0..count,
-        Ok("first") => 0..first,
-        Ok("rest") => first..count,
-        Ok(other) => panic!("LIGHTCONE_SEEDS must be `first` or `rest`, not `{other}`"),
-    }
+    (0..scenarios).map(move |number| (&all()[(number % protocols) as usize], number / protocols))
 }
 
 pub fn begin(entry: &ProtocolEntry, scenario: &Scenario) -> Box<dyn Session> {

@@ -9,6 +9,7 @@ use std::panic::catch_unwind;
 use lightcone_formats::import::{self, Kind, Parser};
 use lightcone_formats::link;
 use lightcone_sim::pauses;
+use lightcone_test_data::sample;
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::SplitMix64;
 
@@ -123,10 +124,10 @@ fn holds(valid: &str, read: &dyn Fn(&str) -> bool) {
 }
 
 #[test]
-fn logs_and_traces() {
+fn sweep_logs_and_traces() {
     let parser =
         Parser::new(import::preview::KNOWN[0].1, Some(import::preview::DELIMITER)).expect("an expression");
-    for valid in TRACES {
+    for valid in sample(TRACES) {
         let kind = Kind::of(valid).expect(valid);
         holds(valid, &|text| {
             _ = (Kind::of(text), import::foreign(text));

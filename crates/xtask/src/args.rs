@@ -266,7 +266,7 @@ mod tests {
         let Task::Test { stages, lean: true } = words("test --lean").unwrap() else { panic!("a test") };
         assert_eq!(stages, Stage::USUAL);
         let all =
-            "test sample draft stories fmt eslint types clippy seeds wasm page packages browser firefox";
+            "test sample draft stories fmt eslint types clippy slow seeds wasm page packages browser firefox";
         assert_eq!(words("test --all").unwrap(), words(all).unwrap());
         assert_eq!(words("test --all install").unwrap(), words(&format!("{all} install")).unwrap());
         assert_eq!(words("test --quick").unwrap(), Task::TestQuickly);

@@ -50,7 +50,7 @@ impl FigureTool {
     }
 
     pub fn tested(project: &Project) -> PathBuf {
-        project.target().join("debug/lightcone").with_extension(env::consts::EXE_EXTENSION)
+        project.target().join("quick/lightcone").with_extension(env::consts::EXE_EXTENSION)
     }
 }
 

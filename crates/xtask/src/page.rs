@@ -4,7 +4,7 @@ use std::env;
 use std::ffi::OsString;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
+use std::process::{Command, Stdio};
 use std::thread;
 
 use flate2::Compression;
@@ -80,10 +80,14 @@ fn write_pages(project: &Project, quality: Quality) -> Result<(), Failure> {
     course::write(project)
 }
 
-/// Starts compiling the page silently in the background. The later build reports any errors.
-pub fn compile_ahead(project: &Project, quality: Quality) -> Option<Child> {
-    tools::wasm_target().ok()?;
-    quality.compiler(project).stdout(Stdio::null()).stderr(Stdio::null()).spawn().ok()
+/// Compiles the page and the bundler silently, and bundles a draft. The later build reports any errors.
+pub fn compile_ahead(project: &Project, quality: Quality) {
+    // With a low priority, the bundler's build takes the core that the tests often leave idle.
+    let mut bundler = command::in_background(&program::compiler_of_bundler(project, quality.kind()));
+    let is_compiled = command::succeeds(&mut quality.compiler(project)) && command::succeeds(&mut bundler);
+    if is_compiled && quality == Quality::Draft {
+        let _ = quality.program(project);
+    }
 }
 
 /// Compiles the page, the bundler and optionally the binary that draws the figures. They build in parallel, because the

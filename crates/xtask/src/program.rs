@@ -16,7 +16,7 @@ const CHUNKS: &str = include_str!("chunks.js");
 /// Fetches a program file from the script's folder.
 const MODULE: &str = include_str!("module.js");
 
-pub const BUNDLER: [&str; 5] = ["--locked", "--profile", "bundler", "-p", "lightcone-bundle"];
+const BUNDLER: [&str; 5] = ["--locked", "--profile", "bundler", "-p", "lightcone-bundle"];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
@@ -31,7 +31,7 @@ pub fn compiler_of_bundler(project: &Project, kind: Kind) -> Command {
     cargo_on_bundler(project, "build", kind)
 }
 
-fn cargo_on_bundler(project: &Project, subcommand: &str, kind: Kind) -> Command {
+pub fn cargo_on_bundler(project: &Project, subcommand: &str, kind: Kind) -> Command {
     let mut cargo = command::cargo();
     cargo.arg(subcommand).args(BUNDLER);
     cargo.args((kind != Kind::Split).then_some("--no-default-features")).current_dir(project.root());

@@ -165,7 +165,7 @@ fn apt_install(packages: &[&str]) -> Result<(), Failure> {
 
 pub struct BrowserTools {
     node: PathBuf,
-    /// Environment variables for the tests: which browser, and where it is.
+    /// Environment variables for the tests, such as which browser, and where it is.
     environment: Vec<(&'static str, OsString)>,
 }
 
@@ -185,6 +185,11 @@ impl BrowserTools {
         install_libraries(&project.browser_tests(), &npm)?;
         let environment = vec![("BROWSER", "firefox".into()), ("FIREFOX", firefox.into())];
         Ok(BrowserTools { node, environment })
+    }
+
+    pub fn with_variable(mut self, name: &'static str, value: &str) -> BrowserTools {
+        self.environment.push((name, value.into()));
+        self
     }
 
     pub fn node(&self) -> Command {

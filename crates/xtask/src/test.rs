@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use std::ffi::OsStr;
 use std::fmt;
 use std::path::PathBuf;
-use std::process::{Command, ExitCode, Stdio};
+use std::process::{Command, ExitCode};
 use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
@@ -15,7 +15,7 @@ use self::browsers::{
     browser_stage, firefox_stage, packages_stage, stories_stage, tests_for_wasm, wasm_stage,
 };
 use self::native::{
-    native_stage, native_tests, sample_stage, seeds_stage, tested_program, write_golden_cases,
+    native_stage, native_tests, sample_stage, seeds_stage, slow_stage, tested_program, write_golden_cases,
 };
 use crate::command;
 use crate::disk;
@@ -32,32 +32,22 @@ use crate::tools;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Stage {
-    /// The native tests, except the `heavy_` ones. Seeded tests run only the first fifth of their seeds.
     Sample,
     Draft,
-    /// The golden runs and the main stories on the draft, in Chromium.
     Stories,
     Fmt,
     Eslint,
-    /// TypeScript's check of the JavaScript's types.
     Types,
     Clippy,
-    /// The tests of all crates on this machine, doc tests included.
+    Slow,
     Native,
-    /// The seeds and the heavy tests that `Sample` leaves out.
     Seeds,
-    /// The lints for WebAssembly, and the tests compiled to it, in Chromium.
     Wasm,
     Page,
-    /// Installs and tests each release package in an empty folder.
     Packages,
-    /// Like `Packages`, with a program that cargo compiles from a git URL.
     Install,
-    /// The browser tests, in Chromium.
     Browser,
-    /// The golden runs and the main stories in Firefox, if it is available.
     Firefox,
-    /// The golden runs and all browser tests, in Firefox. Slow, so it runs only with `--firefox`.
     WholeFirefox,
 }
 
@@ -69,21 +59,20 @@ const DETERMINISM: &str = "lightcone-determinism";
 const MAIN_STORIES: [&str; 3] = ["keys", "raft", "slides"];
 
 /// The browser tests that run on the draft. They need no figures and no chunks.
-const DRAFT_STORIES: [&str; 2] = ["raft", "stories"];
+const DRAFT_STORIES: [&str; 3] = ["raft", "stories", "story"];
 
 /// The browser test that computes the golden runs in the page.
 const GOLDEN: &str = "golden";
 
-/// Printed after [`Stage::USUAL`].
-const LEFT_OUT: &str = "Left out: lints, most seeds, heavy tests, unit tests in WebAssembly, the optimised page, most browser tests, \
-    packages and Firefox. `cargo xtask test --all` runs them, too.";
+/// The environment variable that makes native and browser tests take only a sample.
+const SAMPLE: &str = "LIGHTCONE_SAMPLE";
 
 impl Stage {
     /// The stages that run when none is named.
     pub const USUAL: [Stage; 3] = [Stage::Sample, Stage::Draft, Stage::Stories];
 
     /// All stages, in the order in which they run.
-    pub const ALL: [Stage; 16] = [
+    pub const ALL: [Stage; 17] = [
         Stage::Sample,
         Stage::Draft,
         Stage::Stories,
@@ -91,6 +80,7 @@ impl Stage {
         Stage::Eslint,
         Stage::Types,
         Stage::Clippy,
+        Stage::Slow,
         Stage::Native,
         Stage::Seeds,
         Stage::Wasm,
@@ -120,6 +110,7 @@ impl Stage {
             Stage::Eslint => "eslint",
             Stage::Types => "types",
             Stage::Clippy => "clippy",
+            Stage::Slow => "slow",
             Stage::Native => "native",
             Stage::Seeds => "seeds",
             Stage::Wasm => "wasm",
@@ -129,6 +120,30 @@ impl Stage {
             Stage::Browser => "browser",
             Stage::Firefox => "firefox",
             Stage::WholeFirefox => "--firefox",
+        }
+    }
+
+    fn description(self) -> &'static str {
+        match self {
+            Stage::Sample => {
+                "the quick native tests of every crate, the golden runs, and a sample of each sweep"
+            }
+            Stage::Draft => "the build of the unoptimised page",
+            Stage::Stories => "the main stories and a sample of the golden runs, in Chromium",
+            Stage::Fmt => "the formatting of Rust",
+            Stage::Eslint => "the lints of JavaScript",
+            Stage::Types => "the types of JavaScript",
+            Stage::Clippy => "the lints of Rust",
+            Stage::Slow => "the slow native tests, and whole sweeps over labs, protocols and seeds",
+            Stage::Native => "all native tests, optimised",
+            Stage::Seeds => "the heavy native tests and the long sweeps, optimised",
+            Stage::Wasm => "lints and unit tests in WebAssembly",
+            Stage::Page => "the build of the optimised page",
+            Stage::Packages => "each release package, installed in an empty folder",
+            Stage::Install => "each release package, with a program that cargo compiles from a git URL",
+            Stage::Browser => "the browser tests on the optimised page, in Chromium",
+            Stage::Firefox => "the golden runs and the main stories, in Firefox",
+            Stage::WholeFirefox => "all browser tests, in Firefox",
         }
     }
 
@@ -148,7 +163,7 @@ impl Stage {
         let has_run =
             |wanted| earlier.iter().any(|(stage, outcome, _)| *stage == wanted && outcome.is_some());
         let is_tested = has_run(Stage::Sample) || has_run(Stage::Native);
-        let figure_tool = if is_tested && FigureTool::tested(project).is_file() {
+        let figure_tool = if has_run(Stage::Sample) && FigureTool::tested(project).is_file() {
             FigureTool::Tested
         } else {
             FigureTool::Quick
@@ -166,15 +181,16 @@ impl Stage {
             Stage::Eslint => eslint_stage(project, &[PathBuf::from(".")]),
             Stage::Types => types_stage(project),
             Stage::Clippy => clippy(project, &["--workspace"]),
+            Stage::Slow => slow_stage(project),
             Stage::Native => native_stage(project),
             Stage::Seeds => seeds_stage(project),
             Stage::Wasm => clippy_for_wasm(project).and(wasm_stage(project)),
             Stage::Page => StageResult::of_step(page::build(project, figure_tool)),
             Stage::Packages => packages_stage(project, |_| tested_program(project)),
             Stage::Install => packages_stage(project, |repository| installed::program(project, repository)),
-            Stage::Browser => browser_stage(project, BrowserTools::get(project), |name| {
-                name != GOLDEN && !(has_run(Stage::Stories) && DRAFT_STORIES.contains(&name))
-            }),
+            Stage::Browser => {
+                golden_cases().and(browser_stage(project, BrowserTools::get(project), |_| true))
+            }
             // If Firefox is unavailable, skip this stage instead of failing it: not every machine can install Firefox.
             Stage::Firefox => {
                 let tools = BrowserTools::with_firefox(project)?;
@@ -280,8 +296,9 @@ fn quick_tests(project: &Project, package: &str, modules: &BTreeSet<String>) -> 
 pub fn run(project: &Project, stages: &[Stage], lean: bool) -> ExitCode {
     let mut report = Report::new();
     let mut compiler = None;
-    for &stage in stages {
+    for (number, &stage) in (1..).zip(stages) {
         println!("\n=== {stage} ===");
+        println!("Stage {number} of {}: {}.", stages.len(), stage.description());
         let page_failed = report.iter().any(|(earlier, outcome, _)| {
             Some(*earlier) == stage.page_builder() && !outcome.as_ref().is_some_and(StageResult::passed)
         });
@@ -294,6 +311,7 @@ pub fn run(project: &Project, stages: &[Stage], lean: bool) -> ExitCode {
         let start = Instant::now();
         compiler = compiler.or_else(|| compile_ahead(project, stage, stages));
         if let Some(compiler) = compiler.take_if(|_| matches!(stage, Stage::Draft | Stage::Page)) {
+            println!("Waiting for the build that began in the background.");
             let _ = compiler.join();
         }
         let outcome = match stage.check(project, &report) {
@@ -315,10 +333,22 @@ pub fn run(project: &Project, stages: &[Stage], lean: bool) -> ExitCode {
         }
         report.push((stage, Some(outcome), start.elapsed()));
     }
-    if stages == Stage::USUAL {
-        println!("\n{LEFT_OUT}");
+    if stages.starts_with(&Stage::USUAL) {
+        print!("{}", left_out(stages));
     }
     summarise(&report)
+}
+
+/// Lists the stages of `--all` that are not among `stages`.
+fn left_out(stages: &[Stage]) -> String {
+    let others = Stage::ALL.into_iter().filter(|stage| !stage.repeats_others() && !stages.contains(stage));
+    let lines: String = others.map(|stage| format!("{stage:<8} {}\n", stage.description())).collect();
+    if lines.is_empty() {
+        return lines;
+    }
+    format!(
+        "\n=== left out ===\n{lines}`cargo xtask test STAGE` runs one of these, and `--all` runs every check.\n"
+    )
 }
 
 /// Compiles the page and the WebAssembly tests in the background, because the earlier stages often leave a core idle.
@@ -326,16 +356,19 @@ pub fn run(project: &Project, stages: &[Stage], lean: bool) -> ExitCode {
 fn compile_ahead(project: &Project, current: Stage, stages: &[Stage]) -> Option<JoinHandle<()>> {
     let quality = match current {
         Stage::Sample if stages.contains(&Stage::Draft) => Quality::Draft,
-        Stage::Clippy | Stage::Native | Stage::Seeds if stages.contains(&Stage::Page) => Quality::Release,
+        Stage::Clippy | Stage::Slow | Stage::Native | Stage::Seeds if stages.contains(&Stage::Page) => {
+            Quality::Release
+        }
         _ => return None,
     };
-    let mut page = page::compile_ahead(project, quality)?;
+    tools::wasm_target().ok()?;
     let with_tests = quality == Quality::Release && stages.contains(&Stage::Wasm);
     let tests = with_tests.then(|| tests_for_wasm(project).ok()).flatten();
+    let project = project.clone();
     Some(thread::spawn(move || {
-        let _ = page.wait();
+        page::compile_ahead(&project, quality);
         if let Some(mut tests) = tests {
-            let _ = tests.arg("--no-run").stdout(Stdio::null()).stderr(Stdio::null()).status();
+            command::succeeds(tests.arg("--no-run"));
         }
     }))
 }
@@ -346,6 +379,7 @@ fn tidy(project: &Project, stage: Stage) {
     match stage {
         Stage::Draft => disk::remove([project.target().join(tools::WASM).join("draft")]),
         // Remove only the test binaries: the figures and the packages still need the native build.
+        Stage::Slow => disk::remove_programs(&project.target().join("quick/deps")),
         Stage::Native | Stage::Seeds => disk::remove_programs(&native.join("deps")),
         Stage::Packages => {
             disk::remove(["deps", "build", "examples", "incremental"].map(|part| native.join(part)))
@@ -452,6 +486,15 @@ mod tests {
         let outcome = StageResult::of_step(Ok(())).and(StageResult::of_step(Err(broken())));
         assert_eq!(outcome.tally, Tally { passed: 1, failed: 1, skipped: 0 });
         assert!(!outcome.passed());
+    }
+
+    #[test]
+    fn the_stages_that_were_left_out_are_named() {
+        let text = left_out(&Stage::USUAL);
+        let names = |stage: &str| text.lines().any(|line| line.starts_with(stage));
+        assert!(names("slow") && names("seeds") && names("browser"), "{text}");
+        assert!(!names("sample") && !names("native"), "{text}");
+        assert_eq!(left_out(&Stage::ALL), "");
     }
 
     #[test]

@@ -1,10 +1,14 @@
-//! Locates third-party test data: histories, logs and etcd's scripts. The data is not in the repository, but in
-//! `../shared/data`, or in the folder named by `LIGHTCONE_TEST_DATA`. The only function is `find`.
+//! Chooses the inputs of tests. `sample` shortens a sweep, and `find` locates third-party test data: histories, logs and
+//! etcd's scripts. That data is not in the repository, but in `../shared/data`, or in the folder named by `LIGHTCONE_TEST_DATA`.
+
+mod sample;
 
 use std::cell::Cell;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 use std::{env, thread};
+
+pub use sample::{is_sample, sample, sample_step};
 
 thread_local! {
     /// Whether the running test has reported its skip. Each test has a thread of its own.

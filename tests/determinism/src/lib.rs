@@ -173,9 +173,9 @@ pub fn latencies(run: &dyn Session) -> Vec<(String, String)> {
     run.trace().messages().take(LATENCIES).map(latency).collect()
 }
 
-pub fn computed() -> Result<Vec<(String, String)>, String> {
+pub fn computed(cases: &[Case]) -> Result<Vec<(String, String)>, String> {
     let mut lines = Vec::new();
-    for case in cases()? {
+    for case in cases {
         let run = case.run(MOST_EVENTS)?;
         lines.push((case.name.clone(), case.outcome(&*run)?));
         if case.name == "raft, exponential latency" {

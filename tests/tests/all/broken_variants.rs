@@ -80,7 +80,7 @@ fn a_vote_without_comparing_logs_breaks_leader_completeness() {
 }
 
 #[test]
-fn execution_before_commitment_breaks_state_machine_safety() {
+fn slow_execution_before_commitment_breaks_state_machine_safety() {
     caught("raft", 3..=5, &[("variant", "apply-uncommitted")], "state machine safety");
 }
 

@@ -7,8 +7,9 @@ use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::session::Session;
 use lightcone_sim::trace::{Cause, Trace};
+use lightcone_test_data::{is_sample, sample};
 use lightcone_tests::random::Random;
-use lightcone_tests::run::{in_turn, protocol_and_seed, run, seeds};
+use lightcone_tests::run::{in_turn, run};
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::SplitMix64;
 
@@ -64,15 +65,15 @@ fn edges(trace: &Trace, event: EventId) -> Vec<EventId> {
 }
 
 fn every_run(check: impl Fn(&dyn Session, u64)) {
-    for (entry, seed) in seeds(RUNS).map(protocol_and_seed) {
+    for (entry, seed) in sample(in_turn(RUNS)) {
         check(&*random_run(entry, seed), seed);
     }
 }
 
 #[test]
-fn one_event_happens_before_another_exactly_if_it_can_be_reached() {
+fn long_sweep_one_event_happens_before_another_exactly_if_it_can_be_reached() {
     let (mut before, mut concurrent, mut outside, mut converse) = (0_u64, 0_u64, 0_u64, 0_u64);
-    for (entry, seed) in in_turn(RUNS) {
+    for (entry, seed) in sample(in_turn(RUNS)) {
         let run = random_run(entry, seed);
         let graph = Graph::of(run.trace());
         let trace = graph.trace;
@@ -107,12 +108,15 @@ fn one_event_happens_before_another_exactly_if_it_can_be_reached() {
         "{before} pairs in order, {concurrent} concurrent, {outside} from a crash, pause or cut to another node"
     );
     // A smaller Lamport timestamp does not imply happens-before: expect many counterexamples.
-    assert!(converse > 10_000, "{converse}");
-    assert!(before > 80_000 && concurrent > 40_000 && outside > 200, "{before} {concurrent} {outside}");
+    assert!(is_sample() || converse > 10_000, "{converse}");
+    assert!(
+        is_sample() || before > 80_000 && concurrent > 40_000 && outside > 200,
+        "{before} {concurrent} {outside}"
+    );
 }
 
 #[test]
-fn seeded_a_future_begins_on_each_line_with_the_first_that_can_be_reached() {
+fn long_sweep_a_future_begins_on_each_line_with_the_first_that_can_be_reached() {
     every_run(|run, seed| {
         let graph = Graph::of(run.trace());
         for (place, event) in graph.events() {
@@ -132,7 +136,7 @@ fn seeded_a_future_begins_on_each_line_with_the_first_that_can_be_reached() {
 
 /// SPEC: take the entry-wise maximum of the node's and the sender's clocks, then increment the node's own entry.
 #[test]
-fn seeded_a_vector_clock_is_what_it_would_be_as_a_row_of_numbers() {
+fn long_sweep_a_vector_clock_is_what_it_would_be_as_a_row_of_numbers() {
     every_run(|run, seed| {
         let trace = run.trace();
         let mut rows: std::collections::BTreeMap<EventId, Vec<u32>> = Default::default();
@@ -187,9 +191,9 @@ fn pushed_back(trace: &Trace, mut cut: Vec<u32>) -> Vec<u32> {
 }
 
 #[test]
-fn a_cut_is_consistent_exactly_if_no_message_is_received_and_not_sent() {
+fn long_sweep_a_cut_is_consistent_exactly_if_no_message_is_received_and_not_sent() {
     let (mut consistent, mut broken) = (0, 0);
-    for (entry, seed) in in_turn(RUNS) {
+    for (entry, seed) in sample(in_turn(RUNS)) {
         let run = random_run(entry, seed);
         let trace = run.trace();
         let mut random = SplitMix64::seed_from_u64(seed);
@@ -219,7 +223,7 @@ fn a_cut_is_consistent_exactly_if_no_message_is_received_and_not_sent() {
             assert!(trace.is_consistent(&moment), "a moment of true time is a consistent cut");
         }
     }
-    assert!(consistent > 60 && broken > 60, "{consistent} consistent, {broken} not");
+    assert!(is_sample() || consistent > 60 && broken > 60, "{consistent} consistent, {broken} not");
 }
 
 #[test]
@@ -239,7 +243,7 @@ fn what_is_not_in_a_run_has_no_past_and_no_future() {
 }
 
 #[test]
-fn seeded_every_clock_that_can_be_shown_tells_the_same_order() {
+fn long_sweep_every_clock_that_can_be_shown_tells_the_same_order() {
     every_run(|run, seed| {
         let trace = run.trace();
         let mut ghosts = LogicalClocks::new();

@@ -84,7 +84,7 @@ fn survey(transport: &str) -> Census {
 }
 
 #[test]
-fn within_one_connection_nothing_is_out_of_order_twice_or_left_out() {
+fn slow_within_one_connection_nothing_is_out_of_order_twice_or_left_out() {
     let census = survey("connections");
     assert_eq!(census.disorder, 0);
     assert!(census.applied >= 2_000 && census.connections >= 400, "{census:?}");
@@ -126,12 +126,12 @@ fn edits_stay_in_their_cone(protocol: &str, set: impl Fn(&mut Scenario)) {
 }
 
 #[test]
-fn edits_of_connections_stay_in_their_cone() {
+fn slow_edits_of_connections_stay_in_their_cone() {
     edits_stay_in_their_cone("stream", |_| {});
 }
 
 #[test]
-fn edits_of_what_passes_a_switch_stay_in_their_cone() {
+fn slow_edits_of_what_passes_a_switch_stay_in_their_cone() {
     edits_stay_in_their_cone("metrics", |scenario| {
         let transport = if scenario.seed.is_multiple_of(2) { "datagrams" } else { "connections" };
         scenario.params.insert("transport".to_owned(), transport.into());

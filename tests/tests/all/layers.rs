@@ -11,6 +11,7 @@ use lightcone_sim::protocol::Protocol;
 use lightcone_sim::run::Run;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::session::{Progress, Session};
+use lightcone_test_data::{is_sample, sample};
 use lightcone_tests::random::Random;
 
 fn play<P: Protocol>(scenario: &Scenario) -> Run<P> {
@@ -93,7 +94,7 @@ fn compare<P: Protocol>(runs: u64, variant: Option<&str>) -> (u64, u64) {
 }
 
 #[test]
-fn a_layer_that_does_nothing_changes_nothing() {
+fn slow_a_layer_that_does_nothing_changes_nothing() {
     let (crashed, _) = compare::<Raft>(150, None);
     assert!(crashed >= 30, "{crashed} runs with a crash inside an activation");
     compare::<Gossip>(100, None);
@@ -101,15 +102,15 @@ fn a_layer_that_does_nothing_changes_nothing() {
 }
 
 #[test]
-fn monitors_see_through_a_layer() {
+fn slow_monitors_see_through_a_layer() {
     let (_, violated) = compare::<Raft>(150, Some("apply-uncommitted"));
     assert!(violated > 0, "none of the runs violated anything");
 }
 
 #[test]
-fn raft_over_connections_stays_right() {
+fn sweep_raft_over_connections_stays_right() {
     let (mut led, mut broken) = (0, 0);
-    for seed in 0..150 {
+    for seed in sample(0..150) {
         let run = play::<Connected<Raft>>(&over(&random::<Raft>(seed), "connections"));
         assert_eq!(run.trace().violations(), [], "seed {seed}");
         let mut statuses = run.trace().lanes().flat_map(|(_, lane)| &lane.statuses);
@@ -119,5 +120,8 @@ fn raft_over_connections_stays_right() {
         broken += u64::from(views.flat_map(|view| view.fields).any(|field| field.name == "broken"));
     }
     println!("with a leader {led} of 150, with a broken connection {broken}");
-    assert!(led >= 50 && broken >= 30, "{led} with a leader, {broken} with a broken connection");
+    assert!(
+        is_sample() || led >= 50 && broken >= 30,
+        "{led} with a leader, {broken} with a broken connection"
+    );
 }

@@ -9,6 +9,7 @@ use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::{Action, Scenario, WorkloadMode};
 use lightcone_sim::session::Progress;
 use lightcone_sim::time::Ns;
+use lightcone_test_data::{is_sample, sample};
 use lightcone_tests::models::{chance, offered};
 use lightcone_tests::random::Random;
 use lightcone_tests::run::{begin, in_turn, whole};
@@ -70,9 +71,9 @@ fn hostile(entry: &ProtocolEntry, seed: u64, number: u64) -> Scenario {
 }
 
 #[test]
-fn an_untraced_run_tells_what_a_traced_one_does() {
+fn sweep_an_untraced_run_tells_what_a_traced_one_does() {
     let (mut untraced, mut calls) = (0, 0);
-    for ((entry, seed), number) in in_turn(SCENARIOS).zip(0..) {
+    for ((entry, seed), number) in sample(in_turn(SCENARIOS).zip(0..)) {
         let scenario = hostile(entry, seed, number);
         let session = begin(entry, &scenario);
         let (mut lean, mut full) = (Measured::of(&*session).unwrap(), Measured::traced(&*session).unwrap());
@@ -88,7 +89,7 @@ fn an_untraced_run_tells_what_a_traced_one_does() {
         }
         (untraced, calls) = (untraced + 1, calls + of_lean.ended.len());
     }
-    assert!(untraced * 2 >= SCENARIOS && calls >= 2_000, "{untraced} runs, {calls} calls");
+    assert!(is_sample() || untraced * 2 >= SCENARIOS && calls >= 2_000, "{untraced} runs, {calls} calls");
 }
 
 #[test]

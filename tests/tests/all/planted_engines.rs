@@ -1,15 +1,13 @@
 //! Checks that the light-cone test catches engines with deliberate flaws, modelled on other simulators.
 
-use std::ops::Range;
-
 use lightcone_protocols::consensus::raft::Raft;
 use lightcone_sim::cone::Cone;
 use lightcone_sim::planted::Flaw;
 use lightcone_sim::run::Run;
 use lightcone_sim::scenario::Scenario;
+use lightcone_test_data::sample;
 use lightcone_tests::law::broken;
 use lightcone_tests::random::Random;
-use lightcone_tests::run::seeds;
 
 const TRIES: u64 = 1_500;
 
@@ -23,7 +21,7 @@ fn run(scenario: &Scenario, flaw: Option<Flaw>) -> Run<Raft> {
     run
 }
 
-fn caught(flaw: Option<Flaw>, mut tries: Range<u64>) -> Option<u64> {
+fn caught(flaw: Option<Flaw>, mut tries: impl Iterator<Item = u64>) -> Option<u64> {
     let entry = lightcone_protocols::find("raft").expect("raft is registered");
     let is_broken = |seed: u64| {
         let mut random = Random::new(seed);
@@ -41,12 +39,12 @@ fn caught(flaw: Option<Flaw>, mut tries: Range<u64>) -> Option<u64> {
 }
 
 #[test]
-fn seeded_the_sound_engine_is_never_caught() {
-    assert_eq!(caught(None, seeds(TRIES)), None);
+fn sweep_the_sound_engine_is_never_caught() {
+    assert_eq!(caught(None, sample(0..TRIES)), None);
 }
 
 #[test]
-fn every_planted_flaw_is_caught() {
+fn slow_every_planted_flaw_is_caught() {
     for flaw in Flaw::ALL {
         let caught = caught(Some(flaw), 0..TRIES);
         println!("{flaw:?}: caught by edit {caught:?} of {TRIES}");

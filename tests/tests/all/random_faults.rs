@@ -135,6 +135,6 @@ fn heavy_paxos_stays_right_and_edits_stay_in_their_cone() {
 }
 
 #[test]
-fn two_phase_commit_stays_right_and_edits_stay_in_their_cone() {
+fn heavy_two_phase_commit_stays_right_and_edits_stay_in_their_cone() {
     judge(&survey("2pc", 2..=4));
 }

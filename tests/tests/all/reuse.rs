@@ -238,7 +238,7 @@ fn caught(bug: ReuseBug, edits: u64) -> Option<u64> {
 }
 
 #[test]
-fn whoever_takes_over_too_much_is_caught() {
+fn slow_whoever_takes_over_too_much_is_caught() {
     for bug in ReuseBug::ALL {
         let caught = caught(bug, 150);
         println!("{bug:?}: caught by edit {caught:?} of 150");

@@ -18,7 +18,7 @@ fn halves() -> Vec<Vec<NodeId>> {
 }
 
 #[test]
-fn a_rumour_spreads_among_a_thousand_and_a_partition_stops_it() {
+fn slow_a_rumour_spreads_among_a_thousand_and_a_partition_stops_it() {
     let whole = run(&gossip());
     let last = NodeId::server(MAX_SERVERS - 1);
     assert_eq!(last.to_string(), "ALL");

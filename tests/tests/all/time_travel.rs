@@ -10,6 +10,7 @@ use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::session::{PendingItem, Progress, Session};
 use lightcone_sim::single_step::Local;
 use lightcone_sim::time::Ns;
+use lightcone_test_data::{is_sample, sample};
 use lightcone_tests::models::{chance, offered};
 use lightcone_tests::random::Random;
 use lightcone_tests::run::{begin, whole};
@@ -71,7 +72,7 @@ fn check<P: Registered>(seed: u64) -> usize {
 }
 
 #[test]
-fn steps_in_both_directions_and_jumps_show_the_states_and_timers_that_nodes_had() {
+fn slow_steps_in_both_directions_and_jumps_show_the_states_and_timers_that_nodes_had() {
     let moments: usize = (0..40).map(|seed| check::<Raft>(seed) + check::<Paxos>(seed)).sum();
     assert!(moments > 5_000, "only {moments} moments were compared");
 }
@@ -79,9 +80,9 @@ fn steps_in_both_directions_and_jumps_show_the_states_and_timers_that_nodes_had(
 /// Between two disk writes of one step, a node's view combines its state from before the step with a partly updated
 /// disk. Every protocol must be able to render that.
 #[test]
-fn every_protocol_shows_a_node_between_two_writes() {
+fn sweep_every_protocol_shows_a_node_between_two_writes() {
     let mut writes = 0;
-    for entry in lightcone_protocols::all() {
+    for entry in sample(lightcone_protocols::all()) {
         let examples = (entry.examples)().into_iter().map(|(_, scenario)| scenario);
         for mut scenario in examples.chain([(entry.scenario)(None)]) {
             for node in scenario.node_set().iter() {
@@ -101,5 +102,5 @@ fn every_protocol_shows_a_node_between_two_writes() {
             }
         }
     }
-    assert!(writes > 5_000, "only {writes} writes were looked at");
+    assert!(is_sample() || writes > 5_000, "only {writes} writes were looked at");
 }

@@ -67,7 +67,7 @@ fn heavy_edits_stay_in_their_cone_and_what_is_taken_over_is_what_would_be_comput
 }
 
 #[test]
-fn monitors_see_what_a_variant_breaks_over_connections() {
+fn slow_monitors_see_what_a_variant_breaks_over_connections() {
     for (name, variant) in
         [("raft", "apply-uncommitted"), ("paxos", "quorum-too-small"), ("2pc", "decide-alone")]
     {

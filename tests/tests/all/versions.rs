@@ -53,17 +53,17 @@ fn survey(name: &str, set: &[(&str, Value)], scenarios: u64) {
 }
 
 #[test]
-fn siblings_stay_right_and_edits_stay_in_their_cone() {
+fn slow_siblings_stay_right_and_edits_stay_in_their_cone() {
     survey("versions", &[], SCENARIOS);
 }
 
 #[test]
-fn stamps_stay_right_and_edits_stay_in_their_cone() {
+fn slow_stamps_stay_right_and_edits_stay_in_their_cone() {
     survey("itc", &[], SCENARIOS);
 }
 
 #[test]
-fn with_a_clock_that_is_wrong_edits_stay_in_their_cone_as_well() {
+fn slow_with_a_clock_that_is_wrong_edits_stay_in_their_cone_as_well() {
     survey("versions", &[("clock", "vnode-vv".into())], WRONG);
     survey("versions", &[("clock", "server-vv".into())], WRONG);
     survey("versions", &[("clock", "client-vv".into()), ("prune", 1.into())], WRONG);

@@ -8,6 +8,7 @@ use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Entry, Scenario};
 use lightcone_sim::time::Ns;
+use lightcone_test_data::{is_sample, sample};
 use lightcone_web::routes::lab::stage::solved;
 use lightcone_web::state::run::Run;
 use lightcone_web::state::work::{Fault, Intervention, Work, WorkAction};
@@ -123,11 +124,11 @@ fn dragged(given: &Scenario, task: &Task) -> Vec<Gesture> {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn every_challenge_with_a_limit_is_solved_by_buttons_and_by_drags() {
+fn sweep_every_challenge_with_a_limit_is_solved_by_buttons_and_by_drags() {
     let has_limit =
         |task: &&Task| serde_json::to_string(&task.when).is_ok_and(|when| when.contains("\"added\""));
     let (mut count, mut failures) = (0, Vec::new());
-    for (id, _) in catalog() {
+    for (id, _) in sample(catalog()) {
         let lab = lab(&id);
         for (place, step) in lab.steps.iter().enumerate() {
             let Some(task) = step.task.as_ref().filter(has_limit) else { continue };
@@ -138,7 +139,11 @@ fn every_challenge_with_a_limit_is_solved_by_buttons_and_by_drags() {
             }
         }
     }
-    assert!(count >= 62 && failures.is_empty(), "{count} challenges:\n{}", failures.join("\n"));
+    assert!(
+        (is_sample() || count >= 62) && failures.is_empty(),
+        "{count} challenges:\n{}",
+        failures.join("\n")
+    );
 }
 
 /// Covers the solutions that a hint or goal suggests, where they differ from the author's.

@@ -9,6 +9,7 @@ use lightcone_sim::scenario::Action;
 use lightcone_sim::session::PendingItem;
 use lightcone_sim::story::Episode;
 use lightcone_sim::time::Ns;
+use lightcone_test_data::sample;
 use lightcone_web::sandbox::open::ready;
 use lightcone_web::state::calls::verbs;
 use lightcone_web::state::look::{Look, ViewKind};
@@ -63,8 +64,8 @@ fn part(work: &Rc<Work>) -> Rc<Work> {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn every_protocol_is_quiet_until_a_button_calls_or_traffic_begins() {
-    for entry in lightcone_protocols::all() {
+fn sweep_every_protocol_is_quiet_until_a_button_calls_or_traffic_begins() {
+    for entry in sample(lightcone_protocols::all()) {
         let address = format!("{}?quiet", entry.name);
         assert_eq!(link::fragment(&link::from_link(&address).expect("a link")), address);
         let quiet = open(&address, 200);

@@ -212,7 +212,7 @@ fn the_students_copy_has_the_points_but_cannot_grade() {
 }
 
 #[test]
-fn parts_earn_the_same_points_on_any_number_of_threads_and_run_by_run() {
+fn slow_parts_earn_the_same_points_on_any_number_of_threads_and_run_by_run() {
     let alone = grader(&own_text());
     let works = [
         ("ada.js", FORGETFUL.replace("= (", "= durable(")),

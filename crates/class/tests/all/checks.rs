@@ -29,7 +29,7 @@ fn raft_with(cases: &str) -> Result<Problem, String> {
 }
 
 #[test]
-fn the_collected_wrong_programs_fail_and_the_right_ones_pass() {
+fn heavy_the_collected_wrong_programs_fail_and_the_right_ones_pass() {
     let Some(folder) = lightcone_test_data::find("more-trials/check") else { return };
     let mut count = 0;
     for file in fs::read_dir(folder).unwrap().map(Result::unwrap) {
@@ -83,7 +83,7 @@ fn assert_draws_all_that_the_task_promises(name: &str) {
 }
 
 #[test]
-fn the_hunt_of_raft_draws_each_size_fault_and_delay_of_its_task() {
+fn heavy_the_hunt_of_raft_draws_each_size_fault_and_delay_of_its_task() {
     assert_draws_all_that_the_task_promises("raft");
 }
 
@@ -93,7 +93,7 @@ fn heavy_the_hunts_of_paxos_and_abd_draw_all_of_theirs() {
 }
 
 #[test]
-fn figure_8_is_found_whatever_the_timeouts() {
+fn slow_figure_8_is_found_whatever_the_timeouts() {
     let problem = Problem::named("raft").unwrap();
     let mistake = problem.mistakes.iter().find(|mistake| mistake.found == "figure 8").unwrap();
     let wrong = problem.with_mistake(mistake).unwrap();
@@ -106,7 +106,7 @@ fn figure_8_is_found_whatever_the_timeouts() {
 }
 
 #[test]
-fn threads_do_not_change_the_outcome() {
+fn heavy_threads_do_not_change_the_outcome() {
     let problem = raft_with("case = []").unwrap();
     let two_copies = problem.solution.replace("[majority - 1]", "[1]");
     for (source, fails) in [(&two_copies, true), (&problem.solution, false)] {
@@ -117,7 +117,7 @@ fn threads_do_not_change_the_outcome() {
 }
 
 #[test]
-fn a_raft_without_a_role_fails_the_check_but_keeps_its_point() {
+fn heavy_a_raft_without_a_role_fails_the_check_but_keeps_its_point() {
     let problem = Problem::named("raft").unwrap();
     let source = problem.solution.replace("\nrole(", "\n// role(");
     let found = failure(&problem, &source, 0).unwrap();

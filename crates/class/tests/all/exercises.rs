@@ -63,7 +63,7 @@ fn clocks_and_concurrency_are_the_textbook_ones() {
 }
 
 #[test]
-fn a_cut_is_consistent_unless_it_holds_a_receive_without_its_send() {
+fn slow_a_cut_is_consistent_unless_it_holds_a_receive_without_its_send() {
     let mut yes = 0;
     for made in many(ExerciseKind::Cut) {
         let line = made.sketch.lines().last().unwrap().split(':').next().unwrap();
@@ -89,7 +89,7 @@ fn is_linearizable(left: &[(usize, usize, bool, &str)], value: &str) -> bool {
 }
 
 #[test]
-fn a_history_is_linearizable_if_some_order_explains_it() {
+fn slow_a_history_is_linearizable_if_some_order_explains_it() {
     let mut yes = 0;
     for made in many(ExerciseKind::Linearizable) {
         let operations = made.sketch.lines().skip(2).map(|line| {
@@ -116,7 +116,7 @@ fn a_history_is_linearizable_if_some_order_explains_it() {
 }
 
 #[test]
-fn a_phone_shows_the_whole_label_of_each_bar() {
+fn slow_a_phone_shows_the_whole_label_of_each_bar() {
     for made in many(ExerciseKind::Linearizable) {
         let picture = made.narrow_picture(false, Theme::Light).0;
         let texts = picture.split("</text>").filter_map(|text| text.rsplit('>').next());

@@ -2,6 +2,7 @@
 
 use lightcone_class::program::{CHECK_WORK, Check, NAMES, Problem, Report, Verdict};
 use lightcone_protocols::find;
+use lightcone_test_data::sample;
 
 const TASK: &str = include_str!("../../programs/template/task.toml");
 
@@ -22,7 +23,7 @@ fn passed_parts(report: &Report) -> Vec<&str> {
 }
 
 #[test]
-fn rafts_election_passes_before_its_log_is_written() {
+fn slow_rafts_election_passes_before_its_log_is_written() {
     let raft = Problem::named("raft").unwrap();
     let election = raft.solution.replace("disk.log.push({ term: disk.term, verb, key, words, call });", "");
     let report = report(&raft, &election);
@@ -33,15 +34,15 @@ fn rafts_election_passes_before_its_log_is_written() {
 }
 
 #[test]
-fn no_exercise_of_the_course_rewards_silence_or_has_an_unused_answer() {
+fn sweep_no_exercise_of_the_course_rewards_silence_or_has_an_unused_answer() {
     let warnings = |name| Problem::named(name).unwrap().warnings(find("own").unwrap());
     let found: Vec<_> =
-        NAMES.iter().map(|name| (name, warnings(name))).filter(|it| !it.1.is_empty()).collect();
+        sample(NAMES).map(|name| (name, warnings(name))).filter(|it| !it.1.is_empty()).collect();
     assert_eq!(found, []);
 }
 
 #[test]
-fn a_program_that_cannot_start_or_runs_away_earns_nothing() {
+fn slow_a_program_that_cannot_start_or_runs_away_earns_nothing() {
     let problem = tickets(TASK).unwrap();
     let storm =
         problem.solution.clone() + "send(servers, 'Hi', {}); on('Hi', () => send(servers, 'Hi', {}));";

@@ -6,6 +6,7 @@ use lightcone_class::program::{CHECK_WORK, Check, NAMES, Outcome, Problem};
 use lightcone_class::{Assignment, Grader, HandIn, Mark};
 use lightcone_protocols::{all, find};
 use lightcone_sim::session::Progress;
+use lightcone_test_data::sample;
 
 fn problems() -> impl Iterator<Item = Problem> {
     NAMES.iter().map(|name| Problem::named(name).unwrap_or_else(|| panic!("`{name}` cannot be read")))
@@ -22,8 +23,8 @@ fn failure(problem: &Problem, source: &str, budget: u64) -> Option<String> {
 }
 
 #[test]
-fn heavy_each_solution_passes() {
-    for problem in problems() {
+fn long_sweep_each_solution_passes() {
+    for problem in sample(problems()) {
         assert_eq!(failure(&problem, &problem.solution, CHECK_WORK / 10), None, "{}", problem.name);
     }
 }

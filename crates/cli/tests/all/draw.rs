@@ -127,7 +127,7 @@ fn slides_get_a_picture_of_one_size_for_each_step() {
 }
 
 #[test]
-fn the_name_of_the_file_says_what_it_becomes() {
+fn slow_the_name_of_the_file_says_what_it_becomes() {
     let starts = |name: &str, start: &[u8]| {
         let file = TempFile::new(name, "");
         printed(&["draw", "2pc", "--until", "130ms", "--size", "800x450", "-o", file.path()]);

@@ -63,14 +63,14 @@ fn heavy_the_result_does_not_depend_on_threads_and_blocks_can_run_apart() {
 }
 
 #[test]
-fn flags_fix_what_they_set() {
+fn slow_flags_fix_what_they_set() {
     let (_, found) = hunt(&[&FORGETFUL[..], &["--nodes", "7", "--set", "pre_vote=true"]].concat());
     let scenario = &found["found"]["scenario"];
     assert_eq!((&scenario["nodes"], &scenario["params"]["pre_vote"]), (&json!(7), &json!(true)));
 }
 
 #[test]
-fn beyond_its_promises_a_protocol_fails_and_the_assumption_is_named() {
+fn slow_beyond_its_promises_a_protocol_fails_and_the_assumption_is_named() {
     assert_eq!(hunt(&["3pc", "--runs", "100"]).0, 0);
     let (code, found) = hunt(&["3pc", "--beyond"]);
     assert_eq!((code, &found["found"]["promised"]), (1, &json!(false)));
@@ -170,7 +170,7 @@ fn a_setting_that_the_hunt_would_overwrite_is_refused() {
 }
 
 #[test]
-fn a_hunt_without_time_needs_a_promise_that_ignores_time() {
+fn slow_a_hunt_without_time_needs_a_promise_that_ignores_time() {
     let (code, report) = hunt(&["paxos", "--set", "variant=promise-not-persisted", "--strategy", "untimed"]);
     assert_eq!(code, 1);
     assert!(report["found"]["system"].as_str().unwrap().contains("Messages take 5 ms"), "{report}");

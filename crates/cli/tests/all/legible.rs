@@ -1,5 +1,7 @@
 //! Slides show less rather than shrink their type, and say what they lack. Sizes are read from the PowerPoint file.
 
+use lightcone_test_data::{is_sample, sample};
+
 use roxmltree::{Document, Node};
 
 use crate::common::{TempFile, lightcone_reading};
@@ -64,7 +66,7 @@ fn broadcast(receivers: usize) -> String {
 }
 
 #[test]
-fn each_of_thirteen_lanes_is_drawn_or_named_at_the_foot() {
+fn slow_each_of_thirteen_lanes_is_drawn_or_named_at_the_foot() {
     let slides = legible_deck("lanes", "", &["draw", "gossip/epidemic"]);
     let folded: Vec<_> =
         slides.iter().filter_map(|slide| Some((slide, slide.foot.split_once("Not shown: ")?.1))).collect();
@@ -85,7 +87,7 @@ fn lanes_that_fill_their_room_exactly_stay_on_one_slide() {
 }
 
 #[test]
-fn a_long_rule_keeps_its_verdict_and_counts_the_lines_that_it_leaves_out() {
+fn slow_a_long_rule_keeps_its_verdict_and_counts_the_lines_that_it_leaves_out() {
     let slides = legible_deck("rule", "", &["draw", "raft/election"]);
     assert!(slides.iter().any(|slide| slide.shows("majority(B, C, E) is true") && slide.shows("Not shown:")));
 }
@@ -105,7 +107,7 @@ fn a_long_sketch_takes_several_pictures_and_a_note_is_a_title() {
 }
 
 #[test]
-fn the_message_that_a_title_names_has_its_label() {
+fn slow_the_message_that_a_title_names_has_its_label() {
     let mut slides = legible_deck("label", "", &["draw", "2pc", "--view", "space-time"]);
     slides.extend(legible_deck("routine", "", &["draw", "raft", "--frames", "--until", "400ms"]));
     assert!(slides.iter().any(|slide| slide.title == "B got work t2 from A"));
@@ -123,7 +125,7 @@ fn lab(name: &str, block: &str) -> TempFile {
 }
 
 #[test]
-fn a_long_scene_of_a_lab_continues_on_further_slides() {
+fn slow_a_long_scene_of_a_lab_continues_on_further_slides() {
     let lab = lab("long-scene.md", "```look\nfrom = '0s'\nto = '10s'\nfocus = ['all']\n```");
     let slides = legible_deck("scene", "", &["draw", lab.path()]);
     assert!(slides[1].title.starts_with("Everything (1 of "), "{slides:?}");
@@ -149,7 +151,7 @@ fn a_long_table_continues_below_its_headings() {
 }
 
 #[test]
-fn a_crowded_run_shows_the_node_that_the_title_tells_of() {
+fn slow_a_crowded_run_shows_the_node_that_the_title_tells_of() {
     let slides = legible_deck(
         "crowd",
         "",
@@ -162,7 +164,7 @@ fn a_crowded_run_shows_the_node_that_the_title_tells_of() {
 }
 
 #[test]
-fn a_story_that_gains_too_many_lanes_goes_on_with_fewer() {
+fn slow_a_story_that_gains_too_many_lanes_goes_on_with_fewer() {
     let slides = legible_deck("gain", "", &["draw", "shards", "--until", "2s"]);
     assert!(
         slides[0].shows("y2 and y3 promise") && slides.iter().any(|slide| slide.foot.contains("Not shown")),
@@ -201,9 +203,9 @@ fn a_single_picture_that_must_shrink_says_so() {
 }
 
 #[test]
-fn heavy_the_decks_of_the_course_have_type_of_14_pt_or_say_that_they_cannot() {
+fn long_sweep_the_decks_of_the_course_have_type_of_14_pt_or_say_that_they_cannot() {
     let mut all = Vec::new();
-    for number in 1..=lightcone_lectures::course().len() {
+    for number in sample(1..=lightcone_lectures::course().len()) {
         let (slides, warnings) = deck("course", "", &["lecture", "export", &format!("course-{number}")]);
         for slide in &slides {
             assert_eq!(
@@ -221,7 +223,7 @@ fn heavy_the_decks_of_the_course_have_type_of_14_pt_or_say_that_they_cannot() {
     }
 
     let overfull: Vec<_> = all.iter().filter(|slide| slide.is_overfull()).map(|slide| &slide.title).collect();
-    assert!(overfull.len() * 100 <= all.len(), "{overfull:?}");
+    assert!(is_sample() || overfull.len() * 100 <= all.len(), "{overfull:?}");
     let folded = all.iter().filter(|slide| slide.foot.contains("Not shown")).count();
-    assert!(folded * 10 <= all.len(), "{folded} of {}", all.len());
+    assert!(is_sample() || folded * 10 <= all.len(), "{folded} of {}", all.len());
 }

@@ -9,7 +9,7 @@ const RELAY: &str =
     r#"protocol({ servers: 9 }); send(peers, "Tell", {}); on("Tell", () => send(peers, "Tell", {}));"#;
 
 #[test]
-fn abd_without_majorities_is_hunted_and_its_link_runs() {
+fn slow_abd_without_majorities_is_hunted_and_its_link_runs() {
     let broken = ABD.replace("job.heard.size < majority", "job.heard.size < 1");
     let file = TempFile::new("no-majority.JS", &format!("\u{feff}{}", broken.replace('\n', "\r\n")));
     assert!(printed(&["run", file.path()]).contains("got Query"));
@@ -30,7 +30,7 @@ fn a_syntax_error_names_its_file_and_line() {
 }
 
 #[test]
-fn the_explorer_finds_a_paxos_that_ignores_accepted_values() {
+fn slow_the_explorer_finds_a_paxos_that_ignores_accepted_values() {
     let file = TempFile::new("forgetful.js", &PAXOS.replace("best = m.accepted;", ";"));
     let said = lightcone(&["explore", file.path(), "--set", "servers=2"]);
     assert_eq!(said.code, 1, "{said:?}");
@@ -107,7 +107,7 @@ fn an_exercise_starts_with_a_program_that_fails() {
 }
 
 #[test]
-fn commands_stop_an_endless_program_and_name_the_cause() {
+fn slow_commands_stop_an_endless_program_and_name_the_cause() {
     for (source, cause) in [(POLL, "time does not advance"), (RELAY, "Do messages or timers multiply?")] {
         let file = TempFile::new("endless.js", source);
         for command in [&["run"][..], &["measure"], &["hunt", "--replay"], &["hunt", "--runs", "1"]] {
@@ -121,7 +121,7 @@ fn commands_stop_an_endless_program_and_name_the_cause() {
 }
 
 #[test]
-fn a_hunt_gives_up_on_an_endless_program() {
+fn slow_a_hunt_gives_up_on_an_endless_program() {
     let file = TempFile::new("relay.js", RELAY);
     let said = lightcone(&["hunt", file.path(), "--threads", "2"]);
     assert!(said.code == 3 && said.out.starts_with("No verdict after 5 runs."), "{said:?}");

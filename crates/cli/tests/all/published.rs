@@ -3,6 +3,8 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use lightcone_test_data::sample;
+
 use crate::common::{lightcone, printed};
 use crate::pixels::{LIGHT, assert_drawn};
 
@@ -33,13 +35,13 @@ impl Drop for Folder {
 /// Checks only a sample of the figures. The page's build draws all of them, and tests/browser/figures.test.mjs checks
 /// those files.
 #[test]
-fn figures_can_be_painted_and_hide_answers() {
+fn sweep_figures_can_be_painted_and_hide_answers() {
     let folder = Folder::new("figures");
     let figures = lightcone_labs::course().iter().flat_map(|lab| {
         let names = (1..=lab.steps.len()).map(|number| number.to_string()).chain(["cover".to_owned()]);
         names.map(move |name| (lab.id.as_str(), format!("{}/{name}.svg", lab.id)))
     });
-    for (id, name) in figures.step_by(40) {
+    for (id, name) in sample(figures.step_by(40)) {
         assert_eq!(printed(&["lab", "figures", folder.path(), id]), "");
         assert_drawn(&name, &folder.read(&name), LIGHT);
     }
@@ -56,7 +58,7 @@ fn figures_can_be_painted_and_hide_answers() {
 }
 
 #[test]
-fn an_author_checks_a_file_strictly_and_draws_it_for_a_phone() {
+fn slow_an_author_checks_a_file_strictly_and_draws_it_for_a_phone() {
     let folder = Folder::new("own");
     let file = format!("{}/mine.md", folder.path());
     fs::create_dir_all(folder.path()).expect("a folder");
@@ -133,7 +135,7 @@ fn an_address_that_leads_nowhere_is_refused() {
 }
 
 #[test]
-fn a_text_without_room_is_a_warning_and_fails_only_the_audit() {
+fn slow_a_text_without_room_is_a_warning_and_fails_only_the_audit() {
     let folder = Folder::new("audited");
     let file = format!("{}/mine.md", folder.path());
     fs::create_dir_all(folder.path()).expect("a folder");

@@ -1,5 +1,7 @@
 //! Tests of `lightcone list`, `lightcone scenario` and `lightcone schema`.
 
+use lightcone_test_data::sample;
+
 use crate::common::{TempFile, lightcone, printed};
 use serde_json::{Value, json};
 
@@ -73,8 +75,8 @@ fn flags_change_what_is_printed() {
 }
 
 #[test]
-fn a_printed_scenario_runs_as_its_name_does() {
-    for entry in lightcone_protocols::all() {
+fn sweep_a_printed_scenario_runs_as_its_name_does() {
+    for entry in sample(lightcone_protocols::all()) {
         let file =
             TempFile::new(&format!("printed-{}.json", entry.name), &printed(&["scenario", entry.name]));
         let [hash, by_name] = [file.path(), entry.name].map(|what| lightcone(&["hash", what]));

@@ -42,7 +42,7 @@ fn the_first_node_loses_a_value_to_a_partition() {
 }
 
 #[test]
-fn the_mended_node_passes() {
+fn slow_the_mended_node_passes() {
     let (code, text, _) = run(2, "4");
     assert_eq!(code, Some(0), "{text}");
 }

@@ -6,6 +6,7 @@ use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::FateKind;
+use lightcone_test_data::sample;
 
 fn message_after(session: &dyn Session, at: Ns) -> MsgId {
     let found = session.trace().messages().filter(|(id, message)| {
@@ -181,11 +182,11 @@ fn the_selected_event_is_gold_its_cones_tinted_and_the_rest_dim() {
 }
 
 #[test]
-fn every_protocol_draws_in_every_scale_and_flow() {
-    for entry in lightcone_protocols::all() {
+fn long_sweep_every_protocol_draws_in_every_scale_and_flow() {
+    for entry in sample(lightcone_protocols::all()) {
         let scenarios =
             std::iter::once((entry.scenario)(None)).chain((entry.examples)().into_iter().map(|e| e.1));
-        for scenario in scenarios {
+        for scenario in sample(scenarios) {
             let scenario = Scenario { until: scenario.until.min(Ns::s(2)), ..scenario };
             let session = run(scenario);
             for scale in [TimeScale::True, TimeScale::Warped, TimeScale::Logical] {

@@ -424,7 +424,7 @@ fn troubled(protocol: &str, variant: &str, seed: u16) -> Scenario {
 }
 
 #[test]
-fn headings_agree_with_the_states_of_the_nodes() {
+fn slow_headings_agree_with_the_states_of_the_nodes() {
     let mut judged = BTreeMap::<&str, u32>::new();
     for (protocol, variants) in [
         ("raft", &["correct", "vote-not-persisted", "vote-without-log-check", "no-consistency-check"][..]),

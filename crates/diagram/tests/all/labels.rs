@@ -10,6 +10,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
+use lightcone_test_data::{is_sample, sample};
 
 use crate::common::Random;
 
@@ -156,9 +157,9 @@ fn check(session: &dyn Session, layout: &Layout) -> Result<(usize, usize), Strin
 }
 
 #[test]
-fn every_text_of_a_random_sketch_is_whole_and_at_its_own_mark() {
+fn sweep_every_text_of_a_random_sketch_is_whole_and_at_its_own_mark() {
     let (mut texts, mut tied, mut failures) = (0, 0, Vec::new());
-    for seed in 0..100 {
+    for seed in sample(0..100) {
         let random = &mut Random(seed);
         let session = run(lightcone_sketch::scenario(&random_sketch(random)));
         for flow in [Flow::LeftToRight, Flow::TopToBottom] {
@@ -184,7 +185,7 @@ fn every_text_of_a_random_sketch_is_whole_and_at_its_own_mark() {
         }
     }
     assert!(failures.is_empty(), "{failures:#?}");
-    assert!(tied * 20 < texts, "{tied} of {texts} texts need a leader line");
+    assert!(is_sample() || tied * 20 < texts, "{tied} of {texts} texts need a leader line");
 }
 
 #[test]

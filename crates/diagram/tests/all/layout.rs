@@ -11,6 +11,7 @@ use lightcone_diagram::{
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
+use lightcone_test_data::sample;
 
 const SCALES: [TimeScale; 3] = [TimeScale::True, TimeScale::Warped, TimeScale::Logical];
 const FLOWS: [Flow; 2] = [Flow::LeftToRight, Flow::TopToBottom];
@@ -56,8 +57,8 @@ fn labels(scene: &Scene) -> Vec<(&Shape, [(f64, f64); 4])> {
 }
 
 #[test]
-fn no_label_covers_another() {
-    for seed in 1..=5 {
+fn sweep_no_label_covers_another() {
+    for seed in sample(1..=5) {
         let session = run(troubled(seed));
         for (scale, flow) in SCALES.into_iter().flat_map(|scale| FLOWS.map(|flow| (scale, flow))) {
             for text_px in [12.0, 18.0] {
@@ -194,7 +195,7 @@ fn marks(scene: &Scene) -> BTreeMap<(String, String), Geometry> {
 }
 
 #[test]
-fn a_step_moves_no_mark_and_redraws_almost_nothing() {
+fn slow_a_step_moves_no_mark_and_redraws_almost_nothing() {
     let session = run(troubled(6));
     let layout = Layout::new(&*session, &View::default(), SPACE);
     let mut now = Key::START;
@@ -232,7 +233,7 @@ fn keys_are_unique_in_their_layer() {
 }
 
 #[test]
-fn what_is_out_of_sight_is_not_drawn() {
+fn slow_what_is_out_of_sight_is_not_drawn() {
     let mut scenario = raft(1);
     scenario.until = Ns::s(60);
     let session = run(scenario);
@@ -357,7 +358,7 @@ fn a_layout_that_knows_the_run_is_the_same_as_one_that_does_not() {
 }
 
 #[test]
-fn a_layout_after_an_edit_is_the_same_as_a_fresh_one() {
+fn slow_a_layout_after_an_edit_is_the_same_as_a_fresh_one() {
     let (whole, view) = (run(troubled(3)), View::default());
     let frame = Frame::at(Key::end_of(Ns::ms(1_150)));
     let without = (0..troubled(3).script.len()).map(|entry| {

@@ -10,6 +10,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, How, Latency, Scenario};
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
+use lightcone_test_data::sample;
 
 fn example(protocol: &str, title: &str) -> Box<dyn Session> {
     let entry = lightcone_protocols::find(protocol).expect("a protocol of this name");
@@ -78,10 +79,10 @@ fn what_is_broken_is_said_close_to_where_it_broke_so_that_no_edge_of_the_window_
 }
 
 #[test]
-fn the_line_of_the_present_cuts_through_no_word() {
+fn long_sweep_the_line_of_the_present_cuts_through_no_word() {
     for seed in 1..=3 {
         let session = run(troubled(seed));
-        for ms in (0..1_500).step_by(7) {
+        for ms in sample((0..1_500).step_by(7)) {
             let (layout, scene) = at_end_of(&*session, View::default(), Ns::ms(ms));
             let now = layout.x_of(Key::end_of(Ns::ms(ms)).instant());
             for shape in layer(&scene, "labels") {
@@ -153,8 +154,8 @@ fn numbers_on_the_axis_go_in_even_steps_and_are_all_as_precise() {
 }
 
 #[test]
-fn numbers_on_the_axis_do_not_run_into_each_other() {
-    for entry in lightcone_protocols::all() {
+fn long_sweep_numbers_on_the_axis_do_not_run_into_each_other() {
+    for entry in sample(lightcone_protocols::all()) {
         for (title, scenario) in (entry.examples)() {
             let session = run(scenario);
             for flow in [Flow::LeftToRight, Flow::TopToBottom] {
@@ -300,10 +301,10 @@ fn reach(shape: &Shape) -> f64 {
 }
 
 #[test]
-fn nothing_of_a_hidden_future_can_be_measured() {
+fn sweep_nothing_of_a_hidden_future_can_be_measured() {
     let session = run(Scenario { until: Ns::ms(1_500), ..troubled(2) });
     let view = View { hide_future: true, ..View::default() };
-    for ms in (0..1_500).step_by(13) {
+    for ms in sample((0..1_500).step_by(13)) {
         let (layout, scene) = at_end_of(&*session, view.clone(), Ns::ms(ms));
         let now = layout.x_of(Key::end_of(Ns::ms(ms)).instant());
         assert_eq!(layer(&scene, "timers").count(), 0);
@@ -332,8 +333,8 @@ fn a_label_that_finds_no_room_is_told_by_its_arrow() {
 }
 
 #[test]
-fn a_new_role_is_never_told_by_a_number_alone() {
-    for entry in lightcone_protocols::all() {
+fn long_sweep_a_new_role_is_never_told_by_a_number_alone() {
+    for entry in sample(lightcone_protocols::all()) {
         for (title, scenario) in (entry.examples)() {
             let session = run(scenario);
             for flow in [Flow::LeftToRight, Flow::TopToBottom] {

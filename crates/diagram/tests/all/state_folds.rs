@@ -8,6 +8,7 @@ use lightcone_sim::protocol::{LogItem, Weight};
 use lightcone_sim::scenario::Action;
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
+use lightcone_test_data::{is_sample, sample};
 use serde_json::json;
 
 use crate::common::{Random, SPACE, is, raft, run};
@@ -124,10 +125,10 @@ fn usual(protocol: &str, seed: u64) -> Box<dyn Session> {
 }
 
 #[test]
-fn a_folded_log_counts_every_entry_and_keeps_the_first_conflict_or_else_the_last_change() {
+fn sweep_a_folded_log_counts_every_entry_and_keeps_the_first_conflict_or_else_the_last_change() {
     let mut random = Random(1);
     let [mut conflicts, mut old_conflicts, mut changes] = [0; 3];
-    for seed in 0..6 {
+    for seed in sample(0..6) {
         let session = divided(seed, random.pick(&[3, 5, 7]));
         let trace = session.trace();
         for tail in tails(&*session, &["auto"], &mut random) {
@@ -168,7 +169,10 @@ fn a_folded_log_counts_every_entry_and_keeps_the_first_conflict_or_else_the_last
             changes += usize::from(!changed.is_empty() && drawn.contains(&None));
         }
     }
-    assert!(conflicts > 20 && old_conflicts > 5 && changes > 5, "{conflicts} {old_conflicts} {changes}");
+    assert!(
+        is_sample() || conflicts > 20 && old_conflicts > 5 && changes > 5,
+        "{conflicts} {old_conflicts} {changes}"
+    );
 }
 
 #[test]
@@ -209,10 +213,10 @@ fn a_count_is_never_folded() {
 }
 
 #[test]
-fn every_picture_is_drawn_or_named_and_a_folded_set_keeps_what_differs() {
+fn sweep_every_picture_is_drawn_or_named_and_a_folded_set_keeps_what_differs() {
     let mut random = Random(3);
     let [mut named, mut differences] = [0; 2];
-    for entry in lightcone_protocols::all() {
+    for entry in sample(lightcone_protocols::all()) {
         let mut session = (entry.start)((entry.scenario)(None)).unwrap();
         session.run_until(session.scenario().until, 300);
         let names = state_names(&*session).pictures;
@@ -256,7 +260,7 @@ fn every_picture_is_drawn_or_named_and_a_folded_set_keeps_what_differs() {
             }
         }
     }
-    assert!(named > 100 && differences > 10, "{named} {differences}");
+    assert!(is_sample() || named > 100 && differences > 10, "{named} {differences}");
 }
 
 #[test]

@@ -23,6 +23,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::{Progress, Session};
 use lightcone_sim::time::Ns;
+use lightcone_test_data::{is_sample, sample};
 use lightcone_tests::random::Random;
 
 const RUNS: u64 = 200;
@@ -85,9 +86,9 @@ fn random_run(seed: u64) -> (Box<dyn Session>, Ns) {
 }
 
 #[test]
-fn two_hundred_random_runs_come_back_with_the_same_happens_before() {
+fn long_sweep_two_hundred_random_runs_come_back_with_the_same_happens_before() {
     let (mut events, mut lost) = (0, 0);
-    for seed in 0..RUNS {
+    for seed in sample(0..RUNS) {
         let (session, until) = random_run(seed);
         events += session.trace().order().len();
         lost += session.trace().messages().filter(|(_, message)| message.fate.event == 0).count();
@@ -105,12 +106,12 @@ fn two_hundred_random_runs_come_back_with_the_same_happens_before() {
             }
         }
     }
-    assert!(events > 10_000 && lost > 100, "{events} events, {lost} messages lost");
+    assert!(is_sample() || events > 10_000 && lost > 100, "{events} events, {lost} messages lost");
 }
 
 /// Also writes the files that `tests/browser/exports.test.mjs` parses with Mermaid and opens as images.
 #[test]
-fn two_hundred_random_runs_are_pictures_without_scripts() {
+fn slow_two_hundred_random_runs_are_pictures_without_scripts() {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("exports");
     fs::create_dir_all(&folder).expect("a folder");
     for seed in 0..RUNS {

@@ -16,6 +16,7 @@ use lightcone_sim::pauses::{self, at_once};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
+use lightcone_test_data::{is_sample, sample};
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::SplitMix64;
 use serde_json::{Value, json};
@@ -309,34 +310,34 @@ impl Mutator {
 }
 
 #[test]
-fn damaged_links() {
+fn long_sweep_damaged_links() {
     let links: Vec<String> = documents().iter().map(|document| to_fragment(document, names())).collect();
     let mut mutator = Mutator::new(1);
     let mut tally = Tally::default();
-    for number in 0..INPUTS {
+    for number in sample(0..INPUTS) {
         let (link, other) = (mutator.pick(&links).clone(), mutator.pick(&links).clone());
         let damaged = mutator.damage(&link, &other);
         let before = ["", "#", "https://example.org/lightcone/#", "  "][number as usize % 4];
         let input = format!("{before}{damaged}");
         tally.take(&input, from_fragment(&input, names()));
     }
-    assert!(tally.accepted > INPUTS / 40 && tally.refused > INPUTS / 4, "{tally:?}");
+    assert!(is_sample() || tally.accepted > INPUTS / 40 && tally.refused > INPUTS / 4, "{tally:?}");
 }
 
 #[test]
-fn damaged_files() {
+fn sweep_damaged_files() {
     let files: Vec<String> = documents()
         .iter()
         .flat_map(|document| [to_json(document), serde_json::to_string(&document.scenario).expect("JSON")])
         .collect();
     let mut mutator = Mutator::new(2);
     let mut tally = Tally::default();
-    for _ in 0..INPUTS {
+    for _ in sample(0..INPUTS) {
         let (file, other) = (mutator.pick(&files).clone(), mutator.pick(&files).clone());
         let input = mutator.damage(&file, &other);
         tally.take(&input, from_json(&input));
     }
-    assert!(tally.accepted > INPUTS / 40 && tally.refused > INPUTS / 4, "{tally:?}");
+    assert!(is_sample() || tally.accepted > INPUTS / 40 && tally.refused > INPUTS / 4, "{tally:?}");
 }
 
 #[test]
@@ -442,14 +443,14 @@ fn heavy_logs_of_other_systems() {
 }
 
 #[test]
-fn recordings_in_links() {
+fn sweep_recordings_in_links() {
     let log = "A {\"A\": 1}\nasks\nC {\"C\": 1}\nasks\nB {\"A\": 1, \"B\": 1, \"C\": 1}\nhears\nA {\"A\": 2, \"B\": 1, \"C\": 1}\nknows\n";
     let trace = import::open(import::Kind::ShiViz, log, None).expect("a log").remove(0).trace;
     let scenario = import::scenario(&trace, "").expect("a scenario");
     let text = scenario.params["log"].as_str().expect("text").to_owned();
     let mut mutator = Mutator::new(6);
     let mut tally = Tally::default();
-    for _ in 0..INPUTS {
+    for _ in sample(0..INPUTS) {
         let mut scenario = scenario.clone();
         let input = mutator.damage(&text, "time\n=A\n=B\n0+0 a\n1+5<1 b\n0+7<1,2|2 c\n1+9| d\n");
         scenario.params.insert("log".to_owned(), input.clone().into());
@@ -462,5 +463,5 @@ fn recordings_in_links() {
             }
         }
     }
-    assert!(tally.accepted > INPUTS / 100 && tally.refused > INPUTS / 100, "{tally:?}");
+    assert!(is_sample() || tally.accepted > INPUTS / 100 && tally.refused > INPUTS / 100, "{tally:?}");
 }

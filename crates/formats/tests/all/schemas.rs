@@ -280,7 +280,7 @@ fn broken_networks_are_refused_by_schema_and_program_alike() {
 }
 
 #[test]
-fn real_lines_are_valid() {
+fn slow_real_lines_are_valid() {
     let validator = validator(Schema::Event);
     for scenario in defaults().into_iter().chain([everything()]) {
         let mut out = Vec::new();

@@ -2,8 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use lightcone_labs::{Prediction, catalog, read};
+use lightcone_labs::{Prediction, read};
 use lightcone_protocols::all;
+
+use crate::parsed::labs;
 
 fn question(keys: &str, texts: &[&str]) -> Prediction {
     let mut text = format!(
@@ -41,14 +43,14 @@ fn always_taking_the_same_place_is_no_better_than_guessing() {
     let recorded = include_str!("../../../class/tests/all/released/course.hand-in.json");
     let recorded: serde_json::Value = serde_json::from_str(recorded).unwrap();
     let (mut shuffled, mut scales) = ([0; 9], [0; 9]);
-    for (id, text) in catalog() {
-        for (number, step) in (1..).zip(read(&id, text, all()).unwrap().steps) {
+    for (id, lab) in labs() {
+        for (number, step) in (1..).zip(&lab.steps) {
             let right = recorded["answers"][format!("{id}/{number} question")][0].as_str();
-            let listed = step.prediction.filter(|question| question.instruction().is_none());
+            let listed = step.prediction.as_ref().filter(|question| question.instruction().is_none());
             let Some((question, right)) = listed.zip(right) else { continue };
             let right = question.choices[question.choice_of(right).unwrap()].text.as_str();
             let place = question.for_audience().iter().position(|(_, choice)| choice.text == right).unwrap();
-            let counts = if orders(&question).len() == 1 { &mut scales } else { &mut shuffled };
+            let counts = if orders(question).len() == 1 { &mut scales } else { &mut shuffled };
             counts[place] += 1;
         }
     }

@@ -1,12 +1,14 @@
 use lightcone_labs::{
-    CHAPTERS, Judge, Scenes, TaskKind, catalog, check_strictly, course, end, find, paragraphs, read,
-    summed_up,
+    CHAPTERS, Judge, Scenes, TaskKind, check_strictly, course, end, find, paragraphs, read, summed_up,
 };
 use lightcone_protocols::all;
 use lightcone_sim::ids::MsgId;
 use lightcone_sim::scenario::Action;
 use lightcone_sim::session::{Progress, Session};
 use lightcone_sim::time::Ns;
+use lightcone_test_data::sample;
+
+use crate::parsed::labs;
 
 fn run(scenario: lightcone_sim::scenario::Scenario) -> Box<dyn Session> {
     let until = scenario.until;
@@ -18,11 +20,10 @@ fn run(scenario: lightcone_sim::scenario::Scenario) -> Box<dyn Session> {
 
 #[test]
 fn a_protocol_lists_every_run_of_its_labs_and_no_other() {
-    for (id, text) in catalog() {
-        let lab = read(&id, text, all()).unwrap();
+    for (id, lab) in labs() {
         for (step, scenario) in (0..lab.steps.len()).map(|step| (step, lab.scenario_of(step))) {
             let listed =
-                lightcone_labs::labs_of(&scenario.protocol).into_iter().find(|it| it.id == id).expect(&id);
+                lightcone_labs::labs_of(&scenario.protocol).into_iter().find(|it| it.id == *id).expect(id);
             assert!(
                 listed.steps.iter().any(|&(first, _)| lab.scenario_of(first) == scenario),
                 "{id}, step {step}"
@@ -38,13 +39,12 @@ fn a_protocol_lists_every_run_of_its_labs_and_no_other() {
 }
 
 #[test]
-fn every_claim_of_every_lab_holds_and_every_step_is_a_scene() {
-    let labs = catalog();
+fn sweep_every_claim_of_every_lab_holds_and_every_step_is_a_scene() {
+    let labs = labs();
     assert!(labs.len() >= 7);
     let mut failures = Vec::new();
-    for (id, text) in labs {
-        let lab = read(&id, text, all()).unwrap_or_else(|error| panic!("{error}"));
-        let failed = check_strictly(&lab, all()).claims.into_iter().filter(|claim| !claim.holds);
+    for (id, lab) in sample(labs) {
+        let failed = check_strictly(lab, all()).claims.into_iter().filter(|claim| !claim.holds);
         failures.extend(failed.map(|claim| format!("{id}:{}: {}: {}", claim.line, claim.step, claim.text)));
         let asks = lab.steps.iter().filter(|step| step.prediction.is_some()).count();
         let tasks = lab.steps.iter().filter(|step| step.task.is_some()).count();
@@ -120,11 +120,10 @@ fn every_crash_point_of_the_coordinator() {
 
 #[test]
 fn what_is_told_of_a_lab_before_it_is_fetched_is_what_stands_in_it() {
-    let labs = catalog();
+    let labs = labs();
     assert_eq!(course().len(), labs.len());
-    for (id, text) in labs {
-        let lab = read(&id, text, all()).unwrap_or_else(|error| panic!("{error}"));
-        let told = course().iter().find(|told| told.id == id).expect("it is in the catalogue");
+    for (id, lab) in labs {
+        let told = course().iter().find(|told| told.id == *id).expect("it is in the catalogue");
         assert_eq!((&told.title, &told.chapter, &told.claim), (&lab.title, &lab.chapter, &lab.claim));
         assert_eq!(told.protocol, lab.scenario.protocol);
         let steps = lab.steps.iter().map(|step| {
@@ -176,19 +175,17 @@ fn what_can_be_had_in_a_partition_is_what_was_published() {
 #[test]
 fn what_a_lab_needs_comes_before_it() {
     let place = |id: &str| course().iter().position(|lab| lab.id == id);
-    for (id, text) in catalog() {
-        let lab = read(&id, text, all()).unwrap_or_else(|error| panic!("{error}"));
+    for (id, lab) in labs() {
         for need in &lab.needs {
-            assert!(place(need) < place(&id), "{id} needs {need}, which comes later");
+            assert!(place(need) < place(id), "{id} needs {need}, which comes later");
         }
-        assert!(!lab.needs.is_empty() || place(&id) == Some(0), "{id} says what one should know before");
+        assert!(!lab.needs.is_empty() || place(id) == Some(0), "{id} says what one should know before");
     }
 }
 
 #[test]
 fn a_step_in_short_skips_no_sentence() {
-    for (id, text) in catalog() {
-        let lab = read(&id, text, all()).unwrap_or_else(|error| panic!("{error}"));
+    for (id, lab) in labs() {
         for step in &lab.steps {
             let first = paragraphs(&step.prose).into_iter().next().unwrap_or_default();
             assert!(first.starts_with(&summed_up(&step.prose)), "{id}: {}", step.title);
@@ -201,8 +198,7 @@ fn a_step_in_short_skips_no_sentence() {
 /// Choices are displayed in a numbered list, so a choice that starts with a number needs a unit to avoid confusion.
 #[test]
 fn no_choice_begins_with_a_bare_number() {
-    for (id, text) in catalog() {
-        let lab = read(&id, text, all()).unwrap_or_else(|error| panic!("{error}"));
+    for (id, lab) in labs() {
         let questions = lab.steps.iter().filter_map(|step| step.prediction.as_ref());
         for choice in questions.flat_map(|question| &question.choices) {
             let rest = choice.text.trim_start_matches(|c: char| c.is_ascii_digit());

@@ -15,6 +15,7 @@ mod missing;
 mod mistakes;
 mod network;
 mod order;
+mod parsed;
 mod scenes;
 mod short_course;
 mod steady;

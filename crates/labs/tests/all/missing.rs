@@ -4,6 +4,7 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::{Action, Entry, Scenario};
 use lightcone_sim::session::{Progress, Session};
 use lightcone_sim::time::Ns;
+use lightcone_test_data::sample;
 
 fn run(scenario: &Scenario, more: &[Entry]) -> Box<dyn Session> {
     let mut scenario = scenario.clone();
@@ -16,8 +17,8 @@ fn run(scenario: &Scenario, more: &[Entry]) -> Box<dyn Session> {
 }
 
 #[test]
-fn every_task_of_the_course_says_what_is_missing_until_it_is_done() {
-    for (id, text) in catalog() {
+fn sweep_every_task_of_the_course_says_what_is_missing_until_it_is_done() {
+    for (id, text) in sample(catalog()) {
         let lab = read(&id, text, all()).unwrap_or_else(|error| panic!("{error}"));
         for (place, step) in lab.steps.iter().enumerate() {
             let Some(task) = &step.task else { continue };

@@ -1,8 +1,10 @@
 //! The picture shows the wrong answer that the reader gave.
 
 use lightcone_diagram::{Theme, svg_on};
-use lightcone_labs::{AnswerKind, Beat, Predicate, Room, Scene, Scenes, Step, catalog, find, read};
+use lightcone_labs::{AnswerKind, Beat, Predicate, Room, Scene, Scenes, Step, find, read};
 use lightcone_protocols::all;
+
+use crate::parsed::labs;
 
 fn picture(scene: &Scene, step: &Step) -> String {
     let (shapes, window) = scene.shapes(step, Room::DESK);
@@ -37,9 +39,8 @@ fn a_wrong_event_is_labelled() {
 #[test]
 fn every_wrong_run_cut_event_and_message_has_a_picture_of_its_own() {
     let mut undrawn = Vec::new();
-    for (id, text) in catalog() {
-        let lab = read(&id, text, all()).unwrap();
-        let scenes = Scenes::new(&lab, all());
+    for (id, lab) in labs() {
+        let scenes = Scenes::new(lab, all());
         for (place, step) in lab.steps.iter().enumerate() {
             let Some(question) = &step.prediction else { continue };
             let choices = &question.choices;

@@ -4,6 +4,7 @@ use lightcone_diagram::lane_order;
 use lightcone_labs::{Beat, Lab, Scene, Scenes, catalog, find, read};
 use lightcone_protocols::all;
 use lightcone_sim::ids::NodeId;
+use lightcone_test_data::sample;
 
 fn lab(id: &str) -> Lab {
     read(id, find(id).unwrap(), all()).unwrap()
@@ -35,9 +36,9 @@ fn orders(lab: &Lab, scenes: &Scenes<'_>, step: usize) -> Vec<Vec<String>> {
 }
 
 #[test]
-fn lanes_keep_their_order_within_each_step_of_the_course() {
+fn sweep_lanes_keep_their_order_within_each_step_of_the_course() {
     let mut failures = Vec::new();
-    for (id, _) in catalog() {
+    for (id, _) in sample(catalog()) {
         let lab = lab(&id);
         let scenes = Scenes::new(&lab, all());
         for step in 0..lab.steps.len() {

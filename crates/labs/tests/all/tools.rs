@@ -1,7 +1,9 @@
 //! A task offers the tools that it needs, and few others.
 
-use lightcone_labs::{catalog, find, read};
+use lightcone_labs::{find, read};
 use lightcone_protocols::all;
+
+use crate::parsed::labs;
 
 #[test]
 fn a_task_offers_only_the_tools_that_suit_it() {
@@ -35,8 +37,7 @@ fn ordered_changes(text: &str) -> Vec<&'static str> {
 #[test]
 fn every_solution_hint_and_feedback_has_its_tools() {
     let mut lacking = Vec::new();
-    for (id, text) in catalog() {
-        let lab = read(&id, text, all()).unwrap();
+    for (id, lab) in labs() {
         for (place, step) in lab.steps.iter().enumerate() {
             let Some(task) = &step.task else { continue };
             let tools = lab.tools(place).unwrap();

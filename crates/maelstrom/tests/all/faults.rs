@@ -11,7 +11,7 @@ fn between_nodes(run: &Run) -> impl Iterator<Item = &Message> {
 }
 
 #[test]
-fn a_cut_loses_exactly_the_messages_that_cross_it() {
+fn slow_a_cut_loses_exactly_the_messages_that_cross_it() {
     for nemesis in ["partition", "one-way"] {
         let run =
             run(node("right g-set"), &format!("-w g-set --node-count 4 --op-limit 60 --nemesis {nemesis}"));

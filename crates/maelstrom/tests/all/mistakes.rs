@@ -13,7 +13,7 @@ fn assert_says(run: &Run, text: &str) {
 }
 
 #[test]
-fn a_bad_line_gets_a_sentence_and_does_not_silence_the_node() {
+fn slow_a_bad_line_gets_a_sentence_and_does_not_silence_the_node() {
     for (mistake, text, silences) in [
         ("log-line", "Print logs on standard error", true),
         ("pretty-json", "one JSON object on one line", true),

@@ -12,7 +12,7 @@ fn invocations(run: &Run) -> impl Iterator<Item = &Entry> {
 }
 
 #[test]
-fn a_right_node_passes_each_workload() {
+fn slow_a_right_node_passes_each_workload() {
     for workload in Workload::ALL.map(Workload::name) {
         let flags = format!("-w {workload} --node-count 2 --op-limit 120 --strict");
         let run = run(node(&format!("right {workload}")), &flags);
@@ -26,7 +26,7 @@ fn a_right_node_passes_each_workload() {
 }
 
 #[test]
-fn a_wrong_node_fails_each_kind_of_workload() {
+fn slow_a_wrong_node_fails_each_kind_of_workload() {
     for (mistake, flags) in [
         ("wrong-echo", "-w echo"),
         ("same-ids", "-w unique-ids"),

@@ -140,7 +140,7 @@ fn fast_row(n: u64, e: u64, f: u64) -> (Report, String) {
 }
 
 #[test]
-fn a_vote_can_be_recovered_where_n_is_more_than_2e_and_f_and_nowhere_else() {
+fn heavy_a_vote_can_be_recovered_where_n_is_more_than_2e_and_f_and_nowhere_else() {
     let mut told = lines("agree/bounds", "N = ");
     for n in 1..=4 {
         for e in 0..n {

@@ -42,7 +42,7 @@ fn paxos() {
 }
 
 #[test]
-fn mutual_exclusion() {
+fn slow_mutual_exclusion() {
     counts("lamport-mutex", &[("nodes", 3), ("max_clock", 6)], 724_274, 61);
     // Expected values from a separate breadth-first search.
     counts("lamport-mutex", &[("nodes", 2), ("max_clock", 6)], 1_043, 40);

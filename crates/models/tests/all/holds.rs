@@ -35,14 +35,14 @@ fn two_phase_commit_is_atomic_whatever_one_fault_and_one_time_out_do() {
 }
 
 #[test]
-fn one_proposer_of_paxos_chooses_one_value_in_every_schedule() {
+fn slow_one_proposer_of_paxos_chooses_one_value_in_every_schedule() {
     let set = [("clients", 1), ("proposers", 1), ("timeouts", 1), ("idle", 0)];
     let report = explored("paxos", &set, Some(Network::InboxSet), u32::MAX);
     assert!(report.finished && report.found.is_none() && report.never().next().is_none(), "{report:?}");
 }
 
 #[test]
-fn paxos_chooses_one_value_as_far_as_it_is_gone_through_where_less_than_paxos_does_not() {
+fn slow_paxos_chooses_one_value_as_far_as_it_is_gone_through_where_less_than_paxos_does_not() {
     let two: Set<'_> = &[("proposers", 2), ("timeouts", 1), ("idle", 0)];
     for fault in ["drops", "duplicates", "crashes", "inside"] {
         let report = explored("paxos", &[two, &[(fault, 1)]].concat(), Some(Network::InboxSet), 11);

@@ -17,7 +17,7 @@ fn report(model: &Model, set: &[(&str, u64)]) -> Report {
 }
 
 #[test]
-fn each_holds_and_each_of_its_flaws_is_found() {
+fn slow_each_holds_and_each_of_its_flaws_is_found() {
     let mut flaws = 0;
     let written = Model::of::<MyProtocol>();
     for model in all().iter().chain([&written]).filter(|model| !model.broken_by.is_empty()) {

@@ -77,7 +77,7 @@ const BROKEN: &[System] = &[
 ];
 
 #[test]
-fn verdicts_are_the_same_with_every_reduction() {
+fn heavy_verdicts_are_the_same_with_every_reduction() {
     println!("| model | states | `--symmetry` | `--por` | both |\n|---|---|---|---|---|");
     for system in RIGHT.iter().chain(BROKEN) {
         let plain = explored(system, reduced(false, false), u32::MAX).unwrap().search.report();
@@ -144,7 +144,7 @@ fn heavy_what_a_reduced_search_finds_is_a_run_that_breaks() {
 }
 
 #[test]
-fn depth_first_meets_the_same_states() {
+fn slow_depth_first_meets_the_same_states() {
     for system in RIGHT {
         let plain = explored(system, Strategy::default(), u32::MAX).unwrap().search.report();
         for (symmetry, por) in [(false, false), (true, false), (false, true), (true, true)] {

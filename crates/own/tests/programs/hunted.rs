@@ -13,7 +13,7 @@ fn hunt(source: &str) -> Hunt {
 }
 
 #[test]
-fn the_examples_keep_their_promises() {
+fn slow_the_examples_keep_their_promises() {
     for source in [ABD, ABD_AWAIT, BROADCAST, PAXOS] {
         keeps_its_promises(&entry(), hunt(source), 60);
     }

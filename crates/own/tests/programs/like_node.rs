@@ -6,6 +6,7 @@ use std::process::{Command, Stdio};
 use lightcone_sim::scenario::{Latency, Scenario};
 use lightcone_sim::time::Ns;
 use lightcone_story::{A, Dice, open_with, seeds};
+use lightcone_test_data::sample;
 use serde_json::json;
 
 use crate::stories::action;
@@ -560,9 +561,9 @@ pub(crate) fn under_lightcone(source: &str, lives: u64) -> (Vec<String>, Option<
 }
 
 #[test]
-fn random_programs_print_what_node_prints() {
+fn sweep_random_programs_print_what_node_prints() {
     let mut dice = Dice::new(7);
-    let programs: Vec<String> = (0..seeds(1_500)).map(|_| random_program(&mut dice)).collect();
+    let programs: Vec<String> = sample(0..seeds(1_500)).map(|_| random_program(&mut dice)).collect();
     let mut refused = Vec::new();
     for (source, expected) in programs.iter().zip(under_node(&programs, 1)) {
         let (lines, error) = under_lightcone(source, 1);
@@ -574,7 +575,7 @@ fn random_programs_print_what_node_prints() {
 }
 
 #[test]
-fn random_programs_that_share_print_what_node_prints_across_restarts() {
+fn slow_random_programs_that_share_print_what_node_prints_across_restarts() {
     let mut dice = Dice::new(11);
     let programs: Vec<String> = (0..seeds(80)).map(|_| sharing_program(&mut dice)).collect();
     for (source, expected) in programs.iter().zip(under_node(&programs, 3)) {
@@ -583,7 +584,7 @@ fn random_programs_that_share_print_what_node_prints_across_restarts() {
 }
 
 #[test]
-fn random_programs_with_classes_and_promises_print_what_node_prints() {
+fn slow_random_programs_with_classes_and_promises_print_what_node_prints() {
     let mut dice = Dice::new(13);
     let programs: Vec<String> = (0..seeds(200)).map(|_| waiting_program(&mut dice)).collect();
     for (source, expected) in programs.iter().zip(under_node(&programs, 1)) {
@@ -592,7 +593,7 @@ fn random_programs_with_classes_and_promises_print_what_node_prints() {
 }
 
 #[test]
-fn mutated_classes_are_refused_or_print_what_node_prints() {
+fn slow_mutated_classes_are_refused_or_print_what_node_prints() {
     let whole = format!(
         "{WAITING} (async () => {{ box = Plain.of(2); box.size = await box.slowly(3); say([box, `${{box}}`]); throw new Late(1); }})().catch(tell);"
     );

@@ -6,6 +6,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::session::Progress;
 use lightcone_sim::time::Ns;
 use lightcone_story::{A, Dice, seeds};
+use lightcone_test_data::{is_sample, sample};
 
 use crate::classes::ELECTION;
 use crate::{ABD, ABD_AWAIT, BROADCAST, PAXOS, START, complaint, entry, scenario};
@@ -30,7 +31,7 @@ fn is_stopped_everywhere(code: &str) {
 }
 
 #[test]
-fn runaways_are_stopped_wherever_they_stand() {
+fn slow_runaways_are_stopped_wherever_they_stand() {
     for code in [
         "for (;;) {}",
         "const f = () => [1].map(f); f();",
@@ -50,7 +51,7 @@ fn runaways_are_stopped_wherever_they_stand() {
 }
 
 #[test]
-fn endless_jobs_and_methods_are_stopped_within_a_small_stack() {
+fn slow_endless_jobs_and_methods_are_stopped_within_a_small_stack() {
     let stops_all = || {
         for code in [
             "(async () => { for (;;) await 1; })();",
@@ -130,7 +131,7 @@ fn deep_nesting_is_refused() {
 }
 
 #[test]
-fn slow_handlers_count_as_many_events() {
+fn a_slow_handler_counts_as_many_events() {
     let source = "every(\"tick\", 1, () => { for (let i = 0; i < 5000; i++); });";
     let mut run = (entry().start)(scenario(source)).unwrap();
     assert_eq!(run.run_until(Ns::s(3), 10_000), Progress::More);
@@ -138,7 +139,7 @@ fn slow_handlers_count_as_many_events() {
 }
 
 #[test]
-fn mutated_programs_run_or_are_refused() {
+fn sweep_mutated_programs_run_or_are_refused() {
     let is_word = |letter: char| letter.is_alphanumeric();
     let programs = [ABD, ABD_AWAIT, ELECTION, BROADCAST, PAXOS, START]
         .map(|text| text.split_inclusive(|letter| !is_word(letter)).collect::<Vec<_>>());
@@ -148,7 +149,7 @@ fn mutated_programs_run_or_are_refused() {
     ];
     let (mut dice, mut started) = (Dice::new(55), 0);
     let mut below = |bound: usize| dice.roll(bound as u64) as usize;
-    for _ in 0..seeds(3_000) {
+    for _ in sample(0..seeds(3_000)) {
         let mut pieces = programs[below(programs.len())].clone();
         for _ in 0..=below(2) {
             let (place, other) = (below(pieces.len()), pieces[below(pieces.len())]);
@@ -167,5 +168,5 @@ fn mutated_programs_run_or_are_refused() {
         assert!(run.node(A, end).is_some() && run.pictures(A, end).len() <= 2, "{source}");
         started += 1;
     }
-    assert!(started > 200, "only {started} programs have started");
+    assert!(is_sample() || started > 200, "only {started} programs have started");
 }

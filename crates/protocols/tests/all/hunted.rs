@@ -6,6 +6,7 @@ use lightcone_protocols::{all, find};
 use lightcone_sim::promise::Guarantee::{self, Invariant, Model};
 use lightcone_story::hunted::{breaking, hunt_of, keeps_its_promises};
 use lightcone_story::{seeds, with};
+use lightcone_test_data::sample;
 
 /// Creates a hunt of the protocol's default scenario. A non-empty `variant` sets the parameter of that name.
 fn hunt(protocol: &str, variant: &str) -> Hunt {
@@ -18,9 +19,9 @@ fn hunt(protocol: &str, variant: &str) -> Hunt {
 }
 
 #[test]
-fn every_protocol_keeps_its_promises() {
+fn sweep_every_protocol_keeps_its_promises() {
     // The usual program of `own` is wrong on purpose. That crate hunts its other examples.
-    for entry in all().iter().filter(|entry| !["raft", "crdt", "own"].contains(&entry.name)) {
+    for entry in sample(all().iter().filter(|entry| !["raft", "crdt", "own"].contains(&entry.name))) {
         keeps_its_promises(entry, hunt(entry.name, ""), 120);
     }
 }

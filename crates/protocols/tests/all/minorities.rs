@@ -15,6 +15,7 @@ use lightcone_sim::scenario::{Action, Scenario, WeightedOp, Workload};
 use lightcone_sim::time::Ns;
 use lightcone_story::hunted::{failure, hunt_of};
 use lightcone_story::{open_with, with};
+use lightcone_test_data::sample;
 
 /// One client calls every 400 ms. From 1 s on, two servers are cut off from the others, but not from the client.
 fn without(minority: [u16; 2], protocol: &str, servers: u16, op: &str) -> Scenario {
@@ -27,7 +28,7 @@ fn without(minority: [u16; 2], protocol: &str, servers: u16, op: &str) -> Scenar
 }
 
 #[test]
-fn the_majority_serves_a_client_whichever_two_of_five_servers_are_cut_off() {
+fn sweep_the_majority_serves_a_client_whichever_two_of_five_servers_are_cut_off() {
     for (protocol, servers, op) in [
         ("raft", 5, "put x {n}"),
         ("multi_paxos", 5, "put x {n}"),
@@ -37,7 +38,7 @@ fn the_majority_serves_a_client_whichever_two_of_five_servers_are_cut_off() {
         ("global_group", 10, "txn w x {n}"),
         ("kafka", 6, "send {n}"),
     ] {
-        for minority in (0..5).flat_map(|one| (0..one).map(move |other| [other, one])) {
+        for minority in sample((0..5).flat_map(|one| (0..one).map(move |other| [other, one]))) {
             let scenario = without(minority, protocol, servers, op);
             let scenario = if op.starts_with("txn") { with(scenario, "replicas", 5) } else { scenario };
             let answers = open_with(find(protocol).unwrap(), scenario).unwrap().answers();

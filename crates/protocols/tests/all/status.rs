@@ -6,6 +6,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
+use lightcone_test_data::sample;
 use serde_json::json;
 
 fn usual(name: &str) -> Scenario {
@@ -62,7 +63,7 @@ fn no_client_has_a_role_of_the_servers() {
 }
 
 #[test]
-fn on_a_slow_network_each_protocol_serves_or_gives_advice_that_helps() {
+fn slow_on_a_slow_network_each_protocol_serves_or_gives_advice_that_helps() {
     let is_wrong = |name: &&str| match warning(&far(name)) {
         Some(mut found) => {
             if found.reason.ends_with("faults must go as well") {
@@ -86,8 +87,8 @@ fn the_advice_names_only_what_is_too_short() {
 }
 
 #[test]
-fn healthy_short_and_partitioned_runs_get_no_warning() {
-    for entry in all() {
+fn sweep_healthy_short_and_partitioned_runs_get_no_warning() {
+    for entry in sample(all()) {
         let healthy = usual(entry.name);
         let short = Scenario { until: healthy.workload.start + Ns::ms(20), ..healthy.clone() };
         let mut split = healthy.clone();

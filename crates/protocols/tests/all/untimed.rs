@@ -12,6 +12,7 @@ use lightcone_sim::time::Ns;
 use lightcone_sim::trace::FateKind;
 use lightcone_story::hunted::{hunt_of, keeps_its_promises};
 use lightcone_story::with;
+use lightcone_test_data::sample;
 
 fn hunt(protocol: &str) -> Hunt {
     let entry = find(protocol).unwrap();
@@ -71,24 +72,24 @@ fn a_steered_run_equals_the_run_of_its_scenario() {
 }
 
 #[test]
-fn every_protocol_keeps_its_promises_in_any_order() {
+fn sweep_every_protocol_keeps_its_promises_in_any_order() {
     // The usual program of `own` is wrong on purpose.
     let entries: Vec<_> =
         all().iter().filter(|entry| entry.name != "own" && hunt(entry.name).can_ignore_time()).collect();
     assert!(entries.len() > 30, "{}", entries.len());
-    for entry in entries {
+    for entry in sample(entries) {
         keeps_its_promises(entry, hunt(entry.name).strategy(Strategy::Untimed), 100);
     }
 }
 
 #[test]
-fn a_usual_hunt_ignores_time_only_where_the_promises_allow_it() {
+fn slow_a_usual_hunt_ignores_time_only_where_the_promises_allow_it() {
     let untimed_runs = |protocol| hunt(protocol).search(220, 1, &mut |_| true).tally.untimed_runs;
     assert_eq!(["paxos", "3pc", "lease"].map(untimed_runs), [20, 0, 0]);
 }
 
 #[test]
-fn a_finding_shrinks_to_a_scenario_that_fails_within_the_promises() {
+fn slow_a_finding_shrinks_to_a_scenario_that_fails_within_the_promises() {
     for (protocol, variant) in
         [("paxos", "promise-not-persisted"), ("multi_paxos", "ignore-accepted"), ("raft", "read-unconfirmed")]
     {

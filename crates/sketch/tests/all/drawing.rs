@@ -1,4 +1,5 @@
 use lightcone_sketch::{Point, Sketch, Time, Tool, add_node, draw, set_clocks};
+use lightcone_test_data::{is_sample, sample};
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
 
@@ -54,12 +55,12 @@ fn nodes_and_clocks_are_lines_of_the_text() {
 }
 
 #[test]
-fn any_strokes_and_any_damage_give_an_error_or_a_sketch_that_runs_and_reads_back() {
+fn sweep_any_strokes_and_any_damage_give_an_error_or_a_sketch_that_runs_and_reads_back() {
     use Tool::{Crash, Cut, Erase, Loss, Note, Pen, Read, Write};
     let typed = "title t\nA -> B, C: é\nA@4..6 cas x 1 2 -> failed\npartition A | B @2..\nnote B: n\ncut @2";
     let mut random = Xoshiro256PlusPlus::seed_from_u64(1);
     let mut runs = 0;
-    for round in 0..600 {
+    for round in sample(0..600) {
         let mut text: Vec<char> = [typed, MERMAID, PLANTUML][round % 3].chars().collect();
         for _ in 0..round % 4 {
             let place = random.random_range(0..text.len());
@@ -79,5 +80,5 @@ fn any_strokes_and_any_damage_give_an_error_or_a_sketch_that_runs_and_reads_back
             runs += 1;
         }
     }
-    assert!(runs > 400, "{runs}");
+    assert!(is_sample() || runs > 400, "{runs}");
 }

@@ -6,7 +6,7 @@ use std::process::Command;
 
 use lightcone_site::{Prefix, Server, Site};
 
-use super::{DETERMINISM, DRAFT_STORIES, GOLDEN, StageResult, counted};
+use super::{DETERMINISM, DRAFT_STORIES, GOLDEN, SAMPLE, StageResult, counted};
 use crate::failure::Failure;
 use crate::project::Project;
 use crate::system::{self, BrowserTools, Program};
@@ -125,7 +125,8 @@ pub(super) fn stories_stage(draft: &Project) -> StageResult {
         let remedy = "run `cargo xtask test draft` first".to_owned();
         return StageResult::of_step(Err(Failure::Missing { thing: "the draft".to_owned(), remedy }));
     }
-    browser_stage(draft, BrowserTools::get(draft), |name| name == GOLDEN || DRAFT_STORIES.contains(&name))
+    let tools = BrowserTools::get(draft).map(|tools| tools.with_variable(SAMPLE, "1"));
+    browser_stage(draft, tools, |name| name == GOLDEN || DRAFT_STORIES.contains(&name))
 }
 
 pub(super) fn browser_stage(

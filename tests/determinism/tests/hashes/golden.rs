@@ -1,11 +1,15 @@
 use std::io::Write;
+use std::sync::LazyLock;
 
-use lightcone_determinism::{GOLDEN, cases, computed, differences, unrecorded, written};
+use lightcone_determinism::{Case, GOLDEN, cases, computed, differences, unrecorded, written};
 use lightcone_tests::run::json;
+
+/// Shared, because choosing the faults of a random case takes a run of its own.
+static CASES: LazyLock<Vec<Case>> = LazyLock::new(|| cases().expect("every scenario is valid"));
 
 #[test]
 fn every_run_comes_to_what_the_golden_file_says() {
-    let lines = computed().expect("every scenario is valid and ends");
+    let lines = computed(&CASES).expect("every scenario is valid and ends");
     if std::env::var_os("RENEW_GOLDEN").is_some() {
         let file = concat!(env!("CARGO_MANIFEST_DIR"), "/golden.txt");
         std::fs::write(file, written(&lines)).expect("the package's folder takes files");
@@ -40,8 +44,7 @@ fn every_run_comes_to_what_the_golden_file_says() {
 /// Writes the input of tests/browser/golden.test.mjs. Each scenario is a string, because JavaScript would round its numbers.
 #[test]
 fn the_scenarios_are_written_for_the_page() {
-    let cases = cases().expect("every scenario is valid");
-    let scenarios: Vec<_> = cases.iter().map(|case| (&case.name, json(&case.scenario))).collect();
+    let scenarios: Vec<_> = CASES.iter().map(|case| (&case.name, json(&case.scenario))).collect();
     let file = concat!(env!("CARGO_TARGET_TMPDIR"), "/golden-scenarios.json");
     std::fs::write(file, serde_json::to_string(&scenarios).unwrap()).unwrap();
 }
@@ -49,7 +52,7 @@ fn the_scenarios_are_written_for_the_page() {
 #[test]
 fn heavy_a_scenario_gives_the_same_run_twice_in_one_go_or_in_many() {
     let golden: Vec<&str> = GOLDEN.lines().collect();
-    for case in cases().expect("every scenario is valid") {
+    for case in &*CASES {
         let outcome = |stride| case.outcome(&*case.run(stride).expect("it ends")).expect("it has a hash");
         let in_many = outcome(97);
         // A match with the golden file is enough: the test above checks single-batch runs against it.

@@ -102,7 +102,7 @@ fn hash(draws: &[u64]) -> String {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn a_million_draws_are_the_same_bits_and_what_the_distribution_promises() {
+fn slow_a_million_draws_are_the_same_bits_and_what_the_distribution_promises() {
     let mut wrong = Vec::new();
     for Model { latency, mean, deviation, quantile, hash: golden } in models() {
         let mut draws = draws(&latency);

@@ -11,6 +11,7 @@ use lightcone_sim::session::Session;
 use lightcone_sim::story::Story;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Cause;
+use lightcone_test_data::{is_sample, sample_step};
 use lightcone_tests::run::begin;
 
 const SPACE: Space = Space { along_px: 1256.0, across_px: 510.0, px_per_s: 2_400.0 };
@@ -52,8 +53,8 @@ fn told(session: &dyn Session, now: Key) -> Vec<String> {
 }
 
 #[test]
-fn every_message_is_drawn_or_counted() {
-    for (name, session, early) in moments(2) {
+fn sweep_every_message_is_drawn_or_counted() {
+    for (name, session, early) in moments(2 * sample_step()) {
         let trace = session.trace();
         let story = Story::of(trace);
         for now in story.stops().into_iter().take(6).chain([early, Key::end_of(trace.reached())]) {
@@ -67,9 +68,9 @@ fn every_message_is_drawn_or_counted() {
 }
 
 #[test]
-fn cutting_off_the_future_changes_no_episode() {
+fn sweep_cutting_off_the_future_changes_no_episode() {
     let mut compared = 0;
-    for (name, session, _) in moments(1) {
+    for (name, session, _) in moments(sample_step()) {
         for thirds in [1, 2] {
             let now = Key::end_of(Ns(session.trace().reached().0 / 3 * thirds));
             let mut scenario = session.scenario().clone();
@@ -89,12 +90,12 @@ fn cutting_off_the_future_changes_no_episode() {
             compared += closed.len();
         }
     }
-    assert!(compared > 1_000, "{compared}");
+    assert!(is_sample() || compared > 1_000, "{compared}");
 }
 
 #[test]
-fn a_step_draws_its_message_passes_no_outcome_and_can_be_taken_back() {
-    for (name, session, early) in moments(3) {
+fn sweep_a_step_draws_its_message_passes_no_outcome_and_can_be_taken_back() {
+    for (name, session, early) in moments(3 * sample_step()) {
         let session = &*session;
         let trace = session.trace();
         let story = Story::of(trace);
@@ -120,9 +121,9 @@ fn a_step_draws_its_message_passes_no_outcome_and_can_be_taken_back() {
 }
 
 #[test]
-fn every_episode_has_a_column_or_is_counted_and_a_click_unfolds_it() {
+fn sweep_every_episode_has_a_column_or_is_counted_and_a_click_unfolds_it() {
     let mut unfolded = 0;
-    for (name, session, _) in moments(3) {
+    for (name, session, _) in moments(3 * sample_step()) {
         let story = Story::of(session.trace());
         let mut telling = Telling::at(Key::end_of(session.trace().reached()));
         let layout = laid_out(&*session, &story, telling);
@@ -137,7 +138,7 @@ fn every_episode_has_a_column_or_is_counted_and_a_click_unfolds_it() {
             unfolded += 1;
         }
     }
-    assert!(unfolded > 50, "{unfolded}");
+    assert!(is_sample() || unfolded > 50, "{unfolded}");
 }
 
 #[test]

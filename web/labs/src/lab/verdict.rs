@@ -61,14 +61,15 @@ pub fn judge(lab: &Lab, step: usize, task: &Task, made: Option<(&Scenario, &Run)
 mod tests {
     use lightcone_labs::{catalog, read};
     use lightcone_protocols::all;
+    use lightcone_test_data::sample;
     use wasm_bindgen_test::wasm_bindgen_test;
 
     use super::*;
     use lightcone_web::routes::lab::stage::solved;
 
     #[wasm_bindgen_test(unsupported = test)]
-    fn every_task_is_open_at_first_and_done_by_its_solution() {
-        for (id, text) in catalog() {
+    fn sweep_every_task_is_open_at_first_and_done_by_its_solution() {
+        for (id, text) in sample(catalog()) {
             let lab = read(&id, text, all()).unwrap();
             for (place, step) in lab.steps.iter().enumerate() {
                 let Some(task) = &step.task else { continue };

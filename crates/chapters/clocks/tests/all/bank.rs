@@ -11,6 +11,7 @@ use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{FateKind, Trace};
 use lightcone_story::*;
+use lightcone_test_data::{is_sample, sample};
 use serde_json::json;
 
 fn naive(scenario: Scenario) -> Scenario {
@@ -233,9 +234,9 @@ fn cut(session: &dyn Session) -> Cut {
 const RUNS: u64 = 2_000;
 
 #[test]
-fn every_cut_of_chandy_and_lamport_is_consistent_and_conserves_the_money() {
+fn sweep_every_cut_of_chandy_and_lamport_is_consistent_and_conserves_the_money() {
     let (mut on_the_way, mut in_order) = (0, 0);
-    for seed in 0..RUNS {
+    for seed in sample(0..RUNS) {
         let story = play::<Bank>(random(seed));
         let issued = 100 * u64::from(story.session().scenario().nodes);
         assert_eq!(total(&story), Some(format!("{issued} of {issued}")), "{seed}");
@@ -247,12 +248,12 @@ fn every_cut_of_chandy_and_lamport_is_consistent_and_conserves_the_money() {
         on_the_way += u64::from(!counted[0].ends_with("on the way 0"));
     }
     println!("of {RUNS} snapshots, {on_the_way} found money on its way; {in_order} runs without overtaking");
-    assert!(on_the_way * 2 > RUNS, "most snapshots find money on its way");
-    assert!(in_order * 5 > RUNS && in_order < RUNS, "with and without messages that overtake");
+    assert!(is_sample() || on_the_way * 2 > RUNS, "most snapshots find money on its way");
+    assert!(is_sample() || in_order * 5 > RUNS && in_order < RUNS, "with and without messages that overtake");
 }
 
 #[test]
-fn the_naive_cut_loses_money_or_counts_it_twice() {
+fn slow_the_naive_cut_loses_money_or_counts_it_twice() {
     let (mut little, mut much, mut inconsistent) = (0, 0, 0);
     for seed in 0..RUNS {
         let story = play::<Bank>(naive(random(seed)));

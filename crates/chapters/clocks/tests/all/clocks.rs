@@ -9,6 +9,7 @@ use lightcone_sim::scenario::{Action, ClockSpec, Latency, Scenario, WeightedOp};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::OpRecord;
 use lightcone_story::*;
+use lightcone_test_data::{is_sample, sample};
 
 const C1: NodeId = NodeId::client(0);
 const C2: NodeId = NodeId::client(1);
@@ -61,17 +62,17 @@ fn truetime(seed: u64, lie: u64) -> Scenario {
 }
 
 #[test]
-fn with_an_honest_bound_external_order_always_holds() {
+fn sweep_with_an_honest_bound_external_order_always_holds() {
     let (mut answered, mut inverted) = (0, 0);
-    for seed in 0..600 {
+    for seed in sample(0..600) {
         let story = play::<TrueTime>(truetime(seed, 0));
         assert_eq!(story.findings(), [""; 0], "seed {seed}");
         answered += story.answers().iter().flatten().count();
         let hasty = play::<TrueTime>(with(truetime(seed, 0), "commit_wait", false));
         inverted += u64::from(hasty.broken().contains(&"external consistency"));
     }
-    assert!(answered > 15_000, "{answered} transactions");
-    assert!(inverted > 200, "without the wait {inverted} of 600 runs invert the order");
+    assert!(is_sample() || answered > 15_000, "{answered} transactions");
+    assert!(is_sample() || inverted > 200, "without the wait {inverted} of 600 runs invert the order");
 }
 
 #[test]

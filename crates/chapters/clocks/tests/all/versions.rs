@@ -5,6 +5,7 @@ use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::time::Ns;
 use lightcone_story::*;
+use lightcone_test_data::{is_sample, sample};
 
 const C1: NodeId = NodeId::client(0);
 const C2: NodeId = NodeId::client(1);
@@ -187,9 +188,9 @@ fn what_makes_no_sense_is_refused_in_a_sentence() {
 }
 
 #[test]
-fn dotted_version_vectors_are_right_in_all_trouble_and_replicas_agree_in_the_end() {
+fn sweep_dotted_version_vectors_are_right_in_all_trouble_and_replicas_agree_in_the_end() {
     let mut most = 0;
-    for seed in 0..150 {
+    for seed in sample(0..150) {
         let mut usual = Versions::scenario(None);
         usual.params.insert("exchange".to_owned(), 200_000_000.into());
         usual.workload.count = Some(15);
@@ -204,11 +205,11 @@ fn dotted_version_vectors_are_right_in_all_trouble_and_replicas_agree_in_the_end
         );
         most = most.max(siblings(&story, A, CALM));
     }
-    assert!(most >= 3, "there must be siblings to speak of");
+    assert!(is_sample() || most >= 3, "there must be siblings to speak of");
 }
 
 #[test]
-fn in_trouble_each_other_clock_shows_its_anomaly_and_no_other() {
+fn slow_in_trouble_each_other_clock_shows_its_anomaly_and_no_other() {
     let found = |clock: &str, prune: u32| {
         let mut found = Vec::new();
         for seed in 0..40 {

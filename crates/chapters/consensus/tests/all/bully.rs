@@ -5,6 +5,7 @@ use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::{Action, Latency, LinkSpec, Scenario};
 use lightcone_sim::time::Ns;
 use lightcone_story::*;
+use lightcone_test_data::sample;
 
 const D: NodeId = NodeId::server(3);
 /// The number of random runs that must all pass.
@@ -76,8 +77,8 @@ fn the_highest_that_is_up_leads_and_takes_over_when_it_comes_back() {
 }
 
 #[test]
-fn where_messages_arrive_in_time_all_follow_one_whoever_crashes() {
-    for seed in 0..SEEDS {
+fn sweep_where_messages_arrive_in_time_all_follow_one_whoever_crashes() {
+    for seed in sample(0..SEEDS) {
         let story = play::<Bully>(as_assumed(seed));
         assert!(story.broken().is_empty(), "{seed}: {:?}", story.findings());
         let nodes = usize::from(story.session().scenario().nodes);

@@ -9,6 +9,7 @@ use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::session::PendingItem;
 use lightcone_sim::time::Ns;
 use lightcone_story::*;
+use lightcone_test_data::sample;
 
 fn learned(story: &Story, node: NodeId, at: Ns) -> String {
     story.field(node, at, "learned").join(" ")
@@ -197,8 +198,8 @@ fn troubled(seed: u64) -> Scenario {
 }
 
 #[test]
-fn in_any_trouble_one_value_is_chosen_and_once_it_is_over_everybody_knows() {
-    for seed in 1..=2_000 {
+fn sweep_in_any_trouble_one_value_is_chosen_and_once_it_is_over_everybody_knows() {
+    for seed in sample(1..=2_000) {
         let scenario = troubled(seed);
         let (end, nodes) = (scenario.until, scenario.nodes);
         let learners = if seed.is_multiple_of(4) { nodes - 2..nodes } else { 0..nodes };

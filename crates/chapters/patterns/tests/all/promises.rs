@@ -23,7 +23,7 @@ const MISSING_RULES: &[(&str, &str, Guarantee)] = &[
 ];
 
 #[test]
-fn each_rule_is_needed() {
+fn slow_each_rule_is_needed() {
     for &(protocol, variant, guarantee) in MISSING_RULES {
         let entry = protocols().into_iter().find(|line| line.entry.name == protocol).unwrap().entry;
         let hunt = hunt_of(&entry, with((entry.scenario)(None), "variant", variant), &["variant"]);

@@ -4,6 +4,7 @@ use lightcone_sim::scenario::{Action, ClockSpec, Latency, LinkSpec, Scenario};
 use lightcone_sim::time::Ns;
 use lightcone_story::clients::{answers, holds};
 use lightcone_story::*;
+use lightcone_test_data::sample;
 use lightcone_transactions::cockroach::Cockroach;
 
 use crate::spanner::{chosen_late, cut_off};
@@ -166,7 +167,7 @@ fn a_servers_clock_passes_a_timestamp_on_to_the_next_client() {
 }
 
 #[test]
-fn a_late_write_of_an_earlier_attempt_does_not_replace_the_intent() {
+fn sweep_a_late_write_of_an_earlier_attempt_does_not_replace_the_intent() {
     // c2 changes y after c1 has read it. So c1 lays its intent on y twice: first 11, then 51.
     let c1 = NodeId::client(0);
     let script = [
@@ -182,7 +183,7 @@ fn a_late_write_of_an_earlier_attempt_does_not_replace_the_intent() {
     let message =
         session.trace().messages().map(|(id, _)| id).find(says).expect("the first attempt writes 11");
     // Hold back the first attempt's write, so that c1 resends it. Then deliver the original at a range of later times.
-    for ms in (800..1_400).step_by(10) {
+    for ms in sample((800..1_400).step_by(10)) {
         let late = [(Ns::ms(425), Action::Hold { message }), (Ns::ms(ms), Action::Deliver { message })];
         let story = play::<Cockroach>(with_script(scenario.clone(), late));
         assert_eq!(answers(&story)[3], "r y 51", "{ms}: {:?}", answers(&story));

@@ -83,7 +83,7 @@ fn heavy_many_participants_take_little_longer_than_two() {
 }
 
 #[test]
-fn reads_in_the_past_are_serializable() {
+fn slow_reads_in_the_past_are_serializable() {
     let behind = with(Spanner::scenario(None), "behind", 200_000_000);
     keeps_its_promises(
         &ProtocolEntry::of::<Spanner>(),

@@ -5,6 +5,7 @@ use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
 use lightcone_story::*;
+use lightcone_test_data::sample;
 use lightcone_transactions::two_phase_commit::TwoPhaseCommit;
 
 fn story_of(title: &str) -> Story {
@@ -197,8 +198,8 @@ fn troubled(seed: u64) -> Scenario {
 }
 
 #[test]
-fn in_any_trouble_all_decide_alike_and_once_it_is_over_nobody_is_blocked() {
-    for seed in 1..=1_000 {
+fn sweep_in_any_trouble_all_decide_alike_and_once_it_is_over_nobody_is_blocked() {
+    for seed in sample(1..=1_000) {
         let scenario = troubled(seed);
         let (end, nodes) = (scenario.until, scenario.nodes);
         let story = play::<TwoPhaseCommit>(scenario);

@@ -32,14 +32,14 @@ fn calls_first(seeds: std::ops::Range<u64>, drift_ppm: i64, usual: &Scenario) ->
 }
 
 #[test]
-fn a_follower_whose_clock_runs_twice_as_fast_calls_the_next_election() {
+fn slow_a_follower_whose_clock_runs_twice_as_fast_calls_the_next_election() {
     let usual = Raft::scenario(None);
     let count = calls_first(1..1_001, 1_000_000, &usual);
     assert!(count >= 990, "{count} of 1,000 seeds");
 }
 
 #[test]
-fn at_normal_speed_it_does_so_one_time_in_four() {
+fn slow_at_normal_speed_it_does_so_one_time_in_four() {
     let usual = Raft::scenario(None);
     let count = calls_first(1..1_001, 0, &usual);
     assert!((200..=300).contains(&count), "{count} of 1,000 seeds");

@@ -56,7 +56,7 @@ fn breaks_in(variant: Variant, property: &str, seeds: u64, scenario: impl Fn(u64
 }
 
 #[test]
-fn without_votes_on_disk_two_lead_in_one_term() {
+fn slow_without_votes_on_disk_two_lead_in_one_term() {
     breaks(Variant::VoteNotPersisted, "election safety");
 }
 
@@ -101,21 +101,21 @@ fn without_sessions_a_request_that_is_sent_again_is_executed_again() {
 
 /// Dissertation, §6.4, steps 3 and 1.
 #[test]
-fn a_leader_that_reads_without_asking_or_before_it_knows_answers_from_the_past() {
+fn slow_a_leader_that_reads_without_asking_or_before_it_knows_answers_from_the_past() {
     breaks(Variant::ReadUnconfirmed, "no stale read");
     breaks(Variant::ReadTooEarly, "no stale read");
 }
 
 /// Dissertation, §6.4.1: "A leader would need to expire its lease before transferring leadership."
 #[test]
-fn a_leader_that_serves_while_it_hands_over_answers_from_the_past() {
+fn slow_a_leader_that_serves_while_it_hands_over_answers_from_the_past() {
     let params = [("lease", json!(Ns::ms(140).0)), ("transfer_after", json!(Ns::ms(200).0))];
     breaks_with(Variant::ServeWhileTransferring, "no stale read", &params);
 }
 
 /// Dissertation, §5.1: "State machines must also serialize the information they keep for providing linearizability to clients."
 #[test]
-fn a_snapshot_without_sessions_lets_some_servers_execute_a_request_again() {
+fn slow_a_snapshot_without_sessions_lets_some_servers_execute_a_request_again() {
     breaks_with(Variant::SnapshotWithoutSessions, "same state", &[("snapshot_after", json!(2))]);
 }
 

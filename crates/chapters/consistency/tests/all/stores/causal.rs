@@ -70,7 +70,7 @@ fn hold(models: &[Model], scenario: impl Fn(u64) -> Scenario) -> Vec<u64> {
 }
 
 #[test]
-fn what_waits_for_its_causes_is_causally_consistent_in_every_run() {
+fn slow_what_waits_for_its_causes_is_causally_consistent_in_every_run() {
     let (convergence, memory) = (Model::CausalConvergence, Model::CausalMemory);
     let latest = hold(&[convergence, memory], parted);
     let arrival = hold(&[convergence, memory], |seed| with(parted(seed), "conflict", "arrival"));
@@ -83,14 +83,14 @@ fn what_waits_for_its_causes_is_causally_consistent_in_every_run() {
 }
 
 #[test]
-fn what_does_not_wait_is_not() {
+fn slow_what_does_not_wait_is_not() {
     let held = hold(&[Model::Causal], |seed| with(parted(seed), "dependencies", false));
     println!("without dependencies {} of {SEEDS} runs are causally consistent", held[0]);
     assert!(held[0] < SEEDS - 10);
 }
 
 #[test]
-fn a_client_that_changes_replicas_must_take_its_context_along() {
+fn slow_a_client_that_changes_replicas_must_take_its_context_along() {
     let with_context = hold(&[Model::CausalConvergence], restless);
     let without = hold(&[Model::Causal], |seed| with(restless(seed), "context", false));
     println!("clients that move: {} of {SEEDS} with their context, {} without", with_context[0], without[0]);

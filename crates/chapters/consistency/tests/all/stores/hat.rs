@@ -45,7 +45,7 @@ fn held(guarantee: &str, (data, ops): (Data, &[&str]), model: Model) -> u64 {
 }
 
 #[test]
-fn isolation_is_as_promised_in_every_partition_and_no_more() {
+fn slow_isolation_is_as_promised_in_every_partition_and_no_more() {
     let transactions = (Data::RwRegister, TRANSACTIONS);
     assert_eq!(held("read-uncommitted", transactions, Model::ReadUncommitted), SEEDS);
     assert!(
@@ -61,7 +61,7 @@ fn isolation_is_as_promised_in_every_partition_and_no_more() {
 }
 
 #[test]
-fn sessions_are_as_promised_in_every_partition_and_no_more() {
+fn slow_sessions_are_as_promised_in_every_partition_and_no_more() {
     let calls = (Data::RegisterMap, CALLS);
     for (guarantee, model) in [
         ("monotonic-reads", Model::MonotonicReads),

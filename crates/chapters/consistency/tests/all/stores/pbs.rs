@@ -254,7 +254,7 @@ fn fitted(share: f64, (least, alpha): (f64, f64), rate: f64) -> Latency {
 }
 
 #[test]
-fn published_figures_come_out() {
+fn heavy_published_figures_come_out() {
     let ssd = fitted(0.9122, (0.235, 10.0), 1.66);
     let disk = Wars::new(fitted(0.38, (1.05, 1.51), 0.183), ssd.clone());
     let yammer = Wars::new(fitted(0.939, (3.0, 3.35), 0.0028), fitted(0.982, (1.5, 3.8), 0.0217));

@@ -1,8 +1,6 @@
 //! Tests Maelstrom's echo, unique-ids and Kafka workloads, with valid histories and with an invalid one for each
 //! anomaly.
 
-#![allow(clippy::unwrap_used)]
-
 use lightcone_check::{Data, Evidence, Question, Verdict, judge, read, runs};
 
 /// One operation: process, `:f`, the invocation's value, and the completion's type and value.

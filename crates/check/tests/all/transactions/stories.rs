@@ -2,8 +2,8 @@
 
 use lightcone_check::{Budget, Data, Evidence, History, Model, Question, Verdict, judge};
 
-use crate::histories::{at_once, in_turn};
-use crate::store::{self, Load};
+use super::histories::{at_once, in_turn};
+use super::store::{self, Load};
 
 #[track_caller]
 fn violated(data: Data, history: &History, model: Model) -> Evidence {
@@ -111,7 +111,7 @@ fn what_was_seen_is_judged_though_other_writes_can_come_in_too_many_orders() {
 
 /// If the bounded search for a short cycle gives up, the unbounded fallback must still find one.
 #[test]
-fn a_circle_is_shown_however_long_it_takes_to_find_a_short_one() {
+fn heavy_a_circle_is_shown_however_long_it_takes_to_find_a_short_one() {
     let last = 2_500;
     let mut lines: Vec<String> = Vec::new();
     for at in 1..=last {
@@ -243,7 +243,7 @@ fn long_histories_are_judged_in_one_go() {
 }
 
 #[test]
-fn everybody_writes_one_register() {
+fn slow_everybody_writes_one_register() {
     let clients = ["A", "B", "C", "D"];
     let line = |number: usize| format!("{}: r x {number}, w x {}", clients[number % 4], number + 1);
     let mut lines: Vec<String> = (1..1_500).map(line).collect();

@@ -5,6 +5,7 @@ use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::{Scenario, WeightedOp};
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
+use lightcone_test_data::{is_sample, sample};
 
 const MOST_EVENTS: u64 = 50_000;
 
@@ -32,9 +33,9 @@ fn is_same((one, other): (&Operation, &Operation)) -> bool {
 }
 
 #[test]
-fn every_protocol_leaves_a_history_that_can_be_read_back() {
+fn sweep_every_protocol_leaves_a_history_that_can_be_read_back() {
     let (mut told, mut without) = (0, Vec::new());
-    for entry in lightcone_protocols::all() {
+    for entry in sample(lightcone_protocols::all()) {
         let mut operations = 0;
         for session in scenarios(entry).into_iter().filter_map(|scenario| ran(entry, scenario)) {
             let now = session.trace().reached();
@@ -53,7 +54,10 @@ fn every_protocol_leaves_a_history_that_can_be_read_back() {
         without.extend((operations == 0).then_some(entry.name));
     }
     println!("{told} operations; none in {without:?}");
-    assert!(told > 1_000 && without.len() < lightcone_protocols::all().len() / 2, "{told} {without:?}");
+    assert!(
+        is_sample() || told > 1_000 && without.len() < lightcone_protocols::all().len() / 2,
+        "{told} {without:?}"
+    );
 }
 
 #[test]

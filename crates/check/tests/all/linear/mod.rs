@@ -1,5 +1,3 @@
-#![allow(clippy::unwrap_used)]
-
 mod definition;
 mod hard;
 mod random;
@@ -7,6 +5,7 @@ mod random;
 use definition::{Contents, Part, done, is_before, is_possible, parts};
 use lightcone_check::read;
 use lightcone_check::{Budget, Data, History, Model, OpStatus, Operation, Point, Question, Verdict, judge};
+use lightcone_test_data::{is_sample, sample};
 use serde_json::{Value, json};
 
 const MODELS: [Model; 2] = [Model::Linearizable, Model::Sequential];
@@ -17,7 +16,7 @@ fn verdict(history: &History, data: Data, model: Model, initial: Option<Value>) 
 }
 
 #[test]
-fn published_histories_are_judged_as_published() {
+fn slow_published_histories_are_judged_as_published() {
     let Some(folder) = lightcone_test_data::find("histories") else { return };
     let index = std::fs::read_to_string(folder.join("index.jsonl")).unwrap();
     let mut judged = 0;
@@ -74,9 +73,9 @@ fn replay(history: &History, data: Data, model: Model, points: &[Point]) {
 }
 
 #[test]
-fn random_histories_are_judged_as_the_definitions_say() {
+fn sweep_random_histories_are_judged_as_the_definitions_say() {
     let mut counts = [[0; 2]; 2];
-    for seed in 0..4_000 {
+    for seed in sample(0..4_000) {
         let data = random::TYPES[seed as usize % random::TYPES.len()];
         let history = random::history(data, seed);
         let mut holds = [false; 2];
@@ -127,7 +126,7 @@ fn random_histories_are_judged_as_the_definitions_say() {
         assert!(holds[1] || !holds[0], "linearizable and not sequential: {history:?}");
         holds.iter().zip(&mut counts).for_each(|(&holds, counts)| counts[usize::from(holds)] += 1);
     }
-    assert!(counts.iter().flatten().all(|&count| count > 300), "one-sided: {counts:?}");
+    assert!(is_sample() || counts.iter().flatten().all(|&count| count > 300), "one-sided: {counts:?}");
 }
 
 fn story(history: &History, data: Data, model: Model) -> (Option<&'static str>, String) {

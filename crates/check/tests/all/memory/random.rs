@@ -6,12 +6,13 @@ use lightcone_check::map::implications;
 use lightcone_check::{
     Data, Evidence, History, Model, Operation, Question, Relation, Report, Verdict, judge, linear, memory,
 };
+use lightcone_test_data::{is_sample, sample};
 use rand::{Rng, RngExt, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
 use serde_json::Value;
 
-use crate::definitions::{self, Op, OpStatus};
-use crate::map::follows;
+use super::definitions::{self, Op, OpStatus};
+use super::map::follows;
 
 /// The number of histories of each kind: with unique values per key, and with repeated values.
 const HISTORIES: usize = 10_000;
@@ -157,7 +158,7 @@ fn searched(ops: &[Op]) -> Report {
 fn agrees(is_differentiated: bool, seed: u64) {
     let mut rng = Xoshiro256PlusPlus::seed_from_u64(seed);
     let mut counts: BTreeMap<Model, [usize; 2]> = BTreeMap::new();
-    for _ in 0..HISTORIES {
+    for _ in sample(0..HISTORIES) {
         let ops = random(&mut rng, is_differentiated, false);
         let report = searched(&ops);
         contradicts_no_implication(&report, &ops);
@@ -174,7 +175,7 @@ fn agrees(is_differentiated: bool, seed: u64) {
     }
     println!("violated and held: {counts:?}");
     for (model, [violated, held]) in counts {
-        assert!(violated > 50 && held > 500, "{model}: {violated} violated, {held} held");
+        assert!(is_sample() || violated > 50 && held > 500, "{model}: {violated} violated, {held} held");
     }
 }
 
@@ -184,16 +185,16 @@ fn heavy_verdicts_are_those_of_the_definitions_where_each_value_is_written_once(
 }
 
 #[test]
-fn verdicts_are_those_of_the_definitions_where_values_are_written_again() {
+fn long_sweep_verdicts_are_those_of_the_definitions_where_values_are_written_again() {
     agrees(false, 2);
 }
 
 /// The definitions do not cover overlapping operations of one client, so only implications and evidence are checked.
 #[test]
-fn a_client_that_does_not_wait_for_answers_is_judged_by_what_it_did_after_one() {
+fn long_sweep_a_client_that_does_not_wait_for_answers_is_judged_by_what_it_did_after_one() {
     let mut rng = Xoshiro256PlusPlus::seed_from_u64(3);
     for is_differentiated in [true, false] {
-        for _ in 0..HISTORIES / 4 {
+        for _ in sample(0..HISTORIES / 4) {
             let ops = random(&mut rng, is_differentiated, true);
             let report = searched(&ops);
             contradicts_no_implication(&report, &ops);
@@ -210,10 +211,10 @@ fn a_client_that_does_not_wait_for_answers_is_judged_by_what_it_did_after_one() 
 
 /// Uses histories that no parser would produce: unknown clients, responses before invocations, and arbitrary values.
 #[test]
-fn any_history_is_judged_or_refused_in_a_short_sentence() {
+fn sweep_any_history_is_judged_or_refused_in_a_short_sentence() {
     let mut rng = Xoshiro256PlusPlus::seed_from_u64(4);
     let (mut judged, mut refused) = (0, 0);
-    for _ in 0..HISTORIES {
+    for _ in sample(0..HISTORIES) {
         let mut value = || match rng.random_range(0..6) {
             0 => Value::Null,
             1 => "\u{7}a".into(),
@@ -260,5 +261,8 @@ fn any_history_is_judged_or_refused_in_a_short_sentence() {
             }
         }
     }
-    assert!(judged > HISTORIES / 4 && refused > HISTORIES / 10, "{judged} judged, {refused} refused");
+    assert!(
+        is_sample() || judged > HISTORIES / 4 && refused > HISTORIES / 10,
+        "{judged} judged, {refused} refused"
+    );
 }

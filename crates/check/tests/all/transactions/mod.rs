@@ -1,20 +1,19 @@
 //! Tests the isolation checkers against histories with known verdicts, against brute-force definitions, and on
 //! malformed histories.
 
-#![allow(clippy::unwrap_used)]
-
 mod definitions;
 mod files;
 mod histories;
-#[path = "../../../../tests/bench-check/src/lists.rs"]
+#[path = "../../../../../tests/bench-check/src/lists.rs"]
 mod store;
 mod stories;
 
 use std::collections::BTreeMap;
 
 use lightcone_check::{Data, Evidence, History, Model, Question, Relation, Verdict, judge};
+use lightcone_test_data::{is_sample, sample};
 
-use crate::histories::{Source, shown};
+use self::histories::{Source, shown};
 
 /// Asserts that the evidence is well formed: its edges form a cycle of a kind that the model forbids.
 fn check(history: &History, model: Model, evidence: &Evidence) {
@@ -78,7 +77,7 @@ const IMPLICATIONS: &[(Model, Model)] = &[
 fn agree(data: Data, seed: u64, count: usize) {
     let mut source = Source::new(data, seed);
     let mut seen: BTreeMap<&str, [usize; 2]> = BTreeMap::new();
-    for number in 0..count {
+    for number in sample(0..count) {
         let history = source.history();
         let report = judge(&history, &Question::all(data)).unwrap();
         let defined = definitions::verdicts(data, &history);
@@ -97,17 +96,20 @@ fn agree(data: Data, seed: u64, count: usize) {
         }
     }
     for (model, [violated, holds]) in seen {
-        assert!(violated > count / 100 && holds > count / 100, "{model}: {violated} violated, {holds} hold");
+        assert!(
+            is_sample() || violated > count / 100 && holds > count / 100,
+            "{model}: {violated} violated, {holds} hold"
+        );
     }
 }
 
 #[test]
-fn lists_are_judged_as_the_definitions_say() {
+fn sweep_lists_are_judged_as_the_definitions_say() {
     agree(Data::ListAppend, 1, 4_000);
 }
 
 #[test]
-fn registers_are_judged_as_the_definitions_say() {
+fn sweep_registers_are_judged_as_the_definitions_say() {
     agree(Data::RwRegister, 2, 4_000);
 }
 

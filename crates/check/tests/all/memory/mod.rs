@@ -1,7 +1,5 @@
 //! Tests the `memory` checkers against external verdicts and brute-force definitions.
 
-#![allow(clippy::unwrap_used)]
-
 mod definitions;
 mod files;
 mod map;

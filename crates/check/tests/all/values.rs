@@ -1,7 +1,5 @@
 //! Tests that all parsers and checkers compare values by EDN's rules.
 
-#![allow(clippy::unwrap_used)]
-
 use lightcone_check::{Data, History, Model, Question, Verdict, judge, read, runs, write};
 
 /// The successful operations of one client: (function, argument, result), in EDN.
@@ -63,7 +61,7 @@ fn values_that_are_equal_in_edn_are_equal_for_every_checker() {
 }
 
 #[test]
-fn values_that_differ_in_edn_differ_for_every_checker() {
+fn slow_values_that_differ_in_edn_differ_for_every_checker() {
     let values = [
         "5",
         "\"5\"",

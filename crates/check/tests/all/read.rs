@@ -4,6 +4,7 @@ use flate2::Compression;
 use flate2::write::GzEncoder;
 use lightcone_check::read::{self, Format};
 use lightcone_check::{Budget, Data, History, OpStatus, Question, judge, runs, write};
+use lightcone_test_data::{is_sample, sample};
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
 use serde_json::{Value, json};
@@ -201,7 +202,7 @@ fn an_error_names_the_line_and_the_reason() {
 }
 
 #[test]
-fn what_would_take_all_memory_is_refused() {
+fn slow_what_would_take_all_memory_is_refused() {
     let mut bomb = GzEncoder::new(Vec::new(), Compression::fast());
     let zeros = vec![b' '; 1 << 20];
     (0..129).for_each(|_| bomb.write_all(&zeros).unwrap());
@@ -334,7 +335,7 @@ fn packed(text: &[u8]) -> Vec<u8> {
 }
 
 #[test]
-fn spoiled_files_are_read_or_refused_in_a_sentence() {
+fn sweep_spoiled_files_are_read_or_refused_in_a_sentence() {
     let mut good: Vec<Vec<u8>> = [JSONL, EDN, ETCD, KV, TXN].map(|text| text.as_bytes().to_vec()).to_vec();
     good.extend([packed(JSONL.as_bytes()), packed(TXN.as_bytes())]);
     for file in &good {
@@ -344,7 +345,7 @@ fn spoiled_files_are_read_or_refused_in_a_sentence() {
     let all: Vec<Data> = Data::all().collect();
     let budget = Budget { steps: 200, bytes: 1 << 20 };
     let (mut refused, mut judged) = (0, 0);
-    for round in 0..12_000 {
+    for round in sample(0..12_000) {
         let file = spoiler.file();
         let format =
             [None, None, None, Some(Format::Jsonl), Some(Format::Edn), Some(Format::Etcd)][round % 6];
@@ -365,5 +366,5 @@ fn spoiled_files_are_read_or_refused_in_a_sentence() {
         }
     }
     println!("{refused} refused, {judged} judged");
-    assert!(refused > 8_000 && judged > 350, "{refused} refused, {judged} judged");
+    assert!(is_sample() || refused > 8_000 && judged > 350, "{refused} refused, {judged} judged");
 }
