@@ -1,5 +1,5 @@
 // How fast the page is in Chromium, beside an empty page in the same run. `cargo xtask bench-web` builds the page and
-// prints the table; `node tests/browser/bench-web.mjs [EVENTS...|logs]` does it with the page as it was last built. It only
+// prints the table; `node tests/browser/bench-web.mjs [EVENTS...|logs|story]` does it with the page as it was last built. It only
 // prints: a figure over its limit is marked and fails nothing.
 
 import { loadavg } from "node:os";
@@ -7,6 +7,7 @@ import { loadavg } from "node:os";
 import { explore } from "./bench-explore.mjs";
 import { PATIENCE, VIEWPORT, drags, edit, fresh, key, playhead, wheel } from "./bench-inputs.mjs";
 import { logs } from "./bench-logs.mjs";
+import { story } from "./bench-story.mjs";
 import { address, browser, stop } from "./browser.mjs";
 import { EMPTY, at, measure, memory, react } from "./frames.mjs";
 import { painted, ready } from "./hands.mjs";
@@ -17,6 +18,7 @@ const LENGTHS = [1_000, 10_000, 100_000, 1_000_000];
 const REPEATS = Number(process.env.BENCH_REPEATS ?? 41);
 /** The same for what needs a fresh profile each time, and so has no round to warm up. */
 const FRESH_REPEATS = Math.min(REPEATS - 1, 7);
+const STORY_REPEATS = Math.min(REPEATS, 25);
 
 /** Milliseconds above the floor that are allowed, by figure and length; of a recomputation, in all. */
 const LIMITS = {
@@ -191,6 +193,7 @@ async function main() {
   const base = await address();
   const pans = (page) => ({ ...wheel(page, [256, 0]), repeats: Math.min(REPEATS, 16) });
   if (process.argv[2] === "logs") return logs(fresh, base, pans);
+  if (process.argv[2] === "story") return story(base, STORY_REPEATS);
   const asked = process.argv.slice(2).map(Number);
   const load = () => `load of the machine ${loadavg()[0].toFixed(1)}`;
   console.log(`Raft, 5 servers, 8 clients; Chromium ${(await browser()).version()}, ${VIEWPORT.width}×${VIEWPORT.height}; ${load()}`);
@@ -200,6 +203,7 @@ async function main() {
     all.push([events, await at_length(base, events, (words) => console.log(words))]);
   }
   print(floor, all);
+  await story(base, STORY_REPEATS);
   await explore(fresh, await browser(), base, FRESH_REPEATS);
   // Asking for lengths skips the logs.
   if (asked.length === 0) await logs(fresh, base, pans);

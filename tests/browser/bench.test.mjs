@@ -25,6 +25,9 @@ sweep("the benchmark of the page prints every figure", { skip: inFirefox && "it 
   ]) {
     assert.match(stdout, new RegExp(`^${row} +20,000( +-?[\\d.]+){4}`, "m"), stdout);
   }
+  for (const row of ["Raft at 1 s", "10,000 events"]) {
+    assert.match(stdout, new RegExp(`^${row}( +[\\d.]+){4}`, "m"), stdout);
+  }
   for (const row of ["from the click to the answer", "longest time without an answer from the page", "longest task, computed"]) {
     assert.match(stdout, new RegExp(`^${row} +median [\\d.]+ m?s, worst [\\d.]+ m?s`, "m"), stdout);
   }
