@@ -279,3 +279,18 @@ fn a_phone_shows_seven_logs_and_of_more_the_one_that_differs() {
         assert!(shown.len() == rows && shown.contains(&&*last.to_string()), "{shown:?}");
     }
 }
+
+/// The page keeps the element of a shape whose key stays.
+#[test]
+fn a_highlight_takes_no_key_of_another_shape() {
+    let session = usual("raft", 3);
+    let tails = tails(&*session, &["auto"], &mut Random(4));
+    let shapes = tails.into_iter().flat_map(|tail| tail.shapes);
+    let (highlights, others): (Vec<Shape>, Vec<Shape>) =
+        shapes.partition(|shape| is(shape, "state-changed") || is(shape, "state-new"));
+
+    assert!(is_sample() || !highlights.is_empty());
+    for highlight in highlights {
+        assert!(others.iter().all(|other| other.key != highlight.key), "{}", highlight.key);
+    }
+}

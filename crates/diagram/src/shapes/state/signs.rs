@@ -10,19 +10,25 @@ use crate::layout::cluster::places::around;
 use crate::layout::tail::cells::{BOX, DOT, PlacedPiece, box_width, wide};
 use crate::shapes::pen::Pen;
 
+const CHANGED: &str = "state-changed";
+const CHANGED_DOT: &str = "state-new";
+
 /// Draws in screen orientation, with coordinates in em from `origin`.
 pub(crate) struct Signs {
     pen: Pen,
     /// In px.
     origin: (f64, f64),
     text: f64,
-    /// The current key prefix, and the number of shapes drawn with it.
-    key: (String, usize),
+    key_prefix: String,
+    /// The shapes drawn with this prefix, without the highlights of changes.
+    shape_count: usize,
+    highlight_count: usize,
 }
 
 impl Signs {
     pub fn new(origin: (f64, f64), text: f64) -> Signs {
-        Signs { pen: Pen::new(Flow::LeftToRight), origin, text, key: (String::new(), 0) }
+        let pen = Pen::new(Flow::LeftToRight);
+        Signs { pen, origin, text, key_prefix: String::new(), shape_count: 0, highlight_count: 0 }
     }
 
     pub fn shapes(self) -> Vec<Shape> {
@@ -31,12 +37,19 @@ impl Signs {
 
     /// Starts a new key prefix, so that this group's keys stay stable when other groups change.
     pub fn begin(&mut self, key: String) {
-        self.key = (key, 0);
+        self.key_prefix = key;
+        self.shape_count = 0;
+        self.highlight_count = 0;
     }
 
-    fn key(&mut self) -> String {
-        self.key.1 += 1;
-        format!("{}-{}", self.key.0, self.key.1)
+    /// Highlights come and go with each step. They are numbered apart, so that the page keeps a cell's other elements.
+    fn key(&mut self, class: &str) -> String {
+        let (series, count) = match class {
+            CHANGED | CHANGED_DOT => ("highlight", &mut self.highlight_count),
+            _ => ("", &mut self.shape_count),
+        };
+        *count += 1;
+        format!("{}-{series}{count}", self.key_prefix)
     }
 
     fn xy(&self, x: f64, y: f64) -> (f64, f64) {
@@ -51,23 +64,24 @@ impl Signs {
         (wide, high): (f64, f64),
         round: f64,
     ) -> &mut Shape {
-        let (key, one, other) = (self.key(), self.xy(x, y - high / 2.0), self.xy(x + wide, y + high / 2.0));
+        let (key, one, other) =
+            (self.key(class), self.xy(x, y - high / 2.0), self.xy(x + wide, y + high / 2.0));
         self.pen.rect(key, class, at(one.0, one.1), at(other.0, other.1), px(round * self.text))
     }
 
     pub fn line(&mut self, class: &str, from: (f64, f64), to: (f64, f64)) -> &mut Shape {
-        let (key, from, to) = (self.key(), self.xy(from.0, from.1), self.xy(to.0, to.1));
+        let (key, from, to) = (self.key(class), self.xy(from.0, from.1), self.xy(to.0, to.1));
         self.pen.line(key, class, at(from.0, from.1), at(to.0, to.1))
     }
 
     fn circle(&mut self, class: &str, (x, y): (f64, f64), r: f64) -> &mut Shape {
-        let (key, (x, y)) = (self.key(), self.xy(x, y));
+        let (key, (x, y)) = (self.key(class), self.xy(x, y));
         self.pen.circle(key, class, at(x, y), px(r * self.text))
     }
 
     /// Draws a line of text, vertically centred on `y`.
     pub fn text(&mut self, class: &str, (x, y): (f64, f64), anchor: Anchor, content: &str) -> &mut Shape {
-        let (key, (x, y)) = (self.key(), self.xy(x, y + 0.36));
+        let (key, (x, y)) = (self.key(class), self.xy(x, y + 0.36));
         self.pen.words(
             key,
             class,
@@ -87,12 +101,7 @@ impl Signs {
         let high =
             |one: &PlacedPiece| if matches!(one.piece.sign, Sign::Text(..)) { 1.3 } else { BOX + 0.35 };
         for one in changed() {
-            self.rect(
-                "state-changed",
-                (x + one.x - 0.2, y + one.y),
-                (wide(&one.piece) + 0.4, high(one)),
-                0.45,
-            );
+            self.rect(CHANGED, (x + one.x - 0.2, y + one.y), (wide(&one.piece) + 0.4, high(one)), 0.45);
         }
         for one in placed {
             self.piece((x + one.x, y + one.y), &one.piece);
@@ -100,7 +109,7 @@ impl Signs {
         // Also mark each change with a corner dot, so that it does not rely on colour.
         for one in changed() {
             self.circle(
-                "state-new",
+                CHANGED_DOT,
                 (x + one.x + wide(&one.piece), y + one.y - high(one) / 2.0 + 0.15),
                 0.25,
             );
@@ -172,7 +181,7 @@ impl Signs {
             at(x, y)
         };
         let way = (1..=steps as u32).fold(self.pen.way().to(corner(0)), |way, step| way.line(corner(step)));
-        let key = self.key();
+        let key = self.key("state-ring");
         self.pen.path(key, "state-ring", way).hue(hue);
     }
 }
