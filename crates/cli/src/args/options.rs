@@ -235,7 +235,7 @@ pub(crate) struct Picture {
     /// The address at which the page is published. Each slide of a deck then links to its live run.
     #[arg(long, value_name = "URL", value_parser = crate::commands::slides::address)]
     pub(crate) address: Option<String>,
-    /// The view: `story`, `space-time` for all messages, `cluster`, `logs`, `table`, or one that the protocol has: `ring`, `tree`,
+    /// The view: `story`, `states`, `space-time` for all messages, `cluster`, `logs`, `table`, or one that the protocol has: `ring`, `tree`,
     /// `grid`, `intervals`, `tiers` or `cut` [default: the saved view, or else `story` on slides]
     #[arg(long, value_name = "VIEW")]
     pub(crate) view: Option<String>,

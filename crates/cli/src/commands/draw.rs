@@ -198,11 +198,14 @@ pub(super) fn screen(simulation: &Simulation<'_>, picture: &Picture) -> Result<S
     screen.shows_rule |= picture.rule;
     if let Some(name) = &picture.view {
         screen.view.clone_from(name);
+        screen.shows_states = name == "states";
         if let Ok(view) = name.parse::<lightcone_diagram::IllustrationView>() {
             view.check(simulation.session.as_ref())
                 .or_else(|why| Failure::bad(format!("--view {name}: {why}")))?;
         }
-        if name != "space-time" && name != "story" && screen.is_diagram(simulation.session.as_ref()) {
+        if !matches!(name.as_str(), "space-time" | "story" | "states")
+            && screen.is_diagram(simulation.session.as_ref())
+        {
             return Failure::bad(format!(
                 "--view {name}: this run has no such view. Every run has space-time, cluster and table"
             ));
@@ -233,10 +236,12 @@ pub(super) fn screen(simulation: &Simulation<'_>, picture: &Picture) -> Result<S
     }
 
     screen.shows_story = wants_story(&simulation.document, picture, screen.shows_story)?;
-    if screen.shows_story && picture.view.is_some() {
+    if screen.shows_story
+        && let Some(name) = &picture.view
+    {
         screen.picture.view.focus = None;
         if screen.story(simulation.session.as_ref()).is_none() {
-            return Failure::bad("--view story: only a simulated run with an outcome has a story");
+            return Failure::bad(format!("--view {name}: only a simulated run with an outcome has a story"));
         }
     }
     Ok(screen)
@@ -259,10 +264,10 @@ fn wants_story(document: &Document, picture: &Picture, is_saved_as_story: bool) 
     let has_saved_view =
         !document.view.is_empty() || document.playhead.is_some() || document.sealed.is_some();
     match (picture.view.as_deref(), conflict) {
-        (Some("story"), Some(name)) => {
-            Failure::bad(format!("--view story does not go with {name}, which draws all messages"))
+        (Some(view @ ("story" | "states")), Some(name)) => {
+            Failure::bad(format!("--view {view} does not go with {name}, which draws all messages"))
         }
-        (Some(view), _) => Ok(view == "story"),
+        (Some(view), _) => Ok(matches!(view, "story" | "states")),
         (None, Some(_)) => Ok(false),
         (None, None) => Ok(is_saved_as_story || (is_deck || is_slide) && !has_saved_view),
     }

@@ -72,8 +72,12 @@ pub(super) fn draw(
         run.scenario().params.get("title").and_then(|title| title.as_str()).unwrap_or(simulation.entry.title);
     // Each slide links to the view that it shows.
     let mut document = simulation.document.clone();
-    if screen.shows_story || document.view.contains_key("story") {
-        document.view.insert("story".to_owned(), screen.shows_story.into());
+    for (name, is_shown) in
+        [("story", screen.shows_story), ("states", screen.shows_story && screen.shows_states)]
+    {
+        if is_shown || document.view.contains_key(name) {
+            document.view.insert(name.to_owned(), is_shown.into());
+        }
     }
     let slides = maker.run(title, run, &document, &screen, &moments);
     write(&Deck::new(title, picture.theme, slides), &picture.output, streams)?;

@@ -32,6 +32,7 @@ mod services;
 mod sketches;
 mod slides;
 mod sources;
+mod states;
 mod story;
 mod testing_lab;
 mod tutorial;

@@ -121,7 +121,7 @@ pub fn diagram(scene: &Scene, layout: &Layout, session: &dyn Session, frame: &Fr
     let heads = texts(&scene.heads);
     let bounds = Area::between(scene.flow, at(0.0, 0.0), at(layout.pinned(), layout.across()));
     report.findings.extend(collisions(&heads, &scene.heads, bounds, layout.view.text_px, &|_, _| false));
-    for &node in layout.lanes.shown() {
+    for &node in layout.lanes.shown().iter().filter(|_| layout.has_heads()) {
         let is_name =
             |text: &&Written<'_>| text.shape.is("head-name") && text.shape.target == Some(Target::Lane(node));
         report.require("head-name", &name_at(session, &layout.lanes, node), heads.iter().filter(is_name));

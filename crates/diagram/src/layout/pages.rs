@@ -16,6 +16,10 @@ impl Layout {
     /// The required texts that found no place in the frame's window, or else in the focus or the whole diagram. The
     /// picture counts them in its corner. A caller that can show less should do so, and lay out again.
     pub fn unplaced(&self, session: &dyn Session, frame: &Frame) -> Vec<String> {
+        if self.shows_states() && self.view.named_state().is_some_and(|names| !names.is_empty()) {
+            return self.tail.folded().into_iter().map(str::to_owned).collect();
+        }
+
         let pages = self.pages(session, frame.window.or(self.window()).unwrap_or((0.0, self.length())));
         let now = frame.now.instant();
         let texts = pages
@@ -33,6 +37,10 @@ impl Layout {
 
     /// The ranges of the pages that overlap `window`.
     pub(crate) fn page_spans(&self, session: &dyn Session, window: (f64, f64)) -> Vec<(f64, f64)> {
+        if self.shows_states() {
+            return Vec::new();
+        }
+
         let figure = self.window().or(session.trace().is_sketch().then_some((0.0, self.length())));
         let (first, last) = figure.unwrap_or_default();
         let around_figure = self.chunks_in(window).flat_map(|chunk| {

@@ -23,9 +23,14 @@ pub(crate) fn title(session: &dyn Session) -> String {
 
 pub(crate) fn desc(moment: &Moment<'_>, layout: &Layout) -> String {
     let trace = moment.trace;
+    let picture = if layout.shows_states() {
+        "The nodes' states at each outcome".to_owned()
+    } else {
+        let scale = name_of_scale(layout.view.scale);
+        format!("A space-time diagram in {scale}: a line for each node, an arrow for each message")
+    };
     let mut sentences = vec![format!(
-        "A space-time diagram in {}: a line for each node, an arrow for each message. At {}, {} events have happened",
-        name_of_scale(layout.view.scale),
+        "{picture}. At {}, {} events have happened",
         trace.when(moment.now.at),
         grouped(trace.count_until(moment.now)),
     )];

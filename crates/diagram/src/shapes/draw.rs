@@ -17,12 +17,13 @@ use crate::layout::cache::LayerInputs;
 use crate::layout::geometry::Area;
 use crate::layout::measures::CHUNK;
 use crate::layout::shaft::Shaft;
+use crate::layout::story::states::States;
 use crate::shapes::annotations::{Depth, PresentLine};
 use crate::shapes::moment::Moment;
 use crate::shapes::pen::{Pen, TIMER};
 use crate::shapes::{
     arrows, axis, bands, cones, cut_lines, describe, edges, heads, intervals, last_event, lengths, marks,
-    ops, state, story, through, worldlines,
+    ops, state, states, story, through, worldlines,
 };
 
 impl Layout {
@@ -40,7 +41,10 @@ impl Layout {
         let window = frame.window.unwrap_or((0.0, self.event_layout.length));
         let mut painter =
             Painter { layout: self, moment: &moment, frame, window, layers: Vec::new(), words: Vec::new() };
-        painter.body();
+        match &self.tail.states {
+            Some(states) => painter.states(states),
+            None => painter.body(),
+        }
         let mut layers = painter.layers;
         for window in frame.window.into_iter().chain(self.window()) {
             edges::drop_cut_words(&mut layers, self.view.flow, window);
@@ -49,7 +53,7 @@ impl Layout {
             Painter { layout: self, moment: &moment, frame, window, layers: Vec::new(), words: Vec::new() };
         painter.now("heads", &|pen| {
             heads::heads(pen, self, session, frame.now);
-            if self.told.is_some() {
+            if self.told.is_some() && !self.shows_states() {
                 story::count(pen, self, &moment);
             }
             heads::left_out(pen, self, &self.unplaced(session, frame));
@@ -166,6 +170,21 @@ impl Painter<'_> {
                 present.labels(pen, chunk, Depth::Above);
             }
             present.last_labels(pen);
+        });
+    }
+
+    /// Draws a story's columns with states in place of lanes and marks.
+    fn states(&mut self, states: &States) {
+        let Painter { layout, moment, .. } = *self;
+        self.now("episodes", &|pen| {
+            story::ground(pen, layout, moment);
+            pen.shapes.retain(|shape| shape.class == "episode-present" || shape.class == "episode-border");
+        });
+        self.layers.extend(states::layers(layout, states, moment.session, moment.now));
+        self.now("headings", &|pen| story::headings(pen, layout, moment));
+        self.now("now", &|pen| {
+            axis::now(pen, layout, moment);
+            pen.shapes.retain(|shape| shape.class != "now-line");
         });
     }
 

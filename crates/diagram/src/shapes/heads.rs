@@ -19,6 +19,10 @@ use crate::layout::names;
 use crate::shapes::pen::Pen;
 
 pub(crate) fn heads(pen: &mut Pen, layout: &Layout, session: &dyn Session, now: Key) {
+    if !layout.has_heads() {
+        return;
+    }
+
     // The overview shows no timestamps, and uses this spot for its legend.
     if layout.view.stamps == Stamps::Vector && !layout.is_overview() {
         order_of_entries(pen, layout, session);
@@ -119,6 +123,16 @@ fn fitted(layout: &Layout, session: &dyn Session, name: String, size: f64, room:
 }
 
 fn summary(layout: &Layout, session: &dyn Session, node: NodeId, now: Key) -> Summary {
+    // Each column of states has its own roles and faults.
+    if layout.shows_states() {
+        return Summary {
+            role: String::new(),
+            hue: None,
+            condition: Condition::Healthy,
+            clock_error: String::new(),
+        };
+    }
+
     let trace = session.trace();
     let together = layout.lanes.together(node);
     if together.len() > 1 {
@@ -170,7 +184,7 @@ fn beside(pen: &mut Pen, layout: &Layout, session: &dyn Session, node: NodeId, n
     let classes = ["head-role", "head-condition", "head-clock"];
     let mut below: Vec<_> = state.into_iter().zip(classes).filter(|(words, _)| !words.is_empty()).collect();
     let size = text * 1.25;
-    if head_lines(layout.lanes.gap, text) >= 3 {
+    if head_lines(layout.lanes.gap, text) >= 3 && !(layout.shows_states() && upper.is_empty()) {
         if let Some(upper) = upper.first() {
             put(pen, "name~upper", "head-name", x, y - text * 1.5, size, room, upper);
         }

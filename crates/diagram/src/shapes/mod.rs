@@ -26,6 +26,7 @@ pub mod overlay;
 pub(crate) mod overview;
 mod pen;
 pub(crate) mod state;
+mod states;
 mod story;
 mod through;
 pub mod witness;

@@ -32,6 +32,7 @@ mod sentences;
 mod stamps;
 mod state;
 mod state_folds;
+mod states;
 mod svg;
 mod table;
 mod waits;

@@ -31,6 +31,8 @@ pub struct Screen {
     pub shows_rule: bool,
     /// Whether a single picture or a deck shows the run's [story](Screen::story), and not all messages.
     pub shows_story: bool,
+    /// Whether the story's columns show the nodes' states in place of messages.
+    pub shows_states: bool,
     pub selected: Option<Selected>,
     /// Whether the natural size is the smaller one of TikZ.
     pub(crate) is_compact: bool,
@@ -60,6 +62,7 @@ impl From<Picture> for Screen {
             view: String::new(),
             shows_rule: false,
             shows_story: false,
+            shows_states: false,
             selected: None,
             is_compact: false,
         }
@@ -83,11 +86,14 @@ impl Screen {
             || view.stamps != Stamps::None
             || !view.fold_routine
             || !view.groups.is_empty();
+        let flag = |name: &str| options.get(name).and_then(Value::as_bool);
+        let shows_states = flag("states") == Some(true);
         Ok(Screen {
             picture,
             view: text("as").to_owned(),
-            shows_rule: options.get("rule").and_then(Value::as_bool).unwrap_or(is_listed),
-            shows_story: options.get("story") == Some(&Value::Bool(true)) && !needs_all_messages,
+            shows_rule: flag("rule").unwrap_or(is_listed),
+            shows_story: flag("story").unwrap_or(shows_states) && !needs_all_messages,
+            shows_states,
             selected: event.or_else(|| text("pick").parse().ok().map(Selected::Message)),
             is_compact: false,
         })

@@ -33,13 +33,18 @@ impl Screen {
 
     /// Computes one layout for all episodes of `page`. An earlier moment reveals a part of them.
     pub fn lay_story(&self, session: &dyn Session, story: &Story, page: &Telling) -> PictureLayout {
-        self.lay_by(session, |picture| picture.lay_story(session, story, page, None))
+        self.lay_by(session, |picture| picture.lay_story(session, story, &self.telling(*page), None))
     }
 
     /// Divides the episodes of `whole` into pictures in which none folds.
     pub fn story_pages(&self, session: &dyn Session, story: &Story, whole: &Telling) -> Vec<Telling> {
         let layout = self.lay_story(session, story, whole).layout;
-        Layout::story_pages(session, story, whole, layout.view(), layout.space())
+        Layout::story_pages(session, story, &self.telling(*whole), layout.view(), layout.space())
+    }
+
+    fn telling(&self, mut telling: Telling) -> Telling {
+        telling.states |= self.shows_states;
+        telling
     }
 
     /// The story up to `now`. A slide of a whole run may end sooner, and then says so.
@@ -56,7 +61,7 @@ impl Screen {
             telling.now = self.end_of_slide(session, story, telling).unwrap_or(now);
             foot = later(story, telling.now, now);
         }
-        self.lay_by(session, |picture| picture.lay_story(session, story, &telling, foot))
+        self.lay_by(session, |picture| picture.lay_story(session, story, &self.telling(telling), foot))
     }
 
     /// A slide ends at the first violation. Otherwise it goes on while the first turn after a fault keeps its heading,

@@ -18,7 +18,7 @@ const QUICK: usize = 240;
 pub(crate) const THOROUGH: usize = 3_000;
 
 /// The maximum number of servers to sample, and likewise of clients.
-const NODES: usize = 12;
+pub(crate) const NODES: usize = 12;
 
 #[derive(Debug, Default)]
 pub(crate) struct Survey {

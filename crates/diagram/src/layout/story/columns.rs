@@ -74,6 +74,8 @@ pub(super) struct Plan<'a> {
     pub slant: f64,
 
     flow: Flow,
+    /// The least length of a column that shows states.
+    states: Option<f64>,
     pub stops: Map<Key, Stop>,
     /// The position at which each part ends.
     pub ends: Vec<f64>,
@@ -125,11 +127,22 @@ impl<'a> Plan<'a> {
             parts,
             slant: SLANTS[0],
             flow,
+            states: None,
             stops: Map::new(),
             ends: Vec::new(),
         };
         plan.place();
         plan
+    }
+
+    /// With a `length`, gives every column at least that, and no marks.
+    pub fn of_states(mut self, length: Option<f64>) -> Plan<'a> {
+        if length.is_some() {
+            self.states = length;
+            self.parts.iter_mut().for_each(|part| part.cast = Cast::default());
+            self.place();
+        }
+        self
     }
 
     pub fn now(&self) -> Key {
@@ -225,7 +238,11 @@ impl<'a> Plan<'a> {
             }
             merges
         });
-        self.collect_stops();
+        if self.states.is_some() {
+            self.stops = Map::new()
+        } else {
+            self.collect_stops()
+        }
 
         let mut stops: Vec<(Key, &mut Stop)> = self.stops.iter_mut().map(|(&at, stop)| (at, stop)).collect();
         let mut rest = &mut stops[..];
@@ -237,7 +254,8 @@ impl<'a> Plan<'a> {
 
             let needed = space_out(own, if part.fold == Fold::Open { self.slant } else { TIGHT });
             let label = if part.fold == Fold::Open && self.slant >= TIGHT { part.label } else { 0.0 };
-            let length = needed.max(label).max(part.head.length(part.fold, self.flow));
+            let least = self.states.filter(|_| part.fold != Fold::Strip).unwrap_or(label);
+            let length = needed.max(least).max(part.head.length(part.fold, self.flow));
 
             for (_, stop) in own {
                 stop.x = from + stop.x * length / needed;

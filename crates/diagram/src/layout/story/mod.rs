@@ -5,6 +5,7 @@
 mod columns;
 pub(crate) mod headings;
 mod marks;
+pub(crate) mod states;
 
 use std::rc::Rc;
 
@@ -48,11 +49,13 @@ pub struct Telling {
     pub unfolded: Option<Key>,
     /// Whether the columns stretch to fill the viewport. If not, they stay in place while the story grows.
     pub fills: bool,
+    /// Whether each column shows the nodes' state pictures at its end, in place of its messages.
+    pub states: bool,
 }
 
 impl Telling {
     pub fn at(now: Key) -> Telling {
-        Telling { now, from: Key::START, unfolded: None, fills: false }
+        Telling { now, from: Key::START, unfolded: None, fills: false, states: false }
     }
 }
 
@@ -115,12 +118,12 @@ impl Layout {
         view: &View,
         space: Space,
     ) -> Layout {
-        let known = known.filter(|known| known.told.is_some());
-        let stage = Layout::stage(known, session, telling.now, view, space);
+        let known = known.filter(|known| known.told.is_some() && known.shows_states() == telling.states);
+        let stage = Layout::stage(known, session, telling, view, space);
         let em = stage.view.text_px;
         let room = stage.room() / em - END;
 
-        let mut plan = Plan::new(session, story, telling, view.flow);
+        let mut plan = Plan::new(session, story, telling, view.flow).of_states(stage.states_length());
         let last_outcome = plan.episodes.last().map(|episode| episode.end());
         let least = known
             .filter(|known| known.space == stage.space)
@@ -144,6 +147,10 @@ impl Layout {
 
     /// Adds the faults' bands, the calls' bars and the outcomes' counts.
     fn furnished(mut self, session: &dyn Session) -> Layout {
+        if self.shows_states() {
+            return self;
+        }
+
         let trace = session.trace();
         let mut bands = bands(session.scenario(), trace, &self.lanes, &self.view);
         bands.retain(|band| self.is_known(band.from));
@@ -172,9 +179,9 @@ impl Layout {
         view: &View,
         space: Space,
     ) -> Vec<Telling> {
-        let stage = Layout::stage(None, session, telling.now, view, space);
+        let stage = Layout::stage(None, session, telling, view, space);
         let fits = |page: &Telling| {
-            let mut plan = Plan::new(session, story, page, view.flow);
+            let mut plan = Plan::new(session, story, page, view.flow).of_states(stage.states_length());
             plan.tighten();
             plan.length() <= stage.room() / stage.view.text_px - END
                 && plan.parts.iter().all(|part| part.fold == Fold::Open || part.end < page.from)
@@ -186,9 +193,12 @@ impl Layout {
         {
             match pages.last_mut().filter(|page| fits(&Telling { now: episode.end(), ..**page })) {
                 Some(page) => page.now = episode.end(),
-                None => {
-                    pages.push(Telling { from: episode.first(), fills: true, ..Telling::at(episode.end()) })
-                }
+                None => pages.push(Telling {
+                    from: episode.first(),
+                    fills: true,
+                    states: telling.states,
+                    ..Telling::at(episode.end())
+                }),
             }
         }
         pages
@@ -218,7 +228,14 @@ impl Layout {
     }
 
     /// The lanes, their heads and the state pictures, without any marks.
-    fn stage(known: Option<&Layout>, session: &dyn Session, now: Key, view: &View, space: Space) -> Layout {
+    fn stage(
+        known: Option<&Layout>,
+        session: &dyn Session,
+        telling: &Telling,
+        view: &View,
+        space: Space,
+    ) -> Layout {
+        let now = telling.now;
         let trace = session.trace();
         let (mut view, space) = sane(view, space, trace.reached());
         view = View { scale: TimeScale::Warped, focus: None, hide_future: true, overview: false, ..view };
@@ -242,6 +259,7 @@ impl Layout {
             Layout::bare(session, (view, space), (lanes, gutter), stales, EventLayout::bare(trace, 0.0));
         stage.told = Some(Told { now, columns: Vec::new(), last_outcome: None, squeezes: 0 });
         match known.filter(|it| it.view == stage.view && it.space == stage.space && it.lanes == stage.lanes) {
+            _ if telling.states => stage.with_states(known, session),
             Some(known) => Layout { tail: known.tail.clone(), ..stage },
             None => stage.with_tail(known, session),
         }

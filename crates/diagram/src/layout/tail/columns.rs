@@ -21,7 +21,7 @@ pub(crate) struct Column {
 }
 
 /// Gives each subject a column. If they do not fit, leaves out the last ones, and counts only after all others.
-pub(super) fn divide(survey: &Survey, view: &View, (room, height): (f64, f64)) -> Vec<Column> {
+pub(crate) fn divide(survey: &Survey, view: &View, (room, height): (f64, f64)) -> Vec<Column> {
     let measure = |(place, subject): (usize, &Subject)| {
         let (least, whole) = needs(subject, height);
         let heading = heading_width(subject.name, view.flow);

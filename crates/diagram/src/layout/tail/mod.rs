@@ -25,6 +25,7 @@ use crate::content::state::cells::{Cell, Order, call, cell};
 use crate::content::state::decisions::decisions;
 use crate::content::state::survey::Survey;
 use crate::layout::Layout;
+use crate::layout::story::states::States;
 use crate::layout::tail::cells::{LINE, height_of, length, wanted};
 use crate::layout::tail::columns::{Column, divide, progress_widths};
 
@@ -80,6 +81,8 @@ pub(crate) struct Tail {
     pub spans: RefCell<PicturesByEvent>,
     /// The quorum counts to show at events in focus.
     pub decisions: Rc<Vec<(EventId, Picture)>>,
+    /// Set if each column of a story has the rows. The tail itself then has no size.
+    pub states: Option<States>,
 }
 
 /// An event count, and the node's picture for each subject after that many events.
@@ -308,12 +311,21 @@ impl Tail {
             trace.lane(node).map_or(0, |lane| lane.events.partition_point(|event| event.at() < since))
         };
         let is_last = trace.last_event(now).is_some_and(|last| last.node == node);
+        let base = self.since.map_or(count.saturating_sub(u32::from(is_last)), |since| earlier(since) as u32);
+        self.cells_since(session, node, base, now)
+    }
+
+    /// Like `cells`, but marks the changes after the node's first `base` events.
+    pub fn cells_since(
+        &self,
+        session: &dyn Session,
+        node: NodeId,
+        base: u32,
+        now: Key,
+    ) -> (Vec<Option<Cell>>, Option<Cell>) {
+        let count = session.trace().node_count_until(node, now);
         // The first event (boot) does not count as a change.
-        let base = self
-            .since
-            .map_or(count.saturating_sub(u32::from(is_last)), |since| earlier(since) as u32)
-            .max(1)
-            .min(count);
+        let base = base.max(1).min(count);
         let known = self.read.borrow().get(&node).cloned();
         let read = [count, base].map(|count| {
             let known = known.iter().flatten().find(|read| read.0 == count).cloned();

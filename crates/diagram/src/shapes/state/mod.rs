@@ -137,7 +137,7 @@ impl Layout {
         }
     }
 
-    fn column_of_state(
+    pub(super) fn column_of_state(
         &self,
         signs: &mut Signs,
         (session, now): (&dyn Session, Key),

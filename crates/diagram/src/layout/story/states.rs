@@ -1,0 +1,214 @@
+//! Lays out a story's states: every column has the rows of the tail, and the lanes' ends have none. Lengths are in em.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::order::Key;
+use lightcone_sim::protocol::{Status, Weight};
+use lightcone_sim::session::Session;
+use lightcone_sim::time::Ns;
+
+use crate::base::scene::Shape;
+use crate::base::text::bold_width;
+use crate::base::view::{Flow, View};
+use crate::content::names::name_of;
+use crate::content::state::cells::{Order, Sign};
+use crate::content::state::survey::{NODES, Subject, Survey};
+use crate::content::status::Condition;
+use crate::layout::lanes::Lanes;
+use crate::layout::story::headings::{LINES, MARGIN, row};
+use crate::layout::tail::cells::{LINE, height_of, wide};
+use crate::layout::tail::columns::divide;
+use crate::layout::tail::{EDGE, Row};
+use crate::layout::{Layout, names};
+
+/// The most width for one picture, and for several, unless the view names them.
+const WIDEST: (f64, f64) = (14.0, 21.0);
+/// The height of the pictures' names and of the logs' indices.
+const NAMES: f64 = 2.7;
+/// The space between two rows, in which a leader's box ends.
+const BETWEEN: f64 = 0.5;
+
+/// The parts of a column that a tail lacks.
+#[derive(Clone, Debug)]
+pub(crate) struct States {
+    /// The least length of a column.
+    length: f64,
+    /// The across coordinate from which the rows are measured.
+    pub across: f64,
+    /// The offset of a node's role within its row: below the pictures, or after them if the row is too low.
+    pub role: (f64, f64),
+    /// The width and height of a row's pictures and role.
+    pub size: (f64, f64),
+    /// The columns of the last scene. Each state costs a replay, so a step draws only the columns that it changes.
+    pub drawn: RefCell<Vec<(Snapshot, Rc<Vec<Shape>>)>>,
+}
+
+/// The inputs of a column's shapes.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct Snapshot {
+    /// In px along the time axis.
+    pub from: f64,
+    /// The end of the column before.
+    pub before: Key,
+    pub now: Key,
+}
+
+impl Layout {
+    pub(crate) fn shows_states(&self) -> bool {
+        self.tail.states.is_some()
+    }
+
+    /// The least length of every column, if the columns show states.
+    pub(super) fn states_length(&self) -> Option<f64> {
+        self.tail.states.as_ref().map(|states| states.length)
+    }
+
+    /// False for states in which time runs down: there each row begins with its node's name.
+    pub(crate) fn has_heads(&self) -> bool {
+        !self.shows_states() || self.view.flow == Flow::LeftToRight
+    }
+
+    /// Whether a row names this role. In a protocol without pictures, the roles are all that it can show.
+    pub(crate) fn names_role(&self, status: Status) -> bool {
+        status.weight != Weight::Thin || self.tail.survey.subjects.is_empty()
+    }
+
+    /// Takes the place of `with_tail`, and replaces the lanes. `known` must be a layout of the same run.
+    pub(super) fn with_states(mut self, known: Option<&Layout>, session: &dyn Session) -> Layout {
+        let known = known.filter(|known| known.shows_states() && known.view.state == self.view.state);
+        let survey = known.map_or_else(|| Rc::new(survey(session, &self.view)), |it| it.tail.survey.clone());
+
+        // The survey samples only the first clients.
+        let clients = || self.nodes.iter().filter(|node| node.is_client());
+        let is_blank = |node: &NodeId| survey.blank.contains(node);
+        let are_blank = clients().take(NODES).all(|node| is_blank(&node));
+        self.view.hidden_nodes.extend(clients().filter(|node| are_blank || is_blank(node)));
+        if let Some(known) = known.filter(|known| known.view == self.view && known.space == self.space) {
+            return Layout {
+                lanes: known.lanes.clone(),
+                gutter: known.gutter,
+                tail: known.tail.clone(),
+                ..self
+            };
+        }
+
+        self.tail.survey = survey;
+        self.tail.states = Some(match self.view.flow {
+            Flow::LeftToRight => self.rows_on_lanes(session),
+            Flow::TopToBottom => self.rows_as_list(session),
+        });
+        self
+    }
+
+    fn rows_on_lanes(&mut self, session: &dyn Session) -> States {
+        let em = self.view.text_px;
+        let across = row(LINES);
+        let lanes = |raised: f64| self.even_lanes(across + NAMES - raised, 2.2 + raised);
+        let height = lanes(0.0).gap / em - BETWEEN;
+        let is_below = height >= 2.0 * LINE.0;
+        let below = if is_below { LINE.0 } else { 0.0 };
+        self.lanes = lanes(below / 2.0);
+        self.gutter = (names::width(session, &self.lanes, &self.view) + 2.0 * em).max(7.5 * em).ceil();
+
+        let role = self.role_width(session);
+        let widest = match self.tail.survey.subjects.len() {
+            _ if named(&self.view).is_some() => f64::INFINITY,
+            1 => WIDEST.0,
+            _ => WIDEST.1,
+        };
+        let (wide, high) = self.divide_row(widest.min(self.room() / em / 2.0), height - below);
+
+        let row = |&node: &NodeId| Some(Row { node, x: EDGE, y: self.lanes.across(node)? / em - across });
+        self.tail.rows = self.lanes.shown().iter().filter_map(row).collect();
+        self.tail.blocks = vec![EDGE];
+
+        let offset = if is_below { (0.0, (high + below) / 2.0) } else { (wide + EDGE, 0.0) };
+        let size = (wide.max(offset.0 + role), high + below);
+        States { length: size.0 + 2.0 * EDGE, across, role: offset, size, drawn: RefCell::default() }
+    }
+
+    /// Vertical lanes are too narrow for pictures, so the rows stand below each other beside the heading.
+    fn rows_as_list(&mut self, session: &dyn Session) -> States {
+        let em = self.view.text_px;
+        self.lanes = self.even_lanes(MARGIN, 0.0);
+        let name = |&node: &NodeId| bold_width(&name_of(session.scenario(), node), 1.0) + EDGE;
+        self.tail.name = self.lanes.shown().iter().map(name).fold(0.0, f64::max);
+
+        let role = self.role_width(session);
+        let x = self.tail.name;
+        let room = self.space.across_px / em - MARGIN - x - EDGE;
+        let (wide, high) = self.divide_row(room.min(WIDEST.1.max(room - role - EDGE)), 3.0 * LINE.0);
+        let is_below = wide + EDGE + role > room;
+        let offset = if is_below { (0.0, (high + LINE.0) / 2.0) } else { (wide + EDGE, 0.0) };
+        let size = (wide.max(offset.0 + role), if is_below { high + LINE.0 } else { high });
+
+        let pitch = size.1 + BETWEEN;
+        let row = |(place, &node)| Row { node, x, y: NAMES + (high + BETWEEN) / 2.0 + pitch * place as f64 };
+        self.tail.rows = self.lanes.shown().iter().enumerate().map(row).collect();
+        self.tail.blocks = vec![x];
+        self.lanes.size = self.space.across_px.max(((MARGIN + x + size.0 + EDGE) * em).floor());
+        self.lanes.to = self.lanes.size;
+
+        let length = NAMES + pitch * self.tail.rows.len() as f64 + BETWEEN;
+        States { length, across: MARGIN, role: offset, size, drawn: RefCell::default() }
+    }
+
+    /// Lanes between two margins, in an order that no partition changes.
+    fn even_lanes(&self, before: f64, after: f64) -> Lanes {
+        let em = self.view.text_px;
+        let view = View { lane_gap_px: (LINE.0 + BETWEEN) * em, ..self.view.clone() };
+        Lanes::new(self.nodes, &[], &view, &self.space, (before * em, after * em), false)
+    }
+
+    /// Shares a row out among the pictures. Returns the width and height that they take.
+    fn divide_row(&mut self, width: f64, height: f64) -> (f64, f64) {
+        let tail = &mut self.tail;
+        // As below vertical lanes, the pictures may not exceed their width.
+        let view = View { flow: Flow::TopToBottom, ..self.view.clone() };
+        tail.columns = divide(&tail.survey, &view, (width, height));
+
+        let heights = tail.columns.iter().flat_map(|column| {
+            tail.survey.subjects[column.subject].within.iter().map(|cell| height_of(cell, column.width))
+        });
+        let high = heights.fold(0.0, f64::max).min(height).max(LINE.0);
+        tail.room = (tail.columns.last().map_or(0.0, |last| last.x + last.width), high);
+        tail.room
+    }
+
+    /// The width of the longest role or condition, or of a deleted entry with a count of the others.
+    fn role_width(&self, session: &dyn Session) -> f64 {
+        let lanes = self.lanes.shown().iter().filter_map(|&node| session.trace().lane(node));
+        let statuses = lanes.flat_map(|lane| &lane.statuses).filter_map(|&(_, status)| status);
+        let roles =
+            statuses.filter(|&it| self.names_role(it)).map(|it| bold_width(&session.role_words(it), 1.0));
+
+        let cells = self.tail.survey.subjects.iter().flat_map(|subject| &subject.within);
+        let logs = cells.filter(|cell| matches!(cell.order, Order::Log(..)) && !self.tail.survey.own_logs);
+        let entries = logs.flat_map(|log| &log.pieces).map(|entry| (wide(entry) + 2.0).min(WIDEST.0 / 2.0));
+        roles.chain(entries).fold(bold_width(Condition::Byzantine.words(), 1.0), f64::max)
+    }
+}
+
+fn named(view: &View) -> Option<&[String]> {
+    view.named_state().filter(|names| !names.is_empty())
+}
+
+/// The view's pictures, or else the protocol's without its progress, which the headings tell. A countdown is kept only
+/// as the main picture, such as a lease.
+fn survey(session: &dyn Session, view: &View) -> Survey {
+    let whole = (Ns::ZERO, Ns::NEVER);
+    if let Some(names) = named(view) {
+        return Survey::new(session, Some(names), whole);
+    }
+
+    let is_countdown = |subject: &Subject| {
+        subject.within.iter().flat_map(|cell| &cell.pieces).any(|piece| matches!(piece.sign, Sign::Ring(_)))
+    };
+    let mut survey = Survey::auto(session, whole);
+    let main = survey.subjects.first().map(|first| first.name);
+    survey.subjects.truncate(survey.columns().len());
+    survey.subjects.retain(|subject| Some(subject.name) == main || !is_countdown(subject));
+    Survey { progress: 0, ..survey }
+}

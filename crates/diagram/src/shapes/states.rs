@@ -1,0 +1,122 @@
+//! Draws a story's states: in each column, the nodes' pictures at its outcome.
+
+use std::rc::Rc;
+
+use lightcone_sim::order::Key;
+use lightcone_sim::protocol::Weight;
+use lightcone_sim::session::Session;
+
+use crate::base::palette::hue;
+use crate::base::place::at;
+use crate::base::scene::{Anchor, Layer, Shape, Target};
+use crate::base::text::bold_width;
+use crate::content::names::name_of;
+use crate::content::state::cells::{SAID, Sign, deleted};
+use crate::content::status::Condition;
+use crate::layout::Layout;
+use crate::layout::story::Fold;
+use crate::layout::story::states::{Snapshot, States};
+use crate::layout::tail::Row;
+use crate::layout::tail::cells::{GAP, LINE, flow};
+use crate::shapes::state::signs::Signs;
+use crate::shapes::story::revealed;
+
+/// The space between a row and its leader's box, in em: at the sides, and above and below.
+const AIR: (f64, f64) = (0.45, 0.18);
+
+/// A layer for each column that shows at `now`.
+pub(crate) fn layers(layout: &Layout, states: &States, session: &dyn Session, now: Key) -> Vec<Layer> {
+    let known = states.drawn.take();
+    let mut layers = Vec::new();
+    let mut before = Key::START;
+    for (chunk, column) in (0..).zip(revealed(layout, now)) {
+        let snapshot = Snapshot { from: column.from, before, now: column.end.min(now) };
+        before = column.end;
+        if column.fold == Fold::Strip {
+            continue;
+        }
+
+        let shapes = match known.iter().find(|(known, _)| *known == snapshot) {
+            Some((_, shapes)) => shapes.clone(),
+            None => Rc::new(Painter { layout, states, session, snapshot }.column()),
+        };
+        states.drawn.borrow_mut().push((snapshot, shapes.clone()));
+        layers.push(Layer { name: "states", chunk, shapes });
+    }
+    layers
+}
+
+struct Painter<'a> {
+    layout: &'a Layout,
+    states: &'a States,
+    session: &'a dyn Session,
+    snapshot: Snapshot,
+}
+
+impl Painter<'_> {
+    fn column(&self) -> Vec<Shape> {
+        let Painter { layout, states, session, snapshot: Snapshot { from, before, now } } = *self;
+        let tail = &layout.tail;
+        let em = layout.view.text_px;
+        let mut signs = Signs::new(layout.view.flow.xy(at(from, states.across * em)), em);
+
+        let mut rows = Vec::new();
+        for row in &tail.rows {
+            signs.begin(row.node.to_string());
+            if !layout.has_heads() {
+                let name = name_of(session.scenario(), row.node);
+                signs
+                    .text("state-name", (row.x - tail.name, row.y), Anchor::Start, &name)
+                    .target(Target::Lane(row.node));
+            }
+            let indent = self.role(&mut signs, row);
+            self.deleted(&mut signs, row, indent);
+
+            let base = session.trace().node_count_until(row.node, before);
+            rows.push((*row, tail.cells_since(session, row.node, base, now)));
+        }
+
+        for column in &tail.columns {
+            layout.column_of_state(&mut signs, (session, now), column, &mut rows);
+        }
+        signs.shapes()
+    }
+
+    /// Boxes a leader, and names a node's fault or else its role. Returns the width of the words, with a gap.
+    fn role(&self, signs: &mut Signs, row: &Row) -> f64 {
+        let Painter { layout, states, session, snapshot } = *self;
+        let status = session.trace().status(row.node, snapshot.now).filter(|&it| layout.names_role(it));
+        if status.is_some_and(|status| status.weight == Weight::Thick) {
+            let (wide, high) = states.size;
+            let left = (row.x - AIR.0, row.y + (high - layout.tail.room.1) / 2.0);
+            signs.rect("state-leader", left, (wide + 2.0 * AIR.0, high + 2.0 * AIR.1), 0.5);
+        }
+
+        let (class, words, epoch) = match (layout.condition(session.trace(), row.node, snapshot.now), status)
+        {
+            (Condition::Healthy, None) => return 0.0,
+            (Condition::Healthy, Some(status)) => (SAID, session.role_words(status), status.epoch),
+            (Condition::DiskLost, _) => ("head-condition", "disk lost".to_owned(), None),
+            (condition, _) => ("head-condition", condition.words().to_owned(), None),
+        };
+        let (x, y) = states.role;
+        signs
+            .text(class, (row.x + x, row.y + y), Anchor::Start, &words)
+            .hue(epoch.map(hue))
+            .title(format!("{}: {words}", name_of(session.scenario(), row.node)));
+        bold_width(&words, 1.0) + GAP
+    }
+
+    /// Strikes the entries that a node has deleted since the column before.
+    fn deleted(&self, signs: &mut Signs, row: &Row, indent: f64) {
+        let Snapshot { before, now, .. } = self.snapshot;
+        let Some(lost) = deleted(self.session, row.node, before, now) else { return };
+        let (x, y) = self.states.role;
+        let placed = flow(&lost, (self.states.size.0 - x - indent, LINE.0));
+
+        // A shortened entry is plain text, which would not look deleted.
+        if placed.iter().any(|one| matches!(one.piece.sign, Sign::Chip(_))) {
+            signs.cell((row.x + x + indent, row.y + y), &placed, &lost.title);
+        }
+    }
+}
