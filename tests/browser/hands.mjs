@@ -71,10 +71,9 @@ export async function fromMore(page, name) {
  * @param {string} title
  */
 export async function openLesson(page, title) {
-  await page.getByRole("button", { name: "Lessons", exact: true }).click();
-  const sheet = page.locator('[data-sheet="teach"]');
-  await sheet.getByRole("button", { name: title, exact: true }).click();
-  await sheet.waitFor({ state: "detached" });
+  const list = page.getByRole("combobox", { name: "Scenarios", exact: true });
+  await list.selectOption(await list.locator(`optgroup[label="Lessons"] option:text-is("${title}")`).getAttribute("value"));
+  await page.locator(`.teach .lesson[aria-pressed="true"]:text-is("${title}")`).waitFor();
 }
 
 /** Waits for the effects of what was rendered. After a slow render, Yew runs them and the rest of the render from a timer. */

@@ -151,7 +151,7 @@ test("a window with notes whose page is gone says so", async (t) => {
 test("a hand without keys steps, and ends the lecture", async (t) => {
   const { page } = await lecture(t, { context: { hasTouch: true } });
   const before = await event(page);
-  await telling(page, () => page.locator("[data-lecture]").getByRole("button", { name: "Step", exact: true }).tap());
+  await telling(page, () => page.locator("[data-lecture]").getByRole("button", { name: "One message", exact: true }).tap());
   assert.equal(await event(page), before + 1);
   await page.getByRole("button", { name: "End the lecture" }).tap();
   await page.locator(".bar").waitFor();

@@ -30,11 +30,13 @@ test("a lecturer teaches four stories before a class with ten clicks, each up to
   const shown = page.locator(".stage-caption .caption");
   for (const [title, question, answer] of stories) {
     const isFirst = clicks === 0;
-    if (isFirst) await click("Lessons");
-    await click(title);
     if (isFirst) {
+      await openLesson(page, title);
+      clicks += 2;
       await page.locator(".lesson-notes").waitFor();
       await click("Present");
+    } else {
+      await click(title);
     }
     await until(async () => question.test(await shown.innerText()), `${title}: ${question}`);
     await shot(`lesson ${title} 1`);
@@ -94,7 +96,7 @@ test("a lesson is a link, ends, and is listed in one place", async (t) => {
   await page.locator(".lesson-notes").waitFor({ state: "detached" });
   await until(async () => (await playhead(page)).place.includes(" of "), "nothing to be hidden any more");
   await page.locator(".teach").waitFor({ state: "hidden" });
-  assert.equal(await page.locator("select[name=examples] option", { hasText: /^Snapshot$/ }).count(), 0);
+  assert.equal(await page.locator("select[name=examples] option", { hasText: /^Snapshot$/ }).count(), 1);
   await teach(page, "Snapshot");
   await page.locator(".lesson-notes").getByText(/Three accounts/).waitFor();
 });

@@ -105,7 +105,7 @@ test("a wrong line keeps the last good picture, and the tools mark faults, cuts 
   await field(page).fill("nodes P, Q, R\nP@1 -> Q@3: hello\nQ@4 -> R@6: onward\nR@7 -> P@8: back\n");
   await page.locator("svg.body text.label", { hasText: "back" }).waitFor();
   for (const [tool, from, to, line] of [
-    ["Loss", ["B", 4], ["B", 4], "Q@4 -x R@6: onward"],
+    ["Drop", ["B", 4], ["B", 4], "Q@4 -x R@6: onward"],
     ["Crash", ["B", 7], ["B", 9], "recover Q@9"],
     ["Cut", ["A", 8], ["C", 4], "cut P@8 Q@6 R@4"],
     ["Note", ["B", 3], ["B", 3], "note Q@3: note"],

@@ -155,7 +155,7 @@ test("an offset leaves a lease alone and the page says why; a slow clock breaks 
 
 test("a typed state of two-phase commit resolves t1, and starts nothing else", async (t) => {
   const { page, click } = await stage(t, "#2pc?t=0s");
-  await click("Start from…");
+  await choose(page, "Scenarios", "Start from…");
   for (const [node, log] of [["A", "start-2pc t1, commit t1"], ["B", "yes t1"], ["C", "yes t1, commit t1"]]) {
     await page.getByLabel(new RegExp(`^${node}: .*log`)).fill(log);
   }

@@ -3,13 +3,13 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { ready } from "./hands.mjs";
+import { choose, ready } from "./hands.mjs";
 import { open } from "./harness.mjs";
 
 test("in Figure 8, entry 2 must not count as committed, because E can still be elected", async (t) => {
   const { page } = await open(t, { url: "#raft", viewport: { width: 1440, height: 900 } });
   await ready(page);
-  await page.getByRole("button", { name: "Start from…" }).click();
+  await choose(page, "Scenarios", "Start from…");
   const sheet = page.getByRole("dialog", { name: "Start from a given state" });
   await sheet.getByRole("button", { name: "Figure 8 (c)" }).click();
   const commit = sheet.getByLabel("A: commit index");

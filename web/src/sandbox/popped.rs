@@ -22,9 +22,8 @@ use crate::sandbox::top::help::HELP;
 use crate::sandbox::top::more::More;
 use crate::sandbox::top::options::{Options, order};
 use crate::sandbox::top::share::{SHARE, ShareProps};
-use crate::sandbox::top::teach;
 use crate::sandbox::topics::search::Topics;
-use crate::sandbox::transport::verbs::verbs;
+use crate::sandbox::transport::verbs::{servers_button, verbs};
 use crate::state::actions::{Actions, Pop, use_actions};
 use crate::state::look::Look;
 use crate::state::pick::Pick;
@@ -85,12 +84,14 @@ fn overlay(
         Some(Pop::Skew) => menus("skew".to_owned(), Menu::Skew(nodes())),
         Some(Pop::Load) => menus("load".to_owned(), Menu::Load(nodes())),
         Some(Pop::WhatIf) => {
-            html! { <Sheet key="what-if" title="What if…" name="what-if">{ verbs(actions, work, pop) }</Sheet> }
+            html! {
+                <Sheet key="what-if" title="What if…" name="what-if">
+                    { verbs(actions, work, pop) }
+                    <div class="verbs">{ servers_button(actions, &scenario, pop) }</div>
+                </Sheet>
+            }
         }
-        Some(Pop::Teach) => {
-            // Opening a lesson closes this sheet, as opening any document does.
-            html! { <Sheet key="teach" title="Lessons" name="teach"><div class="lesson-list">{ teach::choices(actions, &look.lesson) }</div></Sheet> }
-        }
+        Some(Pop::Servers) => menus("servers".to_owned(), Menu::Servers(nodes())),
         Some(Pop::More) => {
             let (actions, work, preferences) = (actions.clone(), work.clone(), preferences.clone());
             let is_slim = look.panels.is_some() && actions.offer.is_hosted;

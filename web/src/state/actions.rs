@@ -95,7 +95,7 @@ pub enum Pop {
     Start,
     /// The menu for changing a run during a presentation.
     WhatIf,
-    Teach,
+    Servers,
     /// The overflow menu.
     More,
     /// The menu for changing the load.

@@ -84,6 +84,12 @@ fn verb_of(op: &str) -> String {
 }
 
 impl Verb {
+    /// This call with a participant that votes no, if the protocol has a sample such as `run no=B`.
+    pub fn with_no_vote(&self, scenario: &Scenario, voter: NodeId) -> Option<String> {
+        let mut vetoed = samples(scenario).iter().filter_map(|op| op.split_once(" no="));
+        vetoed.any(|(call, _)| call == self.template).then(|| format!("{} no={voter}", self.template))
+    }
+
     /// An operation of this kind. If it carries a value, no other call of the run has that value.
     pub fn fresh_op(&self, session: &dyn Session) -> String {
         let scenario = session.scenario();

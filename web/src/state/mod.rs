@@ -18,6 +18,7 @@ pub mod preferences;
 pub mod requests;
 pub mod run;
 pub mod search;
+pub mod servers;
 pub mod shown;
 mod start;
 pub mod texts;

@@ -29,11 +29,20 @@ impl Work {
             .filter(|_| ILLUSTRATED.contains(&self.scenario.protocol.as_str()))
     }
 
+    /// Whether the run is quiet, and has no call or fault yet.
+    fn is_untouched(&self) -> bool {
+        is_quiet(&self.scenario)
+            && self.scenario.script.iter().all(|entry| matches!(entry.action, Action::HoldAll { .. }))
+    }
+
+    /// Whether a quiet run is past its set-up, so that a call is the next thing to try.
+    pub fn awaits_call(&self) -> bool {
+        self.is_untouched() && self.now >= self.quiet_start()
+    }
+
     /// Says what the protocol is for and what to try. `None` unless a quiet run stands at its start.
     pub fn invitation(&self) -> Option<String> {
-        let is_untouched =
-            self.scenario.script.iter().all(|entry| matches!(entry.action, Action::HoldAll { .. }));
-        if !is_quiet(&self.scenario) || !is_untouched {
+        if !self.is_untouched() {
             return None;
         }
 

@@ -100,7 +100,8 @@ async fn panels_menus_and_picks_come_and_go() {
     for _ in 0..3 {
         click(&root, "[aria-label='One message']").await;
     }
-    for sheet in ["Share", "Help", "Diagram options", "Partition…", "Skew a clock…", "Lessons", "More"] {
+    for sheet in ["Share", "Help", "Diagram options", "Partition…", "Skew a clock…", "Servers…", "More"]
+    {
         for _ in 0..2 {
             click(&root, &format!("[aria-label^='{sheet}']")).await;
             click(&root, "[aria-label=Close]").await;

@@ -14,7 +14,7 @@ use lightcone_web::sandbox::open::ready;
 use lightcone_web::state::calls::verbs;
 use lightcone_web::state::look::{Look, ViewKind};
 use lightcone_web::state::work::{Intervention, Work, WorkAction};
-use lightcone_web::state::{gesture, link};
+use lightcone_web::state::{gesture, link, servers};
 use wasm_bindgen_test::wasm_bindgen_test;
 use yew::Reducible;
 
@@ -210,4 +210,50 @@ fn a_skew_without_effect_is_explained() {
     assert!(why("raft?quiet", B, None, Some(100_000)).is_some_and(|why| why.contains("no timer of B")));
     assert_eq!(why("raft?quiet", C, None, Some(100_000)), None);
     assert_eq!(why("lww", A, Some(1_000_000_000), None), None);
+}
+
+fn call_op(work: &Rc<Work>, op: &str, server: NodeId) -> Rc<Work> {
+    let after = work.clone().reduce(WorkAction::Call { op: op.to_owned(), server, is_still: true });
+    assert_eq!(after.trouble, None, "{op}");
+    assert_same_past(work, &after);
+    after
+}
+
+#[test]
+fn a_raft_server_joins_and_leaves_without_changing_the_past() {
+    let members = |work: &Work| servers::members(&work.scenario, work.now).map(|members| members.len());
+    let five = open("raft?quiet", 700);
+    let six = call_op(&five, "add-server F", C).reduce(WorkAction::Go(Key::end_of(Ns::s(2))));
+    let fewer = call_op(&six, "remove-server A", C);
+
+    assert_eq!([members(&five), members(&six), members(&fewer)], [5, 6, 5].map(Some));
+    assert!(calls(&fewer).iter().all(|(_, result)| result.as_deref() == Some("ok")));
+    assert_eq!(servers::resized(&fewer.scenario, 3).map(|scenario| scenario.nodes), Some(3));
+    assert_eq!(six.reduce(WorkAction::Undo).scenario, five.scenario);
+    assert_eq!(members(&start("multi_paxos").0), None);
+}
+
+#[test]
+fn a_participant_that_votes_no_aborts_the_transaction() {
+    for name in ["2pc", "3pc"] {
+        let (quiet, _) = start(name);
+        let op = verbs(&quiet.scenario)[0].with_no_vote(&quiet.scenario, C).expect(name);
+        let (_, result) = calls(&call_op(&quiet, &op, A)).remove(0);
+        assert!(result.is_some_and(|result| result.contains("abort")), "{name}");
+    }
+}
+
+#[test]
+fn a_follower_whose_clock_gains_200_percent_causes_one_election() {
+    for seed in 1..=10 {
+        let quiet = open(&format!("raft?quiet&seed={seed}"), 700);
+        let leads =
+            quiet.run.session().trace().status(A, quiet.now).is_some_and(|it| it.weight == Weight::Thick);
+        let follower = if leads { B } else { A };
+
+        let skewed = act(&quiet, Action::clock(follower, None, Some(2_000_000)));
+        let term =
+            |at| skewed.run.session().trace().status(follower, at).and_then(|it| it.epoch).expect("a term");
+        assert_eq!(term(Key::end_of(skewed.scenario.until)), term(quiet.now) + 1, "seed {seed}");
+    }
 }

@@ -77,10 +77,9 @@ impl FromStr for Op {
             ["leave-joint"] => Op::LeaveJoint,
             words if let Some(changes) = Changes::of_words(words) => Op::Members(changes),
             _ => {
-                let shown: String = text.chars().take(40).collect();
-                return Err(format!(
-                    "`{shown}` is not an operation: write `get x`, `put x 1`, `append x 1` or `cas x 1 2`"
-                ));
+                return Err("write `get x`, `put x 1`, `append x 1` or `cas x 1 2`. \
+                            Raft also takes `add-server D` and `remove-server A`"
+                    .to_owned());
             }
         };
         match &op {

@@ -51,7 +51,7 @@ pub static FAULTS: [Trial; 3] = [
         outcome: "Only B has x=2, so B cannot commit it. The client waits.",
     },
     Trial {
-        label: "Lose a message",
+        label: "Drop a message",
         fault: Some(r#"{"at": "645ms", "do": "drop", "message": "B#11"}"#),
         opening: "The leader's message to C gets lost.",
         outcome: "C missed x=2. A and B are a majority, so B commits it anyway.",

@@ -10,6 +10,8 @@ use yew::prelude::*;
 
 use crate::base::dom;
 use crate::base::hooks::store::Handle;
+use crate::base::icons::Sign;
+use crate::base::parts::button::Button;
 use crate::sandbox::diagram::menu::{clock_form, crash_or_recover};
 use crate::sandbox::parts::pop::Sheet;
 use crate::state::actions::Actions;
@@ -100,10 +102,21 @@ pub fn Call(CallProps { run, verb }: &CallProps) -> Html {
         Callback::from(move |server| actions.call(op.clone(), server))
     };
 
+    let no_vote = |(node, name): (NodeId, String)| {
+        let vetoed = verb.with_no_vote(scenario, node)?;
+        let is_chosen = *op == vetoed;
+        let toggled = if is_chosen { verb.template.clone() } else { vetoed };
+        let op = op.setter();
+        let onclick = Callback::from(move |_| op.set(toggled.clone()));
+        Some(Button::new(Sign::Cross, format!("{name} votes no"), onclick).worded().pressed(is_chosen).html())
+    };
+    let participants = run.servers().filter(|(node, _)| *node != NodeId::server(0));
+
     html! {
         <Sheet title={format!("{}: click a server", verb.name)} name="call" aims=true>
             <Nodes run={run.clone()} choices={run.servers().collect::<Vec<_>>()} {onchoose} />
             <input type="text" list="operations" aria-label="Operation" value={(*op).clone()} {oninput} />
+            <>{ for participants.filter_map(no_vote) }</>
             <datalist id="operations">{ for suggestions(scenario).into_iter().map(|op| html! { <option value={op} /> }) }</datalist>
             <p class="wrong" role="status">{ error.map(|why| format!("“{}” is not an operation: {why}.", op.trim())) }</p>
         </Sheet>

@@ -218,7 +218,16 @@ pub fn clock_form(actions: &Actions, node: NodeId, (run, now): (&Run, Ns), when:
     };
     let drift = |percent: i64| Action::clock(node, None, Some(percent * 10_000));
     let offsets = [(-500, "−0.5 s"), (0, "true"), (200, "+0.2 s"), (1_000, "+1 s")];
-    let drifts = [(-90, "−90 %"), (-30, "−30 %"), (0, "true"), (10, "+10 %"), (40, "+40 %"), (900, "+900 %")];
+    // At +200 %, a Raft follower times out between two heartbeats, but not before its votes return.
+    let drifts = [
+        (-90, "−90 %"),
+        (-30, "−30 %"),
+        (0, "true"),
+        (10, "+10 %"),
+        (40, "+40 %"),
+        (200, "+200 %"),
+        (900, "+900 %"),
+    ];
     let button = |(word, action): (&'static str, Action)| {
         html! { <button key={word} type="button" class="button small-button" onclick={actions.acting(Intervention::at(when, action))}>{ word }</button> }
     };

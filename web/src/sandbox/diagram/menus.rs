@@ -11,6 +11,7 @@ use crate::sandbox::diagram::message_menu::{MessageMenu, MessageMenuProps};
 use crate::sandbox::diagram::span::{SpanMenu, SpanMenuProps};
 use crate::sandbox::top::more::{More, more};
 use crate::sandbox::top::options::{Options, options};
+use crate::sandbox::top::servers::servers_menu;
 
 #[derive(Clone, PartialEq)]
 pub enum Menu {
@@ -24,6 +25,7 @@ pub enum Menu {
     Skew(RunProps),
     More(More),
     Load(RunProps),
+    Servers(RunProps),
 }
 
 lazy::chunk! {
@@ -37,6 +39,7 @@ lazy::chunk! {
         Menu::Options(shown) => options(shown),
         Menu::Skew(nodes) => html! { <Skew ..nodes.clone() /> },
         Menu::Load(run) => html! { <LoadMenu ..run.clone() /> },
+        Menu::Servers(run) => servers_menu(run),
         Menu::More(shown) => more(shown),
     };
 }

@@ -23,6 +23,7 @@ pub fn use_pausing(actions: &Actions) {
                         | Pop::Fault(..)
                         | Pop::Crash
                         | Pop::Skew
+                        | Pop::Servers
                         | Pop::Start
                         | Pop::Partition(..)
                 )

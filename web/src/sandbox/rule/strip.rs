@@ -1,4 +1,5 @@
-//! The strip: the few lines of pseudocode that decided the selected or last event.
+//! The strip: the pseudocode that decided the selected or last event. If that does not fit whole, the sentence gets
+//! the room.
 
 use lightcone_sim::rules::{Card, Line, Section};
 use yew::prelude::*;
@@ -12,7 +13,9 @@ use crate::state::actions::{Actions, use_actions};
 use crate::state::look::LookAction;
 use crate::state::pick::Pick;
 
-const LINES: usize = 3;
+/// The strip's size in characters.
+const ROWS: usize = 4;
+const COLUMNS: usize = 58;
 
 #[component]
 pub fn RuleStrip() -> Html {
@@ -31,7 +34,6 @@ fn strip(actions: &Actions, card: &Card) -> Html {
     html! {
         <>
             <ol aria-label={card.title.clone()} tabindex="0" hidden={lines.is_empty()} ~style={format!("--outer: {depth}")}>{ for lines.iter().map(line) }</ol>
-            <p class="small" hidden={!lines.is_empty()}>{ "When a node follows a rule, its lines appear here." }</p>
             <div>
                 <button type="button" onclick={actions.looking(LookAction::Rule(Some(true)))}>{ "All rules" }</button>
                 if let Some(why) = &card.why {
@@ -42,8 +44,8 @@ fn strip(actions: &Actions, card: &Card) -> Html {
     }
 }
 
-/// The most specific branch that the event took, and the lines that ran after it. That is the most deeply nested one,
-/// where a verdict counts as one level. Earlier lines of its rule fill the remaining room.
+/// The lines that ran in the largest block that fits, of those around the event's most specific branch. That branch is
+/// the most deeply nested one, where a verdict counts as one level.
 fn deciding_lines(sections: &[Section]) -> Vec<Line> {
     let rules = sections.iter().flat_map(|section| &section.rules);
     let rules: Vec<Vec<&Line>> = rules.map(|rule| rule.iter().filter(|line| line.is_lit).collect()).collect();
@@ -58,6 +60,42 @@ fn deciding_lines(sections: &[Section]) -> Vec<Line> {
         branches.max_by_key(|&(lit, place)| lit[place].depth + usize::from(lit[place].verdict.is_some()));
     let Some((lit, place)) = best else { return Vec::new() };
 
-    let first = place.min(lit.len().saturating_sub(LINES));
-    lit[first..].iter().take(LINES).map(|&line| line.clone()).collect()
+    let starts = (0..=place).filter(|&start| !lit[start].is_else);
+    let around = starts.filter_map(|start| Some(block(&lit[start..])).filter(|it| start + it.len() > place));
+    let fits = |lines: &Vec<Line>| {
+        lines.iter().map(|line| width(line, lines[0].depth).div_ceil(COLUMNS)).sum::<usize>() <= ROWS
+    };
+    around.map(joined).find(fits).unwrap_or_default()
+}
+
+/// The first line, with the lines that it encloses and its `else` branches.
+fn block<'a>(lines: &'a [&'a Line]) -> &'a [&'a Line] {
+    let depth = lines[0].depth;
+    let inner =
+        lines[1..].iter().take_while(|line| line.depth > depth || (line.depth == depth && line.is_else));
+    &lines[..=inner.count()]
+}
+
+/// Lets plain statements share a row, if the block has too many lines.
+fn joined(block: &[&Line]) -> Vec<Line> {
+    let is_plain = |line: &Line| !line.text.contains(':') && line.verdict.is_none() && !line.is_struck;
+    let can_join = |row: &Line, line: &Line| {
+        let has_room = width(row, block[0].depth) + 2 + line.text.chars().count() <= COLUMNS;
+        has_room && row.depth == line.depth && is_plain(row) && is_plain(line)
+    };
+
+    let mut rows: Vec<Line> = Vec::new();
+    for &line in block {
+        match rows.last_mut() {
+            Some(row) if block.len() > ROWS && can_join(row, line) => row.text.extend(["; ", &line.text]),
+            _ => rows.push(line.clone()),
+        }
+    }
+    rows
+}
+
+/// The characters of a line, with its verdict and its indentation from the depth `outer`.
+fn width(line: &Line, outer: usize) -> usize {
+    let verdict = line.verdict.as_ref().map_or(0, |verdict| 2 + verdict.text.chars().count());
+    2 * (line.depth - outer) + line.text.chars().count() + verdict
 }

@@ -37,7 +37,7 @@ const TOOLS: [(Option<Tool>, Sign, &str, &str); 9] = [
         "Draw",
         "Drag from lane to lane for a message. Click a lane for an event. Drag an event along its lane to move it.",
     ),
-    (Some(Tool::Loss), Sign::Cross, "Loss", "Click an arrow to lose its message, or drag from lane to lane."),
+    (Some(Tool::Loss), Sign::Cross, "Drop", "Click an arrow to drop its message, or drag from lane to lane."),
     (Some(Tool::Crash), Sign::Bolt, "Crash", "Click a lane to crash its node, and further on to recover it."),
     (Some(Tool::Cut), Sign::Split, "Cut", "Drag across the lanes for a cut. Click a lane to bend the cut."),
     (Some(Tool::Note), Sign::Book, "Note", "Click an event, then type the note."),

@@ -1,4 +1,4 @@
-//! The error banner above the diagram.
+//! Errors and notices, which lie over the diagram, and a quiz's banner above it.
 
 use yew::prelude::*;
 
@@ -10,8 +10,8 @@ use crate::state::work::{Work, WorkAction};
 
 pub fn banners(actions: &Actions, work: &Work) -> Html {
     let (trouble, left, quiz) = (work.trouble.as_ref(), work.left, work.quiz);
-    html! {
-        <div class="banners">
+    let notices = html! {
+        <div class="banners notices">
             <div class="banner trouble" role="alert" hidden={trouble.is_none()}>
                 { icon(Sign::Alert) }
                 <span class="banner-text">{ trouble.map(|trouble| with_code(&trouble.text)).unwrap_or_default() }</span>
@@ -26,13 +26,18 @@ pub fn banners(actions: &Actions, work: &Work) -> Html {
                 { Button::new(Sign::Undo, "Go back to it", actions.back.reform(|_| ())).worded().html() }
                 { Button::new(Sign::Cross, "Stay here", actions.working(WorkAction::Forget)).class("quiet").html() }
             </div>
+        </div>
+    };
+    let question = html! {
+        <div class="banners">
             <section class="banner quiz" aria-label="Quiz" hidden={!quiz}>
                 { icon(Sign::Eye) }
                 <span class="banner-text">{ "What happens next? The rest of this run is hidden." }</span>
                 { Button::new(Sign::Eye, "Reveal", actions.working(WorkAction::Reveal)).worded().html() }
             </section>
         </div>
-    }
+    };
+    html! { <>{ question }{ notices }</> }
 }
 
 /// Renders a message, formatting text between backticks as code.

@@ -72,6 +72,10 @@ const SIGNS: &[(&[(&str, &str)], &str)] = &[
     (&[("lane thin", "M2 8H42"), ("lane-lies", "M2 4H42")], "this node is byzantine: it may say anything"),
     (&[("glow", "M10 8H34"), ("lane thin", "M2 8H42")], "turquoise: what your last change may have affected"),
     (&[("break-edge", "M19 0l3 4l-3 4l3 4l-3 4M23 0l3 4l-3 4l3 4l-3 4")], "a quiet period that is left out"),
+    (
+        &[("lane thin", "M2 1H42M2 15H42"), ("arrow", "M17 1l5 14l5 -14")],
+        "a narrow column: an older episode, with its arrows and fewer labels",
+    ),
 ];
 
 pub fn legend() -> Html {
@@ -86,6 +90,7 @@ pub fn legend() -> Html {
     html! {
         <ul class="legend">
             { for SIGNS.iter().map(sign) }
+            <li key="earlier"><span class="sign">{ "‹ 3" }</span><span>{ "“3 earlier”: columns that have slid off; a click slides back to them" }</span></li>
             <li key="disk"><span class="sign">{ icon(Sign::Disk) }</span><span>{ "on disk: it survives a crash" }</span></li>
             <li key="log"><span class="sign"><span class="log-item">{ "x=2" }</span></span><span>{ "in the log, not known to be committed" }</span></li>
         </ul>

@@ -8,6 +8,7 @@ pub mod legend;
 pub mod more;
 pub mod options;
 mod scenarios;
+pub mod servers;
 pub mod share;
 pub mod state;
 pub mod teach;

@@ -72,7 +72,6 @@ pub fn more(More { actions, work, preferences, is_slim }: &More) -> Html {
                 if !is_recorded(&work.scenario) && !actions.offer.is_hosted {
                     { Button::new(Sign::Dice, seed, dice(actions, &work.scenario)).worded().hint("another random run").html() }
                     { row(Sign::Reset, "Reset", "back to the run as you opened it", does(WorkAction::Reset)).html() }
-                    { crate::sandbox::panels::start::button(actions, &work.scenario) }
                 }
                 if !actions.offer.is_hosted {
                     { row(Sign::Pen, "New sketch", "draw or type a diagram of your own", sketch).html() }

@@ -1,8 +1,9 @@
-//! The list *Scenarios*: a protocol's examples, and then the runs of its labs.
+//! The list *Scenarios*: a protocol's examples, *Start from…*, the lessons, and the runs of the protocol's labs.
 
 use std::rc::Rc;
 
-use lightcone_labs::{LabRuns, labs_of, read};
+use lightcone_labs::{LabRuns, OFFERED, labs_of, read};
+use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::scenario::Scenario;
 use yew::platform::spawn_local;
 use yew::prelude::*;
@@ -10,10 +11,17 @@ use yew::prelude::*;
 use crate::base::fetch::lab_text;
 use crate::base::parts::pick_list::PickList;
 use crate::base::{dom, lazy};
-use crate::state::actions::{Actions, use_actions};
+use crate::sandbox::panels::start;
+use crate::sandbox::top::teach;
+use crate::state::actions::{Actions, Pop, use_actions};
 use crate::state::code;
-use crate::state::run::{fitted, protocol};
+use crate::state::run::{fitted, is_program, protocol};
 use crate::state::work::WorkAction;
+
+/// The value of the option *Start from…*.
+const START: &str = "start";
+/// The prefix of a lesson's name in its option's value.
+const LESSON: &str = "lesson:";
 
 /// A run of a lab, as its option's value and its scenario.
 type Opened = Option<(AttrValue, Scenario)>;
@@ -37,7 +45,9 @@ pub fn Scenarios(Props { origin }: &Props) -> Html {
     let actions = use_actions();
     let opened = use_state(Opened::default);
 
-    let examples = protocol(&origin.protocol).map(|entry| (entry.examples)()).unwrap_or_default();
+    // The editor of a program has its own list of examples.
+    let entry = protocol(&origin.protocol).filter(|_| !is_recorded(origin) && !is_program(origin));
+    let examples = entry.map(|entry| (entry.examples)()).unwrap_or_default();
     let mut choices: Vec<(AttrValue, AttrValue)> = vec![("".into(), "Scenarios".into())];
     let mut value = AttrValue::default();
     for (place, (title, scenario)) in examples.iter().enumerate() {
@@ -47,9 +57,18 @@ pub fn Scenarios(Props { origin }: &Props) -> Html {
         }
     }
 
-    // A saved file has no labs beside it.
-    let labs = if dom::is_saved_file() { Vec::new() } else { offered(&origin.protocol) };
+    if start::is_offered(origin) {
+        choices.push((START.into(), "Start from…".into()));
+    }
+
     let mut groups = vec![AttrValue::default(); choices.len()];
+    for &(name, title) in OFFERED {
+        choices.push(([LESSON, name].concat().into(), title.into()));
+        groups.push("Lessons".into());
+    }
+
+    // A saved file has no labs beside it.
+    let labs = if entry.is_none() || dom::is_saved_file() { Vec::new() } else { offered(&origin.protocol) };
     for lab in &labs {
         for &(step, title) in &lab.steps {
             choices.push((format!("{} {step}", lab.id).into(), title.into()));
@@ -64,6 +83,10 @@ pub fn Scenarios(Props { origin }: &Props) -> Html {
         if let Some((_, scenario)) = value.parse().ok().and_then(|place: usize| examples.get(place)) {
             opened.set(None);
             actions.open_scenario(scenario.clone());
+        } else if value == START {
+            actions.pop.set(Some(Pop::Start));
+        } else if let Some(lesson) = value.strip_prefix(LESSON) {
+            teach::open(&actions, lesson);
         } else if !value.is_empty() {
             open(actions.clone(), value.into(), opened.setter());
         }

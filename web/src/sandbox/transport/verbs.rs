@@ -1,32 +1,48 @@
 //! The buttons that change the run at the playhead.
 
+use lightcone_sim::ids::NodeId;
 use lightcone_sim::recorded::is_recorded;
-use lightcone_sim::scenario::{Action, WorkloadMode};
+use lightcone_sim::scenario::{Action, Scenario, WorkloadMode};
 use yew::prelude::*;
 
+use crate::base::hooks::store::{use_store, use_store_by};
 use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
-use crate::state::actions::{Actions, Pop};
+use crate::sandbox::diagram::menu::crash_or_recover;
+use crate::state::actions::{Actions, Pop, use_actions};
 use crate::state::calls::{self, Verb};
+use crate::state::run::is_program;
 use crate::state::work::{Intervention, Work, WorkAction};
 use crate::state::{gesture, words};
 
+/// The most *Recover* buttons that a row has room for. *Crash* offers all of them.
+const MOST_RECOVERIES: usize = 2;
+
 /// The state at the playhead that the buttons show.
-#[derive(Clone, Copy, PartialEq)]
+#[derive(Clone, PartialEq)]
 pub struct Switches {
     is_holding: bool,
     is_parted: bool,
     has_traffic: bool,
+    awaits_call: bool,
+    down: Vec<NodeId>,
 }
 
 impl Switches {
     pub fn of(work: &Work) -> Switches {
         let session = work.run.session();
-        let is_parted = gesture::cuts(session.trace(), work.now).next().is_some();
+        let trace = session.trace();
+        let is_down = |&node: &NodeId| {
+            trace.status(node, work.now).is_none()
+                && matches!(crash_or_recover(&*session, work.now, node), Action::Recover { .. })
+        };
+
         Switches {
             is_holding: gesture::holds_all(&*session, work.now),
-            is_parted,
+            is_parted: gesture::cuts(trace, work.now).next().is_some(),
             has_traffic: work.has_traffic(),
+            awaits_call: work.awaits_call(),
+            down: trace.nodes().iter().filter(is_down).take(MOST_RECOVERIES).collect(),
         }
     }
 }
@@ -36,44 +52,89 @@ pub fn offered_calls(actions: &Actions, work: &Work) -> Vec<Verb> {
     if actions.offer.arranges_views { Vec::new() } else { calls::verbs(&work.scenario) }
 }
 
-/// `pop` is the menu that is currently open.
+/// All calls, faults and switches. `pop` is the menu that is currently open.
 pub fn verbs(actions: &Actions, work: &Work, pop: &Option<Pop>) -> Html {
-    let Switches { is_holding, is_parted, has_traffic } = Switches::of(work);
-    let calls = offered_calls(actions, work);
-    let verb = |sign, text: &str, hint, opens: Pop| {
-        let button =
-            Button::new(sign, format!("{text}…"), actions.toggling(pop, &opens)).text(text.to_owned());
-        button.hint(hint).expanded(pop.as_ref() == Some(&opens)).html()
-    };
-    let heal = actions.at_and_close(None, Action::Heal { from: None, to: None });
+    let Switches { is_holding, has_traffic, .. } = Switches::of(work);
     let onhold = {
         let actions = actions.clone();
         Callback::from(move |_| hold(&actions, !is_holding))
     };
 
+    let switches = html! {
+        <>
+            { switch("Choose the next message", "Nothing arrives, no timer fires and no client calls until you say so (C)", is_holding, onhold) }
+            if !offered_calls(actions, work).is_empty() {
+                { switch("Traffic", "Clients call by themselves", has_traffic, actions.working(WorkAction::ToggleTraffic)) }
+            }
+        </>
+    };
+    row(actions, work, pop, switches)
+}
+
+/// The calls and faults of a presentation. The switches are under *What if…*.
+#[component]
+pub fn PresentedVerbs() -> Html {
+    let actions = use_actions();
+    let work = use_store_by(&actions.work, |work| (work.run.clone(), Switches::of(work)));
+    let pop = use_store(&actions.pop);
+    if is_recorded(&work.scenario) {
+        return html! { <div hidden=true /> };
+    }
+
+    let what_if = Button::new(Sign::Pointer, "What if…", actions.toggling(&pop, &Pop::WhatIf));
+    row(&actions, &work, &pop, what_if.worded().class("what-if").html())
+}
+
+/// The button for the number of servers. A program, a log and a hosted run keep their servers.
+pub fn servers_button(actions: &Actions, scenario: &Scenario, pop: &Option<Pop>) -> Option<Html> {
+    let is_fixed = actions.offer.is_hosted || is_recorded(scenario) || is_program(scenario);
+    let button = Button::new(Sign::Plus, "Servers…", actions.toggling(pop, &Pop::Servers)).text("Servers");
+    (!is_fixed).then(|| button.hint("more or fewer").expanded(*pop == Some(Pop::Servers)).html())
+}
+
+/// The calls and faults, followed by `rest`.
+fn row(actions: &Actions, work: &Work, pop: &Option<Pop>, rest: Html) -> Html {
+    let Switches { is_parted, has_traffic, awaits_call, down, .. } = Switches::of(work);
+    let verb = |sign, text: &str, hint, opens: Pop| {
+        let button =
+            Button::new(sign, format!("{text}…"), actions.toggling(pop, &opens)).text(text.to_owned());
+        button.hint(hint).expanded(pop.as_ref() == Some(&opens))
+    };
+    let call = |(place, call): (usize, Verb)| {
+        let class = if place == 0 && awaits_call { "call-key main-call strong" } else { "call-key" };
+        verb(Sign::Pen, &call.name, "then click a server", Pop::Call(call.clone())).class(class).html()
+    };
+
+    let heal = actions.at_and_close(None, Action::Heal { from: None, to: None });
+    let recover = |node| {
+        let label = format!("Recover {}", words::name(&work.scenario, node));
+        let onclick = actions.at_and_close(None, Action::Recover { node });
+        Button::new(Sign::Play, label, onclick).worded().class("recover-key").html()
+    };
+    // A lab's author chooses its tools.
+    let down = if actions.offer.arranges_views { Vec::new() } else { down };
+
     html! {
         <div class="verbs" role="group" aria-label="Change the run" data-pops="">
-            <>{ for calls.iter().map(|call| verb(Sign::Pen, &call.name, "then click a server", Pop::Call(call.clone()))) }</>
+            <>{ for offered_calls(actions, work).into_iter().enumerate().map(call) }</>
             if has_traffic && matches!(work.scenario.workload.mode, WorkloadMode::Poisson(_)) {
-                { verb(Sign::Chart, "Load", "more or fewer calls, for a while", Pop::Load) }
+                { verb(Sign::Chart, "Load", "more or fewer calls, for a while", Pop::Load).html() }
             }
-            { verb(Sign::Split, "Partition", "p", Pop::Partition(None, None)) }
+            { verb(Sign::Split, "Partition", "p", Pop::Partition(None, None)).html() }
             if is_parted {
                 { Button::new(Sign::Link, "Heal", heal).worded().hint("all links work again").class("heal").html() }
             }
-            { verb(Sign::Bolt, "Crash", "c", Pop::Crash) }
-            { verb(Sign::Later, "Skew a clock", "set it wrong, or make it run fast or slow", Pop::Skew) }
-            { switch("Choose the next message", "Nothing arrives, no timer fires and no client calls until you say so (C)", is_holding, onhold) }
-            if !calls.is_empty() {
-                { switch("Traffic", "Clients call by themselves", has_traffic, actions.working(WorkAction::ToggleTraffic)) }
-            }
+            { verb(Sign::Bolt, "Crash", "c", Pop::Crash).html() }
+            <>{ for down.into_iter().map(recover) }</>
+            { verb(Sign::Later, "Skew a clock", "set it wrong, or make it run fast or slow", Pop::Skew).html() }
+            { rest }
         </div>
     }
 }
 
 fn switch(text: &'static str, title: &'static str, is_on: bool, onclick: Callback<MouseEvent>) -> Html {
     html! {
-        <button type="button" class="button" role="switch" aria-checked={is_on.to_string()} {onclick} {title}>
+        <button type="button" class={classes!("button", text.contains(' ').then_some("long-switch"))} role="switch" aria-checked={is_on.to_string()} {onclick} {title}>
             <span class="button-text">{ text }</span>
         </button>
     }

@@ -1,0 +1,62 @@
+//! The menu *Servers*.
+
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::protocol::Weight;
+use yew::prelude::*;
+
+use crate::base::icons::Sign;
+use crate::base::parts::button::Button;
+use crate::sandbox::diagram::aim::RunProps;
+use crate::sandbox::parts::pop::Sheet;
+use crate::state::opening::Opening;
+use crate::state::servers::{ADD, REMOVE, members, resized};
+use crate::state::words;
+
+pub fn servers_menu(run: &RunProps) -> Html {
+    let RunProps { actions, work, .. } = run;
+    let restart = |count| {
+        let opening = Opening::Document(Box::new(resized(&work.scenario, count)?.into()));
+        let onclick = actions.open.reform(move |_| opening.clone());
+        Some(Button::new(Sign::Reset, format!("{count} servers"), onclick).worded().html())
+    };
+    let restarts: Vec<Html> = [3, 5].into_iter().filter_map(restart).collect();
+    let advice = if restarts.is_empty() {
+        "This set-up does not run with three or five servers. Change it under Panels › Set-up."
+    } else {
+        "Start again with:"
+    };
+
+    html! {
+        <Sheet title="Servers" name="servers">
+            <p>{ advice }</p>
+            <div class="row">{ for restarts }</div>
+            { membership_changes(run) }
+        </Sheet>
+    }
+}
+
+fn membership_changes(RunProps { actions, work, .. }: &RunProps) -> Option<Html> {
+    let members = members(&work.scenario, work.now)?;
+    let outsider = (0..=work.scenario.nodes).map(NodeId::server).find(|node| !members.contains(node))?;
+
+    // The call goes to the latest leader, or else to a member that is up.
+    let session = work.run.session();
+    let status = |node| session.trace().status(node, work.now);
+    let server =
+        *members.iter().max_by_key(|&&node| status(node).map(|it| (it.weight == Weight::Thick, it.epoch)))?;
+
+    let change = |sign, word: &str, verb: &'static str, node: NodeId| {
+        let actions = actions.clone();
+        let onclick = Callback::from(move |_| actions.call(format!("{verb} {node}"), server));
+        Button::new(sign, format!("{word} {}", words::name(&work.scenario, node)), onclick).worded()
+    };
+    Some(html! {
+        <>
+            <p>{ "Or change the running cluster:" }</p>
+            <div class="row">
+                { change(Sign::Plus, "Add", ADD, outsider).html() }
+                <>{ for members.iter().map(|&node| change(Sign::Minus, "Remove", REMOVE, node).disabled(members.len() == 1).html()) }</>
+            </div>
+        </>
+    })
+}
