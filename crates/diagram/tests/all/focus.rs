@@ -389,6 +389,29 @@ fn a_subject_that_quotes_a_released_heading_still_matches() {
 }
 
 #[test]
+fn a_released_reason_finds_the_same_events_as_its_present_words() {
+    for (protocol, released, present) in [
+        ("dynamo", "A waits for R = 2: only A answers", "A waits for R = 2: it counts 1 answer"),
+        ("dynamo", "only B confirms x=2.1", "1 copy of x=2.1"),
+        ("pbft", "3 of 4 agree", "prepares"),
+        ("abd", "2 of 5 confirm x=2.1", "2 of 5 for x=2.1"),
+        ("2pc", "A has 1 of 2 votes", "it has 1 of 2 votes"),
+        ("3pc", "2 of 4 voted yes", "it has 2 of 4 votes"),
+    ] {
+        let entry = lightcone_protocols::find(protocol).expect("a protocol");
+        let mut scenario = (entry.scenario)((protocol == "abd").then_some(5));
+        scenario.until = Ns::s(1);
+        let session = run(scenario);
+
+        let events = |words: &str| {
+            find(&*session, &focus(&[&format!("headline \"{words}\"")], (0, 1_000))).map(|marks| marks.events)
+        };
+        assert_eq!(events(released).expect(released), events(present).expect(present), "{released}");
+        assert!(events("4 of 3 agree").is_err());
+    }
+}
+
+#[test]
 fn a_headline_stands_at_its_event_in_the_words_of_the_run() {
     let written = |seed, subject: &str| {
         let session = run(raft(seed));

@@ -12,7 +12,8 @@ const MOST_HEADINGS: usize = 6;
 /// An error lists at most this many other headings.
 const MOST_HINTS: usize = 12;
 
-/// Words of released headings, which saved subjects may quote, and the words that stand in their place.
+/// Words of released headings, which saved subjects may quote, and the words that stand in their place. `#` is a
+/// digit, and `@` a server that the heading no longer names. Of two rows that overlap, the first applies.
 const REWORDED: &[(&[&str], &str)] = &[
     (&["not committed", "no follower confirms"], "cannot commit"),
     (&["is not decided", "is undecided"], "has not decided"),
@@ -36,17 +37,51 @@ const REWORDED: &[(&[&str], &str)] = &[
         "counts",
     ),
     (&["answer its query", "promise ballot", "vote in ballot", "confirm its history"], "counts"),
+    (&["# agree"], "prepares"),
+    (&["# confirm", "# vote “"], " for "),
+    (&["# voted yes"], "has not decided"),
+    (&["has # of # votes"], "it has"),
+    (&[": saw no"], "it saw no"),
+    (&["disk has no decision"], "stayed up"),
+    (&["no server confirms"], "counts 0 copies"),
+    (&["no server answers"], "counts 0 answers"),
+    (&["only @ confirms"], "counts 1 copy"),
+    (&["only @ answers"], "counts 1 answer"),
+    (&["only @ and @ confirm"], "counts 2 copies"),
+    (&["only @ and @ answer"], "counts 2 answers"),
+    (&["only @, @ and @ confirm"], "counts 3 copies"),
+    (&["only @, @ and @ answer"], "counts 3 answers"),
+    (&["only # servers confirm"], "copies of"),
+    (&["only # servers answer"], "answers"),
 ];
 
-/// Whether a heading has these words, or had them in a release. Then it must still name the same nodes and values.
-fn quotes(words: &str, heading: &str) -> bool {
-    let mut reworded =
-        REWORDED.iter().filter(|(released, _)| released.iter().any(|it| words.contains(it))).peekable();
-    let mut names = words.split([' ', ':', ',']).filter(|word| !word.chars().all(char::is_lowercase));
-    heading.contains(words)
-        || reworded.peek().is_some()
-            && reworded.all(|(_, today)| heading.contains(today))
-            && names.all(|name| heading.contains(name))
+/// The texts that a heading must contain if it had `words` in a release: its present words, and the same nodes, values
+/// and counts. `None` if `words` quotes nothing reworded.
+fn reworded_parts(words: &str) -> Option<Vec<String>> {
+    let mut parts = Vec::new();
+    let mut rest = words.to_owned();
+    for &(released, present) in REWORDED {
+        for pattern in released {
+            let masked = rest
+                .replace(|it: char| it.is_ascii_digit(), "#")
+                .replace(|it: char| it.is_ascii_uppercase(), "@");
+            if let Some(start) = masked.find(pattern) {
+                rest.replace_range(start..start + pattern.len(), " ");
+                parts.push(present.to_owned());
+            }
+        }
+    }
+    if parts.is_empty() {
+        return None;
+    }
+
+    let names = rest.split([' ', ':', ',']).filter(|word| !word.chars().all(char::is_lowercase));
+    parts.extend(names.map(str::to_owned));
+
+    let words: Vec<&str> = words.split(' ').collect();
+    let counts = words.windows(3).filter(|three| three[1] == "of" && three[0].parse::<u32>().is_ok());
+    parts.extend(counts.map(|count| count.join(" ")));
+    Some(parts)
 }
 
 impl Search<'_> {
@@ -56,13 +91,21 @@ impl Search<'_> {
         let declaring =
             self.events(|id, _| node.is_none_or(|node| node == id.node) && !self.declared(id).is_empty());
 
+        let headings = |id| self.session.headlines(id).into_iter().map(|text| Heading::of(&text).to_string());
+        let parts = reworded_parts(words)
+            .filter(|_| !declaring.iter().any(|&id| headings(id).any(|text| text.contains(words))))
+            .unwrap_or_else(|| vec![words.to_owned()]);
+
         let mut found = Vec::new();
         let mut written: Vec<(EventId, String)> = Vec::new();
         let mut others = Vec::new();
         for id in declaring {
-            for (headline, text) in self.declared(id).iter().zip(self.session.headlines(id)) {
-                let text = Heading::of(&text).to_string();
-                let is_match = if words.is_empty() { headline.rank.is_some() } else { quotes(words, &text) };
+            for (headline, text) in self.declared(id).iter().zip(headings(id)) {
+                let is_match = if words.is_empty() {
+                    headline.rank.is_some()
+                } else {
+                    parts.iter().all(|part| text.contains(part))
+                };
                 if !is_match {
                     if others.len() < MOST_HINTS && !others.contains(&text) {
                         others.push(text);
