@@ -12,6 +12,8 @@ use lightcone_sim::time::Ns;
 ///         pub timeout: Ns = Ns::ms(200) => "how long a client waits, in ns",
 ///         pub kind as "type": Type = Type::Set => "the data type: set or map",
 ///     }
+///     // Optional: see `Protocol::SWITCHES`.
+///     switches { batches => "whether writes share a message", }
 /// }
 /// ```
 ///
@@ -23,7 +25,7 @@ macro_rules! params {
     ($(#[$attribute:meta])* pub struct $params:ident {
         $($(#[doc = $doc:literal])*
         $vis:vis $field:ident $(as $name:literal)?: $type:ty = $default:expr => $help:literal,)*
-    }) => {
+    } $(switches { $($switch:ident => $switch_help:literal,)* })?) => {
         $(#[$attribute])*
         #[derive(Clone, Debug, PartialEq, Eq, ::serde::Serialize, ::serde::Deserialize)]
         #[serde(default, deny_unknown_fields)]
@@ -43,7 +45,12 @@ macro_rules! params {
         }
 
         impl $params {
-            pub(crate) const HELP: &[(&str, &str)] = &[$(($crate::params!(@name $field $($name)?), $help),)*];
+            pub(crate) const HELP: &[(&str, &str)] = &[
+                $(($crate::params!(@name $field $($name)?), $help),)*
+                $($((stringify!($switch), $switch_help),)*)?
+            ];
+
+            $(pub(crate) const SWITCHES: &[&str] = &[$(stringify!($switch)),*];)?
 
             #[allow(dead_code, reason = "a protocol need not declare its durations")]
             pub(crate) const IS_DURATION: fn(&str) -> bool = |param| {

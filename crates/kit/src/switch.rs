@@ -154,6 +154,8 @@ impl<P: Protocol> Protocol for Switched<P> {
     const LEGEND: Legend = P::LEGEND;
     const OPS: &'static [&'static str] = P::OPS;
     const BUTTONS: &'static [&'static str] = P::BUTTONS;
+    const SWITCHES: &'static [&'static str] = P::SWITCHES;
+    const OPENS_WITH: &'static [&'static str] = P::OPENS_WITH;
     const OPERATOR_OPS: &'static [&'static str] = P::OPERATOR_OPS;
     const PLAIN_CLIENTS: bool = P::PLAIN_CLIENTS;
 
@@ -171,6 +173,10 @@ impl<P: Protocol> Protocol for Switched<P> {
 
     fn examples() -> Vec<(&'static str, Scenario)> {
         P::examples()
+    }
+
+    fn switch_on(&mut self, name: &str) {
+        self.inside.switch_on(name);
     }
 
     fn start_from(&mut self, given: &Given, nodes: Nodes) -> Result<(), String> {

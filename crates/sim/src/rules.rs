@@ -17,9 +17,11 @@
 //! | `name` | a label that a fact passes to `Teller::line` or `Teller::condition`. It lights the line and those that enclose it |
 //! | `-variant` | the line is struck out if the parameter `variant` has this value |
 //! | `+variant` | the line exists only in this variant |
+//! | `if:name`, `unless:name` | the line exists only if this parameter is set to `true`, or only if it is not |
 //! | `?field` | this field of the node's view is the reason why the line runs |
 
 use crate::ids::EventId;
+use crate::scenario::Scenario;
 use crate::session::Session;
 use crate::why::{self, Reason};
 
@@ -95,7 +97,9 @@ impl Card {
                 sections.push(section);
                 section =
                     Section { title: title.trim().to_owned(), source: code.to_owned(), rules: Vec::new() };
-            } else if let Some(line) = Line::read(head, code, variant, &marks) {
+            } else if suits_params(head, scenario)
+                && let Some(line) = Line::read(head, code, variant, &marks)
+            {
                 field = signed(head, '?').next().filter(|_| line.is_lit).or(field);
                 section.push(line);
             }
@@ -125,6 +129,15 @@ impl Card {
         }
         lit
     }
+}
+
+fn suits_params(head: &str, scenario: &Scenario) -> bool {
+    let is_on = |name: &str| scenario.params.get(name).is_some_and(|value| *value == true);
+    head.split_whitespace().all(|word| match word.split_once(':') {
+        Some(("if", name)) => is_on(name),
+        Some(("unless", name)) => !is_on(name),
+        _ => true,
+    })
 }
 
 impl Section {

@@ -4,6 +4,7 @@ use lightcone_formats::link::Document;
 use lightcone_sim::scenario::Scenario;
 
 use crate::state::link;
+use crate::state::run::protocol;
 
 /// Tracks the documents that a route has asked the sandbox to show.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -25,6 +26,8 @@ pub enum Opening {
     Compared(Box<Document>, Box<Scenario>, [String; 2]),
     /// A URL or fragment, which may be just a protocol's name.
     Link(String),
+    /// The name of a protocol that the reader chose from the menu.
+    Protocol(String),
     /// The contents of a file.
     File(String),
     /// The error from reading a file.
@@ -36,6 +39,9 @@ impl Opening {
         match self {
             Opening::Document(document) | Opening::Compared(document, ..) => Ok((**document).clone()),
             Opening::Link(text) => link::from_link(text),
+            Opening::Protocol(name) => {
+                link::from_link(&protocol(name).ok_or("there is no such protocol")?.menu_link())
+            }
             Opening::File(text) => link::from_file(text),
             Opening::Unreadable(why) => Err(why.clone()),
         }

@@ -117,6 +117,7 @@ impl Protocol for Cristian {
         "Nodes set their clocks by a time server, and half the round trip bounds their error";
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
+    const OPENS_WITH: &'static [&'static str] = &[crate::TRUE_TIME_AXIS];
     const OPS: &'static [&'static str] = &["time"];
     const PLAIN_CLIENTS: bool = true;
 

@@ -14,6 +14,9 @@ pub mod stopwatch;
 pub mod truetime;
 pub mod versions;
 
+/// A setting for `Protocol::OPENS_WITH`, where durations are the lesson.
+const TRUE_TIME_AXIS: &str = r#"view.scale="true""#;
+
 lightcone_kit::chapter! {
     run_versions: versions::Versions,
     run_itc: itc::Itc,

@@ -114,6 +114,7 @@ impl Protocol for Stopwatch {
         "A DNS resolver times its queries: durations need a monotonic clock, not the wall clock";
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
+    const OPENS_WITH: &'static [&'static str] = &[crate::TRUE_TIME_AXIS];
     const OPS: &'static [&'static str] = &["resolve example.org"];
     const BUTTONS: &'static [&'static str] = &["resolve name{n}.org"];
     const PLAIN_CLIENTS: bool = true;

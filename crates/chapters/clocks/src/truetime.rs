@@ -132,6 +132,7 @@ impl Protocol for TrueTime {
         "Spanner's servers order transactions by clocks alone, and wait out the clocks' uncertainty";
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
+    const OPENS_WITH: &'static [&'static str] = &[crate::TRUE_TIME_AXIS];
     const OPS: &'static [&'static str] = &["commit T1", "commit T2"];
 
     fn new(params: Params, _: Nodes) -> Result<TrueTime, String> {

@@ -19,6 +19,7 @@ pub mod two_phase_commit;
 pub mod versions;
 
 mod compat;
+mod phases;
 mod pictures;
 
 lightcone_kit::chapter! {

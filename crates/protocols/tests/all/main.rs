@@ -8,6 +8,7 @@ mod given;
 mod hold_all;
 mod hunted;
 mod landmarks;
+mod menu;
 mod minorities;
 mod monitors;
 mod names;

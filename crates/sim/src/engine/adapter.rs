@@ -31,6 +31,7 @@ pub(crate) struct Factory {
     pub default_params: fn() -> Json,
     pub is_duration: fn(&str) -> bool,
     pub buttons: &'static [&'static str],
+    pub opens_with: &'static [&'static str],
     pub make: Constructor,
     pub parse_op: fn(&str) -> Result<Arc<dyn Text>, String>,
     pub messages: NewColumn,
@@ -51,9 +52,10 @@ impl Factory {
         &const {
             Factory {
                 name: P::NAME,
-                default_params: default_params::<P::Params>,
+                default_params: || with_switches(default_params::<P::Params>(), P::SWITCHES),
                 is_duration: P::IS_DURATION,
                 buttons: P::BUTTONS,
+                opens_with: P::OPENS_WITH,
                 make: make::<P>,
                 parse_op: parse_op::<P::Op>,
                 messages: column::<P::Msg>,
@@ -73,6 +75,7 @@ fn or_null(json: Result<Json, serde_json::Error>) -> Json {
 
 pub(crate) fn configure<P: Protocol>(mut params: Option<Json>, nodes: Nodes) -> Result<P, BadParams> {
     remove_stretch(&mut params);
+    let switches = take_switches(&mut params, P::SWITCHES)?;
     let given = Given::take(&mut params, default_params::<P::Params>, nodes).map_err(BadParams::Refused)?;
     let params = match params {
         Some(params) => params::read(params),
@@ -82,10 +85,38 @@ pub(crate) fn configure<P: Protocol>(mut params: Option<Json>, nodes: Nodes) -> 
         Ok(params) => P::new(params, nodes).map_err(BadParams::Refused)?,
         Err(error) => return Err(BadParams::Unreadable(error)),
     };
+
+    for name in switches {
+        protocol.switch_on(name);
+    }
     if let Some(given) = &given {
         protocol.start_from(given, nodes).map_err(BadParams::Refused)?;
     }
     Ok(protocol)
+}
+
+fn with_switches(mut defaults: Json, switches: &[&str]) -> Json {
+    for &name in switches {
+        defaults[name] = false.into();
+    }
+    defaults
+}
+
+/// Removes the switches from the parameters, and returns those that are on.
+fn take_switches(
+    params: &mut Option<Json>,
+    switches: &[&'static str],
+) -> Result<Vec<&'static str>, BadParams> {
+    let mut switched_on = Vec::new();
+    for &name in switches {
+        if let Some(Json::Object(params)) = params
+            && let Some(value) = params.remove(name)
+            && serde_json::from_value(value).map_err(BadParams::Unreadable)?
+        {
+            switched_on.push(name);
+        }
+    }
+    Ok(switched_on)
 }
 
 /// The engine applies this parameter, not the protocol.

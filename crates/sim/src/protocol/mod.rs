@@ -73,6 +73,11 @@ pub trait Protocol: Sized + Send + Sync + 'static {
     const PARAMS: &'static [(&'static str, &'static str)] = &[];
     /// Whether the parameter with this name is a duration. By default, it is one if its help text has " in ns".
     const IS_DURATION: fn(&str) -> bool = |param| undeclared::is_duration(Self::PARAMS, param);
+    /// Parameters that are `true` or `false`, off by default, and no fields of [`Protocol::Params`]. A released protocol
+    /// can add one without breaking other crates' literals of that struct. See [`Protocol::switch_on`].
+    const SWITCHES: &'static [&'static str] = &[];
+    /// The settings with which the page's menu opens the protocol, as the pairs of a link: `nodes=3`, `p.phases=true`.
+    const OPENS_WITH: &'static [&'static str] = &[];
     /// The pictures of state that matter most, and their meanings.
     const LEGEND: Legend = Legend::EMPTY;
     /// Example operations to offer to the user.
@@ -101,6 +106,9 @@ pub trait Protocol: Sized + Send + Sync + 'static {
     /// Updates the parts of a scenario that follow from its parameters, such as the number and names of servers. Call
     /// this after loading or editing a scenario. Must leave the scenario unchanged if the parameters do not parse.
     fn fit(_scenario: &mut Scenario) {}
+
+    /// Applies one of [`Protocol::SWITCHES`]. Called between [`Protocol::new`] and [`Protocol::start_from`].
+    fn switch_on(&mut self, _name: &str) {}
 
     /// Reads the state that a scenario gives in its parameter `start`. Called once, after [`Protocol::new`]. The durable
     /// part belongs in [`Protocol::disk`], and the volatile part in the boot for which [`Ctx::is_first_step`] holds.

@@ -130,6 +130,12 @@ impl ProtocolEntry {
         self.factory().map_or(&[], |factory| factory.buttons)
     }
 
+    /// The link that the page's menu opens: a quiet run with [`Protocol::OPENS_WITH`]. A placeholder lacks those settings.
+    pub fn menu_link(&self) -> String {
+        let settings = self.factory().map_or(&[][..], |factory| factory.opens_with);
+        settings.iter().fold(format!("{}?quiet", self.name), |link, setting| link + "&" + setting)
+    }
+
     /// Reaches a compiled protocol through a run without events. A field for it would break other crates' literals of
     /// this struct.
     fn factory(&self) -> Option<&'static Factory> {

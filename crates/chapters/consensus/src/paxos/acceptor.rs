@@ -74,7 +74,7 @@ impl Paxos {
             return self.send(server, from, Msg::Nack { ballot, promised }, ctx);
         }
 
-        ctx.report(Fact::Accepts { proposal, promised: acceptor.promised, variant: self.params.variant });
+        ctx.report(Fact::Accepts { paxos: self, proposal, promised: acceptor.promised });
         self.promise(acceptor, ballot, ctx);
         if ctx.stable().accepted.as_ref() != Some(proposal) {
             ctx.persist(|disk| disk.accepted = Some(proposal.clone()));

@@ -206,7 +206,7 @@ pub(super) enum AcceptorFact<'a> {
     RejectsPrepare { ballot: Ballot, promised: Ballot },
     Promises { ballot: Ballot, promised: Option<Ballot>, variant: Variant },
     RejectsProposal { proposal: &'a Proposal, promised: Ballot },
-    Accepts { proposal: &'a Proposal, promised: Option<Ballot>, variant: Variant },
+    Accepts { paxos: &'a Paxos, proposal: &'a Proposal, promised: Option<Ballot> },
 }
 
 impl Fact<Paxos> for AcceptorFact<'_> {
@@ -261,16 +261,17 @@ impl Fact<Paxos> for AcceptorFact<'_> {
                     });
                 }
             }
-            Self::Accepts { proposal: proposal @ Proposal { ballot, value }, promised, variant } => {
-                let is_kept = variant != Variant::PromiseNotPersisted;
+            Self::Accepts { paxos, proposal: proposal @ Proposal { ballot, value }, promised } => {
+                let is_kept = paxos.params.variant != Variant::PromiseNotPersisted;
                 to.condition("may-accept", true, || format!("{ballot} ≥ {}", promised.text_or("none")));
                 to.line("raise").after_effects((is_kept && promised != Some(*ballot)).into());
                 to.line("accept").after_effects((accepted != Some(proposal)).into());
                 to.line("send-accepted").decision(|| {
                     let recalls = if is_kept { "has promised no ballot" } else { "remembers no promise" };
+                    let receivers = if paxos.learners.is_empty() { "proposer" } else { "learners" };
                     format!(
                         "{me} {recalls} above {ballot}, so it accepts {value}, writes that to disk, and tells the \
-                         learners."
+                         {receivers}."
                     )
                 });
             }
@@ -338,10 +339,13 @@ impl Fact<Paxos> for LearnerFact<'_> {
                     format!("{me} knows that {have} of {all} acceptors accepted {value} in {ballot}: {outcome}.")
                 });
                 to.settling(value).outcome(Rank::Turn, ("chosen", value), || {
-let why = words::doing(who, "accept");
-let learns = Phrase::new(me, "learns", value).because(&why);
-if is_final { Phrase::new(value, "is", "chosen").because(why).once_settled(learns) } else { learns }
-});
+                    let why = words::doing(who, "accept");
+                    let learns = Phrase::new(me, "learns", value).because(&why);
+                    if !is_final {
+                        return learns;
+                    }
+                    Phrase::new(value, "is", "chosen").because(why).once_settled(learns)
+                });
             }
             Self::IsTold { is_news: false, .. } => _ = to.line("on-chosen"),
             Self::IsTold { from, value, .. } => to.line("on-chosen").outcome(Rank::Step, ("chosen", value), || {

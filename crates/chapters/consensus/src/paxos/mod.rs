@@ -34,6 +34,9 @@
 //! By default every server plays all three roles (§2.5). A server handles messages to itself directly, without the
 //! network.
 //!
+//! With `only_proposer`, acceptors send `accepted` only to the proposer, as lecturers draw it. Any other server learns the
+//! value through a ballot of its own, in which it must adopt that value.
+//!
 //! Proposers can duel forever (§2.4): each prepares a higher ballot before the other's proposal is accepted. This is
 //! safe, but no value is chosen, and no protocol can rule that out (Fischer, Lynch and Paterson). Random back-off makes
 //! a long duel unlikely.
@@ -88,6 +91,9 @@ params! {
         pub ask_every: Ns = Ns::s(1) => "how often a learner that knows nothing asks, in ns",
         pub client_timeout: Ns = Ns::s(1) => "how long a client waits before it asks another server, in ns",
     }
+    switches {
+        only_proposer => "whether acceptors answer only the proposer, so that there are no other learners",
+    }
 }
 
 variants! {
@@ -109,6 +115,7 @@ pub struct Paxos {
     params: Params,
     proposers: Range<u16>,
     acceptors: Range<u16>,
+    /// Empty with `only_proposer`.
     learners: Range<u16>,
     /// Empty without a given state.
     given: Vec<given::GivenServer>,
@@ -241,6 +248,8 @@ impl Protocol for Paxos {
         "Proposers, acceptors and learners choose one value, and never two, whatever gets lost";
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
+    const SWITCHES: &'static [&'static str] = Params::SWITCHES;
+    const OPENS_WITH: &'static [&'static str] = &["p.only_proposer=true"];
     const LEGEND: Legend = describe::LEGEND;
     const OPS: &'static [&'static str] = &["propose tea", "propose coffee"];
 
@@ -263,6 +272,10 @@ impl Protocol for Paxos {
             }
         }
         Ok(Paxos { params, proposers, acceptors, learners, given: Vec::new() })
+    }
+
+    fn switch_on(&mut self, _: &str) {
+        self.learners = 0..0;
     }
 
     fn scenario(nodes: Option<u16>) -> Scenario {
@@ -380,7 +393,8 @@ impl Protocol for Paxos {
     }
 
     fn promises(&self) -> Promises {
-        let all_play_all_roles = self.proposers == self.acceptors && self.acceptors == self.learners;
+        let all_play_all_roles =
+            self.proposers == self.acceptors && (self.learners.is_empty() || self.acceptors == self.learners);
         Promises::default()
             .model("linearizable", Hazards::ASYNCHRONOUS)
             .earlier_calls(self.earlier_calls())

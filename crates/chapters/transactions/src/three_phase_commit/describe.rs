@@ -17,7 +17,7 @@ impl Phase {
     }
 }
 
-pub(super) fn status(state: &State, disk: &Disk) -> Status {
+pub(super) fn status(state: &State, disk: &Disk, shows_phases: bool) -> Status {
     let State::Server(all) = state else {
         return Status { role: "client", weight: Weight::Thin, epoch: None };
     };
@@ -25,12 +25,21 @@ pub(super) fn status(state: &State, disk: &Disk) -> Status {
     let phase = open.and_then(|(txn, _)| disk.phases.get(txn));
     let coordinates =
         open.is_some_and(|(_, open)| !matches!(open.waits, Waits::Coordinator(_) | Waits::Others));
+
     let role = match phase {
-        None => "ready",
+        None if !shows_phases => "ready",
+        None if disk.begun > 0 => "coordinator",
+        None => "participant",
         Some(_) if coordinates => "coordinator",
         Some(phase) => phase.name(),
     };
-    Status { role, weight: if coordinates { Weight::Thick } else { Weight::Thin }, epoch: None }
+    let weight = match open {
+        Some(_) if coordinates => Weight::Thick,
+        Some(_) if shows_phases => Weight::Dashed,
+        _ => Weight::Thin,
+    };
+    let epoch = open.filter(|_| shows_phases).map(|(txn, _)| txn.number.into());
+    Status { role, weight, epoch }
 }
 
 pub(super) fn view(state: &State, disk: &Disk) -> View {

@@ -9,6 +9,7 @@ use lightcone_sim::protocol::Rank;
 use lightcone_sim::sorted::Set;
 
 use super::{Phase, ThreePhaseCommit, Txn};
+use crate::phases;
 
 /// The topic of a coordinator's counts, of its decision, and of those who obey it. Each coordinator has its own, or
 /// the story would take a successor's decision for an echo.
@@ -46,10 +47,10 @@ pub(super) enum CoordinatorFact<'a> {
     IgnoresVote { txn: Txn },
     LacksVotes { txn: Txn, yes: &'a Set<NodeId> },
     HasAllVotes { txn: Txn },
-    PreCommits { txn: Txn, unaware: &'a Set<NodeId>, down: &'a Set<NodeId> },
+    PreCommits { txn: Txn, unaware: &'a Set<NodeId>, down: &'a Set<NodeId>, shows_phases: bool },
     IgnoresAck { txn: Txn },
     LacksAcks { txn: Txn, unaware: &'a Set<NodeId>, down: &'a Set<NodeId> },
-    Decides { txn: Txn, commits: bool, ground: Ground<'a>, has_client: bool },
+    Decides { txn: Txn, commits: bool, ground: Ground<'a>, has_client: bool, shows_phases: bool },
 }
 
 impl Fact<ThreePhaseCommit> for CoordinatorFact<'_> {
@@ -97,13 +98,14 @@ impl Fact<ThreePhaseCommit> for CoordinatorFact<'_> {
                     )
                 });
             }
-            Self::PreCommits { txn, unaware, down } => {
+            Self::PreCommits { txn, unaware, down, shows_phases } => {
                 to.line("committable").after_effects(1);
                 to.condition("all-acks", unaware.is_empty(), || format!("{} = 0", unaware.len()));
                 if !unaware.is_empty() {
                     to.line("pre-commit").after_effects(unaware.len() as u32);
                     to.outcome(Rank::Step, ("pre-commit", txn, me), || {
-                        Phrase::new(me, "pre-commits", txn).because("all have voted yes")
+                        Phrase::new(me, "pre-commits", phases::txn_in(txn, shows_phases.then_some(2)))
+                            .because("all have voted yes")
                     });
                     count_acks(to, txn, unaware, down);
                 }
@@ -118,11 +120,12 @@ impl Fact<ThreePhaseCommit> for CoordinatorFact<'_> {
                 });
                 count_acks(to, txn, unaware, down);
             }
-            Self::Decides { txn, commits, ground, has_client } => {
+            Self::Decides { txn, commits, ground, has_client, shows_phases } => {
                 ground.explain(to, txn);
                 to.line("decide").after_effects(1);
                 to.outcome(rank(commits), decision_by(me, txn), || {
-                    ground.added_to(Phrase::new(me, verb(commits), txn))
+                    let object = phases::txn_in(txn, ground.phase().filter(|_| shows_phases));
+                    ground.added_to(Phrase::new(me, verb(commits), object))
                 });
                 to.after_effects(1 + u32::from(has_client)).line("announce");
             }
@@ -184,6 +187,15 @@ impl Ground<'_> {
         }
     }
 
+    /// The number of the phase that announces the decision; `None` for a termination rule.
+    fn phase(self) -> Option<u8> {
+        match self {
+            Self::Veto(_) | Self::VoteMissing | Self::PreCommitSkipped => Some(2),
+            Self::AllAcks | Self::AcksMissing(_) => Some(3),
+            Self::OneAborted | Self::OneCommitted | Self::AllUncertain | Self::NoneUncertain => None,
+        }
+    }
+
     fn added_to(self, decision: Phrase) -> Phrase {
         match self {
             Self::Veto(voter) => decision.because(format!("{voter} voted no")),
@@ -202,8 +214,8 @@ impl Ground<'_> {
 pub(super) enum ParticipantFact {
     IgnoresRequest { txn: Txn },
     Votes { says_yes: bool },
-    IsUncertain { txn: Txn },
-    AbortsAtOnce { txn: Txn },
+    IsUncertain { txn: Txn, shows_phases: bool },
+    AbortsAtOnce { txn: Txn, shows_phases: bool },
     IgnoresPreCommit { txn: Txn, from: NodeId },
     IsCommittable { txn: Txn, from: NodeId },
     IgnoresDecision { txn: Txn, phase: Phase },
@@ -223,22 +235,23 @@ impl Fact<ThreePhaseCommit> for ParticipantFact {
             Self::Votes { says_yes } => {
                 to.line(if says_yes { "yes" } else { "no" }).after_effects(1).line("vote");
             }
-            Self::IsUncertain { txn } => {
+            Self::IsUncertain { txn, shows_phases } => {
                 to.decision(|| {
                     format!("{me} votes yes on {txn}. It is uncertain: it does not know the other votes.")
                 });
                 to.outcome(Rank::Step, ("yes", txn), || {
-                    Phrase::new(me, "votes", format!("yes on {txn}"))
+                    Phrase::new(me, "votes", phases::vote("yes", txn, shows_phases))
                         .continued("and is uncertain")
                         .or_they("and are uncertain")
                 });
             }
-            Self::AbortsAtOnce { txn } => {
+            Self::AbortsAtOnce { txn, shows_phases } => {
                 to.decision(|| format!("{me} votes no, so it can abort {txn} at once."));
                 to.outcome(Rank::Turn, ("no", txn), || {
-                    Phrase::new(me, "votes", format!("no on {txn}"))
-                        .continued("and aborts it")
-                        .or_they("and abort it")
+                    let object = if shows_phases { txn.to_string() } else { "it".to_owned() };
+                    Phrase::new(me, "votes", phases::vote("no", txn, shows_phases))
+                        .continued(format!("and aborts {object}"))
+                        .or_they(format!("and abort {object}"))
                 });
                 to.refusal(decision_by(txn.by, txn), || "the vote is no".to_owned());
             }

@@ -55,6 +55,23 @@ pub enum Msg {
     Outcome(OpId, CommitResult),
 }
 
+impl Msg {
+    pub(super) fn txn(&self) -> Option<Txn> {
+        match *self {
+            Msg::Run(..) | Msg::Outcome(..) => None,
+            Msg::VoteRequest(txn, _)
+            | Msg::Vote(txn, _)
+            | Msg::PreCommit(txn)
+            | Msg::Ack(txn)
+            | Msg::Decide(txn, _)
+            | Msg::Elected(txn)
+            | Msg::StateRequest(txn)
+            | Msg::State(txn, _)
+            | Msg::HowDidItEnd(txn) => Some(txn),
+        }
+    }
+}
+
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
     pub phases: Map<Txn, Phase>,

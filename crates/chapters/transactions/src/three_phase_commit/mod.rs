@@ -52,6 +52,7 @@ const PATIENCE: Ns = Ns::s(1);
 #[derive(Clone, Debug)]
 pub struct ThreePhaseCommit {
     params: Params,
+    shows_phases: bool,
 }
 
 params! {
@@ -60,6 +61,9 @@ params! {
         pub answer_within: Ns = Ns::ms(100) => "time until a silent server counts as down, in ns",
         pub variant: Variant = Variant::Correct
             => "the rule that is left out: correct (none), decide-alone, no-pre-commit",
+    }
+    switches {
+        phases => "whether headings name the three phases, and lanes look as in two-phase commit",
     }
 }
 
@@ -144,9 +148,9 @@ impl ThreePhaseCommit {
         ctx.send(from, Msg::Vote(txn, says_yes));
 
         if !says_yes {
-            ctx.report(ParticipantFact::AbortsAtOnce { txn });
+            ctx.report(ParticipantFact::AbortsAtOnce { txn, shows_phases: self.shows_phases });
         } else {
-            ctx.report(ParticipantFact::IsUncertain { txn });
+            ctx.report(ParticipantFact::IsUncertain { txn, shows_phases: self.shows_phases });
             let mut open = OpenTxn { waits: Waits::Others, down: Set::new(), client: None };
             self.wait(&mut open, txn, Waits::Coordinator(from), ctx);
             all.insert(txn, open);
@@ -194,7 +198,12 @@ impl ThreePhaseCommit {
         ctx: &mut Ctx<'_, ThreePhaseCommit>,
     ) {
         let Some(open) = all.get_mut(&txn) else { return };
-        ctx.report(CoordinatorFact::PreCommits { txn, unaware: &unaware, down: &open.down });
+        ctx.report(CoordinatorFact::PreCommits {
+            txn,
+            unaware: &unaware,
+            down: &open.down,
+            shows_phases: self.shows_phases,
+        });
         Self::enter(txn, Phase::Committable, ctx);
         if unaware.is_empty() {
             return self.decide(all, txn, true, Ground::NoneUncertain, ctx);
@@ -246,7 +255,13 @@ impl ThreePhaseCommit {
         ctx: &mut Ctx<'_, ThreePhaseCommit>,
     ) {
         let has_client = all.get(&txn).is_some_and(|open| open.client.is_some());
-        ctx.report(CoordinatorFact::Decides { txn, commits, ground, has_client });
+        ctx.report(CoordinatorFact::Decides {
+            txn,
+            commits,
+            ground,
+            has_client,
+            shows_phases: self.shows_phases,
+        });
         self.end(all, txn, commits, ctx);
 
         for peer in ctx.peers() {
@@ -345,6 +360,8 @@ impl Protocol for ThreePhaseCommit {
                                    a partition can split the decision";
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
+    const SWITCHES: &'static [&'static str] = Params::SWITCHES;
+    const OPENS_WITH: &'static [&'static str] = &["nodes=3", "p.phases=true"];
     const LEGEND: Legend = describe::LEGEND;
     const OPS: &'static [&'static str] = &["run", "run no=B"];
 
@@ -352,8 +369,12 @@ impl Protocol for ThreePhaseCommit {
         match () {
             () if nodes.servers < 2 => Err("it takes two servers to agree: 2 nodes".to_owned()),
             () if params.answer_within == Ns::ZERO => Err("`answer_within` must be more than 0".to_owned()),
-            () => Ok(ThreePhaseCommit { params }),
+            () => Ok(ThreePhaseCommit { params, shows_phases: false }),
         }
+    }
+
+    fn switch_on(&mut self, _: &str) {
+        self.shows_phases = true;
     }
 
     /// Two transactions. During the second one the coordinator crashes.
@@ -391,7 +412,7 @@ impl Protocol for ThreePhaseCommit {
     }
 
     fn status(&self, state: &State, disk: &Disk) -> Status {
-        describe::status(state, disk)
+        describe::status(state, disk, self.shows_phases)
     }
 
     fn epoch_name(&self, _: u64) -> String {
@@ -407,7 +428,8 @@ impl Protocol for ThreePhaseCommit {
     }
 
     fn describe(&self, msg: &Msg) -> MsgView {
-        describe::message(msg)
+        let epoch = msg.txn().filter(|_| self.shows_phases).map(|txn| txn.number.into());
+        MsgView { epoch, ..describe::message(msg) }
     }
 
     fn describe_timer(&self, timer: &Timer) -> String {

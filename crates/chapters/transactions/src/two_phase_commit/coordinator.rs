@@ -88,11 +88,21 @@ impl TwoPhaseCommit {
             }
             return;
         }
+
         let txn = Txn(ctx.stable().last_txn.0.saturating_add(1));
-        ctx.report(Fact::HandsOutWork);
+        ctx.report(if self.shows_phases { Fact::BeginsWithVotes { txn } } else { Fact::HandsOutWork });
         ctx.persist(|disk| disk.last_txn = txn);
         coordinator.by_op.insert(op, txn);
-        coordinator.open.insert(txn, TxnPhase::Working { op, missing: self.participants() });
+
+        let missing = self.participants();
+        let phase = if self.shows_phases {
+            log(Record::Start { txn, op }, ctx);
+            TxnPhase::Voting { op, missing }
+        } else {
+            TxnPhase::Working { op, missing }
+        };
+        coordinator.open.insert(txn, phase);
+
         for node in self.participants() {
             ctx.send(node, Msg::Work { txn, breaks_a_rule: no.contains(&node) });
         }
@@ -181,7 +191,7 @@ impl TwoPhaseCommit {
         grounds: Grounds<'_>,
         ctx: &mut Ctx<'_, TwoPhaseCommit>,
     ) {
-        ctx.report(Fact::Decides { txn, grounds, variant: self.params.variant });
+        ctx.report(Fact::Decides { protocol: self, txn, grounds });
 
         // Log the decision first. Otherwise a crash could lose a decision that participants have already carried out.
         if self.params.variant != Variant::DecisionNotForced {

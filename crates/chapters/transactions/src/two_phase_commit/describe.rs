@@ -16,21 +16,22 @@ use super::participant::{Participant, Uncertain};
 use super::{Stable, State};
 use crate::pictures::if_any;
 
-pub(super) fn status(state: &State, stable: &Stable) -> Status {
+pub(super) fn status(state: &State, stable: &Stable, shows_phases: bool) -> Status {
     match state {
         State::Coordinator(coordinator) => {
             let oldest = coordinator.open.keys().next().map_or(stable.last_txn, |&txn| txn);
             Status { role: "coordinator", weight: Weight::Thick, epoch: epoch(oldest) }
         }
-        State::Participant(participant) => participant_status(participant),
+        State::Participant(participant) => participant_status(participant, shows_phases),
         State::Client(_) => Status { role: "client", weight: Weight::Thin, epoch: None },
     }
 }
 
-fn participant_status(participant: &Participant) -> Status {
+fn participant_status(participant: &Participant, shows_phases: bool) -> Status {
     if let Some(&txn) = participant.uncertain.keys().next() {
         let is_blocked = participant.uncertain.values().any(|uncertain| uncertain.asked > 0);
-        let role = if is_blocked { "blocked" } else { "prepared" };
+        let waiting = if shows_phases { "uncertain" } else { "prepared" };
+        let role = if is_blocked { "blocked" } else { waiting };
         return Status { role, weight: Weight::Dashed, epoch: epoch(txn) };
     }
     let working = participant.working.keys().next_back().copied();

@@ -10,6 +10,7 @@ use lightcone_sim::sorted::Set;
 
 use super::messages::Txn;
 use super::{TwoPhaseCommit, Variant};
+use crate::phases;
 
 type Teller<'a> = fact::Teller<'a, TwoPhaseCommit>;
 
@@ -17,12 +18,13 @@ pub(super) enum CoordinatorFact<'a> {
     StartsAsGiven { txn: Txn, decision: Option<Decision> },
     IsRunningCall { txn: Txn },
     HandsOutWork,
+    BeginsWithVotes { txn: Txn },
     IgnoresDone,
     LacksWork { missing: usize },
     RequestsVotes { txn: Txn },
     IgnoresVote { from: NodeId, txn: Txn, vote: Vote },
     LacksVotes { txn: Txn, missing: &'a Set<NodeId> },
-    Decides { txn: Txn, grounds: Grounds<'a>, variant: Variant },
+    Decides { protocol: &'a TwoPhaseCommit, txn: Txn, grounds: Grounds<'a> },
     IgnoresAck,
     LacksAcks { missing: usize },
     Ends { txn: Txn, decision: Decision, variant: Variant },
@@ -56,6 +58,12 @@ impl Fact<TwoPhaseCommit> for CoordinatorFact<'_> {
                 to.decision(|| format!("{me} is already running this call, as {txn}."))
             }
             Self::HandsOutWork => _ = to.line("run").after_effects(1).line("hand-out"),
+            Self::BeginsWithVotes { txn } => {
+                to.line("run").after_effects(1).line("start").after_effects(1).line("request");
+                to.decision(|| {
+                    format!("{me} begins phase 1 of {txn}: it logs start-2pc and asks for votes.")
+                });
+            }
             Self::IgnoresDone => _ = to.line("on-done"),
             Self::LacksWork { missing } => all_answered(to.line("on-done"), "all-done", missing),
             Self::RequestsVotes { txn } => {
@@ -76,7 +84,7 @@ impl Fact<TwoPhaseCommit> for CoordinatorFact<'_> {
                         .because(format!("it has {} of {all} votes", all - missing.len()))
                 });
             }
-            Self::Decides { txn, grounds, variant } => decides(to, txn, grounds, variant),
+            Self::Decides { protocol, txn, grounds } => decides(to, protocol, txn, grounds),
             Self::IgnoresAck => _ = to.line("on-ack"),
             Self::LacksAcks { missing } => all_answered(to.line("on-ack"), "all-acks", missing),
             Self::Ends { txn, decision, variant } => {
@@ -128,7 +136,7 @@ fn all_answered(to: &mut Teller<'_>, label: &str, missing: usize) {
     to.condition(label, missing == 0, || format!("{} = {all}", all - missing));
 }
 
-fn decides(to: &mut Teller<'_>, txn: Txn, grounds: Grounds<'_>, variant: Variant) {
+fn decides(to: &mut Teller<'_>, protocol: &TwoPhaseCommit, txn: Txn, grounds: Grounds<'_>) {
     let me = to.me();
     match grounds {
         Grounds::AllVotedYes => {
@@ -148,7 +156,7 @@ fn decides(to: &mut Teller<'_>, txn: Txn, grounds: Grounds<'_>, variant: Variant
         }
     }
 
-    if variant == Variant::DecisionNotForced {
+    if protocol.params.variant == Variant::DecisionNotForced {
         // Without a record, the decision outlasts a crash only in its first message.
         to.line("announce").after_effects(1);
         to.decision(|| format!("{me} announces the decision without writing it to disk."));
@@ -157,9 +165,10 @@ fn decides(to: &mut Teller<'_>, txn: Txn, grounds: Grounds<'_>, variant: Variant
     }
 
     let rank = if matches!(grounds, Grounds::AllVotedYes) { Rank::Step } else { Rank::Turn };
-    let aborts = || Phrase::new(me, "aborts", txn);
+    let object = || phases::txn_in(txn, protocol.shows_phases.then_some(2));
+    let aborts = || Phrase::new(me, "aborts", object());
     to.outcome(rank, ("decision", txn), || match grounds {
-        Grounds::AllVotedYes => Phrase::new(me, "commits", txn).because("all voted yes"),
+        Grounds::AllVotedYes => Phrase::new(me, "commits", object()).because("all voted yes"),
         Grounds::VotedNo(voter) => aborts().because(format!("{voter} voted no")),
         Grounds::NoAnswerFrom(missing) => {
             aborts().because(format!("no answer from {}", words::servers(missing)))
@@ -173,7 +182,7 @@ pub(super) enum ParticipantFact {
     Works,
     VotesAsDecided { txn: Txn, decision: Decision, vote: Vote },
     RepeatsYes,
-    VotesYes { txn: Txn, variant: Variant },
+    VotesYes { txn: Txn, variant: Variant, shows_phases: bool },
     VotesNo { txn: Txn, objection: Objection },
     AbortsUnasked { txn: Txn },
     AbortsUncertain { txn: Txn },
@@ -206,7 +215,7 @@ impl Fact<TwoPhaseCommit> for ParticipantFact {
                 format!("{me} already knows the decision to {decision} {txn}, and votes {vote}.")
             }),
             Self::RepeatsYes => _ = to.line("same-vote"),
-            Self::VotesYes { txn, variant } => votes_yes(to, txn, variant),
+            Self::VotesYes { txn, variant, shows_phases } => votes_yes(to, txn, variant, shows_phases),
             Self::VotesNo { txn, objection } => {
                 let why = match objection {
                     Objection::WorkIsLost => "its work is lost",
@@ -271,7 +280,7 @@ impl Fact<TwoPhaseCommit> for ParticipantFact {
     }
 }
 
-fn votes_yes(to: &mut Teller<'_>, txn: Txn, variant: Variant) {
+fn votes_yes(to: &mut Teller<'_>, txn: Txn, variant: Variant, shows_phases: bool) {
     let me = to.me();
     to.condition("can-commit", true, || format!("“{me} can commit {txn}”")).decision(|| {
         let then = match variant {
@@ -286,7 +295,7 @@ fn votes_yes(to: &mut Teller<'_>, txn: Txn, variant: Variant) {
         to.line("log-yes").after_effects(1);
     }
     to.line("yes").after_effects(1).outcome(Rank::Step, ("yes", txn), || {
-        Phrase::new(me, "votes", format!("yes on {txn}"))
+        Phrase::new(me, "votes", phases::vote("yes", txn, shows_phases))
             .continued("and keeps its locks")
             .or_they("and keep their locks")
     });

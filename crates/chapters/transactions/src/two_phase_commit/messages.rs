@@ -67,7 +67,7 @@ pub enum Msg {
         /// The participants that will vote no.
         no: Vec<NodeId>,
     },
-    /// Coordinator to participant: do your part of the transaction.
+    /// Coordinator to participant: do your part of the transaction. With `phases`, it is also the vote request.
     Work {
         txn: Txn,
         /// If true, the participant will vote no.

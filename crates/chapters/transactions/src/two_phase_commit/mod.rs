@@ -29,7 +29,9 @@
 //! can still abort.
 //!
 //! Before the first phase, participants do the transaction's work (`work`, `done`). They abort if no vote request
-//! follows in time. After a crash, every process recovers from its log (§7.4):
+//! follows in time. With `phases`, the work comes with the vote request, so a run has only the rounds of the table.
+//!
+//! After a crash, every process recovers from its log (§7.4):
 //!
 //! - The coordinator aborts transactions that have a start-2pc record but no decision, since it cannot have announced
 //!   one. It resends decisions that have no end record.
@@ -95,6 +97,9 @@ params! {
             => "how long the coordinator waits before it repeats its decision, in ns",
         pub client_timeout: Ns = Ns::s(1) => "how long a client waits before it asks again, in ns",
     }
+    switches {
+        phases => "whether the work comes with the vote request, and headings name the two phases",
+    }
 }
 
 variants! {
@@ -113,6 +118,7 @@ variants! {
 pub struct TwoPhaseCommit {
     params: Params,
     servers: u16,
+    shows_phases: bool,
     /// Each server's first log. Empty without a given state.
     given: Vec<Vec<Record>>,
 }
@@ -161,6 +167,8 @@ impl Protocol for TwoPhaseCommit {
         "A coordinator and its participants commit a transaction everywhere or nowhere";
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
+    const SWITCHES: &'static [&'static str] = Params::SWITCHES;
+    const OPENS_WITH: &'static [&'static str] = &["p.phases=true"];
     const LEGEND: Legend = describe::LEGEND;
     const OPS: &'static [&'static str] = &["run", "run no=B"];
 
@@ -184,7 +192,11 @@ impl Protocol for TwoPhaseCommit {
         if params.no_vote_ppm > 1_000_000 {
             return Err(format!("no_vote_ppm is {}: more than a million in a million", params.no_vote_ppm));
         }
-        Ok(TwoPhaseCommit { params, servers: nodes.servers, given: Vec::new() })
+        Ok(TwoPhaseCommit { params, servers: nodes.servers, shows_phases: false, given: Vec::new() })
+    }
+
+    fn switch_on(&mut self, _: &str) {
+        self.shows_phases = true;
     }
 
     fn scenario(nodes: Option<u16>) -> Scenario {
@@ -243,7 +255,12 @@ impl Protocol for TwoPhaseCommit {
     }
 
     fn status(&self, state: &State, stable: &Stable) -> Status {
-        describe::status(state, stable)
+        describe::status(state, stable, self.shows_phases)
+    }
+
+    fn epoch_name(&self, epoch: u64) -> String {
+        // A number beside a role would look like a phase.
+        if self.shows_phases { String::new() } else { epoch.to_string() }
     }
 
     fn pictures(&self, state: Option<&State>, stable: &Stable) -> Vec<Picture> {
@@ -263,7 +280,10 @@ impl Protocol for TwoPhaseCommit {
     }
 
     fn describe(&self, msg: &Msg) -> MsgView {
-        describe::message(msg)
+        match *msg {
+            Msg::Work { txn, .. } if self.shows_phases => describe::message(&Msg::VoteRequest { txn }),
+            _ => describe::message(msg),
+        }
     }
 
     fn facts(&self, msg: &Msg) -> Vec<(&'static str, i64)> {

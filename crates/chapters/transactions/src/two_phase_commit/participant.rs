@@ -57,6 +57,12 @@ impl TwoPhaseCommit {
         ctx: &mut Ctx<'_, TwoPhaseCommit>,
     ) {
         match *msg {
+            Msg::Work { txn, breaks_a_rule } if self.shows_phases => {
+                if participant.has_not_voted(txn) {
+                    participant.working.insert(txn, breaks_a_rule);
+                }
+                self.on_vote_request(participant, txn, ctx);
+            }
             Msg::Work { txn, breaks_a_rule } => self.on_work(participant, txn, breaks_a_rule, ctx),
             Msg::VoteRequest { txn } => self.on_vote_request(participant, txn, ctx),
             Msg::Decision { txn, decision } => on_decision(participant, from, txn, decision, ctx),
@@ -107,7 +113,7 @@ impl TwoPhaseCommit {
     }
 
     fn vote_yes(&self, participant: &mut Participant, txn: Txn, ctx: &mut Ctx<'_, TwoPhaseCommit>) {
-        ctx.report(Fact::VotesYes { txn, variant: self.params.variant });
+        ctx.report(Fact::VotesYes { txn, variant: self.params.variant, shows_phases: self.shows_phases });
         // Log the vote first. Otherwise a crash would lose both the vote and the work.
         if self.params.variant != Variant::VoteNotPersisted {
             log(Record::Yes { txn }, ctx);
