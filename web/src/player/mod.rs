@@ -1,13 +1,14 @@
 //! The player: executes the commands (`Order`s) from clickers, keys, buttons and the presenter window.
 //!
-//! `obey` moves through the displayed run. If a lesson is open, its beats serve as that run's highlights.
+//! There are two moves: by one beat (`Order::Highlight`), and by one message (`Order::Step`). `obey` makes them in the
+//! displayed run, whose beats are its outcomes, faults and phases, or a lesson's scenes.
 //!
 //! A [`Player`] moves through numbered [`Stops`]: the [`Beats`] of a lab, a lecture or a step that builds up, or the
 //! [`Events`] of an embedded run.
 
 mod beats;
 pub mod channel;
-mod events;
+mod compat;
 pub mod notes;
 pub mod stage;
 
@@ -17,11 +18,11 @@ use yew::{Callback, Html, html};
 
 pub use self::beats::Beats;
 use self::channel::{NOT_OPENED, open_window};
-pub use self::events::Events;
+pub use self::compat::Events;
 use self::stage::STAGE;
 use crate::base::dom;
 use crate::base::lazy::Lazy;
-use crate::state::actions::Actions;
+use crate::state::actions::{Actions, Pop};
 use crate::state::lecture::{Lecture, Order};
 use crate::state::offer::{Offer, StageProps};
 use crate::state::work::{Work, WorkAction};
@@ -39,6 +40,12 @@ pub fn presenter() -> Callback<StageProps, Html> {
 /// Carries out an order on the run that is on the screen.
 fn obey(actions: &Actions, order: Order) {
     let (lecture, work) = (*actions.lecture.get(), &actions.work);
+
+    // The skew bar stays open after a choice, and covers the lowest lane.
+    if matches!(order, Order::Highlight(_) | Order::Step) && *actions.pop.get() == Some(Pop::Skew) {
+        actions.pop.set(None);
+    }
+
     match order {
         Order::ReportState => {}
         Order::Step => work.dispatch(WorkAction::Step),

@@ -135,7 +135,7 @@ fn use_orders(order: &Callback<Order>) {
             let key_order = match command(pressed) {
                 Some(Command::Step | Command::Space) => Order::Step,
                 Some(Command::StepBack) => Order::StepBack,
-                Some(Command::Click(on) | Command::Highlight(on)) => Order::Highlight(on),
+                Some(Command::Highlight(on)) => Order::Highlight(on),
                 Some(Command::Play) => Order::Play,
                 Some(Command::ToStart) => Order::ToStart,
                 Some(Command::Blank) => Order::Black,

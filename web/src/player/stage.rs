@@ -2,7 +2,6 @@
 
 use gloo::events::EventListener;
 use gloo::utils::document;
-use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::scenario::Action;
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, MouseEvent};
@@ -15,7 +14,8 @@ use crate::player::channel::{PresenterState, use_channel};
 use crate::sandbox::rule;
 use crate::sandbox::top::teach;
 use crate::sandbox::transport::NEXT_HIGHLIGHT;
-use crate::state::actions::{Pop, use_actions};
+use crate::sandbox::transport::verbs::PresentedVerbs;
+use crate::state::actions::use_actions;
 use crate::state::lecture::{Lecture, Order};
 use crate::state::offer::StageProps;
 use crate::state::run::protocol;
@@ -41,19 +41,20 @@ fn Stage(props: &StageProps) -> Html {
     let ask = work.lesson_notes().filter(|_| !work.is_answered()).map(|[_, question, _]| question.clone());
     let end = obey.reform(|_| Order::Present);
     html! {
-        <section class={classes!("stage-caption", has_strip.then_some("with-rule"), work.is_story().then_some("of-story"))} aria-label="Caption" data-lecture={if lecture.black { "black" } else { "on" }}>
+        <section class={classes!("stage-caption", work.is_story().then_some("of-story"))} aria-label="Caption" data-lecture={if lecture.black { "black" } else { "on" }}>
             <p class={classes!("caption", caption.is_wrong.then_some("wrong"))}>
                 { trouble.unwrap_or_else(|| caption.text.clone()) }
                 <strong class="caption-ask" hidden={ask.is_none()}>{ ask.clone() }</strong>
             </p>
             { has_strip.then(rule::strip) }
-            <p class="caption-place">{ format!("event {events}") }</p>
-            // Buttons for presenters without a keyboard.
             <div class="row caption-keys" role="group" aria-label="Lecture">
-                <span hidden={is_recorded(&work.scenario)}>{ Button::new(Sign::Pointer, "What if…", actions.popping(Some(Pop::WhatIf))).worded().class("quiet").html() }</span>
-                { Button::new(Sign::StepBack, "Step back", actions.ordering(Order::StepBack)).class("quiet").html() }
-                { Button::new(Sign::Step, "Step", actions.ordering(Order::Step)).class("quiet").html() }
-                { Button::new(Sign::Next, NEXT_HIGHLIGHT, actions.ordering(Order::Highlight(true))).hint("Page Down").class("quiet").html() }
+                <div class="transport-keys worded">
+                    { Button::new(Sign::StepBack, "Back to the previous highlight", actions.ordering(Order::Highlight(false))).text("Back").hint("Page Up").html() }
+                    { Button::new(Sign::Next, NEXT_HIGHLIGHT, actions.ordering(Order::Highlight(true))).text("Next").hint("Page Down").class("strong next-key").html() }
+                    { Button::new(Sign::Step, "One message", actions.ordering(Order::Step)).worded().hint("→").html() }
+                </div>
+                <p class="caption-place">{ format!("event {events}") }</p>
+                <PresentedVerbs />
                 { Button::new(Sign::Cross, "End the lecture", end).hint("Esc").class("quiet").html() }
             </div>
             // Allows switching lessons without leaving the presentation.
@@ -129,7 +130,7 @@ fn upcoming_highlight(work: &Work) -> String {
     if work.playing {
         return String::new();
     }
-    let Some(next) = work.highlights().into_iter().find(|&stop| stop > work.now) else {
+    let Some(next) = work.beats().into_iter().find(|&stop| stop > work.now) else {
         return String::new();
     };
     work.sentence_at(next)

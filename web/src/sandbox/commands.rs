@@ -53,9 +53,7 @@ pub(crate) fn obey(actions: &Actions, command: Command) {
     }
     match command {
         // While the screen is blanked, the first press only unblanks it.
-        Command::Space | Command::Step | Command::StepBack | Command::Click(_) | Command::Highlight(_)
-            if dark =>
-        {
+        Command::Space | Command::Step | Command::StepBack | Command::Highlight(_) if dark => {
             order(Order::Black);
         }
         Command::Space if presenting => order(Order::Step),
@@ -68,10 +66,7 @@ pub(crate) fn obey(actions: &Actions, command: Command) {
         Command::Play | Command::Space | Command::Blank => order(Order::Play),
         Command::Step => order(Order::Step),
         Command::StepBack => order(Order::StepBack),
-        Command::Click(on) if !presenting && !work.is_story() => {
-            order(if on { Order::Step } else { Order::StepBack });
-        }
-        Command::Click(on) | Command::Highlight(on) => order(Order::Highlight(on)),
+        Command::Highlight(on) => order(Order::Highlight(on)),
         Command::Veil if work.is_story() => {
             actions.look.dispatch(LookAction::AllMessages);
             dispatch(WorkAction::Reveal);

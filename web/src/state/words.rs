@@ -6,6 +6,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Entry, Scenario, Words};
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
+use lightcone_sim::trace::FateKind;
 use lightcone_sim::words::{caption, title};
 pub use lightcone_sim::words::{clock, list, moment, name, outcome_caption as outcome, percent};
 
@@ -80,6 +81,13 @@ pub fn message(id: MsgId, scenario: &Scenario, session: &dyn Session) -> String 
         (Some(view), Some(record)) => format!("{} {} ({id})", route(scenario, id, record.to), view.label),
         _ => id.to_string(),
     }
+}
+
+/// `C's yes to A is lost.` `None` unless the run drops the message.
+pub(crate) fn loss(id: MsgId, session: &dyn Session) -> Option<String> {
+    let record = session.trace().message(id).filter(|record| record.fate.kind == FateKind::Dropped)?;
+    let [from, to] = [id.node, record.to].map(|node| name(session.scenario(), node));
+    Some(format!("{from}'s {} to {to} is lost.", session.message(id)?.label))
 }
 
 pub fn timer(id: TimerId, scenario: &Scenario, session: &dyn Session) -> String {

@@ -1,5 +1,6 @@
 //! Tests that need no web server. They form one binary, because each binary would link the whole page.
 
+mod beats;
 mod challenges;
 mod pitfalls;
 mod player;

@@ -275,7 +275,7 @@ fn after_the_last_highlight_the_run_becomes_longer_only_for_another() {
     let mut work = after(&raft(Ns::s(2)), [WorkAction::ToEnd]);
     let until = work.scenario.until;
     let over = after(&work, [WorkAction::Highlight(true)]);
-    if over.trouble.is_some() {
+    if over.notice.is_some() {
         assert_eq!((over.now, over.scenario.until), (work.now, until));
     }
     let leader = {
@@ -288,14 +288,6 @@ fn after_the_last_highlight_the_run_becomes_longer_only_for_another() {
     work =
         after(&done(&work, Intervention::Now(Action::Crash { node: leader })), [WorkAction::Highlight(true)]);
     assert!(work.now.at > until && work.scenario.until == work.now.at, "{} {:?}", work.now.at, work.trouble);
-}
-
-#[wasm_bindgen_test(unsupported = test)]
-fn going_back_clears_the_notice_of_the_last_highlight() {
-    let at_end = [WorkAction::Teach(true), WorkAction::ToEnd, WorkAction::Highlight(true)];
-    let work = after(&raft(Ns::s(1)), at_end);
-    assert!(work.trouble.as_ref().is_some_and(|trouble| trouble.text.contains("last highlight")));
-    assert_eq!(after(&work, [WorkAction::Highlight(false)]).trouble, None);
 }
 
 #[wasm_bindgen_test(unsupported = test)]

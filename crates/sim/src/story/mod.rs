@@ -6,6 +6,7 @@
 //!
 //! Each outcome depends only on its past, so one [`Story`] serves every position of the playhead.
 
+mod beats;
 mod cut;
 mod headings;
 mod routine;

@@ -88,9 +88,13 @@ pub fn place_in_item(beat: &Beat) -> String {
 #[hook]
 fn use_detour(player: &Player) -> Option<Caption> {
     let is_on_detour = player.actions.lecture.get().on && player.is_on_detour();
-    let work =
-        use_store_by(&player.actions.work, move |work| (work.run.clone(), is_on_detour.then_some(work.now)));
-    is_on_detour.then(|| Caption::at(&*work.run.session(), work.now))
+    let work = use_store_by(&player.actions.work, move |work| {
+        (work.run.clone(), is_on_detour.then(|| (work.now, work.notice.clone())))
+    });
+    is_on_detour.then(|| match work.notice.clone() {
+        Some(text) => Caption { text, is_wrong: false },
+        None => Caption::at(&*work.run.session(), work.now),
+    })
 }
 
 /// Adds the buttons, the dark screen and the pointer dot to a slide's text. `part` names the kind of a lab's beat.

@@ -181,7 +181,9 @@ fn caption_of(content: &Content, step: usize, work: &Work) -> (String, AttrValue
             let (heading, text) = lesson.captions[step].clone();
             (heading, text.into())
         }
-        Content::Run(_) => (String::new(), work.sentence_at(work.now).into()),
+        Content::Run(_) => {
+            (String::new(), work.notice.clone().unwrap_or_else(|| work.sentence_at(work.now).into()))
+        }
     }
 }
 

@@ -28,10 +28,8 @@ pub enum Command {
     Notes,
     Step,
     StepBack,
-    /// Goes to the next (`true`) or previous notable event.
+    /// Goes to the next (`true`) or previous beat.
     Highlight(bool),
-    /// A clicker's forward (`true`) or back key. Moves by highlights in a story or a presentation, and else by steps.
-    Click(bool),
     /// Hides future events, or shows them again.
     Veil,
     ToStart,
@@ -121,10 +119,8 @@ pub fn command(pressed: Pressed<'_>) -> Option<Command> {
         ("n", _) => Command::Notes,
         ("ArrowRight" | "l", _) => Command::Step,
         ("ArrowLeft" | "j", _) => Command::StepBack,
-        ("PageDown", _) => Command::Click(true),
-        ("PageUp", _) => Command::Click(false),
-        ("d", _) => Command::Highlight(true),
-        ("a", _) => Command::Highlight(false),
+        ("d" | "PageDown", _) => Command::Highlight(true),
+        ("a" | "PageUp", _) => Command::Highlight(false),
         ("q", _) => Command::Veil,
         ("Home", _) => Command::ToStart,
         ("End", _) => Command::ToEnd,
@@ -304,8 +300,8 @@ mod tests {
 
     #[wasm_bindgen_test(unsupported = test)]
     fn a_clicker_has_keys_of_its_own() {
-        assert_eq!(plain("PageDown"), Some(Command::Click(true)));
-        assert_eq!(plain("PageUp"), Some(Command::Click(false)));
+        assert_eq!(plain("PageDown"), Some(Command::Highlight(true)));
+        assert_eq!(plain("PageUp"), Some(Command::Highlight(false)));
         for blank in [".", "b"] {
             assert_eq!(plain(blank), Some(Command::Blank));
         }

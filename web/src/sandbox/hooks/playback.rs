@@ -39,8 +39,8 @@ type Slot = Rc<RefCell<Option<AnimationFrame>>>;
 #[hook]
 pub fn use_playback(work: &Handle<Work>, speed: f64, shown: Shown) -> Rc<Vec<Key>> {
     // Cached, because finding notable events in a million-event run takes longer than a frame.
-    let cache = use_memo(work.run.clone(), |_| OnceCell::new());
-    let find = || Rc::new(work.stops_in(&work.run));
+    let cache = use_memo((work.run.clone(), work.is_story()), |_| OnceCell::new());
+    let find = || Rc::new(if work.is_story() { work.beats() } else { work.stops() });
     let notable = if work.playing { cache.get_or_init(find).clone() } else { Rc::default() };
     let latest = use_latest((work.now, notable.clone()));
     let dispatcher = work.store();

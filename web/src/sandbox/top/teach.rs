@@ -4,7 +4,7 @@
 use std::rc::Rc;
 
 use lightcone_formats::link::Document;
-use lightcone_labs::{Lesson, OFFERED, lessons};
+use lightcone_labs::{OFFERED, lessons};
 use lightcone_lectures::{Content, Item};
 use lightcone_protocols::chunk;
 use lightcone_sim::order::Key;
@@ -19,14 +19,14 @@ use crate::state::actions::Actions;
 use crate::state::code;
 use crate::state::look::{LESSON, Look, LookAction};
 use crate::state::opening::Opening;
-use crate::state::work::{Scene, Story, Work, WorkAction};
+use crate::state::work::{Lesson, Scene, Work, WorkAction};
 
 /// The labels of a lesson's three notes.
 pub const NOTES: [&str; 3] = ["Point at", "Ask", "Answer"];
 
 lazy::chunk! {
-    /// Loads a lesson by name, with its protocol's code. Gives its first document and its story, or `None` for an unknown name.
-    static LESSONS: teach(String) -> Fetching<Option<(Document, Story)>> = |name| {
+    /// Loads a lesson by name, with its protocol's code. Gives its first document and its scenes, or `None` for an unknown name.
+    static LESSONS: teach(String) -> Fetching<Option<(Document, Lesson)>> = |name| {
         let lesson = lessons().iter().find(|lesson| lesson.name == *name);
         Box::pin(async move {
             let Some(lesson) = lesson else { return Ok(None) };
@@ -36,26 +36,32 @@ lazy::chunk! {
     };
 }
 
-/// Turns a lesson's beats into the highlights of its run.
-fn prepare(lesson: &Lesson) -> Option<(Document, Story)> {
+/// Turns a lesson's beats into scenes of its run.
+fn prepare(lesson: &lightcone_labs::Lesson) -> Option<(Document, Lesson)> {
     let beats = Item::Lesson(lesson.name.clone()).beats(None, &code::loaded()).ok()?;
     let Content::Story(source) = &beats.first()?.content else { return None };
     let mut first = Document { quiz: false, ..source.stops.first()?.document.clone() };
     first.view.insert(LESSON.to_owned(), lesson.name.clone().into());
     first.view.insert("from".to_owned(), format!("{}ns", lesson.at().0).into());
-    let (mut stops, mut scenes) = (Vec::new(), Vec::new());
+
+    let mut scenes = Vec::new();
     for (beat, stop) in beats.iter().zip(&source.stops) {
         let view = Look::from_map(&stop.document.view).view;
-        stops.push((stop.document.playhead?, beat.sentence()?));
-        scenes.push(Scene { focus: view.focus.unwrap_or_default(), state: view.state });
+        scenes.push(Scene {
+            at: stop.document.playhead?,
+            caption: beat.sentence()?,
+            focus: view.focus.unwrap_or_default(),
+            state: view.state,
+        });
     }
+
     let answered = Key::end_of(lesson.stops.iter().find(|stop| stop.answers)?.at);
     let notes = [&lesson.point, &lesson.ask, &lesson.answer].map(String::clone);
-    let story = Story { scenario: first.scenario.clone(), stops, scenes, answered, notes };
-    Some((first, story))
+    let scenario = first.scenario.clone();
+    Some((first, Lesson { scenario, scenes, answered, notes }))
 }
 
-fn open(actions: &Actions, name: &str) {
+pub(super) fn open(actions: &Actions, name: &str) {
     let (actions, name) = (actions.clone(), name.to_owned());
     spawn_local(async move {
         match fetched(name).await {
@@ -69,24 +75,32 @@ fn open(actions: &Actions, name: &str) {
 const NOT_HERE: &str =
     "This lesson could not be loaded. Your run is unchanged. Choose the lesson again to try once more.";
 
-pub(crate) async fn fetched(name: String) -> Result<Option<(Document, Story)>, NotFetched> {
+pub(crate) async fn fetched(name: String) -> Result<Option<(Document, Lesson)>, NotFetched> {
     LESSONS.fetch().await?(&name).await
 }
 
-/// Loads the story of the named lesson, and hides the future while the lesson is open.
+/// Loads the named lesson, and hides the future while the lesson is open.
 #[hook]
 pub fn use_lesson(actions: &Actions, name: &Option<String>) {
-    let work = actions.work.clone();
+    let Actions { work, look, .. } = actions.clone();
     use_effect_with(name.clone(), move |name| {
-        if work.get().is_lesson || name.is_some() {
-            work.dispatch(WorkAction::Teach(name.is_some()));
-        }
+        let is_open = name.is_some();
         if let Some(name) = name.clone() {
+            let work = work.clone();
+            work.dispatch(WorkAction::Veil(true));
             spawn_local(async move {
-                if let Ok(Some((_, story))) = fetched(name).await {
-                    work.dispatch(WorkAction::SetStory(Rc::new(story)));
+                if let Ok(Some((_, lesson))) = fetched(name.clone()).await
+                    && look.get().lesson == Some(name)
+                {
+                    work.dispatch(WorkAction::Teach(Some(Rc::new(lesson))));
                 }
             });
+        }
+
+        move || {
+            if is_open {
+                work.dispatch(WorkAction::Teach(None));
+            }
         }
     });
 }

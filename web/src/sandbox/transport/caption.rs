@@ -29,12 +29,19 @@ pub fn use_caption(work: &Work, notable: &[Key], invitation: Option<String>) -> 
     } else {
         work.now
     };
-    let lesson = work.story_at(at).map(str::to_owned);
+    let lesson = work.scene_caption(at).map(str::to_owned);
     let caption = use_memo((work.run.clone(), at, work.is_story(), lesson), |(run, at, _, lesson)| {
         let broken = broken(&*run.session(), *at);
         let is_wrong = broken.is_some();
         Caption { is_wrong, text: lesson.clone().or(broken).unwrap_or_else(|| work.sentence_at(*at)).into() }
     });
+
+    if let Some(notice) = &work.notice {
+        // An invitation ends with the thing to try.
+        let advice = invitation.as_deref().and_then(|text| text.rsplit_once(". "));
+        let text = advice.map_or_else(|| notice.clone(), |(_, advice)| format!("{notice} {advice}").into());
+        return Caption { text, is_wrong: false };
+    }
     match invitation.filter(|_| !caption.is_wrong) {
         Some(text) => Caption { text: text.into(), is_wrong: false },
         None => (*caption).clone(),

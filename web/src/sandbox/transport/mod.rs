@@ -4,6 +4,7 @@ pub mod audit;
 pub mod caption;
 pub mod health;
 pub mod progress;
+mod sections;
 pub mod verbs;
 
 use lightcone_sim::decimal;
@@ -165,8 +166,10 @@ fn scrubber(actions: &Actions, now: Key, until: Ns, value_text: String) -> Html 
         }
     });
     let share = now.at.as_secs_f64() / until.as_secs_f64().max(1e-9) * 100.0;
+    let gaps = sections::gaps(&actions.work.get());
+    let onpointermove = sections::naming(actions.work.clone());
     html! {
-        <input type="range" class="scrubber" min="0" max={ms(until)} step="1" value={ms(now.at)} {oninput} {onchange}
-            ~style={format!("--share: {share:.2}%")} aria-label="Moment of the run" aria-valuetext={value_text} />
+        <input type="range" class="scrubber" min="0" max={ms(until)} step="1" value={ms(now.at)} {oninput} {onchange} {onpointermove}
+            ~style={format!("--share: {share:.2}%; --gaps: {gaps}")} aria-label="Moment of the run" aria-valuetext={value_text} />
     }
 }

@@ -11,6 +11,7 @@ use lightcone_sim::trace::{EventRecord, Instant, Trace};
 
 use crate::state::calls::verbs;
 use crate::state::run::{Run, fitted};
+use crate::state::servers::with_joining_server;
 use crate::state::work::{Intervention, Work};
 use crate::state::{gesture, words};
 
@@ -22,9 +23,20 @@ const MOST_STEPS: usize = 500;
 const PAUSE: Ns = Ns::ms(400);
 
 impl Work {
-    /// Has a spare client call `op` at `server`, and plays to the outcome.
+    /// Has a spare client call `op` at `server`. The story waits at the call's first beat, so that a fault can come in
+    /// time. Other views play to the outcome.
     pub(super) fn call(&mut self, op: String, server: NodeId, is_still: bool) {
         let mut scenario = (*self.scenario).clone();
+        if let Some(larger) = with_joining_server(&scenario, &op) {
+            if self.keeps_past(&larger, NodeId::server(scenario.nodes)) {
+                scenario = larger;
+            } else {
+                return self.complain(
+                    "One more server would change what has happened so far. Add it earlier in the run.",
+                );
+            }
+        }
+
         let Some(client) = self.spare_client(server) else {
             return self.complain("No client is up to make this call. Recover one, or add one under Set-up.");
         };
@@ -40,11 +52,14 @@ impl Work {
         }
 
         self.reach(at.0 + AFTERWARDS);
-        self.now = gesture::after(at);
+        let from = std::mem::replace(&mut self.now, gesture::after(at));
         self.say(sentence + ".");
         let is_held = gesture::holds_all(&*self.run.session(), self.now);
-        let stop = self.outcome_of(call).filter(|&stop| !is_held && stop > self.now);
+        let opening =
+            self.run.story().opening_of(self.run.session().trace(), call).filter(|_| self.is_story());
+        let stop = opening.or_else(|| self.outcome_of(call)).filter(|&stop| !is_held && stop > self.now);
         self.play_to(stop.unwrap_or(self.now), is_still);
+        self.record_move(from);
     }
 
     /// The call's result, unless an invariant breaks or its client wins a lock before. A lock is worth a stop, since
@@ -86,16 +101,23 @@ impl Work {
 
     /// The next client's name, if adding it leaves the past as it is. A workload would have it call from the start.
     fn further_client(&self) -> Option<NodeId> {
-        let mut larger = Scenario { until: self.now.at, ..(*self.scenario).clone() };
+        let mut larger = (*self.scenario).clone();
         let client = NodeId::client(larger.workload.clients);
         larger.workload.clients += 1;
+        self.keeps_past(&larger, client).then_some(client)
+    }
 
-        let run = Run::whole(&fitted(larger)).ok()?;
+    /// Whether `larger` has the same events up to the playhead, and its `added` node has sent nothing.
+    fn keeps_past(&self, larger: &Scenario, added: NodeId) -> bool {
+        let Ok(run) = Run::whole(&fitted(Scenario { until: self.now.at, ..larger.clone() })) else {
+            return false;
+        };
+
         let old = self.run.session();
         let new = run.session();
         let is_same = |node| past(old.trace(), node, self.now) == past(new.trace(), node, self.now);
-        let is_silent = new.trace().lane(client)?.messages.is_empty();
-        (is_silent && old.trace().nodes().iter().all(is_same)).then_some(client)
+        let is_silent = new.trace().lane(added).is_some_and(|lane| lane.messages.is_empty());
+        is_silent && old.trace().nodes().iter().all(is_same)
     }
 
     /// The groups of a partition that stands at the playhead, and the index of the one with `server`.

@@ -42,6 +42,7 @@ impl Work {
         self.touched = touch(self, &scenario, &run, back);
         self.traced = false;
         self.left = None;
+        self.moves.clear();
         self.scenario = scenario;
         self.run = run;
     }
@@ -49,6 +50,13 @@ impl Work {
     pub(super) fn act(&mut self, intervention: Intervention) {
         let words = words::intervention(&intervention, &self.scenario, &*self.run.session());
         let is_removal = matches!(intervention, Intervention::Remove(_));
+        let loss = match intervention {
+            Intervention::Now(Action::Drop { message }) | Intervention::At(_, Action::Drop { message }) => {
+                Some(message)
+            }
+            _ => None,
+        };
+
         let (scenario, goal) = self.resolve(intervention);
         if self.edit(scenario) {
             match goal {
@@ -62,6 +70,7 @@ impl Work {
                 None => self.go_to_effect(),
             }
             self.say(words);
+            self.notice = loss.and_then(|message| words::loss(message, &*self.run.session())).map(Into::into);
         }
     }
 

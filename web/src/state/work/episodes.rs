@@ -6,6 +6,8 @@ use std::rc::Rc;
 use lightcone_formats::link::is_quiet;
 use lightcone_sim::order::Key;
 use lightcone_sim::recorded::is_recorded;
+use lightcone_sim::time::Ns;
+use lightcone_sim::trace::Cause;
 
 use crate::state::run::Run;
 use crate::state::words;
@@ -24,7 +26,8 @@ impl Work {
 
     /// Whether the run has outcomes, or waits for the reader to cause one.
     pub fn can_be_story(&self) -> bool {
-        let has_own_view = self.is_lesson || is_recorded(&self.scenario) || self.branches.shown().is_some();
+        let has_own_view =
+            self.lesson.is_some() || is_recorded(&self.scenario) || self.branches.shown().is_some();
         if has_own_view || self.run.nodes().len() > MOST_NODES {
             return false;
         }
@@ -52,14 +55,10 @@ impl Work {
         if self.is_story() { run.story().step(&*session, now) } else { session.trace().step(now) }
     }
 
-    /// The clicker's stops in this run or a longer copy of it. Labs, and runs without outcomes, stop at changes of role
-    /// and clock too.
-    pub fn stops_in(&self, run: &Run) -> Vec<Key> {
-        if self.is_lesson || run.story().is_empty() {
-            run.session().trace().notable()
-        } else {
-            run.story().stops()
-        }
+    /// The outcomes and faults of a run. A run without outcomes has its changes of role and clock instead.
+    pub fn stops(&self) -> Vec<Key> {
+        let run = &self.run;
+        if run.story().is_empty() { run.session().trace().notable() } else { run.story().stops() }
     }
 
     /// The steps after the playhead, as far as the run is computed.
@@ -78,7 +77,7 @@ impl Work {
 
     /// Describes a moment. In the story, its outcome comes first. A stall has no event, so both views name it.
     pub fn sentence_at(&self, at: Key) -> String {
-        if let Some(sentence) = self.story_at(at) {
+        if let Some(sentence) = self.scene_caption(at) {
             return sentence.to_owned();
         }
 
@@ -93,8 +92,14 @@ impl Work {
         let may_be_stall =
             last.is_some_and(|(_, key)| key != at) && (is_story || self.run.events() < MANY_EVENTS);
         let stall = if may_be_stall { outcome(at, None) } else { None };
+        let start = || {
+            let (id, key) = last.filter(|&(_, key)| is_story && key.at == Ns::ZERO)?;
+            let is_idle_boot = trace.event(id)?.cause == Cause::Start && trace.sends(id).is_empty();
+            is_idle_boot.then(|| format!("{}: The run begins.", words::moment(trace, key.at)))
+        };
         stall
             .or_else(|| last.filter(|_| is_story).and_then(|(id, key)| outcome(key, Some(id))))
+            .or_else(start)
             .unwrap_or_else(|| words::happened(&*session, &self.scenario, at))
     }
 }

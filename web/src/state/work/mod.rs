@@ -3,13 +3,14 @@
 //! Stepping and playing move the playhead. A user's intervention becomes a script entry at a time resolved here, and
 //! the run is recomputed. An edit that makes the scenario invalid is rejected.
 
+mod beats;
 pub mod branches;
 mod clients;
 pub mod computing;
 mod edits;
 mod episodes;
+mod lesson;
 mod steps;
-mod story;
 mod travel;
 mod trials;
 
@@ -22,7 +23,7 @@ use lightcone_sim::scenario::{Action, Entry, Scenario};
 use lightcone_sim::time::Ns;
 use yew::{AttrValue, Reducible};
 
-pub use self::story::{Scene, Story};
+pub use self::lesson::{Lesson, Scene};
 use crate::base::dom;
 use crate::state::opening::Opening;
 use crate::state::run::{Run, fitted};
@@ -47,14 +48,15 @@ pub struct Work {
     pub quiz: bool,
     /// Temporarily hides events after the playhead.
     pub is_veiled: bool,
-    /// Whether a lesson is open. A lesson starts with the future hidden, and playback does not extend its run.
-    pub is_lesson: bool,
-    /// The open lesson's story, once it has loaded.
-    story: Option<Rc<Story>>,
+    lesson: Option<Rc<Lesson>>,
+    /// The presses of *Next* since the last edit, for *Back* to undo.
+    moves: Vec<beats::Move>,
     /// A copy of `Look::wants_story`, because steps and playback depend on the view.
     pub wants_story: bool,
     /// Describes the last action, for screen readers.
     pub announcement: Announcement,
+    /// A sentence that replaces the caption until the playhead moves or the run changes.
+    pub notice: Option<AttrValue>,
     /// The error to display.
     pub trouble: Option<Announcement>,
     /// The title of a protocol that is downloading for another document.
@@ -168,7 +170,7 @@ pub enum WorkAction {
     Replace(Box<Work>),
     Step,
     StepBack,
-    /// Goes to the next (`true`) or previous highlight. The story plays to the next one.
+    /// Goes to the next (`true`) or previous beat. The story plays to the next one.
     Highlight(bool),
     ToStart,
     ToEnd,
@@ -183,7 +185,7 @@ pub enum WorkAction {
     Advance(usize),
     WantStory(bool),
     Do(Intervention),
-    /// Has a spare client make a call, and plays to its outcome.
+    /// Has a spare client make a call. The story plays to the call's first beat, and other views to its outcome.
     Call {
         op: String,
         server: NodeId,
@@ -224,9 +226,8 @@ pub enum WorkAction {
     Reveal,
     /// Sets `is_veiled`.
     Veil(bool),
-    /// Starts or ends a lesson.
-    Teach(bool),
-    SetStory(Rc<Story>),
+    /// Starts a lesson, which hides the future, or ends it.
+    Teach(Option<Rc<Lesson>>),
     /// Starts or ends a presentation, which hides the future from the audience.
     Present(bool),
     /// Displays an error.
@@ -264,8 +265,9 @@ impl Work {
             stop: None,
             quiz,
             is_veiled: false,
-            is_lesson: false,
-            story: None,
+            lesson: None,
+            moves: Vec::new(),
+            notice: None,
             wants_story: false,
             announcement: Announcement::default(),
             trouble: None,
@@ -285,7 +287,14 @@ impl Work {
 
     /// Returns a copy without the fields that a step changes, for subscribers that ignore steps.
     pub fn without_playhead(&self) -> Work {
-        Work { now: Key::START, gone: 0, announcement: Announcement::default(), ..self.clone() }
+        Work {
+            now: Key::START,
+            gone: 0,
+            moves: Vec::new(),
+            notice: None,
+            announcement: Announcement::default(),
+            ..self.clone()
+        }
     }
 
     /// Whether events after the playhead are hidden.
@@ -327,6 +336,11 @@ impl Work {
         self.trouble = Some(before.then(text));
     }
 
+    fn notify(&mut self, text: &'static str) {
+        self.notice = Some(text.into());
+        self.say(text);
+    }
+
     fn say(&mut self, text: impl Into<AttrValue>) {
         self.announcement = self.announcement.then(text);
     }
@@ -346,18 +360,19 @@ impl Reducible for Work {
             (None, _) => self,
         };
         let mut work = (*base).clone();
+        let old_notice = work.notice.take();
         work.is_dragged = matches!(action, WorkAction::Drag(_));
         match action {
             WorkAction::Continue | WorkAction::Cancel | WorkAction::WantStory(_) => {}
             WorkAction::GoOn => work.resume(),
             WorkAction::Replace(other) => {
-                let Work { is_veiled, is_lesson, story, .. } = work;
-                return Rc::new(Work { is_veiled, is_lesson, story, ..*other });
+                let Work { is_veiled, lesson, .. } = work;
+                return Rc::new(Work { is_veiled, lesson, moves: Vec::new(), notice: None, ..*other });
             }
             WorkAction::Step => work.step(),
             WorkAction::StepBack => work.step_back(),
-            WorkAction::Highlight(true) => work.next_highlight(),
-            WorkAction::Highlight(false) => work.previous_highlight(),
+            WorkAction::Highlight(true) => work.next_beat(),
+            WorkAction::Highlight(false) => work.previous_beat(),
             WorkAction::ToStart => {
                 work.playing = false;
                 work.now = Key::START;
@@ -429,9 +444,11 @@ impl Reducible for Work {
                 work.is_veiled = on;
                 work.say(if on { "Future events are hidden." } else { "Future events are shown." });
             }
-            WorkAction::Teach(on) => (work.is_lesson, work.is_veiled, work.story) = (on, on, None),
-            WorkAction::SetStory(story) => work.story = Some(story).filter(|_| work.is_lesson),
-            WorkAction::Present(on) => work.is_veiled = on || work.is_lesson,
+            WorkAction::Teach(lesson) => {
+                work.is_veiled = lesson.is_some();
+                work.lesson = lesson;
+            }
+            WorkAction::Present(on) => work.is_veiled = on || work.lesson.is_some(),
             WorkAction::Complain(text) => work.complain(text),
             WorkAction::Await(title) => work.awaited = Some(title),
             WorkAction::Miss(title, opening) => {
@@ -448,9 +465,7 @@ impl Reducible for Work {
             WorkAction::Forget => work.left = None,
         }
         let has_changed = work.now != base.now || !work.run.is_of(&base.run);
-        work.trouble.take_if(|trouble| {
-            has_changed && [steps::LAST_HIGHLIGHT, steps::ONLY_ROUTINE].contains(&trouble.text.as_str())
-        });
+        work.notice = work.notice.or(old_notice.filter(|_| !has_changed));
         work.stop = work.stop.filter(|_| work.playing);
         work.settled(&base)
     }

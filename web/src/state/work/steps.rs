@@ -18,15 +18,7 @@ const MORE: Ns = Ns::s(5);
 /// The maximum time that a step looks ahead for the next event.
 const FAR: Ns = Ns::s(60);
 
-/// The time that a press plays on after a story's last outcome. Futile retries may go on for ever.
-const AFTERMATH: Ns = Ns::ms(500);
-
-fn first_after(moments: Vec<Key>, now: Key) -> Option<Key> {
-    moments.into_iter().find(|&moment| moment > now)
-}
-
-pub(super) const LAST_HIGHLIGHT: &str = "This was the last highlight: nothing notable happens after it.";
-pub(super) const ONLY_ROUTINE: &str = "Only routine messages follow. Change the run, or open All messages.";
+const ONLY_ROUTINE: &str = "Only routine messages follow. Change the run, or open All messages.";
 const ENDS: &str = "The run ends here. Press Play to extend it.";
 
 impl Work {
@@ -66,7 +58,7 @@ impl Work {
         while self.run.is_done() && self.run.wanted() < far {
             // Heartbeats never end, so a story gives up sooner.
             if self.last_moment().is_some_and(|last| last > self.now.at + MORE) {
-                return self.complain(ONLY_ROUTINE);
+                return self.notify(ONLY_ROUTINE);
             }
             if !self.reach(self.run.wanted() + MORE) {
                 break;
@@ -75,67 +67,17 @@ impl Work {
                 return self.arrive(next);
             }
         }
-        self.say("Nothing more happens by itself.");
-    }
-
-    /// Goes to the next highlight, or else to the last event. The story plays there, and a second press jumps. Takes a
-    /// single step instead if all messages are held, or if the run has no highlight, like most logs.
-    pub(super) fn next_highlight(&mut self) {
-        if let Some(stop) = self.stop.filter(|_| self.is_story()) {
-            return self.finish_at(stop);
-        }
-        let highlights = self.highlights();
-        if highlights.is_empty() || gesture::holds_all(&*self.run.session(), self.now) {
-            return self.step();
-        }
-
-        self.playing = false;
-        let later = || self.beyond(|run| first_after(self.stops_in(run), self.now));
-        let next = first_after(highlights, self.now).or_else(|| {
-            if self.is_story() {
-                later().or_else(|| {
-                    self.steps_ahead().take_while(|step| step.at <= self.now.at + AFTERMATH).last()
-                })
-            } else {
-                self.last_moment().map(Key::end_of).filter(|last| last.at > self.now.at).or_else(later)
-            }
-        });
-        match next {
-            Some(next) => {
-                self.reach(next.at);
-                if self.is_story() { self.play_to(next, false) } else { self.arrive(next) }
-            }
-            None if !self.run.is_done() => self.step_past_end(),
-            None => self.complain(LAST_HIGHLIGHT),
-        }
+        self.notify("Nothing more happens by itself.");
     }
 
     /// Applies `find` to a slightly longer copy of the run, without extending the run itself.
-    fn beyond(&self, find: impl FnOnce(&Run) -> Option<Key>) -> Option<Key> {
-        if is_recorded(&self.scenario) || self.is_lesson || !self.run.is_done() {
+    pub(super) fn beyond(&self, find: impl FnOnce(&Run) -> Option<Key>) -> Option<Key> {
+        if is_recorded(&self.scenario) || !self.run.is_done() {
             return None;
         }
         let until = self.scenario.until.max(self.now.at) + MORE;
         let longer = Run::start(&Scenario { until, ..(*self.scenario).clone() }).ok()?;
         find(&longer)
-    }
-
-    pub(super) fn previous_highlight(&mut self) {
-        let highlights = self.highlights();
-        if highlights.is_empty() {
-            return self.step_back();
-        }
-        self.playing = false;
-
-        // Right after a highlight's event the picture is the same, so go further back. A stall has no event.
-        let before = self.run.session().trace().step_back(self.now);
-        let is_on_highlight = highlights.contains(&self.now);
-        let is_earlier = |&stop: &Key| if is_on_highlight { stop < self.now } else { Some(stop) <= before };
-        match highlights.into_iter().rfind(is_earlier) {
-            Some(now) => self.arrive(now),
-            None if self.is_story() => self.now = self.now.min(Key::end_of(Ns::ZERO)),
-            None => self.now = Key::START,
-        }
     }
 
     /// While all messages are held, returns the intervention that triggers the first deliverable message or timer.
@@ -155,7 +97,7 @@ impl Work {
         })
     }
 
-    fn arrive(&mut self, now: Key) {
+    pub(super) fn arrive(&mut self, now: Key) {
         let before = self.now;
         self.now = now;
         let description = self.sentence_at(now);
@@ -182,7 +124,7 @@ impl Work {
     }
 
     /// The moment of the last event, if the run has been computed to its end.
-    fn last_moment(&self) -> Option<Ns> {
+    pub(super) fn last_moment(&self) -> Option<Ns> {
         let session = self.run.session();
         let trace = session.trace();
         let last = trace.last_event(Key::end_of(self.scenario.until)).and_then(|id| trace.event(id));
@@ -213,7 +155,7 @@ impl Work {
             self.playing = false;
             match self.standstill() {
                 None if self.is_story() && self.run.session().trace().step(self.now).is_some() => {
-                    self.complain(ONLY_ROUTINE)
+                    self.notify(ONLY_ROUTINE)
                 }
                 reason => self.say(reason.unwrap_or("Nothing more happens by itself.")),
             }
@@ -279,7 +221,7 @@ impl Work {
         }
     }
 
-    fn finish_at(&mut self, stop: Key) {
+    pub(super) fn finish_at(&mut self, stop: Key) {
         self.playing = false;
         self.arrive(stop);
     }

@@ -68,7 +68,7 @@ pub fn Link(props: &ShareProps) -> Html {
 /// run as a link.
 fn item(props: &ShareProps, document: &Document, fragment: &str) -> Item {
     let scenario = &document.scenario;
-    match props.look.lesson.clone().filter(|_| props.work.story().is_some()) {
+    match props.look.lesson.clone().filter(|_| !props.work.scenes().is_empty()) {
         Some(name) => Item::Lesson(name),
         None => Item::of_sketch(scenario).unwrap_or_else(|| Item::Run {
             fragment: fragment.to_owned(),

@@ -78,11 +78,11 @@ pub fn Slides(props: &ShareProps) -> Html {
     let pace = use_state_eq(|| Pace::Highlights);
     // An improvised run ends at the playhead. A prepared one still has script entries ahead.
     let is_whole = use_state_eq(|| {
-        let has_begun = work.stops_in(&work.run).first().is_some_and(|&first| first <= work.now);
+        let has_begun = work.stops().first().is_some_and(|&first| first <= work.now);
         trace.is_sketch() || !has_begun || work.scenario.script.iter().any(|entry| entry.at > work.now.at)
     });
     let has_rule = use_state_eq(|| crate::sandbox::rule::is_shown() && !work.is_story());
-    if let Some(name) = props.look.lesson.clone().filter(|_| work.story().is_some()) {
+    if let Some(name) = props.look.lesson.clone().filter(|_| !work.scenes().is_empty()) {
         return html! { <SaveSlides title={Item::Lesson(name.clone()).label()} source={Source::Lesson(name)} /> };
     }
     if work.run.events() > MAX_EVENTS {

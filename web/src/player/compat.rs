@@ -1,5 +1,7 @@
-//! Stops within one run: a first moment, and each event or each stop of the story after it. They follow the
-//! reader's edits.
+//! The numbered steps of an embedded run: a first moment, and each event or each stop of the story after it. They
+//! follow the reader's edits.
+//!
+//! Other people's slides name these steps by number, so both ways of counting are fixed, and neither counts beats.
 
 use std::cell::RefCell;
 use std::rc::Rc;

@@ -1,0 +1,98 @@
+//! The beats of a run: the moments at which *Next* stops.
+//!
+//! A scripted call goes by *phases*, so that a fault can come between them. A phase is the set of steps that are the
+//! same number of messages away from the call.
+
+use std::iter::successors;
+
+use super::Story;
+use crate::ids::{EventId, MsgId, OpId, OpSource};
+use crate::order::Key;
+use crate::trace::{Cause, EventKind, OpRecord, Trace};
+
+/// A call is followed over this many messages in a row. A token may circle for ever.
+const MOST_HOPS: usize = 12;
+
+impl Story {
+    /// The [stops](Story::stops) and the phases of scripted calls, in order. Links that change at one instant share a
+    /// beat. Beats may differ between releases, so anything that is saved must count stops instead.
+    pub fn beats(&self, trace: &Trace) -> Vec<Key> {
+        let is_of_links =
+            |id| trace.event(id).is_some_and(|event| matches!(event.kind, EventKind::Cut | EventKind::Heal));
+        let changes: Vec<Key> =
+            self.faults.iter().filter(|&&(_, id)| is_of_links(id)).map(|&(at, _)| at).collect();
+        let is_superseded = |at: Key| {
+            let next = changes.binary_search(&at).ok().and_then(|place| changes.get(place + 1));
+            next.is_some_and(|next| next.instant() == at.instant()) && self.outcomes_at(at).is_empty()
+        };
+
+        let mut beats = self.stops();
+        beats.retain(|&at| !is_superseded(at));
+        for call in trace.ops().filter(|call| matches!(call.id.source, OpSource::Entry(_))) {
+            beats.extend(self.phases(trace, call));
+        }
+
+        beats.sort();
+        beats.dedup();
+        beats
+    }
+
+    /// The first beat of a call: its server has sent its first messages, or its client has asked several servers.
+    /// `None` if its only request never arrives.
+    pub fn opening_of(&self, trace: &Trace, call: OpId) -> Option<Key> {
+        self.phases(trace, trace.ops().find(|it| it.id == call)?).first().copied()
+    }
+
+    /// The ends of a call's phases, in order.
+    fn phases(&self, trace: &Trace, call: &OpRecord) -> Vec<Key> {
+        let invoked = EventId { node: call.id.client, index: call.invoked };
+        let phases = successors(Some(vec![invoked]), |steps| {
+            let next = steps.iter().flat_map(|&step| handlers(trace, step));
+            Some(next.filter(|&step| self.are_of_one_wave(invoked, step)).collect())
+        });
+        let has_one_request = trace.sends(invoked).len() <= 1;
+
+        let mut ends = Vec::new();
+        for steps in phases.skip(usize::from(has_one_request)).take(MOST_HOPS) {
+            if let Some(end) = self.end_of_phase(trace, &steps) {
+                // A quorum has overtaken the straggler that would end an earlier phase.
+                ends.retain(|&earlier| earlier < end);
+                ends.push(end);
+            }
+        }
+        ends
+    }
+
+    /// The phase's last outcome, or else its last step that does more than take note of a reply.
+    fn end_of_phase(&self, trace: &Trace, steps: &[EventId]) -> Option<Key> {
+        let key = |&step: &EventId| Some(trace.event(step)?.key);
+        let outcome = steps.iter().filter_map(key).filter(|&at| !self.outcomes_at(at).is_empty()).max();
+        let is_news = |&&step: &&EventId| !trace.sends(step).is_empty() || !handles_reply(trace, step);
+        outcome.or_else(|| steps.iter().filter(is_news).filter_map(key).max())
+    }
+}
+
+/// The events that handle the messages of `step`. On a slow disk, a handler goes on in further events.
+fn handlers(trace: &Trace, step: EventId) -> impl Iterator<Item = EventId> {
+    let arrivals = trace.sends(step).filter_map(move |seq| {
+        let id = MsgId::new(step.node, seq);
+        let message = trace.message(id).filter(|message| message.fate.event > 0)?;
+        let arrival = EventId { node: message.to, index: message.fate.event };
+        (trace.event(arrival)?.cause == Cause::Message(id)).then_some(arrival)
+    });
+    arrivals.flat_map(|arrival| successors(Some(arrival), |&event| end_of_write(trace, event)))
+}
+
+fn end_of_write(trace: &Trace, start: EventId) -> Option<EventId> {
+    let lane = trace.lane(start.node).filter(|_| trace.begins_write(start))?;
+    let mut later = (start.index + 1..).zip(lane.events.get(start.index as usize..)?);
+    let (index, _) = later.find(|(_, event)| matches!(event.cause, Cause::Write(_)))?;
+    Some(EventId { index, ..start }).filter(|&end| trace.cause(end) == Some(start))
+}
+
+/// Whether the step's message answers one from the step's own node.
+fn handles_reply(trace: &Trace, step: EventId) -> bool {
+    let causes = successors(Some(step), |&event| trace.cause(event));
+    let mut messages = causes.filter_map(|event| trace.received_at(event).next());
+    messages.nth(1).is_some_and(|request| request.node == step.node)
+}
