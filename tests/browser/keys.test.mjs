@@ -116,8 +116,11 @@ test("a clicker steps forth and back, and its other buttons do no harm", async (
   const { page } = await raft(t);
   const step = async (where) => {
     const { event } = await playhead(page);
-    await press(page, "PageDown", "PageDown", "PageUp");
-    assert.equal((await playhead(page)).event, event + 1, where);
+    await press(page, "PageDown");
+    const { event: next } = await playhead(page);
+    assert.ok(next > event, where);
+    await press(page, "PageDown", "PageUp");
+    assert.equal((await playhead(page)).event, next, where);
   };
   await step("at once");
   await page.locator(".scroll").focus();

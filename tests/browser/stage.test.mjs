@@ -7,7 +7,6 @@ import { choose, firstScreen, openExample, openProtocol, painted, playhead, pres
 import { open } from "./harness.mjs";
 
 const NEXT = "Next highlight";
-const BACK = "Back to the previous highlight";
 
 /**
  * Opens the page on a projector, and returns gestures that count their clicks.
@@ -39,18 +38,18 @@ async function stage(t, url, options = {}) {
     await page.locator(`.head-name[data-target="lane ${node}"]`).first().click().then(rest);
   };
   const sentence = () => page.locator(".last-event").innerText();
-  /** @type {(words: RegExp, name?: string) => Promise<void>} */
-  const goTo = async (words, name = NEXT) => {
+  /** @type {(words: RegExp, most?: number) => Promise<void>} */
+  const goTo = async (words, most = 5) => {
     const seen = [];
     while (!words.test(await sentence())) {
-      assert.ok(seen.push(await sentence()) <= 5, seen.join("\n"));
-      await click(name);
+      assert.ok(seen.push(await sentence()) <= most, seen.join("\n"));
+      await click(NEXT);
     }
   };
   return { page, shot, button, click, at, sentence, goTo, clicks: () => clicks };
 }
 
-test("from the welcome, Raft's old leader deletes its entry within 14 clicks", async (t) => {
+test("from the welcome, Raft's old leader deletes its entry within 14 clicks, and 5 for the phases of the writes", async (t) => {
   const { page, shot, button, click, at, sentence, goTo, clicks } = await stage(t, "");
   await page.getByRole("link", { name: "Open the sandbox" }).click();
   await page.getByText("Press Write and click a server").waitFor();
@@ -60,24 +59,27 @@ test("from the welcome, Raft's old leader deletes its entry within 14 clicks", a
   const rows = await page.locator(".transport-row .button:visible").evaluateAll((all) => all.map((one) => one.getBoundingClientRect().y));
   assert.ok(Math.max(...rows) - Math.min(...rows) < 10, "all buttons share a row");
   await at("Write", "C");
+  assert.match(await sentence(), /C got “write x=1”/);
+  await goTo(/cannot commit/, 2);
   await goTo(/[BDE] wins/);
   await at("Write", (await sentence()).match(/([BDE]) wins/)[1]);
+  await goTo(/put x 2 → ok/, 3);
   await click("Heal");
   await goTo(/\bC\b[^.]* deletes/);
   await shot("stage-raft");
 
-  assert.ok(1 + clicks() <= 14, `${1 + clicks()} clicks`);
+  assert.ok(1 + clicks() <= 14 + 5, `${1 + clicks()} clicks`);
   assert.equal(await button("Heal").count(), 0);
   assert.match((await script(page)).join("; "), /^Partition A C c1 \| B D E c2; c1: put x 1 at C; c2: put x 2 at .; All links heal$/);
 });
 
 test("a protocol opens ready for calls, and leads to its lab and to the runs of its labs", async (t) => {
-  const { page, at, sentence } = await stage(t, "#spanner?quiet");
+  const { page, at, sentence, goTo } = await stage(t, "#spanner?quiet");
   assert.match(await sentence(), /^Commits transactions .*\. Press Write and click a server\.$/);
   const lab = page.getByRole("link", { name: "Open its lab" });
   assert.match(await lab.getAttribute("href"), /labs\/#txn\/spanner$/);
   await at("Write", "A");
-  assert.match(await sentence(), /has committed/);
+  await goTo(/has committed/, 20);
   assert.equal(await lab.count(), 0);
 
   await openProtocol(page, "raft");
@@ -126,7 +128,7 @@ test("a Paxos duel of twelve deliveries stays in sight", async (t) => {
 test("two-phase commit blocks without its coordinator, and Remove leaves the playhead", async (t) => {
   const { page, shot, click, at, goTo } = await stage(t, "#2pc?quiet");
   await at("Transact", "A");
-  await goTo(/votes yes/, BACK);
+  await goTo(/votes yes/);
   await at("Crash", "A");
   await goTo(/blocked/);
   await shot("stage-2pc");
@@ -143,6 +145,7 @@ test("two-phase commit blocks without its coordinator, and Remove leaves the pla
 test("an offset leaves a lease alone and the page says why; a slow clock breaks it", async (t) => {
   const { page, shot, click, at, goTo } = await stage(t, "#lease?quiet");
   await at("Write", "A");
+  await goTo(/c1 may write/, 1);
   await click("Skew a clock…", "−0.5 s");
   await page.getByText("No effect: c1 does not read its wall clock").waitFor();
   await shot("stage-skew");

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { deflateRawSync } from "node:zlib";
 
-import { choose, drop, firstScreen, painted, playhead, press, script, sharing, telling, trouble, until } from "./hands.mjs";
+import { choose, drop, firstScreen, painted, playhead, press, script, sharing, telling, until } from "./hands.mjs";
 import { detail, open } from "./harness.mjs";
 
 /** @typedef {import("playwright-core").Page} Page */
@@ -72,7 +72,7 @@ test("a scenario file opens as a story, and Next plays it into one view", async 
   await seesStory(page);
 
   const sentences = [];
-  while (!/C steps down/.test(sentences.at(-1)) && sentences.length < 9) {
+  while (!/C steps down/.test(sentences.at(-1)) && sentences.length < 14) {
     await telling(page, () => button(page, "Next highlight").click());
     sentences.push(await page.locator(".last-event").textContent());
   }
@@ -98,11 +98,23 @@ detail("a step passes over heartbeats, and says when nothing else follows", asyn
   assert.equal((await playhead(page)).clock, "1.400 s");
   assert.ok((await playhead(page)).event > before.event + 7);
 
-  const banner = page.locator(".banner.trouble");
-  await until(() => page.keyboard.press("ArrowRight").then(() => banner.isVisible()), "the end of the news");
-  assert.match(await trouble(page), /Only routine messages follow/);
+  const notice = page.locator(".last-event", { hasText: "Only routine messages follow" });
+  await until(() => page.keyboard.press("ArrowRight").then(() => notice.isVisible()), "the end of the news");
+  assert.ok(await page.locator(".banner.trouble").isHidden());
   await press(page, "ArrowLeft");
-  await banner.waitFor({ state: "hidden" });
+  await notice.waitFor({ state: "hidden" });
+});
+
+detail("the slider is divided at the outcomes so far, and names them", async (t) => {
+  const page = await visit(t, link(1000));
+  const slider = page.locator(".scrubber");
+  assert.equal((await slider.getAttribute("style")).match(/--ground/g).length, 3);
+
+  const { width } = await slider.boundingBox();
+  for (const [ms, heading] of [[100, /^C wins term 1/], [400, /^C cannot commit/], [1100, /^$/]]) {
+    await slider.hover({ position: { x: (width * ms) / 1520, y: 8 } });
+    assert.match(await slider.getAttribute("title"), heading);
+  }
 });
 
 detail("a folded column unfolds, and folds again", async (t) => {
