@@ -145,7 +145,7 @@ test("two-phase commit blocks without its coordinator, and Remove leaves the pla
 test("an offset leaves a lease alone and the page says why; a slow clock breaks it", async (t) => {
   const { page, shot, click, at, goTo } = await stage(t, "#lease?quiet");
   await at("Write", "A");
-  await goTo(/c1 may write/, 1);
+  await goTo(/c1 writes on lease 1/, 1);
   await click("Skew a clock…", "−0.5 s");
   await page.getByText("No effect: c1 does not read its wall clock").waitFor();
   await shot("stage-skew");
