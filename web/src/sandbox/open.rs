@@ -187,6 +187,7 @@ impl Actions {
     pub(crate) fn load(&self, opening: Opening, number: u32, then: Callback<(Work, Look)>) {
         let what = match &opening {
             Opening::Document(_) | Opening::Compared(..) => "This",
+            Opening::Protocol(_) => "This protocol",
             Opening::Link(_) => "This link",
             Opening::File(_) | Opening::Unreadable(_) => "This file",
         };

@@ -68,6 +68,9 @@ fn sweep_every_protocol_is_quiet_until_a_button_calls_or_traffic_begins() {
     for entry in sample(lightcone_protocols::all()) {
         let address = format!("{}?quiet", entry.name);
         assert_eq!(link::fragment(&link::from_link(&address).expect("a link")), address);
+        let from_menu = link::fragment(&link::from_link(&entry.menu_link()).expect("a link"));
+        assert_eq!(from_menu.replace("%22", "\""), entry.menu_link());
+
         let quiet = open(&address, 200);
         assert!(calls(&quiet).is_empty() && quiet.scenario.script.is_empty(), "{address}");
 
@@ -88,7 +91,8 @@ fn sweep_every_protocol_is_quiet_until_a_button_calls_or_traffic_begins() {
 
 /// Opens a protocol as the list of protocols does.
 fn start(name: &str) -> (Rc<Work>, Look) {
-    let document = link::from_link(&format!("{name}?quiet")).expect("a link");
+    let entry = lightcone_protocols::find(name).expect("a protocol");
+    let document = link::from_link(&entry.menu_link()).expect("a link");
     let (work, look) = ready(1, &document).expect("it runs");
     (Rc::new(work), look)
 }
