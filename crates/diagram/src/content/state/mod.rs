@@ -65,13 +65,14 @@ pub fn state_names(session: &dyn Session) -> StateNames {
 }
 
 /// Merges the nodes' picture lists into one order. A picture ranks by its highest index in any list, since pictures
-/// before it may be temporarily absent. Ties go to the picture that more nodes have.
+/// before it may be temporarily absent. Ties go to the picture that more nodes have, and then to a table.
 #[derive(Default)]
 pub(crate) struct Ranking(Vec<Rank>);
 
 struct Rank {
     name: &'static str,
     is_clients: bool,
+    is_table: bool,
     place: usize,
     nodes: Set<NodeId>,
 }
@@ -80,20 +81,27 @@ impl Ranking {
     /// Adds a node's pictures. Servers must be added before clients.
     pub fn add(&mut self, node: NodeId, pictures: &[Picture]) {
         let is_clients = node.is_client();
-        for (place, &Picture { name, .. }) in pictures.iter().enumerate() {
+        for (place, &Picture { name, ref form, .. }) in pictures.iter().enumerate() {
+            let is_table = matches!(form, Form::Table { .. });
             match self.0.iter_mut().find(|rank| rank.name == name) {
                 Some(rank) if rank.is_clients == is_clients => {
                     rank.place = rank.place.max(place);
                     rank.nodes.insert(node);
                 }
                 Some(_) => {}
-                None => self.0.push(Rank { name, is_clients, place, nodes: [node].into_iter().collect() }),
+                None => self.0.push(Rank {
+                    name,
+                    is_clients,
+                    is_table,
+                    place,
+                    nodes: [node].into_iter().collect(),
+                }),
             }
         }
     }
 
     pub fn names(mut self) -> Vec<&'static str> {
-        self.0.sort_by_key(|rank| (rank.is_clients, rank.place, Reverse(rank.nodes.len())));
+        self.0.sort_by_key(|rank| (rank.is_clients, rank.place, Reverse(rank.nodes.len()), !rank.is_table));
         self.0.into_iter().map(|rank| rank.name).collect()
     }
 }

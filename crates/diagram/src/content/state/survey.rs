@@ -45,6 +45,8 @@ pub(crate) struct Subject {
     /// Whether the name refers to a field of the node view rather than a picture.
     pub is_field: bool,
     pub is_count: bool,
+    /// The sampled nodes that had the picture.
+    pub holders: Set<NodeId>,
     /// The samples inside the time span.
     pub within: Vec<Cell>,
     /// The samples outside the time span.
@@ -146,6 +148,7 @@ impl Survey {
                 let Some(picture) = own.iter().find(|picture| picture.name == name) else { continue };
                 let cells = if is_within { &mut subject.within } else { &mut subject.beyond };
                 cells.push(cell(session, (node, after(trace, node, count)), picture, Some(picture)));
+                subject.holders.insert(node);
                 survey.blank.remove(&node);
             }
             subject.within.dedup();

@@ -4,7 +4,7 @@ use crate::base::text::{bold_width, width};
 use crate::base::view::{Flow, View};
 use crate::content::state::survey::{Subject, Survey};
 use crate::layout::tail::APART;
-use crate::layout::tail::cells::{GAP, needs};
+use crate::layout::tail::cells::{GAP, LINE, needs};
 
 /// The width that is enough to show a useful part of a wide picture.
 const USEFUL: f64 = 11.0;
@@ -62,6 +62,32 @@ pub(crate) fn divide(survey: &Survey, view: &View, (room, height): (f64, f64)) -
         x += column.width + APART;
     }
     all
+}
+
+/// A line for a picture that got no column.
+pub(super) struct Inset {
+    /// An index into the survey's subjects.
+    pub subject: usize,
+    pub width: f64,
+    /// The height that the column gives up.
+    pub height: f64,
+}
+
+/// Finds a line for the second picture if only the first has a column: in rows that lack the first, or else below it.
+/// A protocol with a legend arranges its rows itself.
+pub(super) fn inset(survey: &Survey, columns: &[Column], (room, height): (f64, f64)) -> Option<Inset> {
+    let ([_], [first, second]) = (columns, &survey.subjects[..]) else { return None };
+    // A log needs a column's indices.
+    if survey.is_declared || second.within.iter().any(|cell| cell.log_length() > 0) {
+        return None;
+    }
+
+    let name = width(second.name, 1.0) + GAP;
+    let (least, whole) = needs(second, LINE.0);
+    let shares_rows = second.holders.iter().any(|node| first.holders.contains(node));
+    let taken = if shares_rows { LINE.0 } else { 0.0 };
+    let fits = name + least <= room && height - taken >= LINE.0;
+    fits.then_some(Inset { subject: 1, width: (name + whole).min(room), height: taken })
 }
 
 /// The widths of a node's progress with its name: as a fraction such as `votes 1/5`, and as dots.

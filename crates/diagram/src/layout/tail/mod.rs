@@ -27,7 +27,7 @@ use crate::content::state::survey::Survey;
 use crate::layout::Layout;
 use crate::layout::story::states::States;
 use crate::layout::tail::cells::{LINE, height_of, length, wanted};
-use crate::layout::tail::columns::{Column, divide, progress_widths};
+use crate::layout::tail::columns::{Column, divide, inset, progress_widths};
 
 /// A node's pictures after each of its events.
 type PicturesByEvent = Map<(NodeId, u32), Rc<Vec<Picture>>>;
@@ -62,6 +62,8 @@ pub(crate) struct Tail {
     /// The offset of a node's progress within its row: below the columns, or after them if the row is too low.
     pub progress: (f64, f64),
     pub hides_progress: bool,
+    /// The index of a subject that has no column, and stands in each row after its name.
+    pub inset: Option<usize>,
     /// The note that names the pictures without a column, and the position of its left end.
     pub note: Option<(String, (f64, f64))>,
     pub rows: Vec<Row>,
@@ -179,14 +181,22 @@ impl Tail {
         let text = layout.view.text_px;
         let pictured = layout.single_lanes().filter(|node| !self.survey.blank.contains(node));
         let gap = pictured.map(|node| layout.lanes.gap_of(node)).fold(layout.lanes.gap, f64::min);
-        let height = (gap / text - 0.3).min(8.0);
+        let mut height = (gap / text - 0.3).min(8.0);
         let room = layout.tail_room() - 2.0 * EDGE;
         // A story shows the counts at its outcomes, so they take no width from the columns.
         self.hides_progress = layout.told.is_some() && height < LINE.0 + LINE.1;
         let wide = self.divide(session, &layout.view, (room, height));
         let calls =
             self.survey.calls.iter().map(|(_, call)| wanted(&call.pieces, height)).fold(0.0, f64::max);
-        let wide = wide.max(calls.min(room));
+        let mut wide = wide.max(calls.min(room));
+        if layout.view.has_auto_state()
+            && let Some(inset) = inset(&self.survey, &self.columns, (room, height))
+        {
+            self.inset = Some(inset.subject);
+            wide = wide.max(inset.width);
+            height -= inset.height;
+        }
+
         let note = no_room_for(&self.folded(), wide + EDGE / 2.0);
         self.room = (note.as_ref().map_or(wide, |note| wide.max(width(note, 1.0) - EDGE / 2.0)), height);
         self.note = note.map(|note| (note, (EDGE, layout.lanes.size / text - 0.8)));
@@ -276,6 +286,7 @@ impl Tail {
     fn collapse(&mut self, layout: &Layout) {
         let text = layout.view.text_px;
         self.columns.clear();
+        self.inset = None;
         self.rows.clear();
         self.more.clear();
         self.size = (STRIP * text).ceil();
@@ -295,10 +306,10 @@ impl Tail {
         end.max(self.progress.0 + dots.min(room - self.progress.0).max(fraction))
     }
 
-    /// The names of the pictures that got no column.
+    /// The names of the pictures that got no place.
     pub fn folded(&self) -> Vec<&'static str> {
         let subjects = if self.hides_progress { &self.survey.subjects } else { self.survey.columns() };
-        let subjects = subjects.iter().enumerate();
+        let subjects = subjects.iter().enumerate().filter(|&(place, _)| self.inset != Some(place));
         let folded = subjects.filter(|(place, _)| self.columns.iter().all(|column| column.subject != *place));
         folded.map(|(_, subject)| subject.name).collect()
     }

@@ -60,6 +60,7 @@ impl Layout {
         for column in &tail.columns {
             self.column_of_state(&mut signs, (session, now), column, &mut rows);
         }
+        rows.iter().for_each(|row| self.inset(&mut signs, row));
         rows.iter().for_each(|row| self.name_and_call(&mut signs, session, row));
         rows.iter()
             .filter(|_| !tail.hides_progress)
@@ -193,8 +194,22 @@ impl Layout {
         let before = self.before_episode(now).filter(|_| survey.progress > 0);
         let lost = before.and_then(|before| deleted(session, row.node, before, now));
         let Some((name, cell)) = lost.as_ref().map(|lost| (DELETED, lost)).or(last) else { return };
+        self.named_line(signs, row, self.tail.progress, name, cell);
+    }
 
-        let (x, y) = self.tail.progress;
+    fn inset(&self, signs: &mut Signs, (row, (cells, _)): &RowCells) {
+        let tail = &self.tail;
+        let Some(subject) = tail.inset else { return };
+        let Some(cell) = &cells[subject] else { return };
+
+        let above =
+            tail.columns.first().and_then(|it| Some(height_of(cells[it.subject].as_ref()?, it.width)));
+        let y = above.map_or(0.0, |height| (height.min(tail.room.1) + LINE.0) / 2.0);
+        self.named_line(signs, row, (0.0, y), tail.survey.subjects[subject].name, cell);
+    }
+
+    /// Draws a picture in one line after its name, at an offset within its row.
+    fn named_line(&self, signs: &mut Signs, row: &Row, (x, y): (f64, f64), name: &str, cell: &Cell) {
         let indent = x + width(name, 1.0) + GAP;
         signs.begin(format!("{}-progress", row.node));
         signs.text(ASIDE, (row.x + x, row.y + y), Anchor::Start, name);
@@ -213,10 +228,13 @@ impl Layout {
             signs.text("state-name", (row.x - tail.name, row.y), Anchor::Start, &name);
         }
         let Some(call) = call else { return };
+        let has_inset = tail.inset.is_some_and(|subject| cells[subject].is_some());
         let is_one_line = |column: &Column| {
-            cells[column.subject].as_ref().is_none_or(|cell| height_of(cell, column.width) <= LINE.0)
+            cells[column.subject]
+                .as_ref()
+                .is_none_or(|cell| !has_inset && height_of(cell, column.width) <= LINE.0)
         };
-        if tail.columns.iter().all(|column| cells[column.subject].is_none()) {
+        if !has_inset && tail.columns.iter().all(|column| cells[column.subject].is_none()) {
             let lane =
                 if tail.name > 0.0 { tail.room.1 } else { self.lanes.gap_of(row.node) / self.view.text_px };
             signs.cell((row.x, row.y), &flow(call, (tail.room.0, tail.room.1.min(lane))), &call.title);
