@@ -22,6 +22,7 @@ use crate::base::view::View;
 use crate::content::focus::Marks;
 use crate::content::locals::{FoldedEvents, bunches};
 use crate::content::meshes::inked_kinds;
+use crate::content::rivals::campaign_hue;
 
 /// The properties of a message that the layout needs, cached from the session.
 #[derive(Clone, Copy, Debug)]
@@ -35,9 +36,13 @@ pub(crate) struct MessageSummary {
     pub inked: bool,
 }
 
-/// The epoch that colours a message. In a log, falls back to the sender's hue.
-fn colour(session: &dyn Session, sender: NodeId, epoch: Option<u64>) -> Option<u64> {
-    epoch.or_else(|| host_hue(session, sender).map(u64::from))
+/// The epoch that colours a message, unless it has a rival's hue. In a log, falls back to the sender's hue.
+fn colour(session: &dyn Session, id: MsgId, epoch: Option<u64>) -> Option<u64> {
+    let own = match epoch {
+        Some(epoch) => campaign_hue(session.trace(), id, epoch),
+        None => host_hue(session, id.node),
+    };
+    own.map(u64::from).or(epoch)
 }
 
 /// A series of folded messages from one node.
@@ -188,13 +193,7 @@ fn forged(session: &dyn Session, view: &View, node: NodeId, lane: &Lane) -> Vec<
 pub(crate) fn summary_of(session: &dyn Session, view: &View, id: MsgId) -> Option<MessageSummary> {
     let MsgView { kind, epoch, routine, .. } = session.message(id)?;
     let hidden = view.hidden_kinds.contains(kind);
-    Some(MessageSummary {
-        epoch: colour(session, id.node, epoch),
-        routine,
-        hidden,
-        folded: false,
-        inked: false,
-    })
+    Some(MessageSummary { epoch: colour(session, id, epoch), routine, hidden, folded: false, inked: false })
 }
 
 fn summaries(
@@ -232,7 +231,7 @@ fn summaries(
             !news && !message.by_hand && !changes_receiver(session, message)
         });
         summaries.push(MessageSummary {
-            epoch: colour(session, node, epoch),
+            epoch: colour(session, MsgId::new(node, seq), epoch),
             routine,
             hidden,
             folded,

@@ -13,6 +13,7 @@ pub(crate) mod logs;
 pub(crate) mod meshes;
 pub(crate) mod names;
 pub(crate) mod related;
+pub(crate) mod rivals;
 pub mod search;
 pub(crate) mod sides;
 pub mod slower;

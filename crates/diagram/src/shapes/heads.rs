@@ -1,6 +1,6 @@
 //! Draws the lanes' heads: each node's name, current role and epoch, fault state and clock error.
 
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 use lightcone_sim::trace::Trace;
@@ -11,6 +11,7 @@ use crate::base::scene::{Anchor, Shape, Target};
 use crate::base::text::{BOLD, bold_width, shorten, shorten_middle, width};
 use crate::base::view::{Flow, Stamps};
 use crate::content::names::name_of;
+use crate::content::rivals::rival_hue;
 use crate::content::stale::Stale;
 use crate::content::status::{Condition, clock_error, clock_label, tells_clocks};
 use crate::layout::Layout;
@@ -148,9 +149,10 @@ fn summary(layout: &Layout, session: &dyn Session, node: NodeId, now: Key) -> Su
         Condition::Healthy if is_stale(layout, trace, node, now) => Condition::Stale,
         condition => condition,
     };
+    let rival = rival_hue(trace, EventId { node, index: trace.node_count_until(node, now) });
     Summary {
         role,
-        hue: status.and_then(|status| status.epoch).map(hue),
+        hue: rival.or(status.and_then(|status| status.epoch).map(hue)),
         condition,
         clock_error: if tells_clocks(trace, &layout.view) {
             clock_error(trace, node, now)
@@ -241,7 +243,9 @@ fn above(
     let role_room = layout.lanes.gap * turns as f64 - text * APART;
     let is_whole = turns > 1 && width(&summary.role, text) <= role_room;
     let (role, epoch) = if is_whole { (summary.role.as_str(), "") } else { parts(&summary.role) };
-    let [role_y, last_y] = [place % turns, turns].map(|line| text * (2.8 + LINE * (line + rows - 1) as f64));
+    // A long role of the first lane reaches into a story's corner, whose top belongs to the page's button.
+    let turn = (place + usize::from(layout.told.is_some())) % turns;
+    let [role_y, last_y] = [turn, turns].map(|line| text * (2.8 + LINE * (line + rows - 1) as f64));
     let stale = format!("{epoch} {}", summary.condition.words()).trim_start().to_owned();
     let last = match summary.condition {
         Condition::Healthy => epoch,

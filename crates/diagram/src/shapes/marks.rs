@@ -12,6 +12,7 @@ use crate::base::text::{grouped, width};
 use crate::content::fold::Folds;
 use crate::content::locals::FoldedEvents;
 use crate::content::names::name_of;
+use crate::content::rivals::rival_hue;
 use crate::content::table::is_error;
 use crate::content::titles::lost_its_disk;
 use crate::layout::event_layout::{Chunk, EventLayout, events_in};
@@ -130,7 +131,10 @@ pub(crate) fn event_mark(
         EventKind::Cut | EventKind::Heal => bar(pen, key, class("link-event"), place, 4.0 * u),
         _ => bar(pen, key, class("pause-edge"), place, 7.0 * u),
     };
-    shape.hue(epoch).target(Target::Event(id)).title(tooltip(moment.session, id));
+    shape
+        .hue(rival_hue(moment.trace, id).or(epoch))
+        .target(Target::Event(id))
+        .title(tooltip(moment.session, id));
 }
 
 fn bar(pen: &mut Pen, key: String, class: String, place: Place, half: f64) -> &mut Shape {

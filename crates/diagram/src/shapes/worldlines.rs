@@ -2,7 +2,7 @@
 //! node is down, looks like a ladder while it is paused, and is doubled while it waits for the disk. Ticks show the
 //! node's own clock.
 
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::protocol::Weight;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Lane;
@@ -11,6 +11,7 @@ use crate::base::palette::{host_hue, hue};
 use crate::base::place::at;
 use crate::base::scene::{Shape, Target};
 use crate::base::view::View;
+use crate::content::rivals::rival_hue;
 use crate::content::stale::Stale;
 use crate::content::status::status_text;
 use crate::layout::event_layout::EventLayout;
@@ -47,9 +48,10 @@ pub(crate) fn chunk(
         }
         for (place, span) in spans(line, event_layout, lane, (from, to)).into_iter().enumerate() {
             let (class, epoch) = look(line, span.status);
+            let rival = rival_hue(moment.trace, EventId { node, index: line.statuses[span.status].0 });
             let class = if node.is_client() { format!("{class} client") } else { class.to_owned() };
             pen.line(format!("{node}-{place}"), class, at(span.from, across), at(span.to, across))
-                .hue(epoch.or(host_hue(moment.session, node)))
+                .hue(rival.or(epoch).or(host_hue(moment.session, node)))
                 .target(Target::Lane(node))
                 .title(status_text(moment.session, &node.to_string(), line, span.status));
             let stale = stales.iter().find(|stale| stale.lane == lane && stale.status == span.status);

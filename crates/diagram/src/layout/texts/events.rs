@@ -16,6 +16,7 @@ use crate::base::scene::Target;
 use crate::base::text::shorten;
 use crate::base::view::{Flow, Labels, Stamps};
 use crate::content::names::name_of;
+use crate::content::rivals::rival_hue;
 use crate::content::stamps::stamp;
 use crate::content::state::after;
 use crate::content::state::cells::{Sign, cell};
@@ -250,7 +251,7 @@ impl Collector<'_> {
             (None, Weight::Thin) if is_same => Need::Optional,
             _ => Need::Wanted,
         };
-        Some(Text { need, is_bold: true, hue: after.epoch.map(hue), ..text })
+        Some(Text { need, is_bold: true, hue: rival_hue(trace, id).or(after.epoch.map(hue)), ..text })
     }
 
     /// The writes to slow disks. Those of one step share a label.
