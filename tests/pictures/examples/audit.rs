@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::{env, fs};
 
+use lightcone_diagram::audit::{Illusion, illusions};
 use lightcone_diagram::{Theme, svg_between};
 use lightcone_pictures::{Picture, SOURCES, Tally};
 
@@ -16,7 +17,7 @@ fn main() {
     let nth = env::args().nth(2).map_or(1, |nth| nth.parse().expect("NTH is a number"));
     let folder = env::args().nth(3);
 
-    let mut tallies: BTreeMap<(&str, &str), Tally> = BTreeMap::new();
+    let mut tallies: BTreeMap<(&str, &str), (Tally, Vec<Illusion>)> = BTreeMap::new();
     for (source, draw) in
         SOURCES.iter().filter(|(source, _)| wanted.as_ref().is_none_or(|wanted| wanted == source))
     {
@@ -27,8 +28,15 @@ fn main() {
                     picture.name, picture.size, finding.kind, finding.class
                 );
             }
+            let found = illusions(&picture.scene);
+            for illusion in &found {
+                println!("{}\t{}\tIllusion\tarrow\t{illusion}", picture.name, picture.size);
+            }
+
             for row in [(*source, picture.size), ("total", "")] {
-                tallies.entry(row).or_default().add(&picture.report);
+                let (tally, all) = tallies.entry(row).or_default();
+                tally.add(&picture.report);
+                all.extend(&found);
             }
             if let Some(folder) = &folder {
                 save(&picture, Path::new(folder)).expect("FOLDER can be written");
@@ -36,8 +44,10 @@ fn main() {
         });
     }
 
-    for ((source, size), tally) in tallies {
-        println!("{source:9}{size:8}{tally}");
+    for ((source, size), (tally, all)) in tallies {
+        let through = all.iter().filter(|it| matches!(it, Illusion::ThroughDot { .. })).count();
+        let arrivals = all.iter().filter(|it| matches!(it, Illusion::FalseArrival { .. })).count();
+        println!("{source:9}{size:8}{tally}; {through} arrows through dots, {arrivals} false arrivals");
     }
 }
 

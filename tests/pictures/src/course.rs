@@ -7,28 +7,26 @@ use crate::{Picture, SIZES};
 
 pub fn pictures(nth: usize, take: &mut dyn FnMut(Picture)) {
     for (id, text) in catalog().into_iter().step_by(nth) {
-        let lab = read(&id, text, all()).expect("the course's labs are valid");
-        let scenes = Scenes::new(&lab, all());
-        let steps = lab.steps.iter().enumerate();
+        lab_pictures(&id, text, take);
+    }
+}
 
-        for (place, step) in
-            steps.filter(|(_, step)| step.look.view.as_ref().is_none_or(|view| view == "space-time"))
-        {
-            for (beat, scene) in beats(&lab, &scenes, place) {
-                for (size, room) in SIZES {
-                    let (layout, frame) = scene.framed(match size {
-                        "desk" => step.desk(),
-                        "phone" => step.phone(),
-                        _ => room,
-                    });
-                    take(Picture::of(
-                        &format!("{id}/{}/{beat}", place + 1),
-                        size,
-                        &layout,
-                        &*scene.run,
-                        &frame,
-                    ));
-                }
+pub fn lab_pictures(id: &str, text: &str, take: &mut dyn FnMut(Picture)) {
+    let lab = read(id, text, all()).expect("the course's labs are valid");
+    let scenes = Scenes::new(&lab, all());
+    let steps = lab.steps.iter().enumerate();
+
+    for (place, step) in
+        steps.filter(|(_, step)| step.look.view.as_ref().is_none_or(|view| view == "space-time"))
+    {
+        for (beat, scene) in beats(&lab, &scenes, place) {
+            for (size, room) in SIZES {
+                let (layout, frame) = scene.framed(match size {
+                    "desk" => step.desk(),
+                    "phone" => step.phone(),
+                    _ => room,
+                });
+                take(Picture::of(&format!("{id}/{}/{beat}", place + 1), size, &layout, &*scene.run, &frame));
             }
         }
     }

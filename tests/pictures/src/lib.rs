@@ -13,6 +13,7 @@ use lightcone_diagram::{Flow, Frame, Layout, PRESENTER_TEXT_PX, Scene, Space, Vi
 use lightcone_labs::Room;
 use lightcone_sim::session::Session;
 
+pub use course::lab_pictures;
 pub use runs::moments;
 pub use tally::Tally;
 

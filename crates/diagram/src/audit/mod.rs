@@ -1,10 +1,11 @@
-//! Finds the texts of a finished picture that are missing or hard to read.
+//! Finds the texts of a finished picture that are missing or hard to read, and the arrows that mislead.
 //!
 //! The audit reads only the scene's shapes and the list of texts that was collected before placing. It shares no
 //! decision with the placer.
 
 mod collisions;
 pub(crate) mod flaws;
+mod illusions;
 mod owners;
 mod reading;
 
@@ -21,6 +22,8 @@ use crate::base::view::Frame;
 use crate::layout::Layout;
 use crate::layout::geometry::Area;
 use crate::layout::names::name_at;
+
+pub use illusions::{Illusion, illusions};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]

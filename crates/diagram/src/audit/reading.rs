@@ -57,6 +57,10 @@ impl Written<'_> {
 }
 
 impl Mark<'_> {
+    pub fn of(shape: &Shape) -> Mark<'_> {
+        Mark { shape, lines: outline(shape) }
+    }
+
     pub fn bounds(&self) -> Area {
         Area::enclosing(self.lines.iter().map(|&line| Area::along(line)))
     }
@@ -102,7 +106,7 @@ pub(super) fn texts(layers: &[Layer]) -> Vec<Written<'_>> {
 pub(super) fn marks<'a>(layers: &'a [Layer], kinds: &[&str]) -> Vec<Mark<'a>> {
     let shapes = layers.iter().flat_map(|layer| layer.shapes.iter());
     let strong = shapes.filter(|shape| kinds.contains(&shape.kind()) && !shape.is("dim"));
-    strong.map(|shape| Mark { shape, lines: outline(shape) }).collect()
+    strong.map(Mark::of).collect()
 }
 
 fn outline(shape: &Shape) -> Vec<Line> {

@@ -16,7 +16,7 @@ const RECENT: usize = 256;
 const LINGERS: Ns = Ns::ms(8);
 
 /// The fraction of its path at which a held message stops, as in the space-time diagram.
-const HELD: f64 = 0.3;
+pub(crate) const HELD: f64 = 0.3;
 
 /// A message that is in flight, or has just arrived or been lost.
 #[derive(Clone, Copy, Debug, PartialEq)]

@@ -15,6 +15,7 @@ use crate::content::names::name_of_cut;
 use crate::content::sides::{Sides, cut_spans, in_focus, lie_together, sides_of, talks};
 use crate::layout::event_layout::{Arrow, EventLayout};
 use crate::layout::lanes::Lanes;
+use crate::layout::shaft::Shaft;
 
 /// The hues for a partition's sides when their epochs do not tell them apart. The first two differ from the hues of a
 /// run's earliest epochs.
@@ -239,6 +240,7 @@ impl Band {
 }
 
 /// Ends each cut message at the edge of the band that cuts it, and opens a gate in the wall for each delivered message.
+/// Keeps the crosses of all lost messages off the lanes.
 pub(crate) fn stop_at_bands(
     bands: &mut [Band],
     trace: &Trace,
@@ -261,7 +263,11 @@ pub(crate) fn stop_at_bands(
             crossing(band, event_layout, (arrow.x0, y0), (arrow.x1, y1))
         });
 
-        arrow.wall = wall;
+        let Some(shaft) = Shaft::of(arrow, lanes) else { continue };
+        arrow.wall = wall.map(|wall| shaft.beside_lanes(wall, lanes));
+        if !arrow.held {
+            arrow.part = shaft.beside_lanes(arrow.part, lanes);
+        }
         if arrow.fate == FateKind::Cut {
             arrow.part = *arrow.wall.get_or_insert(arrow.part);
         }

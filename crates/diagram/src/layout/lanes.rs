@@ -19,6 +19,8 @@ pub(crate) struct Lanes {
     pub gap: f64,
     /// Replaces `gap` for clients, if their lanes are thinner.
     client_gap: Option<f64>,
+    /// The distance in px that a message keeps from each lane at which it has not arrived. Less than half of any gap.
+    pub clearance: f64,
     /// `from` and `to` bound the lanes across the time axis, without margins.
     pub from: f64,
     pub to: f64,
@@ -103,7 +105,19 @@ impl Lanes {
             }
         }
         let to = (next - gap / 2.0 + gap * calls).max(before);
-        Lanes { nodes, shown, across, rows, gap, client_gap: None, from: before, to, size: to + after }
+        let clearance = view.text_px * 0.75;
+        Lanes {
+            nodes,
+            shown,
+            across,
+            rows,
+            gap,
+            client_gap: None,
+            clearance,
+            from: before,
+            to,
+            size: to + after,
+        }
     }
 
     /// In a live view, gives the servers the room that mostly idle clients do not need.

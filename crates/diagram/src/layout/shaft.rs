@@ -1,6 +1,7 @@
 //! The straight line of an arrow, from its sender's lane to its receiver's.
 
 use crate::base::place::{Place, at};
+use crate::content::flights::HELD;
 use crate::layout::Layout;
 use crate::layout::event_layout::Arrow;
 use crate::layout::geometry::Line;
@@ -29,6 +30,33 @@ impl Shaft {
             self.from.along + (self.to.along - self.from.along) * part,
             self.from.across + (self.to.across - self.from.across) * part,
         )
+    }
+
+    /// The fractions at which the segment enters and leaves a lane's clearance, if `part` lies between them.
+    fn lane_around(self, part: f64, lanes: &Lanes) -> Option<(f64, f64)> {
+        let span = Some(self.to.across - self.from.across).filter(|span| span.abs() > lanes.clearance)?;
+        let margin = lanes.clearance / span.abs();
+        let crossings =
+            lanes.shown().iter().filter_map(|&node| Some((lanes.across(node)? - self.from.across) / span));
+        let mut zones = crossings.map(|crossing| (crossing - margin, crossing + margin));
+        zones.find(|&(before, after)| 0.0 < before && before < part && part < after)
+    }
+
+    /// Holds the fraction `part` back before a lane until it is well past it. The result never falls as `part` grows.
+    pub fn short_of_lanes(self, part: f64, lanes: &Lanes) -> f64 {
+        self.lane_around(part, lanes).map_or(part, |(before, _)| before)
+    }
+
+    /// Moves the fraction `part` off a lane, to the nearer side.
+    pub fn beside_lanes(self, part: f64, lanes: &Lanes) -> f64 {
+        let Some((before, after)) = self.lane_around(part, lanes) else { return part };
+        if after < 1.0 && after - part < part - before { after } else { before }
+    }
+
+    /// The fraction at which an arrow ends: at its receiver, its cross, or the sign of a held message.
+    pub fn end_of(self, arrow: &Arrow, lanes: &Lanes) -> f64 {
+        let part = if arrow.held { HELD } else { arrow.part };
+        if part < 1.0 { self.short_of_lanes(part, lanes) } else { part }
     }
 
     /// Converts a length in px to a fraction of the segment.
@@ -61,7 +89,7 @@ impl Layout {
 
         // The rest of a held message's path is drawn too. An arrowhead stops short of its dot.
         let part = if arrow.held && !self.view.hide_future {
-            arrow.wall.unwrap_or(1.0).max(0.3)
+            arrow.wall.unwrap_or(1.0).max(HELD)
         } else {
             self.seen_part(arrow)
         };
@@ -70,8 +98,10 @@ impl Layout {
 
     /// The fraction of an arrow that is drawn, clipped to the focus window and to the start of a hidden future.
     pub(crate) fn seen_part(&self, arrow: &Arrow) -> f64 {
-        let end = self.horizon().min(self.window().map_or(f64::INFINITY, |window| window.1));
-        let seen = ((end - arrow.x0) / (arrow.x1 - arrow.x0).max(1e-9)).max(0.04);
-        if arrow.held { 0.3 } else { arrow.part.min(seen) }
+        let Some(shaft) = Shaft::of(arrow, &self.lanes) else { return arrow.part };
+        let up_to = |x: f64| ((x - arrow.x0) / (arrow.x1 - arrow.x0).max(1e-9)).max(0.04);
+        let known = Arrow { part: arrow.part.min(up_to(self.horizon())), ..*arrow };
+        let end = shaft.end_of(&known, &self.lanes);
+        self.window().filter(|_| !arrow.held).map_or(end, |window| end.min(up_to(window.1)))
     }
 }

@@ -4,9 +4,10 @@ use lightcone_sim::protocol::MsgView;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::FateKind;
 
-use crate::base::place::at;
+use crate::base::place::{Place, at};
 use crate::base::scene::{Shape, Target};
 use crate::base::text::grouped;
+use crate::content::flights::HELD;
 use crate::layout::event_layout::{Arrow, Chunk, EventLayout};
 use crate::layout::lanes::Lanes;
 use crate::layout::shaft::Shaft;
@@ -81,9 +82,8 @@ pub(crate) fn whole(pen: &mut Pen, moment: &Moment<'_>, lanes: &Lanes, arrow: &A
     }
     let lands =
         matches!(arrow.fate, FateKind::Delivered | FateKind::ToCrashed | FateKind::InFlight) && !arrow.held;
-    let tip = if lands { 1.0 - shaft.part(4.0 * u) } else { arrow.part };
+    let tip = if lands { 1.0 - shaft.part(4.0 * u) } else { shaft.end_of(arrow, lanes) };
     let end = if lands { shaft.after(tip - shaft.part(7.0 * u)) } else { shaft.after(tip) };
-    let end = if arrow.held { shaft.after(0.3) } else { end };
     pen.line(&key, class.as_str(), shaft.from, end)
         .hue(arrow.epoch)
         .target(Target::Message(arrow.id))
@@ -94,11 +94,11 @@ pub(crate) fn whole(pen: &mut Pen, moment: &Moment<'_>, lanes: &Lanes, arrow: &A
                 format!("{key}g"),
                 format!("ghost{}", style.more),
                 end,
-                shaft.after(reach(arrow).max(0.3)),
+                shaft.after(reach(arrow).max(tip)),
             )
             .hue(arrow.epoch);
         }
-        return pause_mark(pen, &key, arrow, shaft, style);
+        return pause_mark(pen, &key, arrow, end, style);
     }
     if lands {
         // A message that is still waiting at its receiver looks delivered.
@@ -111,7 +111,7 @@ pub(crate) fn whole(pen: &mut Pen, moment: &Moment<'_>, lanes: &Lanes, arrow: &A
             .target(Target::Head(arrow.id));
         wait(pen, &key, arrow, shaft, style);
     } else {
-        cross(pen, &key, arrow, shaft, style);
+        cross(pen, &key, arrow, end, style);
     }
     if arrow.by_hand && lands {
         grip(pen, &key, arrow, shaft, tip, style);
@@ -144,7 +144,7 @@ pub(crate) fn under_way(
     let Some(shaft) = Shaft::of(arrow, lanes) else { return };
     let key = arrow.id.to_string();
     let content = moment.session.message(arrow.id);
-    let part = progress(moment, event_layout, arrow, shaft);
+    let part = shaft.short_of_lanes(progress(moment, event_layout, arrow, shaft), lanes);
     let end = shaft.after(part);
     let client = if arrow.client { " client" } else { "" };
     let more = format!("{client}{}", moment.dim_arrow(arrow));
@@ -160,7 +160,7 @@ pub(crate) fn under_way(
             pen.line(format!("{key}g"), format!("ghost{more}"), end, shaft.after(reach(arrow).max(part)))
                 .hue(arrow.epoch);
         }
-        return pause_mark(pen, &key, arrow, shaft, Style { more, unit });
+        return pause_mark(pen, &key, arrow, end, Style { more, unit });
     }
     if !moment.hides_future {
         let tip = arrow.wall.unwrap_or(1.0 - shaft.part(4.0 * unit));
@@ -175,14 +175,18 @@ pub(crate) fn under_way(
             .target(Target::Head(arrow.id))
             .title(format!("{} {outlook}", arrow.id));
     }
-    pen.circle(format!("{key}d"), format!("in-flight-dot{more}"), end, 2.6 * unit).hue(arrow.epoch).target =
+
+    // The tip is an open chevron: a dot would be an event, and a closed head an arrival.
+    let [left, right] = [3.4, -3.4].map(|side| shaft.beside(part, 5.0 * unit, side * unit));
+    let chevron = pen.way().to(left).line(end).line(right);
+    pen.path(format!("{key}d"), format!("in-flight-tip{more}"), chevron).hue(arrow.epoch).target =
         moment.hides_future.then_some(Target::Head(arrow.id));
 }
 
 /// The fraction of an arrow at which it crosses the playhead's line.
 fn progress(moment: &Moment<'_>, event_layout: &EventLayout, arrow: &Arrow, shaft: Shaft) -> f64 {
     if arrow.held {
-        return 0.3;
+        return HELD;
     }
     let now = moment.now.instant();
     let (here, there) = (event_layout.axis.x_on(arrow.from, now), event_layout.axis.x_on(arrow.to, now));
@@ -271,15 +275,14 @@ pub(crate) fn head<'a>(
     pen.path(key, class, way)
 }
 
-fn cross(pen: &mut Pen, key: &str, arrow: &Arrow, shaft: Shaft, style: Style<'_>) {
-    let way = pen.way().glyph(shaft.after(arrow.part), LOST, style.unit);
+fn cross(pen: &mut Pen, key: &str, arrow: &Arrow, place: Place, style: Style<'_>) {
+    let way = pen.way().glyph(place, LOST, style.unit);
     let what = if arrow.fate == FateKind::Cut { "cut" } else { "dropped" };
     pen.path(format!("{key}x"), format!("cross {what}{}", style.more), way).target(Target::Message(arrow.id));
 }
 
-fn pause_mark(pen: &mut Pen, key: &str, arrow: &Arrow, shaft: Shaft, style: Style<'_>) {
+fn pause_mark(pen: &mut Pen, key: &str, arrow: &Arrow, place: Place, style: Style<'_>) {
     let u = style.unit;
-    let place = shaft.after(0.3);
     pen.circle(format!("{key}o"), format!("held-ground{}", style.more), place, 7.0 * u)
         .hue(arrow.epoch)
         .target(Target::Message(arrow.id));

@@ -440,7 +440,7 @@ fn selected_message(
         return;
     };
     let Some(shaft) = Shaft::of(arrow, &layout.lanes) else { return };
-    let part = if arrow.held { 0.3 } else { arrow.part };
+    let part = shaft.end_of(arrow, &layout.lanes);
     if moment.shows(arrow.over) {
         pen.line("selected", "selected-line", shaft.from, shaft.after(part)).target(Target::Message(id));
     }

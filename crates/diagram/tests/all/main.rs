@@ -13,6 +13,7 @@ mod fates;
 mod focus;
 mod groups;
 mod headings;
+mod illusions;
 mod illustrations;
 mod judge;
 mod labels;

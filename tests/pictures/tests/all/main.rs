@@ -2,3 +2,4 @@
 
 mod readable;
 mod stories;
+mod truthful;

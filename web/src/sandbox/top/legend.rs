@@ -8,7 +8,12 @@ use crate::base::icons::{Sign, icon};
 const SIGNS: &[(&[(&str, &str)], &str)] = &[
     (&[("arrow", "M2 8H34"), ("head", "M34 4l8 4l-8 4z")], "a message that arrived"),
     (
-        &[("arrow", "M2 8H18"), ("ghost", "M20 8H33"), ("head ghost-head", "M34 4l8 4l-8 4z")],
+        &[
+            ("arrow", "M2 8H18"),
+            ("in-flight-tip", "M13 4.6L18 8L13 11.4"),
+            ("ghost", "M20 8H33"),
+            ("head ghost-head", "M34 4l8 4l-8 4z"),
+        ],
         "under way: the dotted part is still to come",
     ),
     (&[("arrow", "M2 8H22"), ("cross", "M17 3l10 10m0 -10l-10 10")], "lost on the way"),

@@ -390,7 +390,7 @@ impl Context<'_> {
                 let Some((arrow, shaft)) = shaft.filter(|(arrow, _)| moment.shows(arrow.over)) else {
                     return;
                 };
-                let end = shaft.after(if arrow.held { 0.3 } else { arrow.part });
+                let end = shaft.after(shaft.end_of(arrow, &layout.lanes));
                 pen.line("selected", "selected-line", shaft.from, end).target(Target::Message(id));
                 if !moment.is_under_way(arrow) {
                     let known = arrows::as_far_as_known(moment, &layout.event_layout, *arrow);

@@ -1,0 +1,99 @@
+//! Finds the arrows that suggest something that did not happen.
+
+use std::fmt;
+
+use lightcone_sim::ids::{EventId, MsgId, NodeId};
+use lightcone_sim::sorted::{Map, Set};
+
+use crate::audit::collisions::DOTS;
+use crate::audit::reading::Mark;
+use crate::base::scene::{Geometry, Scene, Shape, Target, shapes};
+use crate::layout::geometry::{Area, Line};
+
+/// Half the width of a shaft, in px.
+const HALF_SHAFT: f64 = 1.0;
+
+/// A tip seems to touch a lane within this fraction of the font size of the lanes' names.
+const TOUCHING: f64 = 0.5;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum Illusion {
+    /// The arrow runs through the dot of another event, which seems to forward the message.
+    ThroughDot { message: MsgId, event: EventId },
+    /// The message is in flight, held or lost, but its arrow ends on a lane.
+    FalseArrival { message: MsgId, lane: NodeId },
+}
+
+impl fmt::Display for Illusion {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Illusion::ThroughDot { message, event } => write!(f, "{message} runs through the dot of {event}"),
+            Illusion::FalseArrival { message, lane } => write!(f, "{message} seems to arrive at {lane}"),
+        }
+    }
+}
+
+struct Dot {
+    event: EventId,
+    centre: (f64, f64),
+    radius: f64,
+}
+
+impl Dot {
+    fn of(shape: &Shape) -> Option<Dot> {
+        let Some(Target::Event(event)) = shape.target else { return None };
+        let bounds = DOTS.contains(&shape.kind()).then(|| Mark::of(shape).bounds())?;
+        let (wide, high) = bounds.reach();
+        Some(Dot { event, centre: (bounds.x, bounds.y), radius: wide.min(high) })
+    }
+
+    /// A shaft begins in the dot of its sending, and ends before that of its receipt. So it passes neither.
+    fn is_passed_by(&self, shaft: Line) -> bool {
+        let line = Area::along(shaft);
+        let reach = self.radius + HALF_SHAFT;
+        let is_away = |end| Area::point(end).distance(self.centre) >= reach;
+        line.distance(self.centre) < reach && is_away(shaft.from) && is_away(shaft.to)
+    }
+}
+
+/// Lists the illusions of a space-time diagram, those of faint arrows too. Reads only the scene's shapes.
+pub fn illusions(scene: &Scene) -> Vec<Illusion> {
+    let across = |(x, y)| scene.flow.place(x, y).across;
+    let dots: Vec<Dot> = shapes(scene).filter_map(Dot::of).collect();
+    let lane = |shape: &Shape| match shape.target? {
+        Target::Lane(node) if shape.kind() == "lane" => Some((node, across(straight(shape)?.from))),
+        _ => None,
+    };
+    let lanes: Map<NodeId, f64> = shapes(scene).filter_map(lane).collect();
+    let name = shapes(scene).filter(|shape| shape.is("head-name")).find_map(Shape::words);
+    let touching = TOUCHING * name.map_or(12.0, |name| name.size);
+
+    let mut found = Set::new();
+    for layer in &scene.layers {
+        for shape in layer.shapes.iter().filter(|shape| shape.kind() == "arrow" && !shape.is("far")) {
+            let Some((Target::Message(message), shaft)) = shape.target.zip(straight(shape)) else { continue };
+            // A message to its own sender travels along the lane.
+            if across(shaft.from) == across(shaft.to) {
+                continue;
+            }
+
+            let passed = dots.iter().filter(|dot| dot.is_passed_by(shaft));
+            found.extend(passed.map(|dot| Illusion::ThroughDot { message, event: dot.event }));
+
+            let is_stopped = ["held", "dropped", "cut"].iter().any(|fate| shape.is(fate));
+            if is_stopped || layer.name.ends_with("under-way") {
+                let touches = |end, lane: f64| (across(end) - lane).abs() < touching;
+                let touched =
+                    lanes.iter().filter(|&(_, &at)| touches(shaft.to, at) && !touches(shaft.from, at));
+                found.extend(touched.map(|(&lane, _)| Illusion::FalseArrival { message, lane }));
+            }
+        }
+    }
+    found.iter().copied().collect()
+}
+
+fn straight(shape: &Shape) -> Option<Line> {
+    let Geometry::Line { x1, y1, x2, y2 } = shape.geometry else { return None };
+    Some(Line { from: (x1, y1), to: (x2, y2) })
+}
