@@ -9,15 +9,15 @@ use lightcone_sim::session::Session;
 use crate::base::palette::hue;
 use crate::base::place::at;
 use crate::base::scene::{Anchor, Layer, Shape, Target};
-use crate::base::text::bold_width;
+use crate::base::text::{bold_width, width};
 use crate::content::names::name_of;
-use crate::content::state::cells::{SAID, Sign, deleted};
+use crate::content::state::cells::{ASIDE, DELETED, SAID, Sign, deleted};
 use crate::content::status::Condition;
 use crate::layout::Layout;
 use crate::layout::story::Fold;
 use crate::layout::story::states::{Snapshot, States};
 use crate::layout::tail::Row;
-use crate::layout::tail::cells::{GAP, LINE, flow};
+use crate::layout::tail::cells::{GAP, LINE, flow, length};
 use crate::shapes::state::signs::Signs;
 use crate::shapes::story::revealed;
 
@@ -86,7 +86,7 @@ impl Painter<'_> {
     fn role(&self, signs: &mut Signs, row: &Row) -> f64 {
         let Painter { layout, states, session, snapshot } = *self;
         let status = session.trace().status(row.node, snapshot.now).filter(|&it| layout.names_role(it));
-        if status.is_some_and(|status| status.weight == Weight::Thick) {
+        if !row.node.is_client() && status.is_some_and(|status| status.weight == Weight::Thick) {
             let (wide, high) = states.size;
             let left = (row.x - AIR.0, row.y + (high - layout.tail.room.1) / 2.0);
             signs.rect("state-leader", left, (wide + 2.0 * AIR.0, high + 2.0 * AIR.1), 0.5);
@@ -111,12 +111,20 @@ impl Painter<'_> {
     fn deleted(&self, signs: &mut Signs, row: &Row, indent: f64) {
         let Snapshot { before, now, .. } = self.snapshot;
         let Some(lost) = deleted(self.session, row.node, before, now) else { return };
-        let (x, y) = self.states.role;
-        let placed = flow(&lost, (self.states.size.0 - x - indent, LINE.0));
+        let mut x = row.x + self.states.role.0 + indent;
+        let y = row.y + self.states.role.1;
+        let right = row.x + self.states.size.0;
+
+        let word = width(DELETED, 1.0) + GAP;
+        if x + word + length(&lost.pieces) <= right {
+            signs.text(ASIDE, (x, y), Anchor::Start, DELETED);
+            x += word;
+        }
+        let placed = flow(&lost, (right - x, LINE.0));
 
         // A shortened entry is plain text, which would not look deleted.
         if placed.iter().any(|one| matches!(one.piece.sign, Sign::Chip(_))) {
-            signs.cell((row.x + x + indent, row.y + y), &placed, &lost.title);
+            signs.cell((x, y), &placed, &lost.title);
         }
     }
 }

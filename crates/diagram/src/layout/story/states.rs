@@ -23,8 +23,10 @@ use crate::layout::tail::columns::divide;
 use crate::layout::tail::{EDGE, Row};
 use crate::layout::{Layout, names};
 
-/// The most width for one picture, and for several, unless the view names them.
-const WIDEST: (f64, f64) = (14.0, 21.0);
+/// The most width for a picture, unless it is a table or the view names it.
+const WIDEST: f64 = 12.5;
+/// The length that the count of earlier columns needs.
+const STUB: f64 = 6.0;
 /// The height of the pictures' names and of the logs' indices.
 const NAMES: f64 = 2.7;
 /// The space between two rows, in which a leader's box ends.
@@ -113,12 +115,9 @@ impl Layout {
         self.gutter = (names::width(session, &self.lanes, &self.view) + 2.0 * em).max(7.5 * em).ceil();
 
         let role = self.role_width(session);
-        let widest = match self.tail.survey.subjects.len() {
-            _ if named(&self.view).is_some() => f64::INFINITY,
-            1 => WIDEST.0,
-            _ => WIDEST.1,
-        };
-        let (wide, high) = self.divide_row(widest.min(self.room() / em / 2.0), height - below);
+        // At least two columns fit, so that the reader can compare them.
+        let room = (self.room() / em - STUB) / 2.0 - 2.0 * EDGE - if is_below { 0.0 } else { role + EDGE };
+        let (wide, high) = self.divide_row(room, height - below);
 
         let row = |&node: &NodeId| Some(Row { node, x: EDGE, y: self.lanes.across(node)? / em - across });
         self.tail.rows = self.lanes.shown().iter().filter_map(row).collect();
@@ -133,13 +132,16 @@ impl Layout {
     fn rows_as_list(&mut self, session: &dyn Session) -> States {
         let em = self.view.text_px;
         self.lanes = self.even_lanes(MARGIN, 0.0);
+        // Only the page's buttons stand in the gutter.
+        self.gutter = (3.0 * em).ceil();
+
         let name = |&node: &NodeId| bold_width(&name_of(session.scenario(), node), 1.0) + EDGE;
         self.tail.name = self.lanes.shown().iter().map(name).fold(0.0, f64::max);
 
         let role = self.role_width(session);
         let x = self.tail.name;
         let room = self.space.across_px / em - MARGIN - x - EDGE;
-        let (wide, high) = self.divide_row(room.min(WIDEST.1.max(room - role - EDGE)), 3.0 * LINE.0);
+        let (wide, high) = self.divide_row(room, 3.0 * LINE.0);
         let is_below = wide + EDGE + role > room;
         let offset = if is_below { (0.0, (high + LINE.0) / 2.0) } else { (wide + EDGE, 0.0) };
         let size = (wide.max(offset.0 + role), if is_below { high + LINE.0 } else { high });
@@ -165,6 +167,12 @@ impl Layout {
     /// Shares a row out among the pictures. Returns the width and height that they take.
     fn divide_row(&mut self, width: f64, height: f64) -> (f64, f64) {
         let tail = &mut self.tail;
+        let subjects = &tail.survey.subjects;
+        let has_table =
+            subjects.iter().flat_map(|it| &it.within).any(|cell| matches!(cell.order, Order::Table(_)));
+        let is_limited = !has_table && named(&self.view).is_none();
+        let width = if is_limited { width.min(WIDEST * subjects.len() as f64) } else { width };
+
         // As below vertical lanes, the pictures may not exceed their width.
         let view = View { flow: Flow::TopToBottom, ..self.view.clone() };
         tail.columns = divide(&tail.survey, &view, (width, height));
@@ -186,7 +194,7 @@ impl Layout {
 
         let cells = self.tail.survey.subjects.iter().flat_map(|subject| &subject.within);
         let logs = cells.filter(|cell| matches!(cell.order, Order::Log(..)) && !self.tail.survey.own_logs);
-        let entries = logs.flat_map(|log| &log.pieces).map(|entry| (wide(entry) + 2.0).min(WIDEST.0 / 2.0));
+        let entries = logs.flat_map(|log| &log.pieces).map(|entry| (wide(entry) + 2.0).min(WIDEST / 2.0));
         roles.chain(entries).fold(bold_width(Condition::Byzantine.words(), 1.0), f64::max)
     }
 }
