@@ -79,3 +79,23 @@ test("the view follows the last message, and stays where the reader has scrolled
   await back.waitFor({ state: "hidden" });
   await until(isInSight, "the last message");
 });
+
+test("States draws the logs in each column of the story, and comes with the link", async (t) => {
+  const context = { permissions: ["clipboard-read", "clipboard-write"] };
+  const { page, shot } = await open(t, { url: "#raft?t=900ms&view.story=true", viewport: { width: 1280, height: 720 }, context });
+  await firstScreen(page);
+  const states = page.getByRole("button", { name: "States", exact: true });
+  await states.click();
+  await page.locator("svg.body .state-leader").last().waitFor();
+  assert.ok((await pictures(page, "svg.body")).filter((title) => title.startsWith("A, log: ")).length > 1);
+  assert.equal(await page.locator("svg.body .arrow, svg.tail .state-cell").count(), 0);
+  await shot("states");
+
+  const linked = await open(t, { url: await copyLink(page), viewport: { width: 390, height: 844 } });
+  await linked.page.locator("svg.body .state-leader").last().waitFor();
+  await linked.shot("states-phone");
+
+  await linked.page.getByRole("button", { name: "States", exact: true }).click();
+  await linked.page.locator("svg.tail").waitFor();
+  assert.equal(await linked.page.locator(".state-leader").count(), 0);
+});

@@ -13,10 +13,11 @@ use crate::sandbox::diagram::pane::Pane;
 use crate::sandbox::panels::consistency::use_marks;
 use crate::sandbox::sketch::{self, EditorProps};
 use crate::sandbox::top::options::order;
-use crate::sandbox::views::sights::{offered, switch};
+use crate::sandbox::views::sights::switch;
 use crate::sandbox::views::{VIEW, ViewProps};
 use crate::state::actions::{Actions, Pop, use_actions};
-use crate::state::look::{Look, ViewKind};
+use crate::state::look::Look;
+use crate::state::picture::Picture;
 use crate::state::preferences::Preferences;
 use crate::state::work::Work;
 use crate::state::work::branches::Branch;
@@ -40,8 +41,7 @@ pub struct ViewsProps {
 
 /// Returns the branch to draw beside the run, and the branch to draw over it. At most one is `Some`.
 pub fn compared(work: &Work, look: &Look, preferences: &Preferences) -> (Option<Branch>, Option<Branch>) {
-    let is_diagram = offered(look.sight, &*work.run.session()) == ViewKind::SpaceTime;
-    let branch = work.branches.shown().filter(|_| is_diagram).cloned();
+    let branch = work.branches.shown().filter(|_| Picture::of(work, look).is_diagram()).cloned();
     // Two recorded logs share no time axis, so they cannot be overlaid.
     if preferences.over && !is_recorded(&work.scenario) { (None, branch) } else { (branch, None) }
 }
@@ -70,23 +70,22 @@ pub fn Views(props: &ViewsProps) -> Html {
         let with = BesideProps { branch, work, look, text_px, narrow, dark, pick, onlit, onelsewhere };
         html! { <Lazy key="beside" part={BESIDE.with(with)} /> }
     });
-    let sight = offered(look.sight, &*work.run.session());
     let switch = switch(&actions, &look, &*work.run.session());
-    let picture = match (sight, over) {
-        (ViewKind::SpaceTime, Some(branch)) => {
-            let with =
-                OverProps { branch, work, look, text_px, narrow, pick, options_open, shown, onelsewhere };
-            html! { <Lazy key="over" part={OVER.with(with)} /> }
-        }
-        (ViewKind::SpaceTime, None) => html! {
-            <Pane key="space-time" {work} {look} {text_px} {pick} {narrow} {options_open} {dark} {marks} {shown} {steady} lit={(*lit).clone()} />
-        },
-        _ => {
+    let picture = match (Picture::of(&work, &look), over) {
+        (Picture::Other(sight), _) => {
             shown.clear();
             let (lanes, chosen) = (order(&look, &work), !steady && sight != first_sight);
             let with = ViewProps { sight, work, look, text_px, pick, lanes, narrow, options_open, chosen };
             html! { <Lazy key="view" part={VIEW.with(with)} /> }
         }
+        (_, Some(branch)) => {
+            let with =
+                OverProps { branch, work, look, text_px, narrow, pick, options_open, shown, onelsewhere };
+            html! { <Lazy key="over" part={OVER.with(with)} /> }
+        }
+        (_, None) => html! {
+            <Pane key="space-time" {work} {look} {text_px} {pick} {narrow} {options_open} {dark} {marks} {shown} {steady} lit={(*lit).clone()} />
+        },
     };
     html! {
         <>

@@ -1,4 +1,4 @@
-//! The choice between the story and all messages.
+//! The choice between the story, its states and all messages.
 
 use lightcone_sim::order::Key;
 use lightcone_sim::time::Ns;
@@ -7,6 +7,7 @@ use yew::prelude::*;
 use crate::base::store::Subscription;
 use crate::state::actions::Actions;
 use crate::state::look::{Look, LookAction};
+use crate::state::picture::Picture;
 use crate::state::work::{Work, WorkAction};
 
 impl Actions {
@@ -53,8 +54,10 @@ fn has_only_bare_outcomes(work: &Work) -> bool {
         && story.episodes(Key::end_of(Ns::NEVER)).iter().all(|episode| episode.messages().next().is_none())
 }
 
-/// The button that leads to the other view.
-pub(super) fn switch(actions: &Actions, is_story: bool) -> Html {
+/// The buttons that lead to the other pictures. `has_state` is whether the lanes' ends show state.
+pub(super) fn switch(actions: &Actions, picture: Picture, has_state: bool) -> Html {
+    let is_states = picture == Picture::States;
+    let is_story = is_states || picture == Picture::Story;
     let (label, hint, onclick) = if is_story {
         (
             "All messages",
@@ -69,5 +72,16 @@ pub(super) fn switch(actions: &Actions, is_story: bool) -> Html {
             Callback::from(move |_| actions.show_story()),
         )
     };
-    html! { <button type="button" class="story-switch" title={hint} {onclick}>{ label }</button> }
+
+    // A phone has room only for the first word.
+    let (first, rest) = label.split_at(label.find(' ').unwrap_or(label.len()));
+    html! {
+        <div class="story-switches">
+            <button type="button" class="story-switch" aria-label={label} title={hint} {onclick}>{ first }<span>{ rest }</span></button>
+            if is_states || is_story && has_state {
+                <button type="button" class="story-switch" aria-pressed={is_states.to_string()} title="Draw each node's state at every outcome"
+                    onclick={actions.looking(LookAction::States(!is_states))}>{ "States" }</button>
+            }
+        </div>
+    }
 }

@@ -59,6 +59,7 @@ const REQUEST: &str = "request";
 const PANELS: &str = "panels";
 const CHARTS: &str = "charts";
 const RULE: &str = "rule";
+const STATES: &str = "states";
 const STORY: &str = "story";
 pub const LESSON: &str = "lesson";
 
@@ -67,6 +68,8 @@ pub struct Look {
     pub sight: ViewKind,
     /// Whether the diagram should be the story rather than all messages. `None` until a sandbox opens a plain scenario.
     pub story: Option<bool>,
+    /// Whether the story shows the nodes' states in place of its messages.
+    pub states: bool,
     /// Whether all messages stand in for the story, because the reader is inspecting something that it folds away.
     pub is_inspecting: bool,
     /// The illustration that the document opened with, or the cut that the reader made. It outlasts a change of view.
@@ -120,6 +123,7 @@ impl Default for Look {
         Look {
             sight: ViewKind::default(),
             story: None,
+            states: false,
             is_inspecting: false,
             illustration: None,
             view: View::default(),
@@ -147,6 +151,7 @@ pub enum LookAction {
     See(ViewKind),
     /// Shows the story, and resets the options that it cannot follow.
     Story,
+    States(bool),
     AllMessages,
     Inspect(bool),
     Illustrate(IllustrationView),
@@ -215,45 +220,6 @@ impl Look {
         look
     }
 
-    /// Whether the story is chosen, and no option needs all messages.
-    pub fn wants_story(&self) -> bool {
-        let view = &self.view;
-        let is_framed =
-            self.zoom != 1.0 || self.fitted.is_some() || self.opens.from.is_some() || view.focus.is_some();
-        let is_searched = !self.search.text.is_empty() || self.search.request.is_some();
-        let is_usual = view.scale == TimeScale::Warped
-            && view.stamps == Stamps::None
-            && view.fold_routine
-            && view.groups.is_empty();
-
-        let is_chosen = self.story == Some(true) && self.sight == ViewKind::SpaceTime;
-        is_chosen && is_usual && !is_framed && !is_searched && !self.is_inspecting
-    }
-
-    /// Returns this look with all that `wants_story` asks for.
-    #[must_use]
-    pub fn into_story(self) -> Look {
-        let view = View {
-            scale: TimeScale::Warped,
-            stamps: Stamps::None,
-            fold_routine: true,
-            groups: Vec::new(),
-            focus: None,
-            ..self.view
-        };
-        Look {
-            story: Some(true),
-            sight: ViewKind::SpaceTime,
-            is_inspecting: false,
-            view,
-            zoom: 1.0,
-            fitted: None,
-            opens: Opens::default(),
-            search: Search::default(),
-            ..self
-        }
-    }
-
     pub fn illustration_view(&self, kind: Kind) -> IllustrationView {
         self.illustration.clone().filter(|view| view.kind() == kind).unwrap_or(kind.into())
     }
@@ -314,6 +280,7 @@ impl Look {
         }
         if self.story == Some(true) {
             map.insert(STORY.to_owned(), Value::Bool(true));
+            map.extend(self.states.then(|| (STATES.to_owned(), Value::Bool(true))));
         }
         if self.bare {
             map.insert(BARE.to_owned(), Value::Bool(true));
@@ -367,6 +334,7 @@ impl Look {
         let zoom = map.get("zoom").and_then(Value::as_f64).filter(|zoom| *zoom > 0.0).unwrap_or(1.0);
         let fits = map.get("fit").and_then(Value::as_bool).unwrap_or(false);
         let text = |name: &str| map.get(name).and_then(Value::as_str);
+        let states = map.get(STATES) == Some(&Value::Bool(true));
         let view_name = text(SIGHT);
         let stop =
             text("plays").and_then(|stop| stop.parse().ok().or_else(|| stop.parse().ok().map(Key::end_of)));
@@ -375,7 +343,8 @@ impl Look {
         let sight = sight.or(illustration.as_ref().map(|view| ViewKind::Illustration(view.kind())));
         Look {
             sight: sight.unwrap_or_default(),
-            story: map.get(STORY).and_then(Value::as_bool),
+            story: map.get(STORY).and_then(Value::as_bool).or(states.then_some(true)),
+            states,
             is_inspecting: false,
             illustration,
             view,
@@ -419,7 +388,8 @@ impl Reducible for Look {
                 look = Look { replaced: self.replaced + 1, other_panels, ..*other };
             }
             LookAction::See(sight) => look.sight = sight,
-            LookAction::Story => look = look.into_story(),
+            LookAction::Story => look = Look { states: false, ..look.into_story() },
+            LookAction::States(on) => look.states = on,
             LookAction::AllMessages => look.story = Some(false),
             LookAction::Inspect(on) if on == look.is_inspecting => return self,
             LookAction::Inspect(on) => look.is_inspecting = on,

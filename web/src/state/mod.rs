@@ -13,6 +13,7 @@ pub mod offer;
 pub mod opening;
 pub mod persistence;
 pub mod pick;
+pub mod picture;
 pub mod pointer;
 pub mod preferences;
 pub mod requests;

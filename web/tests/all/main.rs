@@ -2,6 +2,7 @@
 
 mod beats;
 mod challenges;
+mod picture;
 mod pitfalls;
 mod player;
 mod stage;

@@ -73,7 +73,8 @@ impl Content {
         work.playing = false;
 
         let is_story = options.story && matches!(self, Content::Run(_)) && work.can_be_story();
-        let look = if is_story { look.into_story() } else { look };
+        let look =
+            if is_story { Look { states: look.states || options.states, ..look.into_story() } } else { look };
         let look = Look { bare: true, sight: options.view.unwrap_or(look.sight), ..look };
         work.wants_story = look.wants_story();
         Ok((work, look))

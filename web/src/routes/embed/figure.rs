@@ -1,10 +1,11 @@
 //! A static picture of a frame for printing, because off-screen frames are not drawn and printed ones are clipped.
 
-use lightcone_diagram::{AUTO_STATE, Caption, Flow, Frame, Layout, Telling, View, lit, svg_with_caption};
+use lightcone_diagram::{AUTO_STATE, Caption, Flow, Frame, Layout, View, lit, svg_with_caption};
 
 use crate::routes::embed::content::{is_narrow, text_px};
 use crate::sandbox::diagram::plan::space;
 use crate::state::look::Look;
+use crate::state::picture::Picture;
 use crate::state::work::Work;
 
 /// The size of the smallest text, in px, as in the figures of labs.
@@ -45,9 +46,9 @@ pub fn figure(work: &Work, look: &Look, frame_size: (f64, f64), caption: Caption
     let session = work.run.session();
     let zoom = Layout::natural_zoom(&*session) * look.zoom.max(MIN_ZOOM);
     let space = space(picture_size(frame_size, work.is_story()), flow, zoom);
-    let layout = if work.is_story() {
+    let layout = if let Some(telling) = Picture::of(work, look).telling(work.now) {
         view.state.get_or_insert_with(|| vec![AUTO_STATE.to_owned()]);
-        Layout::story(None, &*session, &work.run.story(), &Telling::at(work.now), &view, space)
+        Layout::story(None, &*session, &work.run.story(), &telling, &view, space)
     } else {
         if events < SHORT_RUN {
             view.stretch = Layout::stretch(&*session, &view, space);

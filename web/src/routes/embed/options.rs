@@ -84,6 +84,8 @@ pub struct Options {
     pub rule: bool,
     /// Whether a run is shown as a story, and steps by its episodes.
     pub story: bool,
+    /// Whether that story shows states, whatever its link says.
+    pub states: bool,
     /// The origins to accept messages from. `None` accepts the parent window at any origin.
     pub origins: Option<Vec<String>>,
 }
@@ -103,7 +105,8 @@ impl Options {
             caption: word("caption") != "0",
             controls: word("controls") != "0",
             rule: word("rule") == "1",
-            story: word("story") == "1",
+            story: word("story") == "1" || sight == "states",
+            states: sight == "states",
             origins,
         }
     }

@@ -74,7 +74,7 @@ pub fn row(shown: Row<'_>, obey: &Callback<Ask>, whole: Callback<(), String>) ->
 }
 
 /// Returns the URL of the full page: the labs page for an unedited lab, and otherwise the sandbox with the current run.
-pub fn whole(content: &Content, step: usize, work: &Work) -> String {
+pub fn whole(content: &Content, step: usize, work: &Work, states: bool) -> String {
     let page = dom::page();
     match content {
         Content::Lab(id, _) if !work.can_undo() && at_hand().is_none() => {
@@ -83,7 +83,7 @@ pub fn whole(content: &Content, step: usize, work: &Work) -> String {
         }
         Content::Lab(..) => format!("{page}#{}", link::fragment(&link::document(work, &Look::default()))),
         Content::Run(document) => {
-            let look = Look { story: Some(work.is_story()), ..Look::from_map(&document.view) };
+            let look = Look { story: Some(work.is_story()), states, ..Look::from_map(&document.view) };
             format!("{page}#{}", link::fragment(&link::document(work, &look)))
         }
     }

@@ -120,7 +120,8 @@ pub fn View(props: &Props) -> Html {
     };
     let whole = {
         let (opened, work) = (opened.clone(), work.clone());
-        Callback::from(move |()| whole(&opened.content, index, &work))
+        let look = actions.look.clone();
+        Callback::from(move |()| whole(&opened.content, index, &work, look.get().states))
     };
 
     let has_own_charts = matches!(content, Content::Lab(..));

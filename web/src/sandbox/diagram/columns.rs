@@ -15,6 +15,7 @@ use crate::sandbox::diagram::scene::{animate, stretch_from};
 use crate::state::actions::{Actions, use_actions};
 use crate::state::look::LookAction;
 use crate::state::pick::Pick;
+use crate::state::picture::Picture;
 use crate::state::pointer::Click;
 use crate::state::shown::Plan;
 use crate::state::work::Work;
@@ -31,15 +32,17 @@ pub struct Columns {
 
 /// An episode stays unfolded until the playhead moves.
 #[hook]
-pub fn use_columns(work: &Work) -> Columns {
+pub fn use_columns(work: &Work, picture: Picture) -> Columns {
     let actions = use_actions();
     let unfolded = use_state_eq(|| None::<(Key, (u32, Key))>);
     let here = (work.number, work.now);
 
-    let mut telling = Telling::at(work.now);
-    telling.unfolded = unfolded.filter(|&(_, there)| there == here).map(|(first, _)| first);
+    let mut telling = picture.telling(work.now);
+    if let Some(telling) = &mut telling {
+        telling.unfolded = unfolded.filter(|&(_, there)| there == here).map(|(first, _)| first);
+    }
     let unfold = Callback::from(move |first: Option<Key>| unfolded.set(first.zip(Some(here))));
-    Columns { telling: work.is_story().then_some(telling), unfold, actions }
+    Columns { telling, unfold, actions }
 }
 
 impl Columns {

@@ -39,6 +39,7 @@ use crate::sandbox::views::sights::sights;
 use crate::state::actions::use_actions;
 use crate::state::look::{Look, LookAction, ViewKind};
 use crate::state::pick::Pick;
+use crate::state::picture::Picture;
 use crate::state::pointer::Click;
 use crate::state::shown::{Plan, Shown};
 use crate::state::work::{Touch, Work};
@@ -112,14 +113,16 @@ pub fn Pane(props: &PaneProps) -> Html {
     let view = View { stretch, ..view };
     let has_inboxes = use_context::<HasInboxes>() == Some(HasInboxes(true)) && !props.fixed;
 
-    let columns = use_columns(work);
+    let picture = Picture::of(work, &props.look);
+    let columns = use_columns(work, picture);
     let is_story = columns.telling.is_some();
     let story_space = space.map(|space| if has_inboxes { before_inboxes(space, &view) } else { space });
     let story_plan = use_story_plan(&work.run, view.clone(), columns.telling.zip(story_space));
     let plan = use_plan(&work.run, view.clone(), space.filter(|_| !is_story)).or(story_plan);
     use_inspection(props, plan.clone(), is_clicked);
     let is_offered = *use_memo(work.number, |_| is_story) || !actions.offer.arranges_views;
-    let has_switch = is_offered && !props.fixed && props.look.view.focus.is_none() && work.can_be_story();
+    let has_switch = is_offered && !props.fixed && picture != Picture::Scene && work.can_be_story();
+    let has_state = plan.as_ref().is_some_and(|plan| plan.0.tail() > 0.0);
 
     props.shown.show(plan.clone(), *natural * props.look.zoom * stretch);
     let fits = props.look.fitted.is_some();
@@ -299,7 +302,7 @@ pub fn Pane(props: &PaneProps) -> Html {
                 { extent(plan.as_ref().filter(|_| overview)) }
             </div>
             <button type="button" class="to-playhead" onclick={to_playhead}>{ "Back to the playhead" }</button>
-            <div class="story-corner">{ has_switch.then(|| story::switch(&actions, is_story)) }</div>
+            <div class="story-corner">{ has_switch.then(|| story::switch(&actions, picture, has_state)) }</div>
             <div class="corner">{ staged.button }</div>
             <p class="glow-words" hidden={lit_words.is_none()}><span class="glow-sign"></span>{ lit_words }</p>
             <div class={classes!("map", is_log.then_some("above"))} hidden={map.is_none()}>{ map.unwrap_or_default() }</div>

@@ -12,8 +12,9 @@ use self::card::RuleCard;
 pub use self::event::use_explained_event;
 use self::strip::RuleStrip;
 use crate::base::lazy::{self, Lazy};
-use crate::state::look::{Look, ViewKind};
+use crate::state::look::Look;
 use crate::state::offer::Offer;
+use crate::state::picture::Picture;
 use crate::state::work::Work;
 
 /// The card's name among a lab's or a link's panels.
@@ -38,7 +39,7 @@ pub fn is_wanted(work: &Work, look: &Look, is_cramped: bool, by_default: bool) -
 /// Whether the run is improvised in the sandbox. The author of a prepared scene has chosen what stands beside it.
 pub fn is_usual(offer: &Offer, work: &Work, look: &Look) -> bool {
     let is_prepared = offer.is_hosted || look.panels.is_some() || look.lesson.is_some();
-    !is_prepared && look.sight == ViewKind::SpaceTime && work.branches.shown().is_none()
+    !is_prepared && Picture::of(work, look).is_diagram() && work.branches.shown().is_none()
 }
 
 pub fn is_shown() -> bool {

@@ -15,6 +15,7 @@ use crate::state::actions::Actions;
 use crate::state::gesture;
 use crate::state::look::{Look, LookAction, ViewKind};
 use crate::state::offer::Offer;
+use crate::state::picture::Picture;
 use crate::state::preferences::{Preferences, PreferencesAction};
 use crate::state::requests::{Request, use_requests};
 use crate::state::run::is_program;
@@ -73,8 +74,8 @@ impl Chrome {
         let has_all = if follows_reader { !preferences.aside } else { is_free != look.other_panels };
         let has_verbs = !is_log && (!is_slim || has_all || is_listed(VERBS) || work.can_undo());
         let is_choosing = has_verbs && gesture::holds_all(&*work.run.session(), work.now);
-        let has_focus = work.scene().is_some() || look.view.focus.is_some();
-        let has_inboxes = is_choosing && look.sight == ViewKind::SpaceTime && !has_focus;
+        let picture = Picture::of(work, look);
+        let has_inboxes = is_choosing && matches!(picture, Picture::Story | Picture::AllMessages);
         let is_needed = |panel: &str| match panel {
             "look" => is_looking || look.search.request.is_some(),
             "next" => is_choosing && !has_inboxes,
@@ -89,7 +90,7 @@ impl Chrome {
         };
         let shown = NAMES.into_iter().filter(|(name, panel)| is_listed(name) || is_needed(panel));
         let needs_tools = !look.search.text.is_empty()
-            || (!is_slim && ((is_log && !is_sketch(&work.scenario)) || look.sight != ViewKind::SpaceTime));
+            || (!is_slim && ((is_log && !is_sketch(&work.scenario)) || !picture.is_diagram()));
         Chrome {
             only: (!has_all).then(|| shown.map(|(_, panel)| panel).collect()),
             has_tools: needs_tools || if is_slim { has_all } else { preferences.tools },

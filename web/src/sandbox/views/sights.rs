@@ -1,22 +1,11 @@
 //! The available views of a run, and the buttons that select one.
 
-use lightcone_diagram::has_logs;
-use lightcone_sim::illustration::Kind;
 use lightcone_sim::session::Session;
 use yew::prelude::*;
 
 use crate::state::actions::Actions;
 use crate::state::look::{Look, LookAction, ViewKind};
-
-/// The requested view if this run supports it, else the space-time diagram.
-pub fn offered(requested: ViewKind, session: &dyn Session) -> ViewKind {
-    let is_offered = match requested {
-        ViewKind::Logs => has_logs(session),
-        ViewKind::Illustration(kind) => kind == Kind::Cut || session.illustration_kind() == Some(kind),
-        _ => true,
-    };
-    if is_offered { requested } else { ViewKind::SpaceTime }
-}
+use crate::state::picture::offered;
 
 pub(super) fn title(sight: ViewKind) -> String {
     let (initial, rest) = sight.name().split_at(1);

@@ -1,11 +1,9 @@
-//! The run as a story of episodes: when it is told as one, its steps, and its sentences.
+//! The run as a story of episodes: its steps and its sentences.
 
 use std::iter::successors;
 use std::rc::Rc;
 
-use lightcone_formats::link::is_quiet;
 use lightcone_sim::order::Key;
-use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Cause;
 
@@ -13,37 +11,10 @@ use crate::state::run::Run;
 use crate::state::words;
 use crate::state::work::Work;
 
-/// The lanes of more nodes do not fit into one view.
-const MOST_NODES: usize = 32;
 /// Cutting a longer run into episodes takes too long for a mere sentence.
 const MANY_EVENTS: usize = 20_000;
 
 impl Work {
-    /// Whether the story is on the screen.
-    pub fn is_story(&self) -> bool {
-        self.wants_story && self.can_be_story()
-    }
-
-    /// Whether the run has outcomes, or waits for the reader to cause one.
-    pub fn can_be_story(&self) -> bool {
-        let has_own_view =
-            self.lesson.is_some() || is_recorded(&self.scenario) || self.branches.shown().is_some();
-        if has_own_view || self.run.nodes().len() > MOST_NODES {
-            return false;
-        }
-
-        let session = self.run.session();
-        let trace = session.trace();
-        let awaits_call = self.scenario.workload.clients > 0 && trace.ops().next().is_none();
-        let awaits_fault = is_quiet(&self.scenario);
-        let is_waiting = awaits_call
-            || awaits_fault
-            || trace.messages().next().is_none()
-            || !trace.held_spans().is_empty();
-        // An answer is an outcome, and is found without cutting the run.
-        is_waiting || trace.ops().any(|op| op.returned.is_some()) || !self.run.story().is_empty()
-    }
-
     pub(super) fn wanting_story(&self, wants_story: bool) -> Rc<Work> {
         let coming = self.coming.as_ref().map(|coming| coming.wanting_story(wants_story));
         Rc::new(Work { wants_story, coming, ..self.clone() })

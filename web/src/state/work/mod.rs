@@ -48,7 +48,7 @@ pub struct Work {
     pub quiz: bool,
     /// Temporarily hides events after the playhead.
     pub is_veiled: bool,
-    lesson: Option<Rc<Lesson>>,
+    pub(super) lesson: Option<Rc<Lesson>>,
     /// The presses of *Next* since the last edit, for *Back* to undo.
     moves: Vec<beats::Move>,
     /// A copy of `Look::wants_story`, because steps and playback depend on the view.

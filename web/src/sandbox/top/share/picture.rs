@@ -28,7 +28,7 @@ use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
 use crate::base::parts::pick_list::PickList;
 use crate::sandbox::diagram::scroll::span_in_sight;
-use crate::state::look::ViewKind;
+use crate::state::picture;
 use crate::state::run::Run;
 use crate::state::shown::Plan;
 
@@ -98,13 +98,13 @@ impl Choice {
         let is_over = work.run.session().trace().step(work.now).is_none();
         let has_more =
             work.now.at == Ns::ZERO || work.scenario.script.iter().any(|entry| entry.at > work.now.at);
-        let is_plain = look.sight == ViewKind::SpaceTime && look.view.focus.is_none() && !work.quiz;
+        let is_plain = picture::Picture::of(work, look) == picture::Picture::AllMessages && !work.quiz;
         Choice {
             shown,
             size,
             theme,
             span: span.unwrap_or_default(),
-            prefers_highlights: is_plain && !work.is_story() && (is_over || has_more),
+            prefers_highlights: is_plain && (is_over || has_more),
         }
     }
 
