@@ -1,4 +1,4 @@
-//! The top bar: the site's links, protocol and scenario choosers, lessons, undo and menus.
+//! The top bar: the site's links, protocol and scenario choosers, undo and menus.
 
 use std::rc::Rc;
 
@@ -15,10 +15,10 @@ use crate::base::parts::pick_list::PickList;
 use crate::base::site::{self, Area};
 use crate::sandbox::top::chrome::Chrome;
 use crate::sandbox::top::scenarios::Scenarios;
+use crate::sandbox::transport::verbs::servers_button;
 use crate::state::actions::{Actions, Pop, use_actions};
 use crate::state::lecture::Order;
 use crate::state::opening::Opening;
-use crate::state::run::is_program;
 use crate::state::work::{Work, WorkAction};
 
 /// The entry in the list of protocols that opens the search. No protocol has this name.
@@ -50,8 +50,8 @@ pub fn Bar(props: &BarProps) -> Html {
             }
             <h1 class={classes!("brand", (!dom::is_saved_file()).then_some("unseen"))}>{ "Lightcone" }</h1>
             { chooser(&actions, &props.scenario, &props.origin) }
-            <div class="bar-group bar-learn" role="group" aria-label="Learn" data-pops="">
-                { opens(Sign::Book, "Lessons", Pop::Teach).worded().hint("classic runs, with notes for a class").html() }
+            <div class="bar-group bar-learn" data-pops="">
+                { servers_button(&actions, &props.scenario, &props.pop) }
                 { opens(Sign::Lens, "Find a topic", Pop::Topics).hint("labs, protocols, terms, the manual").html() }
             </div>
             <span class="bar-gap"></span>
@@ -119,17 +119,13 @@ fn chooser(actions: &Actions, scenario: &Rc<Scenario>, origin: &Rc<Scenario>) ->
         let actions = actions.clone();
         Callback::from(move |name: String| match name.as_str() {
             SEARCH => actions.pop.set(Some(Pop::Topics)),
-            _ => actions.open.emit(Opening::Link(name + "?quiet")),
+            _ => actions.open.emit(Opening::Protocol(name)),
         })
     };
     html! {
         <div class="chooser" role="group" aria-label="Document">
             <PickList label="Protocol" labelled={false} {choices} {groups} value={scenario.protocol.clone()} {onpick} name="protocol" />
-            // The editor of a program has its own list of examples.
-            if recorded.is_none() && !is_program(scenario) {
-                <Scenarios origin={origin.clone()} />
-                { crate::sandbox::panels::start::button(actions, scenario) }
-            }
+            <Scenarios origin={origin.clone()} />
         </div>
     }
 }
