@@ -1,166 +1,203 @@
-//! Chooses the events and messages that each column of a story draws.
+//! Chooses the events and messages that a column of a story draws: those of its episode, the reader's own, and all
+//! others that are no routine.
 
-use lightcone_sim::ids::{EventId, MsgId, NodeId, OpId};
+use lightcone_sim::ids::{EventId, MsgId, NodeId, OpSource};
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Rank;
+use lightcone_sim::scenario::{Action, Target};
 use lightcone_sim::session::Session;
+use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::story::{Episode, Story};
-use lightcone_sim::trace::{EventKind, FateKind, Trace};
+use lightcone_sim::time::Ns;
+use lightcone_sim::trace::{EventKind, Trace};
 
 use crate::content::focus::phases;
 use crate::content::state;
 
-/// A column draws at most this many of its episode's messages: the latest.
-const MESSAGES: usize = 64;
+/// An episode brings at most this many messages, and this many outcomes: the latest.
+pub(crate) const MESSAGES: usize = 64;
+const OUTCOMES: usize = 16;
 
-/// The open column draws at most this many events: the latest.
-const OPEN_EVENTS: usize = 14;
+/// A column has at most this many kept marks: the latest.
+const KEPT: usize = 48;
 
-/// A closed column keeps room for unfinished waves if they have at most this many events in it.
-const KEPT_EVENTS: usize = 4;
+/// The number of further events that a cast takes on either side of the playhead, and the number that it searches.
+const EXTRAS: usize = 32;
+const SEARCHED: usize = 300;
 
-/// The number of events to search for unfinished waves.
-const SEARCHED: usize = 200;
+pub(crate) const NEVER: Key = Key::end_of(Ns::NEVER);
 
-/// The marks of one column. They may lie in earlier columns.
-#[derive(Debug, Default)]
+/// The reason for which an event is drawn, from weak to strong.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Reason {
+    /// It is no routine.
+    Extra,
+    /// It is an outcome, or has a part in a message or broadcast that led to one.
+    Episode,
+    /// It is a fault, or the reader's own call, note or edit.
+    Kept,
+}
+
+/// The marks of the time after one moment, up to another.
+#[derive(Clone, Debug)]
 pub(crate) struct Cast {
-    /// The events that get a dot.
-    pub events: Vec<EventId>,
-    /// The messages that get labels.
-    pub strong: Vec<MsgId>,
-    /// The rest of each broadcast, and the other messages of the open column.
-    pub faint: Vec<MsgId>,
-    /// The events that get room but no dot, since a later episode may draw them.
-    pub kept: Vec<EventId>,
-    pub calls: Vec<OpId>,
-    /// The nodes of a phase in which all tell all. Empty if the column has none.
+    after: Key,
+    end: Key,
+    pub events: Map<Key, (EventId, Reason)>,
+    /// The messages that get labels. All others are faint.
+    pub strong: Set<MsgId>,
+}
+
+/// The messages that led to an episode.
+#[derive(Default)]
+pub(crate) struct Thread {
+    strong: Vec<MsgId>,
+    /// The rest of each broadcast, which the quorum did not need.
+    faint: Vec<MsgId>,
+    /// The nodes of a phase in which all tell all. Empty if the episode has none.
     pub mesh: Vec<NodeId>,
 }
 
-impl Cast {
-    /// The marks of an episode that begins after the moment `after`.
-    pub fn of(session: &dyn Session, story: &Story, episode: Episode<'_>, after: Key, now: Key) -> Cast {
+impl Thread {
+    pub fn of(session: &dyn Session, episode: Episode<'_>) -> Thread {
         let trace = session.trace();
-        let end = episode.end();
-        let mut cast =
-            Cast { events: episode.events().collect(), calls: episode.calls().collect(), ..Cast::default() };
-        for id in episode.messages().skip(episode.messages().count().saturating_sub(MESSAGES)) {
-            cast.add(trace, id, end);
-        }
+        let mut strong: Vec<MsgId> =
+            episode.messages().skip(episode.messages().count().saturating_sub(MESSAGES)).collect();
         // An outcome's own messages are strong where they give a node another role, as the decision of 2PC does.
-        for id in sent(trace, episode.event()).take(MESSAGES).filter(|_| episode.rank() != Rank::Setup) {
-            if handler(trace, id, now).is_some_and(|event| changes_role(trace, event)) {
-                cast.add(trace, id, now);
+        strong.extend(sent(trace, episode.event()).take(MESSAGES).filter(|&id| {
+            episode.rank() != Rank::Setup
+                && handler(trace, id, NEVER).is_some_and(|event| changes_role(trace, event))
+        }));
+
+        let senders: Set<EventId> = strong.iter().filter_map(|&id| trace.sender(id)).collect();
+        let broadcasts = senders.into_iter().flat_map(|id| sent(trace, id));
+        let faint = broadcasts.filter(|id| !strong.contains(id)).take(MESSAGES).collect();
+
+        let mut thread = Thread { strong, faint, mesh: Vec::new() };
+        thread.thin_meshes(session, episode.event().node);
+        thread
+    }
+
+    /// Of a phase in which all tell all, keeps strong only the messages to the heading's node. Rivals who ask for
+    /// votes each time out on their own, and make no such phase.
+    fn thin_meshes(&mut self, session: &dyn Session, node: NodeId) {
+        let trace = session.trace();
+        let is_relayed =
+            |id: &MsgId| trace.sender(*id).is_some_and(|it| trace.received_at(it).next().is_some());
+        let all = phases(session, self.strong.iter().chain(&self.faint).copied().filter(is_relayed));
+
+        for id in all.into_iter().filter(|phase| phase.is_mesh()).flat_map(|phase| phase.messages) {
+            let Some(message) = trace.message(id) else { continue };
+            self.mesh.extend([id.node, message.to]);
+            if message.to != node && !message.by_hand {
+                self.faint.extend(self.strong.extract_if(.., |own| *own == id));
             }
         }
-        cast.complete_broadcasts(trace);
-        cast.thin_meshes(session, episode);
+    }
+}
 
-        let others = latest_first(trace, after, end).filter(|&id| {
-            story.is_unfinished(trace, id, end)
-                && !cast.events.iter().any(|&own| story.are_of_one_wave(own, id))
-                && !story.is_routine(session, id)
-        });
-        let kept: Vec<EventId> = others.take(KEPT_EVENTS + 1).collect();
-        if kept.len() <= KEPT_EVENTS {
-            cast.kept = kept;
+impl Cast {
+    /// The faults, and the reader's calls, notes and edits.
+    pub fn kept(session: &dyn Session, story: &Story, after: Key, end: Key) -> Cast {
+        let trace = session.trace();
+        let mut cast = Cast { after, end, events: Map::new(), strong: Set::new() };
+        for &(_, id) in story.faults(end).iter().rev().take(KEPT) {
+            cast.add(trace, id, Reason::Kept);
         }
+
+        for id in own_calls(trace, after, end) {
+            cast.add(trace, id, Reason::Kept);
+            sent(trace, id).for_each(|message| cast.add_strong(trace, message, Reason::Episode));
+        }
+        for entry in &session.scenario().script {
+            match entry.action.target() {
+                Target::Message(id) | Target::Copy(id) => cast.add_strong(trace, id, Reason::Kept),
+                Target::Remark(id) | Target::Activation(id) => cast.add(trace, id, Reason::Kept),
+                _ => {}
+            }
+        }
+
+        let too_old = cast.events.keys().nth_back(KEPT).copied();
+        cast.events.retain(|&at, _| Some(at) > too_old);
         cast
     }
 
-    /// The marks since the last outcome: the last event with its wave, unfinished waves, and deliveries by hand.
-    pub fn open(session: &dyn Session, story: &Story, after: Key, now: Key) -> Cast {
-        let trace = session.trace();
-        let mut cast = Cast::default();
-        let Some(last) = latest_first(trace, after, now).next() else { return cast };
-        // A quiet run opens here, with a clean column for the reader's first call.
-        if story.end_of_setup(trace) == Some(now) {
-            return cast;
-        }
+    /// Adds the marks of an episode, which may end in another column.
+    pub fn add_episode(&mut self, trace: &Trace, episode: Episode<'_>, thread: &Thread) {
+        let outcomes = episode.events().skip(episode.events().count().saturating_sub(OUTCOMES));
+        outcomes.chain([episode.event()]).for_each(|id| self.add(trace, id, Reason::Episode));
+        thread.strong.iter().for_each(|&id| self.add_strong(trace, id, Reason::Episode));
+        thread.faint.iter().for_each(|&id| self.add_message(trace, id, Reason::Episode));
+    }
 
-        let is_step = |&id: &EventId| {
-            let kind = trace.event(id).map(|event| event.kind);
-            kind.is_some_and(|kind| {
-                kind.is_activation() && (kind != EventKind::Boot || !trace.sends(id).is_empty())
+    /// Adds the events around `now` that are no routine. Returns the first moment that it has not looked at.
+    ///
+    /// A further kind of message is strong if it belongs to a call of the reader's, or the column has no outcome.
+    pub fn add_extras(&mut self, session: &dyn Session, story: &Story, now: Key, has_outcome: bool) -> Key {
+        let trace = session.trace();
+        let is_extra = |&id: &EventId| {
+            trace.event(id).is_some_and(|event| {
+                event.kind.is_activation()
+                    && (event.kind != EventKind::Boot || !trace.sends(id).is_empty())
+                    && !self.events.contains_key(&event.key)
+                    && !story.is_routine(session, id)
             })
         };
-        let goes_on = |id: EventId| {
-            story.are_of_one_wave(id, last)
-                || story.is_unfinished(trace, id, now)
-                || trace.received_at(id).any(|id| trace.message(id).is_some_and(|message| message.by_hand))
-        };
-        let is_stepped =
-            |id: EventId| id == last && trace.event(id).is_some_and(|event| event.at() == now.at);
-        let shown = latest_first(trace, after, now)
-            .filter(is_step)
-            .filter(|&id| is_stepped(id) || goes_on(id) && !story.is_routine(session, id));
+        let now = now.min(self.end).max(self.after);
+        let past = events_between(trace, self.after, now).iter().rev().take(SEARCHED).copied();
+        let future = events_between(trace, now, self.end);
+        let mut ahead = future.iter().take(SEARCHED).copied().filter(is_extra);
+        let extras: Vec<EventId> =
+            past.filter(is_extra).take(EXTRAS).chain(ahead.by_ref().take(EXTRAS)).collect();
+        let unseen = ahead.next().or(future.get(SEARCHED).copied());
 
-        for id in shown.take(OPEN_EVENTS) {
-            cast.events.push(id);
-            trace.received_at(id).for_each(|message| cast.add(trace, message, now));
-            for message in sent(trace, id) {
-                // The last event's messages get labels. A loss keeps its label, since it shows why a node is silent.
-                let is_strong = match trace.message(message).map(|it| it.fate_at(now.instant())) {
-                    Some(FateKind::InFlight | FateKind::Delivered) => id == last && !holds_all(trace, now),
-                    _ => true,
-                };
-                if is_strong { cast.strong.push(message) } else { cast.faint.push(message) }
+        for id in extras {
+            self.add(trace, id, Reason::Extra);
+            trace.received_at(id).for_each(|message| self.add_message(trace, message, Reason::Extra));
+        }
+
+        let kind = |&id: &MsgId| session.message(id).filter(|it| !it.routine).map(|it| it.kind);
+        let told: Set<&str> = self.strong.iter().filter(|_| has_outcome).filter_map(kind).collect();
+        let calls: Vec<EventId> = own_calls(trace, Key::START, self.end).collect();
+        for &(id, _) in self.events.values() {
+            if !has_outcome || calls.iter().any(|&call| story.are_of_one_wave(call, id)) {
+                let messages = trace.received_at(id).chain(sent(trace, id).take(MESSAGES));
+                self.strong.extend(messages.filter(|id| kind(id).is_some_and(|kind| !told.contains(kind))));
             }
         }
-        cast.complete_broadcasts(trace);
-        cast
+        unseen.map_or(NEVER, |id| key_of(trace, id))
     }
 
-    /// Adds the message that the event at exactly `now` handles, even if its episode has left it out.
-    pub fn add_stepped(&mut self, trace: &Trace, now: Key) {
-        let stepped =
-            trace.last_event(now).filter(|&id| trace.event(id).is_some_and(|event| event.at() == now.at));
-        stepped.into_iter().flat_map(|id| trace.received_at(id)).for_each(|id| self.add(trace, id, now));
-    }
-
-    fn add(&mut self, trace: &Trace, id: MsgId, now: Key) {
-        self.strong.push(id);
-        self.events.extend(trace.sender(id).into_iter().chain(handler(trace, id, now)));
-    }
-
-    /// Of a phase in which all tell all, keeps strong only the messages to the node that the heading is about. The others
-    /// turn faint and lose their dots, and a band stands for the phase.
-    fn thin_meshes(&mut self, session: &dyn Session, episode: Episode<'_>) {
-        let trace = session.trace();
-        let all = phases(session, self.strong.iter().chain(&self.faint).copied());
-        let meshed: Vec<MsgId> =
-            all.into_iter().filter(|phase| phase.is_mesh()).flat_map(|phase| phase.messages).collect();
-        if meshed.is_empty() {
-            return;
+    fn add(&mut self, trace: &Trace, id: EventId, reason: Reason) {
+        let at = key_of(trace, id);
+        if self.after < at && at <= self.end {
+            let (_, known) = self.events.get_or_insert(at, (id, reason));
+            *known = reason.max(*known);
         }
-        self.mesh =
-            meshed.iter().filter_map(|&id| Some([id.node, trace.message(id)?.to])).flatten().collect();
+    }
 
-        let is_aside = |id: &mut MsgId| {
-            meshed.contains(id)
-                && trace.message(*id).is_some_and(|it| it.to != episode.event().node && !it.by_hand)
-        };
-        let aside: Vec<MsgId> = self.strong.extract_if(.., is_aside).collect();
-        self.events.retain(|&event| {
-            episode.events().any(|own| own == event)
-                || sent(trace, event).any(|id| meshed.contains(&id) || self.strong.contains(&id))
-                || !trace.received_at(event).any(|id| aside.contains(&id))
+    fn add_message(&mut self, trace: &Trace, id: MsgId, reason: Reason) {
+        for event in trace.sender(id).into_iter().chain(handler(trace, id, NEVER)) {
+            self.add(trace, event, reason);
+        }
+    }
+
+    fn add_strong(&mut self, trace: &Trace, id: MsgId, reason: Reason) {
+        self.strong.insert(id);
+        self.add_message(trace, id, reason);
+    }
+}
+
+/// The events at which the script's calls begin.
+fn own_calls(trace: &Trace, after: Key, end: Key) -> impl Iterator<Item = EventId> {
+    trace.lanes().flat_map(move |(node, lane)| {
+        let [from, to] = [after, end.max(after)].map(|at| {
+            let count = trace.node_count_until(node, at);
+            lane.ops.partition_point(|call| call.invoked <= count)
         });
-        self.faint.extend(aside);
-    }
-
-    /// Adds the messages that a quorum did not need, so that a broadcast looks like one.
-    fn complete_broadcasts(&mut self, trace: &Trace) {
-        self.events.sort();
-        self.events.dedup();
-
-        for &event in &self.events {
-            if sent(trace, event).any(|id| self.strong.contains(&id)) {
-                self.faint.extend(sent(trace, event).take(MESSAGES).filter(|id| !self.strong.contains(id)));
-            }
-        }
-    }
+        let scripted = lane.ops[from..to].iter().filter(|call| matches!(call.id.source, OpSource::Entry(_)));
+        scripted.map(move |call| EventId { node, index: call.invoked })
+    })
 }
 
 fn changes_role(trace: &Trace, event: EventId) -> bool {
@@ -169,9 +206,25 @@ fn changes_role(trace: &Trace, event: EventId) -> bool {
     role(event.index - 1) != role(event.index)
 }
 
-/// The events after `after` and up to `now`.
-fn latest_first(trace: &Trace, after: Key, now: Key) -> impl Iterator<Item = EventId> {
-    trace.order()[trace.count_until(after)..trace.count_until(now)].iter().rev().take(SEARCHED).copied()
+/// Whether a violation's sentence or a note stands at an event.
+pub(crate) fn has_sentence(session: &dyn Session, id: EventId) -> bool {
+    let mut script = session.scenario().script.iter();
+    script.any(|entry| matches!(entry.action, Action::Note { event, .. } if event == id))
+        || session.trace().violations().iter().any(|violation| violation.event == id)
+}
+
+/// The events after `after` and up to `end`.
+pub(crate) fn events_between(trace: &Trace, after: Key, end: Key) -> &[EventId] {
+    trace.order().get(trace.count_until(after)..trace.count_until(end)).unwrap_or_default()
+}
+
+/// An event's moment, or the start if the run lacks the event.
+pub(crate) fn key_of(trace: &Trace, id: EventId) -> Key {
+    trace.event(id).map_or(Key::START, |event| event.key)
+}
+
+pub(crate) fn is_by_hand(trace: &Trace, event: EventId) -> bool {
+    trace.received_at(event).any(|id| trace.message(id).is_some_and(|message| message.by_hand))
 }
 
 pub(crate) fn sent(trace: &Trace, event: EventId) -> impl Iterator<Item = MsgId> + use<> {

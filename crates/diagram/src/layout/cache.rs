@@ -12,7 +12,7 @@ use crate::content::related::Related;
 use crate::content::stamps::ClockCache;
 use crate::content::status::Faults;
 use crate::layout::bar_scale::Scale;
-use crate::layout::placer::Page;
+use crate::layout::placer::{Caption, Page};
 
 #[derive(Debug, Default)]
 pub(crate) struct Cache {
@@ -20,6 +20,8 @@ pub(crate) struct Cache {
     pub layers: Map<(&'static str, u32), CachedLayer>,
     /// The placed pages, by the px at which they begin.
     pub pages: Map<u32, Rc<Page>>,
+    /// The captions that the reader has seen before this layout, and that should stay in place.
+    pub kept: Vec<Caption>,
     pub related: Option<(Selected, Option<Rc<Related>>)>,
     pub faults: Map<NodeId, Faults>,
     pub overview: Option<CachedWindow>,

@@ -95,7 +95,7 @@ impl Chunk {
 const TWINS: f64 = 5.0;
 
 /// The time axis, with the positions of all events and messages on it.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct EventLayout {
     pub axis: Axis,
     /// Event positions along the axis, by lane and event.

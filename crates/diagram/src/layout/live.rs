@@ -7,6 +7,7 @@ use crate::base::scene::Target;
 use crate::base::view::{Flow, Frame, View};
 use crate::layout::Layout;
 use crate::layout::placer::Caption;
+use crate::layout::placer::costs::FLAW;
 use crate::layout::scale::Gaps;
 
 /// The last event's texts stay within this many em before it, since its message's sending may be out of sight.
@@ -45,7 +46,9 @@ impl Layout {
             if best.is_none() {
                 for page in pages.iter().rev() {
                     let taken = captions.iter().map(|caption| caption.with_air(em)).collect();
-                    let limit = best.as_ref().map_or(usize::MAX, |best| best.cost);
+                    let limit = best
+                        .as_ref()
+                        .map_or(if text.is_required() { usize::MAX } else { FLAW }, |best| best.cost);
                     best = page.squeeze_in(self, &text, sight, taken, limit).or(best);
                 }
             }

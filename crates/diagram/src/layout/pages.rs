@@ -5,11 +5,13 @@ use std::rc::Rc;
 
 use lightcone_sim::ids::EventId;
 use lightcone_sim::session::Session;
+use lightcone_sim::trace::Trace;
 
+use crate::base::scene::Target;
 use crate::base::view::Frame;
 use crate::layout::Layout;
 use crate::layout::measures::CHUNK;
-use crate::layout::placer::{Page, place};
+use crate::layout::placer::{Caption, Page, place};
 use crate::layout::texts::{About, Text, Topic};
 
 impl Layout {
@@ -31,8 +33,24 @@ impl Layout {
 
     /// The pages that overlap `window`. Each is placed when it is first needed.
     pub(crate) fn pages(&self, session: &dyn Session, window: (f64, f64)) -> Vec<Rc<Page>> {
-        let page = |span| page_of_all(&[(self, session)], span, &|_, _| true);
+        let page = |span| page_of_all(&[(self.unrevealed(), session)], span, &|_, _| true);
         self.page_spans(session, window).into_iter().map(page).collect()
+    }
+
+    /// Offers the placer the captions of an `earlier` story whose marks have not moved.
+    pub(crate) fn keep_captions(&self, earlier: &Layout, trace: &Trace) {
+        let start = |layout: &Layout, target: Option<Target>| match target? {
+            Target::Message(id) => layout.event_layout.arrow(trace, id).map(|it| (it.x0, it.x_end())),
+            Target::Event(id) => layout.event_at(id),
+            _ => None,
+        };
+        let stays = |caption: &&Caption| {
+            let own = start(self, caption.text.target);
+            own.is_some() && own == start(earlier, caption.text.target) && self.lanes == earlier.lanes
+        };
+        let cache = earlier.cache.borrow();
+        self.cache.borrow_mut().kept =
+            cache.pages.values().flat_map(|page| &page.captions).filter(stays).cloned().collect();
     }
 
     /// The ranges of the pages that overlap `window`.

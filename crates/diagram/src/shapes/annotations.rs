@@ -129,13 +129,17 @@ impl<'a> PresentLine<'a> {
             About::Event(_, id) => moment.shows_event(id),
             About::Arrow(place) => {
                 let arrow = &self.layout.event_layout.arrows[place as usize];
-                let is_drawn =
-                    known >= self.layout.horizon() || text.is_required() && moment.shows(arrow.over);
+                let is_drawn = self.layout.told.is_some()
+                    || known >= self.layout.horizon()
+                    || text.is_required() && moment.shows(arrow.over);
                 moment.shows_arrow(arrow) && (is_drawn || to.along <= known)
             }
             _ => {
                 moment.shows(text.from)
-                    && (text.is_required() || text.topic == Topic::Call || from.along <= known)
+                    && (text.is_required()
+                        || text.topic == Topic::Call
+                        || self.layout.told.is_some()
+                        || from.along <= known)
             }
         }
     }

@@ -224,7 +224,7 @@ pub(crate) fn now_along(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, pla
     let (pill, content) = pill(layout, moment, start.along);
     let (from, to) = pill.corners(pen.flow);
 
-    let top = if from.across > start.across { 0.0 } else { to.across };
+    let top = if from.across > start.across { start.across } else { to.across };
     let mut way = pen.way().to(at(start.along, top));
     for &place in places {
         way = way.line(place);

@@ -16,7 +16,7 @@ pub(crate) fn draw(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, caption:
     let whole = text.pending(moment.now.instant()).unwrap_or(&text.wordings[0]);
     let dim = match text.about {
         About::Event(lane, id) => moment.dim_event(lane, id),
-
+        About::Arrow(_) if moment.is_story() => " in-story",
         About::Arrow(place) => moment.dim_arrow(&layout.event_layout.arrows[place as usize]),
         About::Call { .. } | About::Other => "",
     };

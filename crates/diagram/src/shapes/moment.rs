@@ -42,6 +42,10 @@ impl Moment<'_> {
         self.shows(arrow.sent) && self.shows_event(EventId { node: arrow.id.node, index: arrow.event })
     }
 
+    pub fn is_story(&self) -> bool {
+        self.focus.is_some_and(|focus| focus.is_story)
+    }
+
     pub fn has_happened(&self, id: EventId) -> bool {
         self.trace.event(id).is_some_and(|event| event.key <= self.now)
     }
@@ -49,10 +53,10 @@ impl Moment<'_> {
     /// Whether a message is in flight: sent, but neither arrived nor lost.
     pub fn is_under_way(&self, arrow: &Arrow) -> bool {
         let now = self.now.instant();
-        // A story stretches the present instant, and a message that is cut in it must not pass the wall.
-        let is_cut =
-            arrow.over == now && arrow.fate == FateKind::Cut && self.focus.is_some_and(|it| it.is_story);
-        if arrow.sent > now || arrow.over < now || is_cut {
+        // A story stretches the present instant, and a message that is lost in it has its cross at once.
+        let is_lost =
+            arrow.over == now && matches!(arrow.fate, FateKind::Cut | FateKind::Dropped) && self.is_story();
+        if arrow.sent > now || arrow.over < now || is_lost {
             return false;
         }
         let sender = EventId { node: arrow.id.node, index: arrow.event };
@@ -76,6 +80,8 @@ impl Moment<'_> {
     pub fn dim_arrow(&self, arrow: &Arrow) -> &'static str {
         if let Some(focus) = self.focus {
             return match (focus.messages.contains(&arrow.id), focus.is_story) {
+                // The weight of a message in flight must not tell whether it will count.
+                (_, true) if self.is_under_way(arrow) => " dim aside in-story on-its-way",
                 (true, true) => " in-story",
                 (true, false) => IN_FOCUS,
                 (false, true) => " dim aside in-story",

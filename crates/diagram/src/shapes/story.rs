@@ -1,18 +1,17 @@
-//! Draws a story's columns: their borders, headings and times, the shapes of folded episodes, and the count of folded
-//! messages.
+//! Draws a story's columns: their borders, headings and times, and the count of folded messages.
 
 use lightcone_sim::order::Key;
 use lightcone_sim::words::clock;
 
 use crate::base::palette::hue;
-use crate::base::place::{Place, PlacedText, at};
+use crate::base::place::{PlacedText, at};
 use crate::base::scene::{Anchor, Target};
 use crate::base::text::{LEADING, grouped, width};
 use crate::base::view::Flow;
 use crate::layout::Layout;
 use crate::layout::geometry::Area;
+use crate::layout::story::Column;
 use crate::layout::story::headings::INSET;
-use crate::layout::story::{Column, Fold};
 use crate::shapes::axis;
 use crate::shapes::moment::Moment;
 use crate::shapes::pen::Pen;
@@ -31,17 +30,15 @@ pub(crate) fn ground(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
     }
 
     for column in columns {
-        let key = column.first.to_string();
+        let key = column.after.to_string();
         pen.line(
             format!("{key}-border"),
             "episode-border",
             at(column.to, 0.0),
             at(column.to, layout.lanes.size),
         );
-        match (column.fold, column.mesh) {
-            (Fold::Narrow, _) => folded(pen, layout, moment, column),
-            (Fold::Open, Some(lanes)) => band(pen, layout, moment, column, lanes),
-            _ => {}
+        if let Some(lanes) = column.mesh {
+            band(pen, layout, moment, column, lanes);
         }
     }
 
@@ -52,19 +49,6 @@ pub(crate) fn ground(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
         pen.line(format!("{node}-ahead"), "lane-ahead", at(now, across), at(layout.length(), across))
             .target(Target::Lane(node));
     }
-}
-
-/// A kite over the lanes that took part, with its tip at the outcome.
-fn folded(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, column: &Column) {
-    let Some((x, y)) = column.event.and_then(|id| layout.event_at(id)) else { return };
-    let em = layout.view.text_px;
-    let Place { along: x, across: y } = pen.flow.place(x, y);
-    let from = (x - 3.0 * em).max(column.from + INSET * em);
-    let middle = (from + x) / 2.0;
-
-    let way = pen.way().to(at(from, y)).line(at(middle, column.reach.0.min(y - em / 2.0))).line(at(x, y));
-    let way = way.line(at(middle, column.reach.1.max(y + em / 2.0))).close();
-    pen.path(format!("{}-folded", column.first), "episode-folded", way).hue(epoch(moment, column).map(hue));
 }
 
 /// A band over the lanes of a phase in which all tell all.
@@ -85,7 +69,7 @@ pub(crate) fn headings(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
     let pill = axis::pill(layout, moment, layout.frontier(0, moment.now)).0;
 
     for column in revealed(layout, moment.now) {
-        let key = column.first.to_string();
+        let key = column.after.to_string();
         let (left, top) = pen.flow.xy(at(column.from, 0.0));
         let alarm = if column.is_violation { " broken" } else { "" };
         for (place, (line, is_title)) in column.lines.iter().enumerate() {

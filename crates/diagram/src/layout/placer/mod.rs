@@ -12,7 +12,7 @@ use std::rc::Rc;
 use lightcone_sim::session::Session;
 
 use crate::base::place::{PlacedText, at};
-use crate::base::scene::Anchor;
+use crate::base::scene::{Anchor, Target};
 use crate::base::text::LEADING;
 use crate::base::view::Flow;
 use crate::layout::Layout;
@@ -99,6 +99,7 @@ pub(crate) fn place(
     let mut order: Vec<usize> = (0..texts.len()).collect();
     order.sort_by_key(|&index| (texts[index].1.need, texts[index].1.topic, choice(&texts[index].1)));
 
+    order.retain(|&index| placer.keep(&texts[index]).is_none());
     for round in ROUNDS {
         order
             .retain(|&index| !round(&texts[index].1).is_some_and(|effort| placer.put(&texts[index], effort)));
@@ -138,7 +139,7 @@ impl Placer<'_> {
     fn put(&mut self, &(run, ref text): &(usize, Text), (wordings, limit): Effort) -> bool {
         let (layout, session) = self.runs[run];
         let em = layout.view.text_px;
-        let placed = &mut self.captions[run];
+        let placed = &self.captions[run];
         if placed.iter().any(|caption| caption.labels_an_arrow_of(text)) {
             return true;
         }
@@ -169,14 +170,37 @@ impl Placer<'_> {
         self.setbacks += usize::from(search.limit >= FLAW);
         let Some((wording, placement)) = found else { return false };
 
-        let caption = Caption::new(layout, text.clone(), wording, placement);
-        let kind = if text.is_required() { Kind::Text } else { Kind::OptionalText };
-        self.occupancy.add(kind, caption.with_air(em), caption.text.target);
+        self.enter(run, Caption::new(layout, text.clone(), wording, placement));
+        true
+    }
+
+    /// Gives a text the place at which the reader has seen it, if that is still free.
+    fn keep(&mut self, &(run, ref text): &(usize, Text)) -> Option<()> {
+        let (layout, session) = self.runs[run];
+        let kept = &layout.cache.borrow().kept;
+        let caption = kept.iter().filter(|old| old.text.wordings == text.wordings).find_map(|old| {
+            let text = match (&text.owner, old.text.target?) {
+                (Owner::Arrows(places), Target::Message(id)) => {
+                    let place =
+                        layout.event_layout.place_of(session.trace(), id).filter(|it| places.contains(it))?;
+                    text.clone().on_arrow(layout, place)
+                }
+                _ => (text.key == old.text.key).then(|| text.clone())?,
+            };
+            Some(Caption { text, ..old.clone() })
+        })?;
+
+        let is_taken = self.occupancy.any(&caption.area, &|it| !matches!(it.kind, Kind::Lane | Kind::Rule));
+        (!is_taken && self.occupancy.bounds.holds(&caption.area)).then(|| self.enter(run, caption))
+    }
+
+    fn enter(&mut self, run: usize, caption: Caption) {
+        let kind = if caption.text.is_required() { Kind::Text } else { Kind::OptionalText };
+        self.occupancy.add(kind, caption.with_air(self.runs[run].0.view.text_px), caption.text.target);
         if let Some(leader) = caption.leader {
             self.occupancy.add(Kind::Leader, Area::along(leader), None);
         }
-        placed.push(caption);
-        true
+        self.captions[run].push(caption);
     }
 }
 

@@ -1,4 +1,4 @@
-//! Wraps an episode's heading, and finds the least length of its column. Lengths are in em.
+//! Words a column's heading, wraps it, and finds the column's least length. Lengths are in em.
 
 use lightcone_sim::ids::EventId;
 use lightcone_sim::session::Session;
@@ -7,7 +7,11 @@ use lightcone_sim::trace::EventKind;
 
 use crate::base::text::{BOLD, LEADING, shorten, widest, width, wrap, wrap_into};
 use crate::base::view::Flow;
+use crate::content::borders::timeouts;
+use crate::content::names::name_of;
 use crate::layout::story::Fold;
+use crate::layout::story::board::{Part, Subject, Writer};
+use crate::layout::story::spacing::Width;
 
 /// The number of lines above horizontal lanes.
 pub(crate) const LINES: usize = 3;
@@ -22,89 +26,143 @@ pub(crate) const INSET: f64 = 0.5;
 /// A heading widens its column up to this length. Beyond it the heading ends in an ellipsis.
 const WIDEST: f64 = 22.0;
 
-/// A title up to this wide is not wrapped to save room, unless its episode is folded.
+/// A title up to this wide is not wrapped to save room, unless its column is narrow.
 const SHORT: f64 = 8.0;
 
-/// The word under the number of a strip's episodes.
-const MORE: &str = "more";
-
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Head {
     pub heading: Heading,
-    /// The length that it needs along the time axis: with its detail, and without.
-    lengths: [f64; 2],
+    /// The length that it needs along the time axis: in an open column, in a narrow one, and without its detail.
+    lengths: [f64; 3],
 }
 
 /// A line of a heading, and whether it belongs to the title.
 pub(crate) type Line = (String, bool);
 
 impl Head {
-    pub fn new(heading: Heading, flow: Flow) -> Head {
-        let mut head = Head { heading, lengths: [0.0; 2] };
-        let title = |lines: usize| widest(&wrap_into(&head.heading.title, lines)) * BOLD;
-        let whole = |lines: usize| title(lines).max(widest(&wrap_into(&head.heading.detail, LINES - lines)));
+    fn new(heading: Heading, flow: Flow) -> Head {
+        let title = |lines: usize| widest(&wrap_into(&heading.title, lines)) * BOLD;
+        let whole = |lines: usize| title(lines).max(widest(&wrap_into(&heading.detail, LINES - lines)));
 
-        head.lengths = match flow {
+        let lengths = match flow {
             // The playhead's time takes a line below an open episode's heading.
-            Flow::TopToBottom => [(Fold::Open, 1), (Fold::Narrow, 0)]
-                .map(|(fold, more)| row(head.lines(fold, 1, flow, 0.0).len() + more)),
+            Flow::TopToBottom => [(Width::Wide, 1), (Width::Narrow, 0), (Width::Least, 0)]
+                .map(|(width, more)| row(lines(&heading, width, flow, 0.0).len() + more)),
             Flow::LeftToRight => {
-                [whole(1).min(whole(2).max(SHORT)), title(LINES).max(title(2).min(SHORT * 0.6))]
+                let [one, two] = [1, 2].map(whole);
+                [one.min(two.max(SHORT)), one.min(two), title(LINES).max(title(2).min(SHORT * 0.6))]
                     .map(|wide| wide.min(WIDEST) + 2.0 * INSET + 0.1)
             }
         };
-        head
+        Head { heading, lengths }
+    }
+}
+
+impl Writer<'_> {
+    pub(super) fn head_of(&self, part: &Part) -> Head {
+        Head::new(self.heading_of(part), self.stage.view.flow)
     }
 
-    /// Until an outcome comes, the open column is named after its latest fault.
-    pub fn of_fault(session: &dyn Session, event: EventId, flow: Flow) -> Head {
-        let mut heading = Heading::default();
-        heading.detail = match session.trace().event(event).map(|event| event.kind) {
-            Some(EventKind::Cut) => "links are cut".to_owned(),
-            Some(EventKind::Heal) => "links heal".to_owned(),
-            _ => session.explain(event).unwrap_or_default().title,
-        };
-        Head::new(heading, flow)
-    }
-
-    pub fn length(&self, fold: Fold, flow: Flow) -> f64 {
-        match fold {
-            Fold::Open => self.lengths[0],
-            Fold::Narrow => self.lengths[1],
-            Fold::Strip if flow == Flow::TopToBottom => row(1),
-            Fold::Strip => width(MORE, 1.0) + 2.0 * INSET + 0.1,
+    /// The heading of a column that has ended. It names the first of several repeats, and counts the rest.
+    pub(super) fn heading_of(&self, part: &Part) -> Heading {
+        match (part.subject, &self.episodes[part.episodes.clone()]) {
+            (Subject::Episode, [only]) => only.heading(self.session),
+            (Subject::Episode, [first, rest @ ..]) => {
+                let title = first.heading(self.session).title;
+                titled(match rest.iter().flat_map(|episode| episode.calls()).count() {
+                    0 => format!("{title}, {} times", rest.len() + 1),
+                    1 => format!("{title}, and 1 more call"),
+                    calls => format!("{title}, and {calls} more calls"),
+                })
+            }
+            (Subject::Timeouts, _) => of_timeouts(self.session, part),
+            _ => Heading::default(),
         }
     }
 
-    /// The lines in a column of this `length` along the time axis, with `count` episodes.
-    pub fn lines(&self, fold: Fold, count: usize, flow: Flow, length: f64) -> Vec<Line> {
-        let (room, most) =
-            if flow == Flow::LeftToRight { (length, LINES) } else { (MARGIN, LINES_IN_MARGIN) };
-        let room = room - 2.0 * INSET;
-        let wrapped = |text: &str, is_title: bool| -> Vec<Line> {
-            let lines = wrap(text, if is_title { BOLD } else { 1.0 }, room);
-            lines.into_iter().filter(|line| !line.is_empty()).map(|line| (line, is_title)).collect()
-        };
-
-        let mut lines = match fold {
-            Fold::Strip => wrapped(&format!("{count} {MORE}"), false),
-            _ => wrapped(&self.heading.title, true),
-        };
-        let mut detail = wrapped(&self.heading.detail, false);
-        let has_room = flow == Flow::LeftToRight
-            && lines.len() + detail.len() <= most
-            && detail.iter().all(|(line, _)| width(line, 1.0) <= room);
-        if fold == Fold::Open || fold == Fold::Narrow && has_room {
-            lines.append(&mut detail);
+    pub(super) fn least_length(&self, part: &Part) -> f64 {
+        let states = self.stage.states_length().unwrap_or_default();
+        match part.fold() {
+            Fold::Open => part.head.lengths[0].max(states),
+            Fold::Narrow => part.head.lengths[if part.width == Width::Least { 2 } else { 1 }].max(states),
+            Fold::Strip if self.stage.view.flow == Flow::TopToBottom => {
+                row(if part.subject == Subject::Later { 2 } else { 1 })
+            }
+            Fold::Strip => width("earlier", 1.0) + 2.0 * INSET + 0.1,
         }
-
-        if lines.len() > most {
-            lines.truncate(most);
-            let last = &mut lines[most - 1].0;
-            *last = shorten(&format!("{last} …"), BOLD, room).unwrap_or_default();
-        }
-        lines
     }
+}
+
+fn titled(title: String) -> Heading {
+    let mut heading = Heading::default();
+    heading.title = title;
+    heading
+}
+
+fn untitled(detail: String) -> Heading {
+    let mut heading = Heading::default();
+    heading.detail = detail;
+    heading
+}
+
+fn of_timeouts(session: &dyn Session, part: &Part) -> Heading {
+    let trace = session.trace();
+    let counts = trace.nodes().iter().map(|node| (node, timeouts(trace, node, part.after, part.end).count()));
+    let (names, counts): (Vec<String>, Vec<usize>) = counts
+        .filter(|&(_, count)| count > 0)
+        .map(|(node, count)| (name_of(session.scenario(), node), count))
+        .unzip();
+
+    titled(match (&names[..], counts.iter().sum::<usize>()) {
+        ([one], 1) => format!("{one} times out"),
+        ([one], count) => format!("{one} times out {count} times"),
+        ([one, other], count) => format!("{count} timeouts of {one} and {other}"),
+        (all, count) => format!("{count} timeouts of {} servers", all.len()),
+    })
+}
+
+/// Until an outcome comes, the open column is named after its latest fault.
+pub(super) fn of_fault(session: &dyn Session, event: EventId) -> Heading {
+    untitled(match session.trace().event(event).map(|event| event.kind) {
+        Some(EventKind::Cut) => "links are cut".to_owned(),
+        Some(EventKind::Heal) => "links heal".to_owned(),
+        _ => session.explain(event).unwrap_or_default().title,
+    })
+}
+
+pub(super) fn of_strip(part: &Part) -> Heading {
+    let count = if part.episodes.is_empty() { String::new() } else { format!("{} ", part.episodes.len()) };
+    untitled(if part.subject == Subject::Earlier {
+        format!("‹ {count}earlier")
+    } else {
+        format!("{count}later ›")
+    })
+}
+
+/// A heading's lines in a column of this `length` along the time axis.
+pub(super) fn lines(heading: &Heading, column: Width, flow: Flow, length: f64) -> Vec<Line> {
+    let (room, most) = if flow == Flow::LeftToRight { (length, LINES) } else { (MARGIN, LINES_IN_MARGIN) };
+    let room = room - 2.0 * INSET;
+    let wrapped = |text: &str, is_title: bool| -> Vec<Line> {
+        let lines = wrap(text, if is_title { BOLD } else { 1.0 }, room);
+        lines.into_iter().filter(|line| !line.is_empty()).map(|line| (line, is_title)).collect()
+    };
+
+    let mut lines = wrapped(&heading.title, true);
+    let mut detail = wrapped(&heading.detail, false);
+    let has_room = flow == Flow::LeftToRight
+        && lines.len() + detail.len() <= most
+        && detail.iter().all(|(line, _)| width(line, 1.0) <= room);
+    if column < Width::Least || has_room {
+        lines.append(&mut detail);
+    }
+
+    if lines.len() > most {
+        lines.truncate(most);
+        let last = &mut lines[most - 1].0;
+        *last = shorten(&format!("{last} …"), BOLD, room).unwrap_or_default();
+    }
+    lines
 }
 
 /// The height of so many lines with their margins.

@@ -1,177 +1,187 @@
-//! Turns a story's plan into the positions of events and arrows.
+//! Turns a board into the positions of events and arrows.
 
 use lightcone_sim::ids::MsgId;
 use lightcone_sim::order::Key;
+use lightcone_sim::scenario::Action;
 use lightcone_sim::session::Session;
+use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;
-use lightcone_sim::trace::{EventKind, FateKind, MessageRecord, Trace};
+use lightcone_sim::trace::{EventKind, FateKind, MessageRecord};
 
-use crate::base::view::View;
-use crate::content::cast::{handler, holds_all, sent};
+use crate::content::cast::{MESSAGES, Reason, handler, holds_all, key_of, sent};
 use crate::content::focus::{Marks, phases};
 use crate::content::fold::{Folds, summary_of};
 use crate::layout::Layout;
 use crate::layout::event_layout::{Arrow, EventLayout};
-use crate::layout::scale::{Axis, Curve};
+use crate::layout::geometry::Line;
+use crate::layout::shaft::Shaft;
 use crate::layout::slots::place_quiet;
 use crate::layout::story::Fold;
-use crate::layout::story::columns::Plan;
+use crate::layout::story::board::{Board, Writer};
+use crate::layout::story::spacing::{NUDGE, NUDGES, Width, runs_through};
 
-/// Folds everything but the marks of the open columns, and puts their strong marks in focus.
-pub(super) fn folds(session: &dyn Session, view: &View, plan: &Plan<'_>) -> Folds {
-    let trace = session.trace();
-    let mut focus = Marks { is_story: true, ..Marks::default() };
-    let mut drawn: Vec<MsgId> = Vec::new();
-    for cast in plan.parts.iter().filter(|part| part.fold == Fold::Open).map(|part| &part.cast) {
-        let first_told: Vec<MsgId> =
-            cast.strong.iter().copied().filter(|&id| focus.messages.insert(id)).collect();
-        focus.phases.extend(phases(session, first_told.into_iter()));
-        focus.events.extend(cast.events.iter().copied());
-        focus.ops.extend(cast.calls.iter().copied());
-        drawn.extend(cast.strong.iter().chain(&cast.faint));
-    }
+impl Writer<'_> {
+    /// Folds everything but the board's marks, and puts the strong ones in focus.
+    pub fn folds(&self, board: &Board, until: Key) -> Folds {
+        let session = self.session;
+        let trace = session.trace();
+        let strong: Set<MsgId> = board.parts.iter().flat_map(|part| &part.strong).copied().collect();
+        let events = board.stops().filter(|stop| stop.has_dot()).map(|stop| stop.event).collect();
+        let mut focus = Marks { events, is_story: true, ..Marks::default() };
+        let quiet = trace.lanes().map(|(_, lane)| vec![true; lane.events.len()]).collect();
+        let mut folds = Folds { quiet, ..Folds::default() };
 
-    // The message just handled carries its group's label.
-    let stepped = trace.last_event(plan.now()).and_then(|last| trace.received_at(last).next());
-    for phase in &mut focus.phases {
-        if let Some(id) = stepped.filter(|id| phase.messages.contains(id)) {
-            phase.messages = vec![id];
+        let mut labelled = Vec::new();
+        for part in &board.parts {
+            let is_open = part.fold() == Fold::Open;
+            for stop in part.stops.iter().filter(|stop| stop.has_dot()) {
+                let Some(lane) = trace.nodes().index(stop.event.node) else { continue };
+                folds.quiet[lane][stop.event.index as usize - 1] = false;
+                if is_open && (stop.reason > Reason::Extra || stop.is_strong(trace, &strong)) {
+                    focus.timers.insert(stop.event);
+                }
+
+                let unhandled = sent(trace, stop.event).take(MESSAGES).filter(|&id| {
+                    handler(trace, id, until).is_none()
+                        && (strong.contains(&id) || session.message(id).is_some_and(|it| !it.routine))
+                });
+                for id in trace.received_at(stop.event).chain(unhandled) {
+                    folds
+                        .single
+                        .extend(summary_of(session, &self.stage.view, id).map(|summary| (id, summary)));
+                    let is_held = trace.message(id).is_some_and(|it| it.is_under_way(until.instant()))
+                        && holds_all(trace, until);
+                    if strong.contains(&id) && !is_held {
+                        focus.messages.insert(id);
+                        labelled.extend(is_open.then_some(id));
+                    }
+                }
+            }
         }
-    }
+        focus.phases = phases(session, labelled.into_iter());
 
-    // Messages in flight are drawn from every dot. Routine ones, and those that wait for the user, only from the last.
-    let now = plan.now();
-    let is_under_way = |id: &MsgId| trace.message(*id).is_some_and(|it| it.is_under_way(now.instant()));
-    drawn.extend(focus.events.iter().flat_map(|&id| sent(trace, id)).filter(is_under_way));
-    let is_clutter = |id: &MsgId| {
-        is_under_way(id) && (holds_all(trace, now) || session.message(*id).is_some_and(|it| it.routine))
-    };
-    drawn.retain(|id| {
-        !is_clutter(id) || focus.messages.contains(id) || trace.sender(*id) == trace.last_event(now)
-    });
-
-    // A call that still waits has its bar, even if its request is folded.
-    for (node, lane) in trace.lanes() {
-        let count = trace.node_count_until(node, now);
-        let latest = lane.ops[..lane.ops.partition_point(|call| call.invoked <= count)].last();
-        focus.ops.extend(
-            latest.filter(|call| call.returned.is_none_or(|index| index > count)).map(|call| call.id),
-        );
-    }
-    focus.timers = focus.events.clone();
-
-    let mut quiet: Vec<Vec<bool>> = trace.lanes().map(|(_, lane)| vec![true; lane.events.len()]).collect();
-    for id in plan.stops.values().filter_map(|stop| stop.event) {
-        let Some((lane, event)) = trace.nodes().index(id.node).zip(trace.event(id)) else { continue };
-        if plan.is_noted(id) {
-            focus.events.insert(id);
+        // A call that still waits has its bar, even if its request has slid off.
+        let begin = board.parts.last().map_or(until, |open| open.after);
+        for (node, lane) in trace.lanes() {
+            let count = trace.node_count_until(node, begin);
+            let latest = lane.ops[..lane.ops.partition_point(|call| call.invoked <= count)].last();
+            focus.ops.extend(
+                latest.filter(|call| call.returned.is_none_or(|index| index > count)).map(|call| call.id),
+            );
         }
-        // A band shows where a scripted cut begins and ends.
-        let is_fault = !event.kind.is_activation() && !matches!(event.kind, EventKind::Cut | EventKind::Heal);
-        quiet[lane][id.index as usize - 1] = !is_fault && !focus.events.contains(&id);
+        Folds { focus: Some(focus), ..folds }
     }
 
-    let mut folds = Folds { focus: Some(focus), quiet, ..Folds::default() };
-    for id in drawn {
-        if let Some(summary) = summary_of(session, view, id) {
-            folds.single.insert(id, summary);
-        }
-    }
-    folds
-}
+    /// Places the events up to `until`, and the arrows of the messages in `folds`.
+    pub fn place(&self, board: &Board, folds: &Folds, until: Key) -> EventLayout {
+        let Layout { view, lanes, .. } = self.stage;
+        let trace = self.session.trace();
+        let em = view.text_px;
+        let mut layout = EventLayout::bare(trace, 0.0);
+        layout.axis = board.axis(self.stage, until, board.length());
+        layout.end = board.length() * em;
 
-/// Places the events up to the playhead, and the arrows of the messages in `folds`.
-pub(super) fn place(trace: &Trace, stage: &Layout, plan: &Plan<'_>, folds: &Folds) -> EventLayout {
-    let em = stage.view.text_px;
-    let now = plan.now();
-    let mut layout = EventLayout::bare(trace, 0.0);
-    layout.axis = axis(plan, em, stage.space.px_per_s);
-    layout.end = plan.length() * em;
-
-    layout.events =
-        trace.nodes().iter().map(|node| vec![f64::NAN; trace.node_count_until(node, now) as usize]).collect();
-    for stop in plan.stops.values() {
-        if let Some(id) = stop.event
-            && let Some(lane) = trace.nodes().index(id.node)
-        {
+        let unplaced = |node| vec![f64::NAN; trace.node_count_until(node, until) as usize];
+        layout.events = trace.nodes().iter().map(unplaced).collect();
+        for stop in board.stops() {
+            let Some(lane) = trace.nodes().index(stop.event.node) else { continue };
             // A boot follows its recovery at once.
-            let count =
-                if trace.event(id).is_some_and(|event| event.kind == EventKind::Recover) { 2 } else { 1 };
-            layout.events[lane][id.index as usize - 1..]
-                .iter_mut()
-                .take(count)
-                .for_each(|x| *x = stop.x * em);
+            let count = if stop.kind == EventKind::Recover { 2 } else { 1 };
+            let xs = layout.events[lane].iter_mut().skip(stop.event.index as usize - 1);
+            xs.take(count).for_each(|x| *x = stop.x * em);
         }
-    }
-    place_quiet(trace, &layout.axis, &mut layout.events);
+        place_quiet(trace, &layout.axis, &mut layout.events);
 
-    let slant = plan.slant * em;
-    for &id in folds.single.keys() {
-        let Some((from, message)) = trace.nodes().index(id.node).zip(trace.message(id)) else { continue };
-        let mut arrow = layout.arrow_of(trace, &stage.view, &stage.lanes, folds, slant, (id, from, message));
-        if handler(trace, id, now).is_some() {
-            arrow.x1 = arrow.x1.max(arrow.x0 + em);
-            // A grip on every arrow would single out none.
-            arrow.by_hand &= !holds_all(trace, Key::fate(message.fate.at, message.to, id));
-        } else {
-            let arrival = plan.stops.get(&Key::fate(message.fate.at, message.to, id)).map(|stop| stop.x * em);
-            arrow = unhandled(trace, &layout, (arrow, message), slant, now);
-            arrow.x1 = arrival.unwrap_or(arrow.x1);
+        for &id in folds.single.keys() {
+            let Some((from, message)) = trace.nodes().index(id.node).zip(trace.message(id)) else { continue };
+            let sent = trace.sender(id).map_or(Key::START, |sender| key_of(trace, sender));
+            let part = board.parts.iter().rfind(|part| part.after < sent);
+            let slant = part.map_or(Width::Tight, |part| part.width.max(Width::Tight)).slant() * em;
+
+            let mut arrow = layout.arrow_of(trace, view, lanes, folds, slant, (id, from, message));
+            arrow.x0 = board.x_of(sent) * em;
+            // The axis between two marks changes with an edit, so no end of an arrow depends on it.
+            let arrival = (board.x_of(Key::fate(arrow.over, message.to, id)) * em).max(arrow.x0 + slant);
+            if handler(trace, id, until).is_some() {
+                arrow.x1 = arrow.wait.map_or(arrow.x1, |(end, _)| arrival.min(end));
+                // A grip on every arrow would single out none.
+                arrow.by_hand &= !holds_all(trace, Key::fate(message.fate.at, message.to, id));
+            } else {
+                arrow = unhandled(
+                    self.session,
+                    (Arrow { x1: arrival, ..arrow }, message),
+                    slant,
+                    (until, layout.end),
+                );
+            }
+            layout.add_single(arrow, em);
         }
-        layout.add_single(arrow, em);
+        layout
     }
-    layout
 }
 
-/// Time stands still from a column's last mark to its end, so the playhead rests on the column's border.
-fn axis(plan: &Plan<'_>, em: f64, px_per_s: f64) -> Axis {
-    let mut points = vec![((Ns::ZERO, 0), 0.0)];
-    let mut stops = plan.stops.iter().peekable();
-    for (part, end) in plan.parts.iter().zip(&plan.ends) {
-        while let Some((at, stop)) = stops.next_if(|(at, _)| **at <= part.end) {
-            points.push((at.instant(), stop.x * em));
-        }
-        points.push((part.end.instant(), end * em));
-    }
-    Axis::warped(Curve::through(points, px_per_s), Vec::new())
-}
-
-/// The arrow of a message that is lost or still on its way. Its slope must not tell when it will arrive.
+/// The arrow of a message that is lost, or still on its way at the board's end.
 fn unhandled(
-    trace: &Trace,
-    layout: &EventLayout,
+    session: &dyn Session,
     (arrow, message): (Arrow, &MessageRecord),
     slant: f64,
-    now: Key,
+    (until, end): (Key, f64),
 ) -> Arrow {
     const NEVER: (Ns, u32) = (Ns::NEVER, 0);
     let near = arrow.x0 + slant;
-    let fate = message.fate_at(now.instant());
+    let dropped = Arrow { x1: near, part: 0.6, wait: None, ..arrow };
     let open = Arrow { fate: FateKind::InFlight, landed: 0, part: 1.0, by_hand: false, ..arrow };
 
-    match fate {
+    // The reader's own drop has its cross at once.
+    let by_hand = session.scenario().script.iter().find(|it| it.action == Action::Drop { message: arrow.id });
+    match message.fate_at(until.instant()) {
+        _ if let Some(entry) = by_hand.filter(|it| arrow.fate == FateKind::Dropped && it.at <= until.at) => {
+            Arrow { over: arrow.over.min((entry.at, 0)).max(arrow.sent), ..dropped }
+        }
         FateKind::ToCrashed => arrow,
         // A flat arrow meets the wall after it has begun. `fan_out` then gives the arrow its slope.
-        FateKind::Cut => Arrow { x1: arrow.x0 + 10.0 * layout.end, part: 0.5, ..arrow },
-        FateKind::Dropped => Arrow { x1: near, part: arrow.part.max(0.4), ..arrow },
-        _ if message.arrived <= now.at => {
-            Arrow { x1: arrow.x1.min(layout.end), wait: Some((layout.end, NEVER)), ..open }
-        }
+        FateKind::Cut => Arrow { x1: arrow.x0 + 10.0 * end, part: 0.5, ..arrow },
+        FateKind::Dropped => dropped,
+        _ if message.arrived <= until.at => Arrow { x1: arrow.x1.min(end), wait: Some((end, NEVER)), ..open },
         _ => {
-            let held = holds_all(trace, now) || message.is_held();
-            let x1 = if held { near } else { layout.end + slant * 0.6 };
-            Arrow { x1, held, over: NEVER, wait: None, ..open }
+            let held = holds_all(session.trace(), until) || message.is_held();
+            Arrow { x1: if held { near } else { end + slant }, held, over: NEVER, wait: None, ..open }
         }
     }
 }
 
-/// Fans out the arrows that one event sends into a wall, so that their crosses can be counted.
-pub(super) fn fan_out(layout: &mut EventLayout, em: f64) {
-    for sent in layout.arrows.chunk_by_mut(|one, next| (one.from, one.event) == (next.from, next.event)) {
-        for (arrow, place) in sent.iter_mut().filter(|arrow| arrow.fate == FateKind::Cut).zip((1..=4).cycle())
-        {
-            let cross = layout.axis.first_x_of(arrow.over).max(arrow.x0) + f64::from(place) * 0.95 * em;
-            arrow.x1 = arrow.x0 + (cross.min(layout.end) - arrow.x0) / arrow.part;
+impl Layout {
+    /// Fans out the arrows that one event sends into a wall, so that their crosses can be counted.
+    pub(super) fn fan_out(&mut self) {
+        let EventLayout { arrows, axis, .. } = &mut self.event_layout;
+        for sent in arrows.chunk_by_mut(|one, next| (one.from, one.event) == (next.from, next.event)) {
+            for (arrow, place) in sent.iter_mut().filter(|it| it.fate == FateKind::Cut).zip((1..=4).cycle()) {
+                let walls = self.bands.iter().filter(|band| (arrow.sent..=arrow.over).contains(&band.from));
+                let wall = walls.map(|band| axis.first_x_of(band.from)).fold(arrow.x0, f64::max);
+                let cross = wall + f64::from(place) * 0.75 * self.view.text_px;
+                arrow.x1 = arrow.x0 + (cross - arrow.x0) / arrow.part;
+            }
+        }
+    }
+
+    /// Turns each arrow that ends at no dot until it runs through none.
+    pub(super) fn steer_clear(&mut self, board: &Board) {
+        let em = self.view.text_px;
+        let stops = board.stops().filter(|stop| stop.has_dot());
+        let dots: Vec<_> =
+            stops.filter_map(|it| Some((it.x, self.lanes.across(it.event.node)? / em))).collect();
+
+        for arrow in self.event_layout.arrows.iter_mut().filter(|it| it.landed == 0 || it.wait.is_some()) {
+            let is_clear = |&x1: &f64| {
+                Shaft::of(&Arrow { x1, ..*arrow }, &self.lanes).is_none_or(|shaft| {
+                    let tip = shaft.after(arrow.part + shaft.part(em));
+                    let [from, to] = [shaft.from, tip].map(|end| (end.along / em, end.across / em));
+                    !runs_through(Line { from, to }, &dots)
+                })
+            };
+            let last = arrow.wait.filter(|_| arrow.landed > 0).map_or(f64::INFINITY, |(end, _)| end);
+            let mut ends = (0..NUDGES).map(|nudge| (arrow.x1 + f64::from(nudge) * NUDGE * em).min(last));
+            arrow.x1 = ends.find(|x1| *x1 == last || is_clear(x1)).unwrap_or(arrow.x1);
         }
     }
 }

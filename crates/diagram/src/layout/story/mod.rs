@@ -1,23 +1,27 @@
 //! Lays a run out as a story: a column for each episode up to the playhead, all in one view.
 //!
-//! Unlike other layouts, it depends on the playhead. It places only the marks that it draws, and knows no future.
+//! A `board` is planned ahead to the end of the open column, and laid out once with its texts. A step only `reveal`s
+//! more of it. So places may come from the future, but no word or mark does.
 
-mod columns;
+mod board;
 pub(crate) mod headings;
 mod marks;
+mod reveal;
+mod room;
+mod spacing;
 pub(crate) mod states;
 
 use std::rc::Rc;
 
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
-use lightcone_sim::protocol::Rank;
+use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::Session;
 use lightcone_sim::story::{Heading, Story};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{EventKind, Trace};
 
-use self::columns::{Part, Plan};
+use self::board::{Board, Writer};
 use self::headings::{LINES, Line, MARGIN, row};
 use crate::base::view::{Flow, Space, TimeScale, View};
 use crate::content::sides::{lane_order_for, partitions_until};
@@ -41,11 +45,11 @@ const MOST_STRETCH: f64 = 3.0;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Telling {
-    /// The layout knows nothing later. A [`Frame`](crate::Frame) at an earlier episode's end reveals only a part.
+    /// The layout shows nothing later. A [`Frame`](crate::Frame) at an earlier episode's end reveals only a part.
     pub now: Key,
     /// The episodes before this moment share a strip.
     pub from: Key,
-    /// The [first moment](Column::first) of an episode that must not fold.
+    /// The [first moment](Column::first) of an episode that must be open. If it has slid off, the board slides back.
     pub unfolded: Option<Key>,
     /// Whether the columns stretch to fill the viewport. If not, they stay in place while the story grows.
     pub fills: bool,
@@ -62,35 +66,35 @@ impl Telling {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub enum Fold {
-    /// The column has its arrows.
+    /// The column has its arrows and their labels.
     Open,
-    /// The column has its title, and one shape in place of its arrows.
+    /// The column has its title, its arrows, its count and its calls.
     Narrow,
-    /// The column only counts its episodes.
+    /// The column only counts the episodes that have slid off.
     Strip,
 }
 
-/// An episode, a strip of episodes, or the time since the last outcome.
+/// An episode with its repeats, a series of timeouts, a strip of episodes, or the time since the last outcome.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Column {
     /// `from` and `to` are px along the time axis.
     pub from: f64,
     pub to: f64,
     pub fold: Fold,
-    /// The number of its episodes: 0 since the last outcome.
+    /// The number of its episodes: 0 for timeouts, and since the last outcome.
     pub episodes: usize,
-    /// The first outcome of its latest episode.
+    /// The first outcome of the episode that it draws, or of the latest one in a strip.
     pub first: Key,
     pub end: Key,
     /// Empty in a strip, and since the last outcome.
     pub heading: Heading,
+    /// The end of the column before it, which no step changes.
+    pub(crate) after: Key,
     pub(crate) lines: Vec<Line>,
     pub(crate) is_violation: bool,
     /// The event that the heading is about.
     pub event: Option<EventId>,
-    /// The across coordinates of the outermost lanes that take part.
-    pub(crate) reach: (f64, f64),
-    /// The same for a phase in which all tell all.
+    /// The across coordinates of the outermost lanes of a phase in which all tell all.
     pub(crate) mesh: Option<(f64, f64)>,
 }
 
@@ -98,18 +102,45 @@ pub struct Column {
 #[derive(Debug)]
 pub(crate) struct Told {
     pub now: Key,
+    /// The moment up to which marks and texts have places.
+    pub until: Key,
     pub columns: Vec<Column>,
-    last_outcome: Option<Key>,
-    /// The number of times that the columns were folded or tightened. The open column grows and shrinks, and the others
-    /// would jitter with it, so a step forward takes none of these back before the next outcome.
-    squeezes: usize,
+    /// `None` in the layout of the whole board itself.
+    written: Option<Rc<Written>>,
+}
+
+/// A whole board, with the inputs from which it was written.
+#[derive(Debug)]
+struct Written {
+    board: Board,
+    layout: Layout,
+    telling: Telling,
+    scenario: Scenario,
+    /// The length of the run, in events and in time.
+    extent: (usize, Ns),
+}
+
+impl Written {
+    fn is_of(&self, session: &dyn Session) -> bool {
+        self.extent == extent(session.trace()) && self.scenario == *session.scenario()
+    }
+
+    /// Whether a board for these inputs can go on from this one.
+    fn suits(&self, telling: &Telling, view: &View, space: Space) -> bool {
+        let own = &self.layout;
+        Telling { now: telling.now, ..self.telling } == *telling
+            && !telling.fills
+            && telling.unfolded.is_none()
+            && (own.view.flow, own.view.text_px, own.space.along_px)
+                == (view.flow, view.text_px, space.along_px)
+    }
 }
 
 impl Layout {
     /// Lays out `story`, which was cut from the trace of `session`. Ignores the zoom and the view's scale and focus.
-    /// `known` is an earlier story layout of the same run, which saves sampling its state again.
     ///
-    /// The layout is longer than the viewport only if the episodes that must not fold are.
+    /// `known` is the story layout that the reader has seen last, of this run or of the run before an edit. Its marks
+    /// keep their places while there is room. The layout is longer than the viewport only if one column is.
     pub fn story(
         known: Option<&Layout>,
         session: &dyn Session,
@@ -118,35 +149,55 @@ impl Layout {
         view: &View,
         space: Space,
     ) -> Layout {
-        let known = known.filter(|known| known.told.is_some() && known.shows_states() == telling.states);
-        let stage = Layout::stage(known, session, telling, view, space);
-        let em = stage.view.text_px;
-        let room = stage.room() / em - END;
+        let seen = known
+            .filter(|known| known.shows_states() == telling.states)
+            .and_then(|known| known.told.as_ref());
+        let written = seen.and_then(|seen| seen.written.as_ref());
+        let of_run = written.filter(|written| written.is_of(session));
+        let stage = Layout::stage(of_run.map(|it| &it.layout), session, telling, view, space);
 
-        let mut plan = Plan::new(session, story, telling, view.flow).of_states(stage.states_length());
-        let last_outcome = plan.episodes.last().map(|episode| episode.end());
-        let least = known
-            .filter(|known| known.space == stage.space)
-            .and_then(|known| known.told.as_ref())
-            .filter(|told| told.last_outcome == last_outcome && told.now < telling.now);
-        let squeezes = plan.fit(room, telling, least.map_or(0, |told| told.squeezes));
-        if telling.fills {
-            plan.scale_to(room.min(plan.length() * MOST_STRETCH));
+        let written = written.filter(|written| written.suits(telling, &stage.view, stage.space));
+        if let Some(written) = written.and(of_run)
+            && written.layout.has_stage(&stage.view, stage.space, &stage.lanes)
+            && written.board.serves(session, telling.now)
+        {
+            return written.clone().revealed(session, story, telling.now);
         }
 
-        let columns: Vec<Column> = (0..plan.parts.len()).map(|place| stage.column_of(&plan, place)).collect();
-        let folds = marks::folds(session, &stage.view, &plan);
-        let mut event_layout = marks::place(session.trace(), &stage, &plan, &folds);
-        event_layout.length = ((plan.length().max(room) + END) * em + 1e-6).floor();
-        event_layout.window = Some((0.0, event_layout.length));
-        event_layout.cut_into_chunks();
+        let writer = Writer::new(session, story, &stage, *telling);
+        let mut board =
+            writer.board(written.zip(seen).map(|(it, seen)| (&it.board, seen.now.min(telling.now))));
+        if telling.fills {
+            board.scale_to(writer.room.min(board.length() * MOST_STRETCH));
+        }
 
-        let told = Some(Told { now: telling.now, columns, last_outcome, squeezes });
-        Layout { told, folds: Rc::new(folds), event_layout, ..stage }.furnished(session)
+        let until = writer.horizon(&board);
+        let folds = writer.folds(&board, until);
+        let mut event_layout = writer.place(&board, &folds, until);
+        event_layout.length = ((board.length().max(writer.room) + END) * stage.view.text_px + 1e-6).floor();
+        event_layout.window = Some((0.0, event_layout.length));
+
+        let episodes = story.episodes(until);
+        let columns =
+            board.parts.iter().map(|it| stage.column_of(session, (story, &episodes), it, until)).collect();
+        let told = Some(Told { now: until, until, columns, written: None });
+        let layout = Layout { told, folds: Rc::new(folds), event_layout, ..stage }.furnished(session, &board);
+        if let Some(written) = written {
+            layout.keep_captions(&written.layout, session.trace());
+        }
+
+        let scenario = session.scenario().clone();
+        let written = Written { board, layout, telling: *telling, scenario, extent: extent(session.trace()) };
+        Rc::new(written).revealed(session, story, telling.now)
+    }
+
+    /// The layout of which a story shows a part, and which has its texts. Any other layout is whole.
+    pub(crate) fn unrevealed(&self) -> &Layout {
+        self.told.as_ref().and_then(|told| told.written.as_ref()).map_or(self, |written| &written.layout)
     }
 
     /// Adds the faults' bands, the calls' bars and the outcomes' counts.
-    fn furnished(mut self, session: &dyn Session) -> Layout {
+    fn furnished(mut self, session: &dyn Session, board: &Board) -> Layout {
         if self.shows_states() {
             return self;
         }
@@ -156,19 +207,23 @@ impl Layout {
         bands.retain(|band| self.is_known(band.from));
         bands.iter_mut().for_each(|band| band.is_early = true);
         stop_at_bands(&mut bands, trace, &self.lanes, &mut self.event_layout);
-        marks::fan_out(&mut self.event_layout, self.view.text_px);
         // The present episode is tinted, so a partition's sides are tinted only where no wall can part them.
         for band in bands.iter_mut().filter(|band| band.strips.iter().any(|it| it.lanes.0 != it.lanes.1)) {
             band.islands.clear();
         }
 
-        let open = self.columns().iter().filter(|column| column.fold == Fold::Open);
-        let counts = open.filter_map(|column| column.event).flat_map(|id| decisions_at(session, id));
+        self.bands = bands;
+        self.fan_out();
+        self.steer_clear(board);
+        self.event_layout.cut_into_chunks();
+
+        let counts =
+            self.columns().iter().filter_map(|column| column.event).flat_map(|id| decisions_at(session, id));
         self.tail.decisions = Rc::new(counts.collect());
 
         let bars = bars(trace, &self.lanes, &self.event_layout, &self.folds, self.view.text_px);
         let bars = bars.filter_map(|bar| (!bar.is_aside).then(|| bar.clone()));
-        Layout { bands, bars, lane_spans: lane_spans(trace, &self.event_layout), ..self }
+        Layout { bars, lane_spans: lane_spans(trace, &self.event_layout), ..self }
     }
 
     /// Divides the episodes of `telling` into pages on which none folds. A deck lays each page out once.
@@ -181,10 +236,10 @@ impl Layout {
     ) -> Vec<Telling> {
         let stage = Layout::stage(None, session, telling, view, space);
         let fits = |page: &Telling| {
-            let mut plan = Plan::new(session, story, page, view.flow).of_states(stage.states_length());
-            plan.tighten();
-            plan.length() <= stage.room() / stage.view.text_px - END
-                && plan.parts.iter().all(|part| part.fold == Fold::Open || part.end < page.from)
+            let writer = Writer::new(session, story, &stage, *page);
+            let board = writer.board(None);
+            board.length() <= writer.room
+                && board.parts.iter().all(|part| part.fold() == Fold::Open || part.end < page.from)
         };
 
         let mut pages: Vec<Telling> = Vec::new();
@@ -254,45 +309,25 @@ impl Layout {
             Lanes::new(trace.nodes(), &[], &ordered, &space, margins, false).with_walls(&view, &partitions);
 
         let stales = known.map_or_else(|| Rc::new(stales(session)), |known| known.stales.clone());
-        let gutter = gutter(session, &lanes, &view);
+        let alike = known.filter(|known| known.has_stage(&view, space, &lanes));
+        let gutter = alike.map_or_else(|| gutter(session, &lanes, &view), |known| known.gutter);
         let mut stage =
             Layout::bare(session, (view, space), (lanes, gutter), stales, EventLayout::bare(trace, 0.0));
-        stage.told = Some(Told { now, columns: Vec::new(), last_outcome: None, squeezes: 0 });
-        match known.filter(|it| it.view == stage.view && it.space == stage.space && it.lanes == stage.lanes) {
+        stage.told = Some(Told { now, until: now, columns: Vec::new(), written: None });
+        match alike {
             _ if telling.states => stage.with_states(known, session),
             Some(known) => Layout { tail: known.tail.clone(), ..stage },
             None => stage.with_tail(known, session),
         }
     }
 
-    fn column_of(&self, plan: &Plan<'_>, place: usize) -> Column {
-        let Part { episodes, end, fold, cast, head, .. } = &plan.parts[place];
-        let from = place.checked_sub(1).map_or(0.0, |before| plan.ends[before]);
-        let to = plan.ends[place];
-        let latest = plan.episodes[episodes.clone()].last();
-        let is_strip = *fold == Fold::Strip;
-
-        let span = |nodes: &mut dyn Iterator<Item = NodeId>| {
-            let lanes = nodes.filter_map(|node| self.lanes.across(node));
-            lanes.fold((f64::INFINITY, 0.0), |(near, far): (f64, f64), lane| (near.min(lane), lane.max(far)))
-        };
-        Column {
-            from: from * self.view.text_px,
-            to: to * self.view.text_px,
-            fold: *fold,
-            episodes: episodes.len(),
-            first: latest.map_or(*end, |episode| episode.first()),
-            end: *end,
-            heading: if is_strip || latest.is_none() { Heading::default() } else { head.heading.clone() },
-            lines: head.lines(*fold, episodes.len(), self.view.flow, to - from),
-            is_violation: plan.episodes[episodes.clone()]
-                .iter()
-                .any(|episode| episode.rank() == Rank::Violation),
-            event: latest.filter(|_| !is_strip).map(|episode| episode.event()),
-            reach: span(&mut cast.events.iter().map(|id| id.node)),
-            mesh: Some(span(&mut cast.mesh.iter().copied())).filter(|(near, far)| near < far),
-        }
+    fn has_stage(&self, view: &View, space: Space, lanes: &Lanes) -> bool {
+        self.view == *view && self.space == space && self.lanes == *lanes
     }
+}
+
+fn extent(trace: &Trace) -> (usize, Ns) {
+    (trace.order().len(), trace.reached())
 }
 
 /// Whether a client has had no part in the run up to `now`, other than standing on a side of a partition.

@@ -44,8 +44,10 @@ pub(crate) struct States {
     /// The width and height of a row's pictures and role.
     pub size: (f64, f64),
     /// The columns of the last scene. Each state costs a replay, so a step draws only the columns that it changes.
-    pub drawn: RefCell<Vec<(Snapshot, Rc<Vec<Shape>>)>>,
+    pub drawn: Rc<RefCell<Vec<Drawn>>>,
 }
+
+type Drawn = (Snapshot, Rc<Vec<Shape>>);
 
 /// The inputs of a column's shapes.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -125,7 +127,7 @@ impl Layout {
 
         let offset = if is_below { (0.0, (high + below) / 2.0) } else { (wide + EDGE, 0.0) };
         let size = (wide.max(offset.0 + role), high + below);
-        States { length: size.0 + 2.0 * EDGE, across, role: offset, size, drawn: RefCell::default() }
+        States { length: size.0 + 2.0 * EDGE, across, role: offset, size, drawn: Rc::default() }
     }
 
     /// Vertical lanes are too narrow for pictures, so the rows stand below each other beside the heading.
@@ -154,7 +156,7 @@ impl Layout {
         self.lanes.to = self.lanes.size;
 
         let length = NAMES + pitch * self.tail.rows.len() as f64 + BETWEEN;
-        States { length, across: MARGIN, role: offset, size, drawn: RefCell::default() }
+        States { length, across: MARGIN, role: offset, size, drawn: Rc::default() }
     }
 
     /// Lanes between two margins, in an order that no partition changes.

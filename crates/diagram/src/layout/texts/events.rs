@@ -200,12 +200,10 @@ impl Collector<'_> {
         if keeps_state { "back, disk kept" } else { "restart" }
     }
 
-    /// In a story, the headings tell the roles up to the last outcome.
+    /// In a story, the headings and the last event tell the roles.
     pub fn roles(&mut self) {
-        let told =
-            self.layout.columns().iter().rfind(|column| column.episodes > 0).map(|last| last.end.instant());
-        for (_, id) in self.events() {
-            self.texts.extend(self.role(id).filter(|role| Some(role.from) > told));
+        for (_, id) in self.events().into_iter().filter(|_| self.layout.told.is_none()) {
+            self.texts.extend(self.role(id));
         }
     }
 

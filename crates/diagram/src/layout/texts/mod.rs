@@ -167,7 +167,7 @@ impl<'a> Collector<'a> {
 impl Layout {
     /// The texts of the page `span`. They do not depend on the playhead.
     pub(crate) fn texts(&self, session: &dyn Session, span: (f64, f64)) -> Vec<Text> {
-        let mut collector = Collector::new(self, session, span);
+        let mut collector = Collector::new(self.unrevealed(), session, span);
         collector.violations();
         collector.notes();
         collector.faults();
@@ -195,20 +195,24 @@ impl Layout {
 
     /// The texts that are required while `event` is the last one: the role that it takes, and its message's label.
     pub(crate) fn texts_of_last(&self, session: &dyn Session, event: EventId) -> Vec<Text> {
-        // A story's page has these texts already.
-        if self.told.is_some() {
-            return Vec::new();
-        }
-
         let collector = Collector::new(self, session, (0.0, f64::INFINITY));
         let texts = [collector.role(event), collector.last_message(event)].into_iter().flatten();
-        texts.map(|text| Text { need: Need::Required, ..text }).collect()
+        if self.told.is_none() {
+            return texts.map(|text| Text { need: Need::Required, ..text }).collect();
+        }
+
+        // A story repeats neither a heading nor the label of the message's group.
+        let is_news = |text: &Text| match text.target {
+            Some(Target::Message(id)) => self.folds.is_aside(Target::Message(id)),
+            _ => self.columns().last().is_some_and(|open| open.episodes == 0),
+        };
+        texts.filter(is_news).map(|text| Text { need: Need::Wanted, ..text }).collect()
     }
 
     /// The end of the focus, if the future is hidden. Later events must not influence the texts.
     pub(crate) fn hidden_after(&self) -> Option<Ns> {
         match &self.told {
-            Some(told) => Some(told.now.at),
+            Some(told) => Some(told.until.at),
             None => self.view.focus.as_ref().filter(|_| self.view.hide_future)?.to,
         }
     }
@@ -216,7 +220,7 @@ impl Layout {
     /// False if `at` lies after `hidden_after`.
     pub(crate) fn is_known(&self, at: Instant) -> bool {
         match &self.told {
-            Some(told) => at <= told.now.instant(),
+            Some(told) => at <= told.until.instant(),
             None => self.hidden_after().is_none_or(|end| at.0 <= end),
         }
     }

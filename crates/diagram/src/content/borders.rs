@@ -1,0 +1,70 @@
+//! Finds the moments at which a story's columns end.
+
+use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::order::Key;
+use lightcone_sim::protocol::Weight;
+use lightcone_sim::session::Session;
+use lightcone_sim::story::{Episode, Story};
+use lightcone_sim::trace::{EventKind, Trace};
+
+use crate::content::cast::{events_between, is_by_hand, key_of, sent};
+
+/// The number of events after an outcome in which to look for its late messages.
+const AFTERMATH: usize = 80;
+
+/// The end of an episode's column. The column keeps the messages that follow from its outcome, such as late votes and
+/// acknowledgements, until anything else happens.
+pub(crate) fn after_outcome(
+    session: &dyn Session,
+    story: &Story,
+    episode: Episode<'_>,
+    next: Option<Episode<'_>>,
+) -> Key {
+    let trace = session.trace();
+    let leads_on = |id: EventId| {
+        let mut messages = trace.received_at(id).chain(sent(trace, id));
+        next.is_some_and(|next| {
+            key_of(trace, id) >= next.first() || messages.any(|id| next.messages().any(|own| own == id))
+        })
+    };
+    let follows = |id: EventId| {
+        trace.event(id).is_some_and(|event| event.kind.is_activation())
+            && !is_by_hand(trace, id)
+            && episode.events().any(|own| story.are_of_one_wave(own, id))
+    };
+
+    let later = events_between(trace, episode.end(), Key::end_of(trace.reached())).iter().copied();
+    later
+        .take(AFTERMATH)
+        .take_while(|&id| !leads_on(id))
+        .filter(|&id| !story.is_routine(session, id))
+        .take_while(|&id| follows(id))
+        .last()
+        .map_or(episode.end(), |id| key_of(trace, id))
+}
+
+/// The last event before a server times out for the second time since `after`. `None` unless that is later than
+/// `drawn`, and no later than the first message of the `next` episode.
+pub(crate) fn before_repeat(trace: &Trace, after: Key, drawn: Key, next: Option<Episode<'_>>) -> Option<Key> {
+    let limit = next.map_or(Key::end_of(trace.reached()), |next| {
+        let senders = next.messages().filter_map(|id| trace.sender(id));
+        senders.map(|id| key_of(trace, id)).fold(next.first(), Key::min)
+    });
+    let second = |node| timeouts(trace, node, after, limit).skip(1).find(|&at| at > drawn);
+    let repeat = trace.nodes().iter().filter_map(second).min()?;
+    events_between(trace, after, repeat).iter().nth_back(1).map(|&id| key_of(trace, id))
+}
+
+/// The moments in `after..=end` at which a timer makes a server a candidate of a higher epoch.
+pub(crate) fn timeouts(trace: &Trace, node: NodeId, after: Key, end: Key) -> impl Iterator<Item = Key> {
+    let statuses = trace.lane(node).filter(|_| !node.is_client()).map_or(&[][..], |lane| &lane.statuses);
+    let [from, to] = [after, end.max(after)].map(|at| {
+        let count = trace.node_count_until(node, at);
+        statuses.partition_point(|&(index, _)| index <= count)
+    });
+    statuses[from.saturating_sub(1)..to].windows(2).filter_map(move |pair| {
+        let event = trace.event(EventId { node, index: pair[1].0 })?;
+        let stands = pair[1].1.filter(|status| status.weight == Weight::Dashed)?;
+        (event.kind == EventKind::Timer && stands.epoch > pair[0].1?.epoch).then_some(event.key)
+    })
+}

@@ -1,0 +1,352 @@
+//! The board: the columns in sight, written from left to right. Each column is planned once, from its whole episode.
+//! Nothing but [making room](super::room) changes it afterwards. Lengths are in em.
+
+use std::ops::Range;
+
+use lightcone_sim::ids::{MsgId, NodeId};
+use lightcone_sim::order::Key;
+use lightcone_sim::protocol::Rank;
+use lightcone_sim::session::Session;
+use lightcone_sim::sorted::Set;
+use lightcone_sim::story::{Episode, Story};
+use lightcone_sim::time::Ns;
+
+use crate::content::borders::{after_outcome, before_repeat};
+use crate::content::cast::{Cast, NEVER, Reason, Thread, key_of};
+use crate::layout::Layout;
+use crate::layout::story::headings::Head;
+use crate::layout::story::spacing::{Stop, Width};
+use crate::layout::story::{END, Fold, Telling};
+
+/// A fresh board begins so many columns before the playhead. No more fit into a view.
+const IN_SIGHT: usize = 14;
+
+/// A column looks for its marks in so many episodes on either side of its own.
+const NEIGHBOURS: usize = 2;
+
+/// The inputs from which a board is written.
+#[derive(Clone)]
+pub(super) struct Writer<'a> {
+    pub session: &'a dyn Session,
+    pub story: &'a Story,
+    /// All episodes, also those after the playhead.
+    pub episodes: Vec<Episode<'a>>,
+    /// A layout with the lanes.
+    pub stage: &'a Layout,
+    pub telling: Telling,
+    pub room: f64,
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct Board {
+    pub parts: Vec<Part>,
+    /// The first moment at which the last part lacks a mark.
+    pub expires: Key,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Subject {
+    /// An episode, and its repeats.
+    Episode,
+    /// Attempts that have no outcome, each ended by the next timeout.
+    Timeouts,
+    /// The time after the run's last outcome.
+    Rest,
+    /// The columns that have slid off.
+    Earlier,
+    Later,
+}
+
+/// The plan of a column, for the time after `after` and up to `end`.
+#[derive(Clone, Debug)]
+pub(super) struct Part {
+    pub subject: Subject,
+    /// Indices into the story's episodes.
+    pub episodes: Range<usize>,
+    pub after: Key,
+    pub end: Key,
+    pub rank: Rank,
+    pub head: Head,
+    pub width: Width,
+    pub stops: Vec<Stop>,
+    pub strong: Set<MsgId>,
+    pub mesh: Vec<NodeId>,
+    pub from: f64,
+    pub to: f64,
+}
+
+impl Part {
+    pub fn new(subject: Subject, episodes: Range<usize>, after: Key, end: Key) -> Part {
+        Part {
+            subject,
+            episodes,
+            after,
+            end,
+            rank: Rank::Step,
+            head: Head::default(),
+            width: Width::Wide,
+            stops: Vec::new(),
+            strong: Set::new(),
+            mesh: Vec::new(),
+            from: 0.0,
+            to: 0.0,
+        }
+    }
+
+    pub fn fold(&self) -> Fold {
+        match self.subject {
+            Subject::Earlier | Subject::Later => Fold::Strip,
+            _ if self.width >= Width::Narrow => Fold::Narrow,
+            _ => Fold::Open,
+        }
+    }
+
+    /// Whether the playhead has left the part. At the end of an outcome's instant it has not.
+    pub fn is_over(&self, session: &dyn Session, now: Key) -> bool {
+        self.end.at < now.at || session.trace().step(self.end).is_some_and(|next| next <= now)
+    }
+}
+
+impl Board {
+    pub fn length(&self) -> f64 {
+        self.parts.last().map_or(0.0, |last| last.to)
+    }
+
+    pub fn stops(&self) -> impl DoubleEndedIterator<Item = &Stop> {
+        self.parts.iter().flat_map(|part| &part.stops)
+    }
+
+    /// The index of the part that holds the playhead.
+    pub fn place_of(&self, session: &dyn Session, now: Key) -> Option<usize> {
+        self.parts.iter().position(|part| !part.is_over(session, now))
+    }
+
+    /// Whether the board has all marks of the moment `now`, in an open column.
+    pub fn serves(&self, session: &dyn Session, now: Key) -> bool {
+        let part = self.place_of(session, now).map(|place| &self.parts[place]);
+        now < self.expires && part.is_some_and(|part| part.fold() == Fold::Open)
+    }
+}
+
+impl<'a> Writer<'a> {
+    pub fn new(
+        session: &'a dyn Session,
+        story: &'a Story,
+        stage: &'a Layout,
+        telling: Telling,
+    ) -> Writer<'a> {
+        let episodes = story.episodes(if telling.fills { telling.now } else { NEVER });
+        Writer { session, story, episodes, stage, telling, room: stage.room() / stage.view.text_px - END }
+    }
+
+    /// The board at the playhead. `known` is the board that the reader has seen, with the moment up to which its marks
+    /// must stay.
+    pub fn board(&self, known: Option<(&Board, Key)>) -> Board {
+        let mut board =
+            known.and_then(|(board, drawn)| self.continued(board, drawn)).unwrap_or_else(|| self.fresh());
+        let begun = &self.episodes[..self.begun()];
+        let Some(wanted) = begun.iter().position(|it| Some(it.first()) == self.telling.unfolded) else {
+            return board;
+        };
+
+        match board.parts.iter().position(|it| it.subject == Subject::Episode && it.episodes.start == wanted)
+        {
+            Some(place) => {
+                self.widen(&mut board, place);
+                board
+            }
+            None => self.slid_back(wanted),
+        }
+    }
+
+    /// The moment up to which the board's marks and texts get places.
+    pub fn horizon(&self, board: &Board) -> Key {
+        let trace = self.session.trace();
+        let open = &board.parts[board.parts.len() - 1];
+        let planned = match board.expires {
+            _ if self.telling.fills => Key::START,
+            NEVER => open.end.min(Key::end_of(trace.reached())),
+            expires => Key::end_of(expires.at.since(Ns(1))).min(expires),
+        };
+        planned.max(self.telling.now).max(open.stops.last().map_or(Key::START, |last| last.at))
+    }
+
+    /// The number of episodes that have an outcome by the playhead.
+    fn begun(&self) -> usize {
+        self.episodes.partition_point(|episode| episode.first() <= self.telling.now)
+    }
+
+    fn fresh(&self) -> Board {
+        let begun = self.begun();
+        let columns = (0..begun).rev().filter(|&place| !self.is_another_call(place));
+        let wanted = self.episodes[..begun].partition_point(|episode| episode.first() < self.telling.from);
+        let first = columns.take(IN_SIGHT).last().unwrap_or(0).max(wanted);
+
+        let mut board = Board { parts: Vec::new(), expires: NEVER };
+        if first > 0 {
+            board.parts.push(Part::new(Subject::Earlier, 0..first, Key::START, self.border(first - 1)));
+        }
+        self.write(&mut board, None);
+        board
+    }
+
+    /// Writes on from the moment `drawn`. `None` if the run differs before it, or the playhead has jumped far.
+    fn continued(&self, known: &Board, drawn: Key) -> Option<Board> {
+        let place = known.place_of(self.session, drawn)?;
+        let (closed, open) = (&known.parts[..place], &known.parts[place]);
+        let is_near = open.fold() == Fold::Open && self.begun() < open.episodes.start + IN_SIGHT;
+        if !is_near || !closed.iter().all(|part| self.has_heading_of(part)) {
+            return None;
+        }
+
+        known.parts[..=place].iter().all(|part| self.has_marks_of(part, drawn)).then(|| {
+            let mut board = Board { parts: closed.to_vec(), expires: NEVER };
+            self.write(&mut board, Some((open, drawn)));
+            board
+        })
+    }
+
+    fn has_heading_of(&self, part: &Part) -> bool {
+        self.episodes.partition_point(|episode| episode.end() <= part.end) == part.episodes.end
+            && self.heading_of(part) == part.head.heading
+    }
+
+    fn has_marks_of(&self, part: &Part, drawn: Key) -> bool {
+        let kept = Cast::kept(self.session, self.story, part.after, part.end.min(drawn)).events;
+        let mut kept = kept.iter().filter(|(_, (_, reason))| *reason == Reason::Kept);
+        let mut stops = part.stops.iter().filter(|stop| stop.at <= drawn);
+        stops.all(|stop| key_of(self.session.trace(), stop.event) == stop.at)
+            && (part.fold() == Fold::Strip
+                || kept.all(|(&at, _)| part.stops.iter().any(|stop| stop.at == at)))
+    }
+
+    /// The board as it was at the end of an episode, and a strip for the time since.
+    fn slid_back(&self, episode: usize) -> Board {
+        let now = self.border(episode);
+        let later = Part::new(Subject::Later, episode + 1..self.begun(), now, self.telling.now);
+        let room = self.room - self.least_length(&later);
+
+        let mut board = Writer { telling: Telling { now, ..self.telling }, room, ..self.clone() }.fresh();
+        board.parts.push(later);
+        self.space_out(&mut board, 0);
+        board
+    }
+
+    /// Adds columns up to the playhead. `begun` is an earlier plan of the first, and the moment up to which it is drawn.
+    fn write(&self, board: &mut Board, mut begun: Option<(&Part, Key)>) {
+        self.space_out(board, 0);
+        loop {
+            let begun = begun.take();
+            let mut part = self.part_after(board.parts.last(), begun.map(|(_, drawn)| drawn));
+            let is_over = part.is_over(self.session, self.telling.now);
+
+            if is_over
+                && let Some(last) = board.parts.last_mut().filter(|last| self.is_old_repeat(last, &part))
+            {
+                let kept = Cast::kept(self.session, self.story, part.after, part.end);
+                part.stops = self.stops_of(&kept);
+                last.absorb(part);
+                continue;
+            }
+            if let Some(last) = board.parts.last_mut().filter(|last| last.fold() == Fold::Narrow) {
+                last.head = self.head_of(last);
+            }
+
+            board.expires = self.fill(&mut part, begun);
+            board.parts.push(part);
+            self.fit(board, begun.is_some_and(|(old, drawn)| old.stops.iter().any(|stop| stop.at <= drawn)));
+            if !is_over {
+                return;
+            }
+        }
+    }
+
+    /// The next column, without marks. It lasts at least until `drawn`.
+    fn part_after(&self, last: Option<&Part>, drawn: Option<Key>) -> Part {
+        let (next, after) = last.map_or((0, Key::START), |last| (last.episodes.end, last.end));
+        let drawn = drawn.unwrap_or(after);
+        let episode = self.episodes.get(next).copied();
+
+        match (before_repeat(self.session.trace(), after, drawn, episode), episode) {
+            (Some(end), _) => Part::new(Subject::Timeouts, next..next, after, end),
+            (None, Some(episode)) => {
+                let is_hidden = self.is_old_call(next + 1);
+                let end = if is_hidden { episode.end() } else { self.border(next).max(drawn) };
+                Part { rank: episode.rank(), ..Part::new(Subject::Episode, next..next + 1, after, end) }
+            }
+            (None, None) => Part::new(Subject::Rest, next..next, after, NEVER),
+        }
+    }
+
+    fn border(&self, episode: usize) -> Key {
+        after_outcome(
+            self.session,
+            self.story,
+            self.episodes[episode],
+            self.episodes.get(episode + 1).copied(),
+        )
+    }
+
+    /// Gives a part its marks and its heading. Returns the first moment at which it lacks a mark.
+    fn fill(&self, part: &mut Part, begun: Option<(&Part, Key)>) -> Key {
+        let Writer { session, story, telling, .. } = *self;
+        let end = if telling.fills { part.end.min(telling.now) } else { part.end };
+        let mut cast = Cast::kept(session, story, begun.map_or(part.after, |(_, drawn)| drawn), end);
+
+        let near = self.episodes.iter().enumerate().take(part.episodes.end + NEIGHBOURS);
+        for (place, &episode) in near.skip(part.episodes.start.saturating_sub(NEIGHBOURS)) {
+            let thread = Thread::of(session, episode);
+            cast.add_episode(session.trace(), episode, &thread);
+            if part.episodes.contains(&place) {
+                part.mesh = thread.mesh;
+            }
+        }
+        let mut expires = cast.add_extras(session, story, telling.now, part.subject == Subject::Episode);
+
+        if let Some((old, drawn)) = begun {
+            part.width = old.width;
+            part.stops.extend(old.stops.iter().filter(|stop| stop.at <= drawn));
+            cast.strong.extend(old.strong.iter().copied());
+            // A mark that led nowhere may lead to an outcome after the edit.
+            for stop in part.stops.iter_mut().filter(|stop| stop.is_strong(session.trace(), &cast.strong)) {
+                stop.reason = stop.reason.max(Reason::Episode);
+            }
+        }
+        part.stops.extend(self.stops_of(&cast));
+        part.strong = cast.strong;
+
+        // A column asks for room only when its first mark or its outcome has come.
+        let outcome = self.episodes[part.episodes.clone()].first().map_or(NEVER, |episode| episode.first());
+        match part.stops.first().map_or(outcome, |first| first.at.min(outcome)) {
+            first if first > telling.now => expires = expires.min(first),
+            _ => part.head = self.head_of(part),
+        }
+        part.stops.retain(|stop| stop.at < expires);
+        expires
+    }
+
+    /// Whether a repeat merges without having been drawn.
+    fn is_old_repeat(&self, last: &Part, part: &Part) -> bool {
+        match (last.subject, part.subject) {
+            (Subject::Timeouts, Subject::Timeouts) => !self.has_fault(part.after, part.end),
+            (Subject::Episode, Subject::Episode) => self.is_old_call(part.episodes.start),
+            _ => false,
+        }
+    }
+
+    fn is_old_call(&self, episode: usize) -> bool {
+        episode + IN_SIGHT < self.begun() && self.is_another_call(episode)
+    }
+
+    /// Whether an episode and the one before it are calls of the workload that go the same way.
+    pub fn is_another_call(&self, episode: usize) -> bool {
+        let &[.., one, next] = &self.episodes[..=episode] else { return false };
+        [one, next].iter().all(|it| it.rank() == Rank::Background && it.calls().next().is_some())
+            && one.event().node.is_client() == next.event().node.is_client()
+            && !self.has_fault(one.end(), next.end())
+    }
+
+    pub fn has_fault(&self, after: Key, end: Key) -> bool {
+        self.story.faults(end).last().is_some_and(|&(at, _)| at > after)
+    }
+}

@@ -1,0 +1,152 @@
+//! Reveals a board up to the playhead. This is all the work of most steps.
+
+use std::rc::Rc;
+
+use lightcone_sim::ids::EventId;
+use lightcone_sim::order::Key;
+use lightcone_sim::protocol::Rank;
+use lightcone_sim::session::Session;
+use lightcone_sim::story::{Episode, Heading, Story};
+use lightcone_sim::time::Ns;
+
+use crate::content::cast::{holds_all, key_of};
+use crate::layout::Layout;
+use crate::layout::scale::{Axis, Curve};
+use crate::layout::story::board::{Board, Part, Subject};
+use crate::layout::story::headings::{self, of_fault};
+use crate::layout::story::{Column, Fold, Told, Written};
+
+/// After an event, the playhead rests at this share of the way to the next mark. The event's messages then show.
+const REST: f64 = 0.55;
+
+impl Part {
+    /// The playhead's position, in em.
+    fn playhead(&self, now: Key) -> f64 {
+        let (past, future) = self.stops.split_at(self.stops.partition_point(|stop| stop.at <= now));
+        let Some(next) = future.first() else { return self.to };
+        let (since, x) = past.last().map_or((self.after, self.from), |last| (last.at, last.x));
+        let passed = now.at.since(since.at).0 as f64 / next.at.at.since(since.at).0.max(1) as f64;
+        x + (next.x - x) * (REST + (1.0 - REST) * passed)
+    }
+}
+
+impl Board {
+    /// The time axis up to `now`, which is at `end` em. Time stands still for a while after each mark.
+    pub fn axis(&self, stage: &Layout, now: Key, end: f64) -> Axis {
+        let mut points = vec![((Ns::ZERO, 0), 0.0)];
+        for part in &self.parts {
+            for stop in part.stops.iter().take_while(|stop| stop.at <= now) {
+                points.push((stop.at.instant(), stop.x));
+                if part.stops.last().is_some_and(|last| last.at > stop.at) {
+                    points.push((stop.at.instant(), part.playhead(stop.at)));
+                }
+            }
+            points.extend((part.end <= now).then(|| (part.end.instant(), part.to)));
+        }
+
+        points.push((now.instant(), end));
+        points.iter_mut().for_each(|(_, x)| *x *= stage.view.text_px);
+        Axis::warped(Curve::through(points, stage.space.px_per_s), Vec::new())
+    }
+}
+
+impl Written {
+    /// The layout without the marks and headings that come after `now`.
+    pub(super) fn revealed(self: Rc<Written>, session: &dyn Session, story: &Story, now: Key) -> Layout {
+        let Written { board, layout: whole, .. } = &*self;
+        let trace = session.trace();
+        let parts = &board.parts[..=board.place_of(session, now).unwrap_or(board.parts.len() - 1)];
+        let playhead = parts[parts.len() - 1].playhead(now);
+
+        let mut marks = whole.event_layout.clone();
+        marks.axis = board.axis(whole, now, playhead);
+        marks.end = playhead * whole.view.text_px;
+        for (node, xs) in trace.nodes().iter().zip(&mut marks.events) {
+            xs.truncate(trace.node_count_until(node, now) as usize);
+        }
+
+        for arrow in &mut marks.arrows {
+            let sender = EventId { node: arrow.id.node, index: arrow.event };
+            arrow.hidden |= key_of(trace, sender) > now || arrow.sent > now.instant();
+            arrow.by_hand &= arrow.over <= now.instant();
+            // Of the messages that wait for the reader, only those of the last event are drawn.
+            if arrow.over > now.instant() && holds_all(trace, now) {
+                arrow.held = true;
+                arrow.hidden |= trace.last_event(now) != Some(sender);
+            }
+        }
+        marks.cut_into_chunks();
+
+        let mut bands = whole.bands.clone();
+        bands.retain(|band| band.from <= now.instant());
+        bands.iter_mut().for_each(|band| band.gates.retain(|gate| gate.way[0].along <= marks.end));
+
+        let episodes = story.episodes(now);
+        let columns =
+            parts.iter().map(|part| whole.column_of(session, (story, &episodes), part, now)).collect();
+        let until = whole.told.as_ref().map_or(now, |told| told.until);
+        Layout {
+            told: Some(Told { now, until, columns, written: Some(self.clone()) }),
+            folds: whole.folds.clone(),
+            bands,
+            bars: whole.bars.filter_map(|bar| (bar.from <= marks.end).then(|| bar.clone())),
+            lane_spans: whole.lane_spans.clone(),
+            tail: whole.tail.clone(),
+            ..Layout::bare(
+                session,
+                (whole.view.clone(), whole.space),
+                (whole.lanes.clone(), whole.gutter),
+                whole.stales.clone(),
+                marks,
+            )
+        }
+    }
+}
+
+impl Layout {
+    /// A column as it is known at `now`. `episodes` are the story's up to then.
+    pub(super) fn column_of(
+        &self,
+        session: &dyn Session,
+        (story, episodes): (&Story, &[Episode<'_>]),
+        part: &Part,
+        now: Key,
+    ) -> Column {
+        let own = episodes.get(part.episodes.clone()).unwrap_or_default();
+        let is_strip = part.fold() == Fold::Strip;
+        let is_over = part.is_over(session, now);
+        let drawn = own.first().filter(|_| !is_strip);
+
+        let heading = match drawn {
+            _ if is_over => part.head.heading.clone(),
+            Some(episode) => episode.heading(session),
+            None => Heading::default(),
+        };
+        let fault = story
+            .faults(now)
+            .last()
+            .filter(|&&(at, _)| at > part.after && !is_strip && heading.title.is_empty());
+        let words = match part.subject {
+            Subject::Earlier | Subject::Later => headings::of_strip(part),
+            _ => fault.map_or_else(|| heading.clone(), |&(_, event)| of_fault(session, event)),
+        };
+
+        let lanes = part.mesh.iter().filter_map(|&node| drawn.and(self.lanes.across(node)));
+        let end = own.last().map_or(part.end.min(now), |last| last.end());
+        let to = if own.is_empty() { part.playhead(now) } else { part.to };
+        Column {
+            from: part.from * self.view.text_px,
+            to: to * self.view.text_px,
+            fold: part.fold(),
+            episodes: own.len(),
+            first: drawn.or(own.last()).map_or(end, |episode| episode.first()),
+            end: if !is_over && end.at == now.at { now } else { end },
+            heading,
+            after: part.after,
+            lines: headings::lines(&words, part.width, self.view.flow, part.to - part.from),
+            is_violation: own.iter().any(|episode| episode.rank() == Rank::Violation),
+            event: drawn.map(|episode| episode.event()),
+            mesh: lanes.clone().reduce(f64::min).zip(lanes.reduce(f64::max)),
+        }
+    }
+}

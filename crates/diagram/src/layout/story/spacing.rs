@@ -1,0 +1,220 @@
+//! Places a column's marks along the time axis, each from those before it. So a later mark moves no earlier one.
+//! Lengths are in em.
+
+use lightcone_sim::ids::{EventId, MsgId, NodeId};
+use lightcone_sim::order::Key;
+use lightcone_sim::sorted::Set;
+use lightcone_sim::trace::{EventKind, Trace};
+
+use crate::content::cast::{Cast, NEVER, Reason, handler, has_sentence, key_of, sent};
+use crate::layout::geometry::{Area, Line};
+use crate::layout::story::Fold;
+use crate::layout::story::board::{Board, Part, Writer};
+
+/// The least distance from an arrow to the middle of another event's dot.
+pub(super) const CLEAR: f64 = 0.56;
+
+/// A mark moves on by this much, so many times at most, until no arrow runs through a dot.
+pub(super) const NUDGE: f64 = 0.15;
+pub(super) const NUDGES: u32 = 60;
+
+/// The room for a violation's sentence or a note, for a fault's word, and for a message that does not arrive.
+const SENTENCE: f64 = 8.0;
+const FAULT: f64 = 5.5;
+const LOSS: f64 = 3.1;
+
+/// The length of a faint arrow.
+const FAINT: f64 = 1.5;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Width {
+    Wide,
+    Tight,
+    /// The column has the board to itself, and needs more.
+    Crowded,
+    /// The column has no labels of messages.
+    Narrow,
+    /// The column also lacks room for its heading's detail.
+    Least,
+}
+
+impl Width {
+    /// The length of a strong arrow.
+    pub fn slant(self) -> f64 {
+        match self {
+            Width::Wide => 5.4,
+            Width::Tight => 3.1,
+            Width::Crowded => 2.2,
+            Width::Narrow => 1.5,
+            Width::Least => 1.1,
+        }
+    }
+
+    /// The least distance between two marks of one lane, which is also a column's margin.
+    fn gap(self) -> f64 {
+        if self >= Width::Crowded { 0.8 } else { 1.2 }
+    }
+}
+
+/// An event that has a position of its own.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Stop {
+    pub at: Key,
+    pub event: EventId,
+    pub kind: EventKind,
+    pub reason: Reason,
+    arrival: Option<Arrival>,
+    /// The least distance to the end of an open column.
+    pub room: f64,
+    pub x: f64,
+}
+
+/// The message that an event handles.
+#[derive(Clone, Copy, Debug)]
+struct Arrival {
+    sender: NodeId,
+    sent: Key,
+    is_strong: bool,
+}
+
+impl Stop {
+    /// A band stands for the events of a cut.
+    pub fn has_dot(&self) -> bool {
+        !matches!(self.kind, EventKind::Cut | EventKind::Heal)
+    }
+
+    pub fn is_strong(&self, trace: &Trace, strong: &Set<MsgId>) -> bool {
+        trace.received_at(self.event).chain(sent(trace, self.event)).any(|id| strong.contains(&id))
+    }
+}
+
+impl Board {
+    /// The position of an event. One that is not drawn stands just after the last one that is.
+    pub fn x_of(&self, at: Key) -> f64 {
+        let place = self.parts.partition_point(|part| part.end < at).min(self.parts.len() - 1);
+        let part = &self.parts[place];
+        match part.stops[..part.stops.partition_point(|stop| stop.at <= at)].last() {
+            Some(stop) if stop.at == at => stop.x,
+            Some(stop) => stop.x + CLEAR,
+            None if part.fold() == Fold::Strip => part.to - CLEAR,
+            None => part.from,
+        }
+    }
+
+    /// Stretches or squeezes all columns to this length.
+    pub fn scale_to(&mut self, length: f64) {
+        let factor = length / self.length();
+        for part in &mut self.parts {
+            part.from *= factor;
+            part.to *= factor;
+            part.stops.iter_mut().for_each(|stop| stop.x *= factor);
+        }
+    }
+}
+
+impl Writer<'_> {
+    pub fn stops_of(&self, cast: &Cast) -> Vec<Stop> {
+        let trace = self.session.trace();
+        let stop = |(&at, &(event, reason)): (&Key, &(EventId, Reason))| {
+            let kind = trace.event(event)?.kind;
+            let arrival = trace.received_at(event).next().and_then(|id| {
+                let sent = key_of(trace, trace.sender(id)?);
+                Some(Arrival { sender: id.node, sent, is_strong: cast.strong.contains(&id) })
+            });
+            let room = match kind {
+                _ if has_sentence(self.session, event) => SENTENCE,
+                _ if !kind.is_activation() => FAULT,
+                _ if sent(trace, event).any(|id| handler(trace, id, NEVER).is_none()) => LOSS,
+                _ => 0.0,
+            };
+            Some(Stop { at, event, kind, reason, arrival, room, x: 0.0 })
+        };
+        cast.events.iter().filter(|_| !self.telling.states).filter_map(stop).collect()
+    }
+
+    /// Places the columns from the index `first` on.
+    pub fn space_out(&self, board: &mut Board, first: usize) {
+        for place in first..board.parts.len() {
+            let from = board.parts[..place].last().map_or(0.0, |before| before.to);
+            let least = self.least_length(&board.parts[place]);
+            board.parts[place].from = from;
+
+            let mut to = self.place_stops(board, place, 1.0);
+            // The short arrows of a narrow column take the room that its heading leaves them.
+            if board.parts[place].fold() == Fold::Narrow && to - from < least - 1.0 {
+                to = self.place_stops(board, place, (least / (to - from)).min(2.0));
+            }
+            board.parts[place].to = to.max(from + least);
+        }
+    }
+
+    /// Places a column's marks as closely as their arrows allow, times `stretch`. Returns the column's end.
+    fn place_stops(&self, board: &mut Board, place: usize, stretch: f64) -> f64 {
+        let Part { from, width, .. } = board.parts[place];
+        let gap = width.gap() * stretch;
+        let across = |node| Some(self.stage.lanes.across(node)? / self.stage.view.text_px);
+        let dot_of = |stop: &Stop| Some((stop.x, across(stop.event.node).filter(|_| stop.has_dot())?));
+
+        let earlier = board.parts[..place].iter().flat_map(|part| &part.stops);
+        let mut dots: Vec<(f64, f64)> = earlier.filter_map(dot_of).collect();
+        let mut arrows: Vec<Line> = Vec::new();
+        let mut to = from + 2.0 * gap;
+
+        for index in 0..board.parts[place].stops.len() {
+            let (before, rest) = board.parts[place].stops.split_at(index);
+            let mut stop = rest[0];
+            stop.x = match before.last() {
+                None => from + gap * 0.8,
+                // The messages that found the node down must end before it recovers.
+                Some(last) if stop.kind == EventKind::Recover && last.room == LOSS => last.x + width.slant(),
+                Some(last) if !last.kind.is_activation() => last.x + gap,
+                Some(last) => last.x + gap / 5.0,
+            };
+            if let Some(on_lane) = before.iter().rfind(|it| it.event.node == stop.event.node) {
+                stop.x = stop.x.max(on_lane.x + gap);
+            }
+
+            let mut start = None;
+            if let Some(Arrival { sender, sent, is_strong }) = stop.arrival {
+                let slant = if is_strong { width.slant() } else { width.slant().min(FAINT) };
+                let x = board.x_of(sent);
+                stop.x = stop.x.max(x + slant * stretch);
+                start = across(sender).map(|y| (x, y));
+            }
+            if let Some(dot) = dot_of(&stop) {
+                let dot = clear_place(dot, start, &dots, &arrows);
+                stop.x = dot.0;
+                dots.push(dot);
+                arrows.extend(start.map(|from| Line { from, to: dot }));
+            }
+
+            let room = if width >= Width::Narrow { stop.room / 2.0 } else { stop.room };
+            to = to.max(stop.x + room.max(gap));
+            board.parts[place].stops[index] = stop;
+        }
+        to
+    }
+}
+
+/// The first place from `(x, y)` on at which a dot is clear of all arrows, and its arrow from `start` of all dots.
+fn clear_place(
+    (x, y): (f64, f64),
+    start: Option<(f64, f64)>,
+    dots: &[(f64, f64)],
+    arrows: &[Line],
+) -> (f64, f64) {
+    let is_clear = |&to: &(f64, f64)| {
+        let mut near = arrows.iter().rev().take_while(|arrow| arrow.to.0 > to.0 - CLEAR);
+        !near.any(|&arrow| runs_through(arrow, &[to]))
+            && !start.is_some_and(|from| runs_through(Line { from, to }, dots))
+    };
+    (0..NUDGES).map(|nudge| (x + f64::from(nudge) * NUDGE, y)).find(is_clear).unwrap_or((x, y))
+}
+
+/// Whether an arrow touches a dot between its two lanes. The dots are in the order of time.
+pub(super) fn runs_through(arrow: Line, dots: &[(f64, f64)]) -> bool {
+    let later = dots.iter().rev().take_while(|dot| dot.0 > arrow.from.0 - CLEAR);
+    later
+        .filter(|dot| (dot.1 - arrow.from.1) * (dot.1 - arrow.to.1) < 0.0)
+        .any(|&dot| Area::along(arrow).distance(dot) < CLEAR)
+}
