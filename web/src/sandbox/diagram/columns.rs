@@ -1,4 +1,7 @@
-//! A story's columns in the pane: the buttons over their headings, unfolding, and the motion when they move.
+//! A story's columns in the pane: the buttons over their headings, sliding back, and the motion when they move.
+
+use std::cell::RefCell;
+use std::rc::Rc;
 
 use lightcone_diagram::{Column, Flow, Fold, Layout, Telling};
 use lightcone_sim::ids::Nodes;
@@ -9,45 +12,55 @@ use yew::prelude::*;
 
 use crate::base::hooks::layout::use_layout_effect;
 use crate::base::hooks::media::{STILL, matches};
-use crate::sandbox::diagram::click::place;
 use crate::sandbox::diagram::pane::{PaneProps, selected};
 use crate::sandbox::diagram::scene::{animate, stretch_from};
+use crate::sandbox::diagram::scroll::offset;
 use crate::state::actions::{Actions, use_actions};
 use crate::state::look::LookAction;
 use crate::state::pick::Pick;
 use crate::state::picture::Picture;
-use crate::state::pointer::Click;
 use crate::state::shown::Plan;
 use crate::state::work::Work;
 
-const MOTION_MS: f64 = 150.0;
+const MOTION_MS: f64 = 220.0;
+
+/// One turn of the wheel sends many events. The board slides at most once in this time.
+const WHEEL_MS: f64 = 350.0;
 
 #[derive(Clone)]
 pub struct Columns {
     /// `None` while the pane shows all messages.
     pub telling: Option<Telling>,
-    unfold: Callback<Option<Key>>,
+    /// The episodes that the reader has opened or slid back to, in order. The last one applies.
+    trail: Vec<Key>,
+    ontrail: Callback<Vec<Key>>,
+    last_wheel: Rc<RefCell<f64>>,
     actions: Actions,
 }
 
-/// An episode stays unfolded until the playhead moves.
+/// The board returns to the present when the playhead moves.
 #[hook]
 pub fn use_columns(work: &Work, picture: Picture) -> Columns {
     let actions = use_actions();
-    let unfolded = use_state_eq(|| None::<(Key, (u32, Key))>);
+    let visited = use_state_eq(|| (Vec::new(), (0, Key::START)));
+    let last_wheel = use_mut_ref(|| 0.0);
     let here = (work.number, work.now);
+    let trail = if visited.1 == here { visited.0.clone() } else { Vec::new() };
 
     let mut telling = picture.telling(work.now);
     if let Some(telling) = &mut telling {
-        telling.unfolded = unfolded.filter(|&(_, there)| there == here).map(|(first, _)| first);
+        telling.unfolded = trail.last().copied();
     }
-    let unfold = Callback::from(move |first: Option<Key>| unfolded.set(first.zip(Some(here))));
-    Columns { telling, unfold, actions }
+    let ontrail = Callback::from(move |trail| visited.set((trail, here)));
+    Columns { telling, trail, ontrail, last_wheel, actions }
 }
 
 impl Columns {
     pub fn buttons(&self, layout: &Layout) -> Html {
-        let columns = layout.columns().iter().filter(|column| column.episodes > 0);
+        let columns = layout
+            .columns()
+            .iter()
+            .filter(|column| column.fold == Fold::Strip || !column.heading.title.is_empty());
         let style = format!("--gutter: {}px; font-size: {}px", layout.gutter().ceil(), layout.view().text_px);
         html! {
             <div key="episodes" class="episodes" role="group" aria-label="Episodes" hidden={self.telling.is_none()} ~style={style}>
@@ -57,46 +70,63 @@ impl Columns {
     }
 
     fn button(&self, column: &Column) -> Html {
-        let is_unfolded = self.telling.is_some_and(|telling| telling.unfolded == Some(column.first));
-        let (expanded, hint) = match column.fold {
-            _ if is_unfolded => (Some("true"), "Fold it"),
-            Fold::Open => (None, "Go to this moment"),
-            _ => (Some("false"), "Unfold it"),
-        };
-        let name = match column.fold {
-            Fold::Strip => format!("{} more", column.episodes),
-            _ => column.heading.to_string(),
+        let Column { first, end, from, to, episodes, .. } = *column;
+        let heading = column.heading.to_string();
+        let (name, hint, expanded, trail) = match column.fold {
+            Fold::Strip if from > 0.0 => (format!("{episodes} later"), "Slide on", None, Some(self.back())),
+            Fold::Strip => (format!("{episodes} earlier"), "Slide back", None, Some(self.on_to(first))),
+            _ if self.trail.last() == Some(&first) => (heading, "Close it", Some("true"), Some(self.back())),
+            Fold::Narrow if episodes > 0 => {
+                (heading, "Show its labels", Some("false"), Some(self.on_to(first)))
+            }
+            _ => (heading, "Go to this moment", None, None),
         };
 
-        let Columns { unfold, actions, .. } = self.clone();
-        let Column { first, end, from, to, .. } = *column;
+        let Columns { ontrail, actions, .. } = self.clone();
         let onclick = Callback::from(move |event: MouseEvent| {
             event.stop_propagation();
-            if expanded.is_some() { unfold.emit((!is_unfolded).then_some(first)) } else { actions.go(end) }
+            match trail.clone() {
+                Some(trail) => ontrail.emit(trail),
+                None => actions.go(end),
+            }
         });
         html! {
-            <button key={first.to_string()} type="button" title={format!("{name}\n{hint}")} aria-label={name} aria-expanded={expanded} {onclick}
+            <button key={if column.fold == Fold::Strip { hint.to_owned() } else { first.to_string() }} type="button" title={format!("{name}\n{hint}")} aria-label={name} aria-expanded={expanded} {onclick}
                 ~style={format!("--from: {from}px; --length: {}px", to - from)} />
         }
     }
 
-    /// Handles a click on the count of folded messages, or on the empty part of a folded column. Returns whether it
-    /// was one.
-    pub fn take_click(&self, layout: &Layout, node: &NodeRef, click: &Click, event: &MouseEvent) -> bool {
-        let is_count =
-            event.target_dyn_into::<Element>().is_some_and(|mark| mark.matches(".folded-count") == Ok(true));
-        if is_count {
-            self.actions.look.dispatch(LookAction::AllMessages);
-            return true;
-        }
-
-        let point = place(node, f64::from(event.client_x()), f64::from(event.client_y()));
-        let Some((x, y)) = point.filter(|_| matches!(click, Click::Pick(None))) else { return false };
-        let along = if layout.view().flow == Flow::LeftToRight { x } else { y };
-        let is_hit =
-            |column: &&Column| column.fold != Fold::Open && (column.from..column.to).contains(&along);
-        layout.columns().iter().find(is_hit).inspect(|column| self.unfold.emit(Some(column.first))).is_some()
+    fn on_to(&self, episode: Key) -> Vec<Key> {
+        [&self.trail[..], &[episode]].concat()
     }
+
+    fn back(&self) -> Vec<Key> {
+        self.trail[..self.trail.len().saturating_sub(1)].to_vec()
+    }
+
+    /// Slides the board, once the pane has scrolled to its start.
+    pub fn onwheel(&self, plan: Option<Plan>, node: &NodeRef) -> Option<Callback<WheelEvent>> {
+        let Plan(layout) = plan.filter(|_| self.telling.is_some())?;
+        let columns = self.clone();
+        let node = node.clone();
+        Some(Callback::from(move |event: WheelEvent| {
+            let is_back = event.delta_x() + event.delta_y() < 0.0;
+            let outer = if is_back { layout.columns().first() } else { layout.columns().last() };
+            let is_scrolling =
+                is_back && node.cast().is_some_and(|pane| offset(&pane, layout.view().flow) > 0.0);
+            if let Some(strip) =
+                outer.filter(|it| it.fold == Fold::Strip && !is_scrolling && !event.ctrl_key())
+                && event.time_stamp() > *columns.last_wheel.borrow() + WHEEL_MS
+            {
+                columns.last_wheel.replace(event.time_stamp());
+                columns.ontrail.emit(if is_back { columns.on_to(strip.first) } else { columns.back() });
+            }
+        }))
+    }
+}
+
+pub fn is_on_folded_count(event: &MouseEvent) -> bool {
+    event.target_dyn_into::<Element>().is_some_and(|mark| mark.matches(".folded-count") == Ok(true))
 }
 
 /// Shows all messages while the reader inspects a folded mark, a consistency verdict or an edit's light cone. A
@@ -119,7 +149,7 @@ pub fn use_inspection(props: &PaneProps, plan: Option<Plan>, is_clicked: bool) {
     });
 }
 
-/// Lets the eye follow when columns fold or lanes change places.
+/// Lets the eye follow when columns narrow or slide, or lanes change places.
 #[hook]
 pub fn use_column_motion(node: &NodeRef, plan: Option<Plan>, work: &Work) {
     let before = use_mut_ref(|| None::<Plan>);
@@ -138,14 +168,22 @@ pub fn use_column_motion(node: &NodeRef, plan: Option<Plan>, work: &Work) {
     });
 }
 
-/// Stretches the picture so that the newest column of both layouts starts from its old place.
+/// Lets the columns that both layouts have start from their old places.
 fn move_columns(pane: &Element, old: &Layout, new: &Layout) -> Option<()> {
-    let pair = |column: &Column| {
-        Some((old.columns().iter().find(|old| old.first == column.first)?.from, column.from))
-    };
-    let (was, is) = new.columns().iter().rev().find_map(pair)?;
-    if (was - is).abs() > new.view().text_px && was.min(is) > 0.0 {
-        stretch_from(pane, new.view().flow, ((was / is).clamp(0.5, 2.0), 0.0), 1.0, MOTION_MS);
+    let is_drawn = |column: &&Column| column.fold != Fold::Strip && column.episodes > 0;
+    let mut pairs = new.columns().iter().filter(is_drawn).filter_map(|column| {
+        Some((old.columns().iter().filter(is_drawn).find(|old| old.first == column.first)?, column))
+    });
+    let first = pairs.next()?;
+    let (was, is) = pairs.next_back().unwrap_or(first);
+
+    // A board that slides moves as one piece, which also spares the browser from laying its texts out again.
+    let slides = first.0.from != first.1.from;
+    let factor =
+        if slides { 1.0 } else { ((was.to - first.0.from) / (is.to - first.1.from)).clamp(0.5, 2.0) };
+    let has_moved = was.from != is.from || was.fold != is.fold;
+    if has_moved && (was.to - is.to).abs() > new.view().text_px {
+        stretch_from(pane, new.view().flow, (factor, was.to - is.to * factor), 1.0, MOTION_MS);
     }
     Some(())
 }

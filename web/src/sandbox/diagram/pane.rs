@@ -18,7 +18,7 @@ use crate::base::lazy::{Lazy, Wanted};
 use crate::render::layer::{Edges, Layer};
 use crate::sandbox::diagram::beside::Lit;
 use crate::sandbox::diagram::click::{aimed, clicked, meaning};
-use crate::sandbox::diagram::columns::{use_column_motion, use_columns, use_inspection};
+use crate::sandbox::diagram::columns::{is_on_folded_count, use_column_motion, use_columns, use_inspection};
 use crate::sandbox::diagram::drag::{Drag, DragContext, use_drag};
 use crate::sandbox::diagram::fit::{is_far, use_fit, use_shown};
 use crate::sandbox::diagram::inbox::{HasInboxes, INBOX, Waiting, hide_held};
@@ -29,7 +29,7 @@ use crate::sandbox::diagram::overview::{OVERVIEW, OverviewProps};
 use crate::sandbox::diagram::plan::{self, use_plan, use_story_plan, use_stretch};
 use crate::sandbox::diagram::room::{Room, use_room};
 use crate::sandbox::diagram::scene::{Staged, use_motion, use_scene, zoomed};
-use crate::sandbox::diagram::scroll::{Playing, before_inboxes, use_in_sight, use_scroll};
+use crate::sandbox::diagram::scroll::{Playing, before_inboxes, use_in_sight, use_scroll, use_slide_aside};
 use crate::sandbox::diagram::tail::{Tail, TailProps};
 use crate::sandbox::diagram::toolbar::{Toolbar, toolbar};
 use crate::sandbox::find::{FIND, Find, field};
@@ -117,7 +117,7 @@ pub fn Pane(props: &PaneProps) -> Html {
     let columns = use_columns(work, picture);
     let is_story = columns.telling.is_some();
     let story_space = space.map(|space| if has_inboxes { before_inboxes(space, &view) } else { space });
-    let story_plan = use_story_plan(&work.run, view.clone(), columns.telling.zip(story_space));
+    let story_plan = use_story_plan(work, view.clone(), columns.telling.zip(story_space), props.steady);
     let plan = use_plan(&work.run, view.clone(), space.filter(|_| !is_story)).or(story_plan);
     use_inspection(props, plan.clone(), is_clicked);
     let is_offered = *use_memo(work.number, |_| is_story) || !actions.offer.arranges_views;
@@ -132,6 +132,7 @@ pub fn Pane(props: &PaneProps) -> Html {
         Playing { now: work.now, gone: work.gone, playing: work.playing, fits, opens, steady, has_inboxes };
     let viewport = use_scroll(&node, plan.clone(), flow, playing, actions.look.clone());
     let scroll = viewport.window;
+    use_slide_aside(&node, plan.clone().filter(|_| is_story && props.pick.is_none()), playing);
     use_motion(&node, plan.clone(), work.scenario.seed);
     use_column_motion(&node, plan.clone(), work);
     use_pointing(&node, &work.run, plan.clone(), staged.focus.clone(), steady || props.fixed);
@@ -153,7 +154,6 @@ pub fn Pane(props: &PaneProps) -> Html {
     };
     let onclick = {
         let act = act.clone();
-        let columns = columns.clone();
         let (actions, run, plan, node, drag) =
             (actions.clone(), work.run.clone(), plan.clone(), node.clone(), drag.clone());
         Callback::from(move |event: MouseEvent| {
@@ -164,7 +164,7 @@ pub fn Pane(props: &PaneProps) -> Html {
                 let click = meaning(&*run.session(), &plan.0, &node, &event);
                 match unfolds(&plan.0, &click) {
                     Some(action) => actions.look.dispatch(action),
-                    None if columns.take_click(&plan.0, &node, &click, &event) => {}
+                    None if is_on_folded_count(&event) => actions.look.dispatch(LookAction::AllMessages),
                     None => act(click, &event),
                 }
             }
@@ -295,7 +295,7 @@ pub fn Pane(props: &PaneProps) -> Html {
         <section class={classes!("pane", is_story.then_some("story"), view.is_live().then_some("live"), (view.stamps == Stamps::Vector).then_some("vectors"))} aria-label={if props.fixed { "Space-time diagram of the other branch" } else { "Space-time diagram" }} data-flow={if flow == Flow::LeftToRight { "across" } else { "down" }}>
             if !props.fixed { { tools } }
             { plan.as_ref().map(|plan| drag.words(&plan.0, &*work.run.session(), &work.scenario, work.now)).unwrap_or_default() }
-            <div ref={node} tabindex="0" role="application" aria-label="Marks of the diagram" aria-description={HOW} {onfocus} {onkeydown} class={classes!("scroll", drag.pull().map(|_| "pulling"), if flow == Flow::LeftToRight { "across" } else { "down" })} {onclick} {oncontextmenu} {ondblclick}
+            <div ref={&node} tabindex="0" role="application" aria-label="Marks of the diagram" aria-description={HOW} {onfocus} {onkeydown} class={classes!("scroll", drag.pull().map(|_| "pulling"), if flow == Flow::LeftToRight { "across" } else { "down" })} {onclick} {oncontextmenu} {ondblclick} onwheel={columns.onwheel(plan.clone(), &node)}
                 onpointerdown={drag.onpointerdown.clone()} onpointermove={drag.onpointermove.clone()} onpointerup={drag.onpointerup.clone()} onpointercancel={drag.oncancel.clone()}>
                 <div class="unseen">{ marks }</div>
                 { stage }

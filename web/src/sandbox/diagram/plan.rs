@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use lightcone_diagram::{Flow, Layout, Space, Telling, View};
+use lightcone_sim::order::Key;
 use yew::prelude::*;
 
 use crate::state::run::Run;
@@ -55,22 +56,25 @@ pub fn use_plan(run: &Run, view: View, space: Option<Space>) -> Option<Plan> {
     (*plan).clone()
 }
 
-/// Lays out the story up to the playhead.
+/// Lays out the story up to the playhead. Steps and edits go on from the board that the reader has seen. If the pane
+/// `is_steady`, a step back does not, so that each step has one picture.
 #[hook]
-pub fn use_story_plan(run: &Run, view: View, wanted: Option<(Telling, Space)>) -> Option<Plan> {
-    let before = use_mut_ref(|| None::<(Run, Plan)>);
-    let plan = use_memo((run.clone(), view, wanted), |(run, view, wanted)| {
-        let known = before.take().filter(|(known, _)| known == run).map(|(_, plan)| plan.0);
+pub fn use_story_plan(
+    work: &Work,
+    view: View,
+    wanted: Option<(Telling, Space)>,
+    is_steady: bool,
+) -> Option<Plan> {
+    let before = use_mut_ref(|| None::<(u32, Key, Plan)>);
+    let plan = use_memo((work.run.clone(), view, wanted), |(run, view, wanted)| {
         let (telling, space) = (*wanted)?;
-        let plan = Plan(Rc::new(Layout::story(
-            known.as_deref(),
-            &*run.session(),
-            &run.story(),
-            &telling,
-            view,
-            space,
-        )));
-        before.replace(Some((run.clone(), plan.clone())));
+        let known = before
+            .take()
+            .filter(|&(number, then, _)| number == work.number && (then <= telling.now || !is_steady));
+        let known = known.as_ref().map(|(.., Plan(layout))| &**layout);
+
+        let plan = Plan(Rc::new(Layout::story(known, &*run.session(), &run.story(), &telling, view, space)));
+        before.replace(Some((work.number, telling.now, plan.clone())));
         Some(plan)
     });
     (*plan).clone()

@@ -111,6 +111,10 @@ pub fn use_scroll(
 
     // Predict a new layout's scroll position, to avoid first drawing it at the old one.
     let ahead = plan.as_ref().and_then(|plan| {
+        // A story is short enough to be drawn whole.
+        if !plan.0.columns().is_empty() {
+            return Some(about(0.0, plan.0.length()));
+        }
         let known = before.borrow();
         let first = known.is_none();
         known.as_ref().is_none_or(|known| known != plan).then_some(())?;
@@ -168,6 +172,18 @@ pub fn use_scroll(
     });
     use_zoom(node, flow, latest, anchor.clone(), look);
     Viewport { window: ahead.or(*seen), edges, anchor, onmove }
+}
+
+/// Slides a story aside when a panel takes room from the pane, so that the playhead stays in sight.
+#[hook]
+pub fn use_slide_aside(node: &NodeRef, story: Option<Plan>, playing: Playing) {
+    let size = use_size(node);
+    let node = node.clone();
+    use_layout_effect(size, move |_| {
+        if let Some((element, plan)) = node.cast().zip(story) {
+            follow(&element, plan.0.view().flow, &plan, plan.0.x_of(playing.now.instant()), playing);
+        }
+    });
 }
 
 /// Returns a callback that publishes the viewport's edges, and marks whether the playhead is out of sight.
@@ -314,6 +330,10 @@ fn kept_at(
     (is_new, first): (bool, bool),
     room: f64,
 ) -> Option<f64> {
+    // A board that has slid aside stays there.
+    if !plan.0.columns().is_empty() && !first && !playing.steady {
+        return None;
+    }
     if let Some((from, _)) = plan.0.window().filter(|_| anchor.pointed.is_none()) {
         return is_new.then_some(from);
     }
