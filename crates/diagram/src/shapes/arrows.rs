@@ -61,7 +61,7 @@ pub(crate) fn as_far_as_known(moment: &Moment<'_>, event_layout: &EventLayout, m
     if let Some((to, _)) = arrow.wait.as_mut().filter(|_| moment.hides_future) {
         *to = to.min(on(arrow.to));
     }
-    if !moment.hides_future || arrow.held || arrow.x_end() <= now {
+    if !moment.hides_future || moment.is_story() || arrow.held || arrow.x_end() <= now {
         return arrow;
     }
     let part = (now - arrow.x0) / (arrow.x1 - arrow.x0).max(1e-9);
@@ -193,6 +193,10 @@ fn progress(moment: &Moment<'_>, event_layout: &EventLayout, arrow: &Arrow, shaf
     // The playhead's line runs from `here` on the sender's lane to `there` on the receiver's.
     let run = shaft.to.along - shaft.from.along - (there - here);
     let part = if run.abs() > 1e-9 { (here - shaft.from.along) / run } else { 0.0 };
+    // In a story, a message that has just left is long enough to be seen and clicked.
+    if moment.is_story() {
+        return part.clamp(HELD, 0.9).min(arrow.part);
+    }
     part.min(if moment.hides_future { 1.0 } else { reach(arrow) }).clamp(0.04, 0.97)
 }
 

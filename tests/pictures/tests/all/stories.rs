@@ -130,7 +130,9 @@ fn sweep_every_episode_has_a_column_or_is_counted_and_a_click_unfolds_it() {
         let counted: usize = layout.columns().iter().map(|column| column.episodes).sum();
         assert_eq!(counted, story.episodes(telling.now).len(), "{name}");
 
-        for folded in layout.columns().iter().filter(|column| column.fold != Fold::Open) {
+        for folded in
+            layout.columns().iter().filter(|column| column.fold != Fold::Open && column.episodes > 0)
+        {
             telling.unfolded = Some(folded.first);
             let layout = laid_out(&*session, &story, telling);
             let column = layout.columns().iter().find(|column| column.first == folded.first).unwrap();

@@ -12,7 +12,7 @@ use crate::layout::story::Fold;
 use crate::layout::story::board::{Board, Part, Writer};
 
 /// The least distance from an arrow to the middle of another event's dot.
-pub(super) const CLEAR: f64 = 0.56;
+pub(super) const CLEAR: f64 = 0.64;
 
 /// A mark moves on by this much, so many times at most, until no arrow runs through a dot.
 pub(super) const NUDGE: f64 = 0.15;

@@ -1,0 +1,195 @@
+//! What is drawn stays: a reader steps through random runs of every protocol, and edits them at the playhead.
+
+use std::collections::BTreeMap;
+
+use lightcone_diagram::audit::illusions;
+use lightcone_diagram::{Fold, Frame, Geometry, Layout, Scene, Space, Target, Telling, View, shapes};
+use lightcone_pictures::moments;
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::order::Key;
+use lightcone_sim::scenario::{Action, Entry};
+use lightcone_sim::session::Session;
+use lightcone_sim::story::Story;
+use lightcone_test_data::{is_sample, sample_step};
+use lightcone_tests::run::run;
+
+const SCREEN: f64 = 1256.0;
+/// A board of this length never needs room.
+const ENDLESS: f64 = 20_000.0;
+const STEPS: usize = 40;
+
+/// The board as a reader sees it.
+struct Seen {
+    layout: Layout,
+    scene: Scene,
+    now: Key,
+}
+
+impl Seen {
+    fn new(before: Option<&Seen>, session: &dyn Session, now: Key, along_px: f64) -> Seen {
+        let space = Space { along_px, across_px: 510.0, px_per_s: 2_400.0 };
+        let story = Story::of(session.trace());
+        let known = before.map(|before| &before.layout);
+        let layout = Layout::story(known, session, &story, &Telling::at(now), &View::default(), space);
+        Seen { scene: layout.scene(session, &Frame::at(now)), layout, now }
+    }
+
+    /// The dots, and the arrows that have ended.
+    fn marks(&self) -> BTreeMap<&str, &Geometry> {
+        let layers = self.scene.layers.iter().filter(|layer| ["marks", "arrows"].contains(&layer.name));
+        let marks = layers.flat_map(|layer| layer.shapes.iter()).filter(|shape| {
+            matches!(shape.target, Some(Target::Event(_))) || shape.class.starts_with("arrow")
+        });
+        marks.map(|shape| (shape.key.as_str(), &shape.geometry)).collect()
+    }
+
+    /// The first mark that `next` has moved or removed, unless a lane has joined or moved, or timeouts have merged.
+    fn lost_in(&self, next: &Seen, session: &dyn Session) -> Option<&str> {
+        let lanes =
+            |seen: &Seen| Vec::from_iter(session.trace().nodes().iter().map(|it| seen.layout.lane_y(it)));
+        let repeats = |seen: &Seen| {
+            let merged =
+                seen.layout.columns().iter().filter(|it| it.episodes == 0 && it.fold == Fold::Narrow);
+            merged.map(|column| column.end).next_back()
+        };
+        let later = next.marks();
+        let lost = self.marks().into_iter().find(|(key, place)| later.get(key) != Some(place));
+        lost.map(|(key, _)| key).filter(|_| lanes(self) == lanes(next) && repeats(self) == repeats(next))
+    }
+
+    /// Whether the open column has no mark but the last event's.
+    fn begins_column(&self, before: &Seen, session: &dyn Session) -> bool {
+        let from = self.layout.columns().last().expect("a column").from;
+        !shapes(&self.scene).any(|shape| {
+            matches!(shape.target, Some(Target::Event(id))
+                if session.trace().event(id).is_some_and(|event| event.key <= before.now)
+                    && self.layout.event_at(id).is_some_and(|(x, _)| x > from))
+        })
+    }
+
+    /// Whether one more wide arrow with a sentence would pass the edge.
+    fn is_at_edge(&self) -> bool {
+        self.layout.x_of(self.now.instant()) + self.layout.pinned()
+            > SCREEN - 14.0 * self.layout.view().text_px
+    }
+}
+
+/// Calls `check` with the board before and after each step.
+fn step_through(along_px: f64, mut check: impl FnMut(&dyn Session, &Seen, &Seen) -> Option<String>) {
+    let mut faults = Vec::new();
+    let mut steps = 0;
+    for (name, session, early) in moments(2 * sample_step()) {
+        let session = &*session;
+        let story = Story::of(session.trace());
+        let mut seen = Seen::new(None, session, early, along_px);
+        for _ in 0..STEPS {
+            let Some(now) = story.step(session, seen.now) else { break };
+            let next = Seen::new(Some(&seen), session, now, along_px);
+            if let Some(fault) = check(session, &seen, &next) {
+                faults.push(format!("{name} at {now}: {fault}"));
+                break;
+            }
+            seen = next;
+            steps += 1;
+        }
+    }
+    assert_eq!(faults, [""; 0]);
+    assert!(is_sample() || steps > 2_000, "{steps}");
+}
+
+#[test]
+fn sweep_while_there_is_room_a_step_moves_and_removes_nothing() {
+    step_through(ENDLESS, |session, seen, next| seen.lost_in(next, session).map(str::to_owned));
+}
+
+#[test]
+fn sweep_room_is_made_only_when_a_column_begins_or_reaches_the_edge() {
+    step_through(SCREEN, |session, seen, next| {
+        let may_move = next.begins_column(seen, session) || seen.is_at_edge();
+        seen.lost_in(next, session).filter(|_| !may_move).map(str::to_owned)
+    });
+}
+
+#[test]
+fn sweep_no_arrow_runs_through_a_dot_or_seems_to_have_arrived() {
+    step_through(SCREEN, |_, _, next| illusions(&next.scene).first().map(ToString::to_string));
+}
+
+#[test]
+fn sweep_no_word_or_mark_comes_from_beyond_the_playhead() {
+    step_through(SCREEN, |session, _, Seen { layout, scene, now }| {
+        let trace = session.trace();
+        let is_ahead = |id| trace.event(id).unwrap().key > *now;
+        let entry = |id| session.scenario().script.iter().find(|entry| entry.id == id).unwrap();
+        let is_dropped =
+            |message| session.scenario().script.iter().any(|it| it.action == Action::Drop { message });
+
+        let early = shapes(scene).find(|shape| match shape.target {
+            Some(Target::Event(id)) => is_ahead(id),
+            Some(Target::Message(id) | Target::Head(id)) => {
+                let message = trace.message(id).unwrap();
+                let flies =
+                    message.is_under_way(now.instant()) && message.arrived > now.at && !is_dropped(id);
+                is_ahead(trace.sender(id).unwrap())
+                    || flies && (shape.class.starts_with("cross") || shape.class.contains("solid"))
+            }
+            Some(Target::Entry(id)) => {
+                !matches!(entry(id).action, Action::Note { .. }) && entry(id).at > now.at
+            }
+            Some(Target::Op(id)) => {
+                trace.ops().any(|op| op.id == id && op.invoked > trace.node_count_until(id.client, *now))
+            }
+            _ => false,
+        });
+
+        let story = Story::of(trace);
+        let known = story.episodes(*now);
+        let mut single = layout.columns().iter().filter(|it| it.episodes == 1 && it.fold != Fold::Strip);
+        let foretold = single.find(|column| {
+            !known.iter().any(|it| it.first() == column.first && it.heading(session) == column.heading)
+        });
+        early
+            .map(|shape| format!("{} {}", shape.key, shape.class))
+            .or(foretold.map(|it| it.heading.to_string()))
+    });
+}
+
+#[test]
+fn sweep_an_edit_at_the_playhead_moves_nothing_and_a_drop_has_its_cross_at_once() {
+    let mut faults = Vec::new();
+    let mut drops = 0;
+    for (name, session, early) in moments(2 * sample_step()) {
+        let now = Key::end_of(early.at);
+        let seen = Seen::new(None, &*session, now, ENDLESS);
+        let flying = session.trace().messages().find(|(id, message)| {
+            message.is_under_way(now.instant())
+                && message.natural.0 > now.at
+                && !message.by_hand
+                && message.to != id.node
+                && seen.layout.message_at(&*session, *id).is_some()
+        });
+
+        let drop = flying.map(|(message, _)| Action::Drop { message });
+        for action in drop.into_iter().chain([Action::Crash { node: NodeId::server(0) }]) {
+            let mut scenario = session.scenario().clone();
+            scenario.script.push(Entry {
+                id: scenario.next_entry(),
+                at: now.at,
+                rank: 1_000,
+                action: action.clone(),
+            });
+            let edited = run(&scenario);
+            let next = Seen::new(Some(&seen), &*edited, now, ENDLESS);
+            faults.extend(seen.lost_in(&next, &*edited).map(|mark| format!("{name}, {action:?}: {mark}")));
+
+            if let Action::Drop { message } = action {
+                let mut crosses = shapes(&next.scene).filter(|shape| shape.class.starts_with("cross"));
+                let has_cross = crosses.any(|cross| cross.target == Some(Target::Message(message)));
+                faults.extend((!has_cross).then(|| format!("{name}: {message} has no cross")));
+                drops += 1;
+            }
+        }
+    }
+    assert_eq!(faults, [""; 0]);
+    assert!(is_sample() || drops > 30, "{drops}");
+}
