@@ -19,7 +19,7 @@ const TOUCHING: f64 = 0.5;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub enum Illusion {
-    /// The arrow runs through the dot of another event, which seems to forward the message.
+    /// The arrow runs through the dot of a third node, which seems to forward the message.
     ThroughDot { message: MsgId, event: EventId },
     /// The message is in flight, held or lost, but its arrow ends on a lane.
     FalseArrival { message: MsgId, lane: NodeId },
@@ -78,7 +78,11 @@ pub fn illusions(scene: &Scene) -> Vec<Illusion> {
                 continue;
             }
 
-            let passed = dots.iter().filter(|dot| dot.is_passed_by(shaft));
+            let lies_between = |dot: &&Dot| {
+                let [from, to] = [shaft.from, shaft.to].map(|end| across(end) - across(dot.centre));
+                from * to < 0.0 && dot.event.node != message.node
+            };
+            let passed = dots.iter().filter(lies_between).filter(|dot| dot.is_passed_by(shaft));
             found.extend(passed.map(|dot| Illusion::ThroughDot { message, event: dot.event }));
 
             let is_stopped = ["held", "dropped", "cut"].iter().any(|fate| shape.is(fate));

@@ -155,12 +155,12 @@ impl Lanes {
                 1.5
             }
             (_, Some(_)) => 1.0,
-            (_, None) => 0.6,
+            (_, None) => 0.68,
         };
         let steps: Vec<f64> = (0..self.shown.len()).map(after).collect();
         let first = if self.shown.first().is_some_and(|node| node.is_client()) { 0.25 } else { 0.45 };
         let gap = (self.to - self.from) / (first + steps.iter().sum::<f64>());
-        if view.flow == Flow::TopToBottom || !view.groups.is_empty() || gap < THIN * view.text_px {
+        if view.flow == Flow::TopToBottom || !view.groups.is_empty() || gap < 3.0 * view.text_px {
             return self;
         }
 

@@ -1,5 +1,6 @@
 //! Draws messages as arrows, styled by their fate, such as delivered, dropped or cut off.
 
+use lightcone_sim::ids::EventId;
 use lightcone_sim::protocol::MsgView;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::FateKind;
@@ -49,6 +50,7 @@ pub(crate) fn chunk(
             continue;
         }
         let known = as_far_as_known(moment, event_layout, *arrow);
+        let unit = unit * moment.scale(EventId { node: arrow.id.node, index: arrow.event });
         whole(pen, moment, lanes, &known, Style { more: moment.dim_arrow(arrow), unit });
     }
 }

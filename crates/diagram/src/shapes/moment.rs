@@ -9,6 +9,7 @@ use crate::base::view::Selected;
 use crate::content::focus::Marks;
 use crate::content::related::Related;
 use crate::layout::event_layout::Arrow;
+use crate::layout::story::SMALL;
 
 pub(crate) struct Moment<'a> {
     pub session: &'a dyn Session,
@@ -44,6 +45,11 @@ impl Moment<'_> {
 
     pub fn is_story(&self) -> bool {
         self.focus.is_some_and(|focus| focus.is_story)
+    }
+
+    /// The factor for the size of an event's mark, and of its messages' heads and crosses.
+    pub fn scale(&self, id: EventId) -> f64 {
+        if self.focus.is_some_and(|focus| focus.narrow.contains(&id)) { SMALL } else { 1.0 }
     }
 
     pub fn has_happened(&self, id: EventId) -> bool {

@@ -282,7 +282,7 @@ fn a_phone_shows_seven_logs_and_of_more_the_one_that_differs() {
 
 /// The page keeps the element of a shape whose key stays.
 #[test]
-fn a_highlight_takes_no_key_of_another_shape() {
+fn sweep_a_highlight_takes_no_key_of_another_shape() {
     let session = usual("raft", 3);
     let tails = tails(&*session, &["auto"], &mut Random(4));
     let shapes = tails.into_iter().flat_map(|tail| tail.shapes);

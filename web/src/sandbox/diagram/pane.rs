@@ -132,7 +132,7 @@ pub fn Pane(props: &PaneProps) -> Html {
         Playing { now: work.now, gone: work.gone, playing: work.playing, fits, opens, steady, has_inboxes };
     let viewport = use_scroll(&node, plan.clone(), flow, playing, actions.look.clone());
     let scroll = viewport.window;
-    use_slide_aside(&node, plan.clone().filter(|_| is_story && props.pick.is_none()), playing);
+    use_slide_aside(&node, plan.clone().filter(|_| is_story && (has_inboxes || !is_clicked)), playing);
     use_motion(&node, plan.clone(), work.scenario.seed);
     use_column_motion(&node, plan.clone(), work);
     use_pointing(&node, &work.run, plan.clone(), staged.focus.clone(), steady || props.fixed);

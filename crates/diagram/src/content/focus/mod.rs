@@ -50,6 +50,8 @@ pub struct Marks {
     pub(crate) stays: Vec<Stay>,
     /// Whether these are the marks of a story, which draws little else.
     pub(crate) is_story: bool,
+    /// The events of a story's narrow columns, whose marks are smaller.
+    pub(crate) narrow: Set<EventId>,
 }
 
 impl Marks {

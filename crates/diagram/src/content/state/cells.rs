@@ -260,8 +260,13 @@ fn timed(session: &dyn Session, (node, now): (NodeId, Key), form: &Form) -> Vec<
     vec![Sign::Ring((left.0 as f64 / whole.0.max(1) as f64).min(1.0)), Sign::Text(words, ASIDE)]
 }
 
-/// The entries that a server's replicated log held at `before` and has lost by `now`, struck out.
-pub(crate) fn deleted(session: &dyn Session, node: NodeId, before: Key, now: Key) -> Option<Cell> {
+/// The entries that a server's replicated log held at `before` and has lost by `now`. Never empty.
+pub(crate) fn lost_entries(
+    session: &dyn Session,
+    node: NodeId,
+    before: Key,
+    now: Key,
+) -> Option<Vec<String>> {
     const LAST_ENTRIES: u64 = 16;
 
     // Each log costs a replay, so only a node that has declared a turn is asked.
@@ -284,9 +289,15 @@ pub(crate) fn deleted(session: &dyn Session, node: NodeId, before: Key, now: Key
         None => new.shared.is_some_and(|shared| item.index > shared.applied) && new.length < old.length,
     };
 
-    let lost: Vec<Item> =
-        old.items.iter().filter(is_lost).map(|item| Item::new(&item.text).standing(Standing::Gone)).collect();
-    let picture = (!lost.is_empty()).then(|| Picture::new(DELETED, Form::Set(lost)))?;
+    let lost: Vec<String> = old.items.iter().filter(is_lost).map(|item| item.text.clone()).collect();
+    (!lost.is_empty()).then_some(lost)
+}
+
+/// The [lost entries](lost_entries), struck out.
+pub(crate) fn deleted(session: &dyn Session, node: NodeId, before: Key, now: Key) -> Option<Cell> {
+    let lost = lost_entries(session, node, before, now)?;
+    let items = lost.iter().map(|text| Item::new(text).standing(Standing::Gone));
+    let picture = Picture::new(DELETED, Form::Set(items.collect()));
     Some(cell(session, (node, now), &picture, Some(&picture)))
 }
 

@@ -22,6 +22,8 @@ pub const OVER_OWN_ARROW: usize = 11;
 /// The text lies along a lane. A node's own text pays twice for covering another node's lane.
 pub const ON_LANE: usize = 13;
 pub const LEADER_THROUGH_TEXT: usize = 14;
+/// A count stands in another column of a story than its event.
+pub const ASTRAY: usize = 18;
 pub const TOO_MUCH_IF_WANTED: usize = 21;
 /// An arrow crosses a text in its own bar. The audit reports that, but a very long leader line would be worse.
 pub const ARROW_THROUGH_BAR: usize = 28;

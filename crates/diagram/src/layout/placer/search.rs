@@ -7,8 +7,8 @@ use crate::base::view::Flow;
 use crate::layout::Layout;
 use crate::layout::geometry::{Area, Line};
 use crate::layout::placer::costs::{
-    ARROW_THROUGH_BAR, ARROW_THROUGH_PAIR, CLOSE_RIVAL, FLAW, HIDES_TEXT, LEADER_THROUGH_TEXT, ON_LANE,
-    OVER_LANE, OVER_OWN_ARROW, OVER_RULE, TIED, UPRIGHT_LAST, WRAPPED,
+    ARROW_THROUGH_BAR, ARROW_THROUGH_PAIR, ASTRAY, CLOSE_RIVAL, FLAW, HIDES_TEXT, LEADER_THROUGH_TEXT,
+    ON_LANE, OVER_LANE, OVER_OWN_ARROW, OVER_RULE, TIED, UPRIGHT_LAST, WRAPPED,
 };
 use crate::layout::placer::occupancy::{Kind, Obstacle, Occupancy};
 use crate::layout::placer::spots::{Spot, Spots};
@@ -230,6 +230,7 @@ impl Search<'_> {
             self.text.is_paired && (spot.area.y > spot.foot.1) != (self.text.topic == Topic::Stamp);
         let cost = spot.cost
             + more
+            + ASTRAY * usize::from(self.is_astray(spot))
             + UPRIGHT_LAST * usize::from(is_upright_last)
             + FLAW * usize::from(is_on_wrong_side)
             + (hidden / self.em()).ceil() as usize;
@@ -258,6 +259,15 @@ impl Search<'_> {
             Kind::OptionalText | Kind::Text => usize::MAX,
         };
         Some(cost + self.occupancy.cost(&spot.area.padded(CLEAR, 0.0), self.limit - cost, &cost_of)?)
+    }
+
+    /// Whether a story's count stands under another heading than its own.
+    fn is_astray(&self, spot: &Spot) -> bool {
+        let column = |(x, y)| {
+            let along = self.layout.view.flow.place(x, y).along;
+            self.layout.columns().partition_point(|column| column.from <= along)
+        };
+        self.text.topic == Topic::Count && column(spot.foot) != column((spot.area.x, spot.area.y))
     }
 
     fn cost_of_lane(&self, area: &Area) -> usize {

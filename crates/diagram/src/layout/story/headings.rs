@@ -5,7 +5,7 @@ use lightcone_sim::session::Session;
 use lightcone_sim::story::Heading;
 use lightcone_sim::trace::EventKind;
 
-use crate::base::text::{BOLD, LEADING, shorten, widest, width, wrap, wrap_into};
+use crate::base::text::{BOLD, LEADING, shorten, widest, width, wrap_evenly, wrap_into};
 use crate::base::view::Flow;
 use crate::content::borders::timeouts;
 use crate::content::names::name_of;
@@ -144,7 +144,7 @@ pub(super) fn lines(heading: &Heading, column: Width, flow: Flow, length: f64) -
     let (room, most) = if flow == Flow::LeftToRight { (length, LINES) } else { (MARGIN, LINES_IN_MARGIN) };
     let room = room - 2.0 * INSET;
     let wrapped = |text: &str, is_title: bool| -> Vec<Line> {
-        let lines = wrap(text, if is_title { BOLD } else { 1.0 }, room);
+        let lines = wrap_evenly(text, if is_title { BOLD } else { 1.0 }, room);
         lines.into_iter().filter(|line| !line.is_empty()).map(|line| (line, is_title)).collect()
     };
 

@@ -37,13 +37,17 @@ impl Writer<'_> {
             for stop in part.stops.iter().filter(|stop| stop.has_dot()) {
                 let Some(lane) = trace.nodes().index(stop.event.node) else { continue };
                 folds.quiet[lane][stop.event.index as usize - 1] = false;
+                focus.narrow.extend((!is_open).then_some(stop.event));
                 if is_open && (stop.reason > Reason::Extra || stop.is_strong(trace, &strong)) {
                     focus.timers.insert(stop.event);
                 }
 
                 let unhandled = sent(trace, stop.event).take(MESSAGES).filter(|&id| {
-                    handler(trace, id, until).is_none()
-                        && (strong.contains(&id) || session.message(id).is_some_and(|it| !it.routine))
+                    let is_cut =
+                        trace.message(id).is_some_and(|it| it.fate_at(until.instant()) == FateKind::Cut);
+                    let is_news =
+                        || (is_open || !is_cut) && session.message(id).is_some_and(|it| !it.routine);
+                    handler(trace, id, until).is_none() && (strong.contains(&id) || is_news())
                 });
                 for id in trace.received_at(stop.event).chain(unhandled) {
                     folds
@@ -167,9 +171,7 @@ impl Layout {
     /// Turns each arrow that ends at no dot until it runs through none.
     pub(super) fn steer_clear(&mut self, board: &Board) {
         let em = self.view.text_px;
-        let stops = board.stops().filter(|stop| stop.has_dot());
-        let dots: Vec<_> =
-            stops.filter_map(|it| Some((it.x, self.lanes.across(it.event.node)? / em))).collect();
+        let dots = self.dots(&board.parts);
 
         for arrow in self.event_layout.arrows.iter_mut().filter(|it| it.landed == 0 || it.wait.is_some()) {
             let is_clear = |&x1: &f64| {

@@ -38,6 +38,9 @@ use crate::layout::{Layout, sane};
 /// The room after the playhead's line, in em.
 const END: f64 = 0.4;
 
+/// The factor for the size of the marks in a narrow column.
+pub(crate) const SMALL: f64 = 0.7;
+
 /// A figure is stretched by at most this factor to fill its page.
 const MOST_STRETCH: f64 = 3.0;
 
@@ -167,7 +170,8 @@ impl Layout {
         let writer = Writer::new(session, story, &stage, *telling);
         let mut board =
             writer.board(written.zip(seen).map(|(it, seen)| (&it.board, seen.now.min(telling.now))));
-        if telling.fills {
+        // State pictures cannot be squeezed.
+        if telling.fills && !(telling.states && board.length() > writer.room) {
             board.scale_to(writer.room.min(board.length() * MOST_STRETCH));
         }
 

@@ -85,11 +85,9 @@ impl Writer<'_> {
         let part = Some(&board.parts[place]).filter(|part| part.fold() != Fold::Strip)?;
         let before = board.parts[..place].last().filter(|before| before.fold() != Fold::Strip);
         let age = board.parts.len() - 1 - place;
-        // The latest outcome stays open until the next column has a mark.
-        let is_old = age
-            > usize::from(
-                board.parts.last()?.head.heading.title.is_empty() && board.parts.last()?.stops.len() < 2,
-            );
+        // The latest outcome stays open while the next column holds no more than a fault.
+        let open = board.parts.last()?;
+        let is_old = age > usize::from(open.head.heading.title.is_empty() && open.stops.len() < 2);
         let is_figure = self.telling.fills;
 
         let has_extras =
@@ -110,6 +108,8 @@ impl Writer<'_> {
             (is_figure && has_extras, Change::Shed),
             (is_old && part.rank == Rank::Setup, Change::To(Width::Narrow)),
             (is_old && is_call && age > 2, Change::Merge),
+            (age > 0, Change::To(Width::Tight)),
+            (age > 2, Change::To(Width::Narrow)),
             (true, Change::To(Width::Tight)),
             (is_old, Change::To(Width::Narrow)),
             (is_old && is_call, Change::Merge),

@@ -7,12 +7,13 @@ use lightcone_sim::sorted::Set;
 use lightcone_sim::trace::{EventKind, Trace};
 
 use crate::content::cast::{Cast, NEVER, Reason, handler, has_sentence, key_of, sent};
+use crate::layout::Layout;
 use crate::layout::geometry::{Area, Line};
-use crate::layout::story::Fold;
 use crate::layout::story::board::{Board, Part, Writer};
+use crate::layout::story::{Fold, SMALL};
 
 /// The least distance from an arrow to the middle of another event's dot.
-pub(super) const CLEAR: f64 = 0.64;
+const CLEAR: f64 = 0.68;
 
 /// A mark moves on by this much, so many times at most, until no arrow runs through a dot.
 pub(super) const NUDGE: f64 = 0.15;
@@ -52,7 +53,11 @@ impl Width {
 
     /// The least distance between two marks of one lane, which is also a column's margin.
     fn gap(self) -> f64 {
-        if self >= Width::Crowded { 0.8 } else { 1.2 }
+        match self {
+            Width::Wide | Width::Tight => 1.2,
+            Width::Crowded => 0.9,
+            Width::Narrow | Width::Least => 0.7,
+        }
     }
 }
 
@@ -85,6 +90,28 @@ impl Stop {
 
     pub fn is_strong(&self, trace: &Trace, strong: &Set<MsgId>) -> bool {
         trace.received_at(self.event).chain(sent(trace, self.event)).any(|id| strong.contains(&id))
+    }
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct Dot {
+    x: f64,
+    y: f64,
+    /// The least distance of a passing arrow.
+    reach: f64,
+}
+
+impl Layout {
+    fn dot(&self, stop: &Stop, width: Width) -> Option<Dot> {
+        let y = self.lanes.across(stop.event.node).filter(|_| stop.has_dot())? / self.view.text_px;
+        Some(Dot { x: stop.x, y, reach: if width >= Width::Narrow { CLEAR * SMALL } else { CLEAR } })
+    }
+
+    pub(super) fn dots(&self, parts: &[Part]) -> Vec<Dot> {
+        parts
+            .iter()
+            .flat_map(|part| part.stops.iter().filter_map(|stop| self.dot(stop, part.width)))
+            .collect()
     }
 }
 
@@ -153,10 +180,8 @@ impl Writer<'_> {
         let Part { from, width, .. } = board.parts[place];
         let gap = width.gap() * stretch;
         let across = |node| Some(self.stage.lanes.across(node)? / self.stage.view.text_px);
-        let dot_of = |stop: &Stop| Some((stop.x, across(stop.event.node).filter(|_| stop.has_dot())?));
 
-        let earlier = board.parts[..place].iter().flat_map(|part| &part.stops);
-        let mut dots: Vec<(f64, f64)> = earlier.filter_map(dot_of).collect();
+        let mut dots = self.stage.dots(&board.parts[..place]);
         let mut arrows: Vec<Line> = Vec::new();
         let mut to = from + 2.0 * gap;
 
@@ -181,11 +206,11 @@ impl Writer<'_> {
                 stop.x = stop.x.max(x + slant * stretch);
                 start = across(sender).map(|y| (x, y));
             }
-            if let Some(dot) = dot_of(&stop) {
+            if let Some(dot) = self.stage.dot(&stop, width) {
                 let dot = clear_place(dot, start, &dots, &arrows);
-                stop.x = dot.0;
+                stop.x = dot.x;
                 dots.push(dot);
-                arrows.extend(start.map(|from| Line { from, to: dot }));
+                arrows.extend(start.map(|from| Line { from, to: (dot.x, dot.y) }));
             }
 
             let room = if width >= Width::Narrow { stop.room / 2.0 } else { stop.room };
@@ -196,25 +221,20 @@ impl Writer<'_> {
     }
 }
 
-/// The first place from `(x, y)` on at which a dot is clear of all arrows, and its arrow from `start` of all dots.
-fn clear_place(
-    (x, y): (f64, f64),
-    start: Option<(f64, f64)>,
-    dots: &[(f64, f64)],
-    arrows: &[Line],
-) -> (f64, f64) {
-    let is_clear = |&to: &(f64, f64)| {
-        let mut near = arrows.iter().rev().take_while(|arrow| arrow.to.0 > to.0 - CLEAR);
-        !near.any(|&arrow| runs_through(arrow, &[to]))
-            && !start.is_some_and(|from| runs_through(Line { from, to }, dots))
+/// Moves a dot on until it is clear of all arrows, and its own arrow from `start` of all dots.
+fn clear_place(dot: Dot, start: Option<(f64, f64)>, dots: &[Dot], arrows: &[Line]) -> Dot {
+    let is_clear = |&dot: &Dot| {
+        let mut near = arrows.iter().rev().take_while(|arrow| arrow.to.0 > dot.x - CLEAR);
+        !near.any(|&arrow| runs_through(arrow, &[dot]))
+            && !start.is_some_and(|from| runs_through(Line { from, to: (dot.x, dot.y) }, dots))
     };
-    (0..NUDGES).map(|nudge| (x + f64::from(nudge) * NUDGE, y)).find(is_clear).unwrap_or((x, y))
+    (0..NUDGES).map(|nudge| Dot { x: dot.x + f64::from(nudge) * NUDGE, ..dot }).find(is_clear).unwrap_or(dot)
 }
 
 /// Whether an arrow touches a dot between its two lanes. The dots are in the order of time.
-pub(super) fn runs_through(arrow: Line, dots: &[(f64, f64)]) -> bool {
-    let later = dots.iter().rev().take_while(|dot| dot.0 > arrow.from.0 - CLEAR);
+pub(super) fn runs_through(arrow: Line, dots: &[Dot]) -> bool {
+    let later = dots.iter().rev().take_while(|dot| dot.x > arrow.from.0 - CLEAR);
     later
-        .filter(|dot| (dot.1 - arrow.from.1) * (dot.1 - arrow.to.1) < 0.0)
-        .any(|&dot| Area::along(arrow).distance(dot) < CLEAR)
+        .filter(|dot| (dot.y - arrow.from.1) * (dot.y - arrow.to.1) < 0.0)
+        .any(|dot| Area::along(arrow).distance((dot.x, dot.y)) < dot.reach)
 }

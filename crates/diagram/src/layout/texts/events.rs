@@ -19,7 +19,7 @@ use crate::content::names::name_of;
 use crate::content::rivals::rival_hue;
 use crate::content::stamps::stamp;
 use crate::content::state::after;
-use crate::content::state::cells::{Sign, cell};
+use crate::content::state::cells::{Sign, cell, lost_entries};
 use crate::content::status::{clock_words, tells_clocks};
 use crate::content::titles::lost_its_disk;
 use crate::layout::event_layout::events_between;
@@ -152,6 +152,25 @@ impl Collector<'_> {
         }
     }
 
+    /// A story marks each event at which a server deletes entries of its log.
+    pub fn deletions(&mut self) {
+        for (_, id) in self.events() {
+            let [before, now] =
+                [id.index - 1, id.index].map(|count| after(self.session.trace(), id.node, count));
+            let words = match lost_entries(self.session, id.node, before, now).as_deref() {
+                Some([only]) => format!("deletes {only}"),
+                Some(all) => format!("deletes {} entries", all.len()),
+                None => continue,
+            };
+            let text = self.at_event(id, "fault-word", Topic::Fault, &words);
+            self.texts.extend(text.map(|text| Text {
+                need: Need::Wanted,
+                is_bold: true,
+                ..text.lasting(0.0)
+            }));
+        }
+    }
+
     fn cause(&self, id: EventId) -> Option<String> {
         let event = self.session.trace().event(id)?;
         match (event.kind, event.cause) {
@@ -200,9 +219,8 @@ impl Collector<'_> {
         if keeps_state { "back, disk kept" } else { "restart" }
     }
 
-    /// In a story, the headings and the last event tell the roles.
     pub fn roles(&mut self) {
-        for (_, id) in self.events().into_iter().filter(|_| self.layout.told.is_none()) {
+        for (_, id) in self.events() {
             self.texts.extend(self.role(id));
         }
     }

@@ -181,7 +181,12 @@ impl Layout {
             collector.density();
         } else {
             collector.messages();
-            collector.roles();
+            // In a story, the headings and the last event tell the roles.
+            if self.told.is_some() {
+                collector.deletions()
+            } else {
+                collector.roles()
+            }
             collector.writes();
             collector.stamps_and_names();
             collector.counts();
