@@ -117,17 +117,46 @@ detail("the slider is divided at the outcomes so far, and names them", async (t)
   }
 });
 
-detail("a folded column unfolds, and folds again", async (t) => {
-  const page = await visit(t, link(1480), { viewport: { width: 1000, height: 720 } });
-  const arrows = () => page.locator("svg.body .arrow").evaluateAll((all) => all.map((one) => one.dataset.target));
-  const before = await arrows();
+detail("a click gives a narrow column its labels, and the wheel brings back what has slid off", async (t) => {
+  const page = await visit(t, link(1480), { viewport: { width: 900, height: 720 } });
+  const labels = () => page.locator("svg.body text.label").allTextContents();
+  const before = await labels();
 
-  await page.locator('.episodes [aria-expanded="false"]').first().click();
-  await painted(page);
-  assert.ok((await arrows()).some((arrow) => !before.includes(arrow)));
+  await page.locator('.episodes [aria-expanded="false"]').last().click();
+  await until(async () => (await labels()).some((label) => !before.includes(label)), "more labels");
   await page.locator('.episodes [aria-expanded="true"]').click();
   await painted(page);
-  assert.deepEqual(await arrows(), before);
+  assert.deepEqual(await labels(), before);
+
+  const present = await headings(page);
+  assert.match(present, /^\d earlier/);
+  await page.mouse.wheel(0, -120);
+  await until(async () => /^C wins term 1.* later$/.test(await headings(page)), "the first election");
+  assert.equal((await playhead(page)).clock, "1.480 s");
+  await page.locator(".episodes button").last().click();
+  await until(async () => (await headings(page)) === present, "the present");
+});
+
+test("what is drawn stays through a call's phases, a crash and a panel", async (t) => {
+  const page = await visit(t, "#2pc?quiet&p.phases=true", { context: { reducedMotion: "reduce" } });
+  const dots = () => page.locator(".layer-marks circle").evaluateAll((all) => all.map((it) => `${it.dataset.target} ${it.getAttribute("cx")} ${it.getAttribute("cy")}`));
+  await button(page, "Transact…").click();
+  await telling(page, () => page.locator(".aim-nodes button").first().click());
+
+  const next = () => telling(page, () => page.keyboard.press("PageDown"));
+  const crash = async () => {
+    await button(page, "Crash…").click();
+    await telling(page, () => page.getByRole("button", { name: /^Crash C/ }).click());
+  };
+  for (const act of [next, crash, () => button(page, "Panels").click(), next]) {
+    await painted(page);
+    const before = await dots();
+    await act();
+    await painted(page);
+    const after = await dots();
+    assert.ok(before.length > 1);
+    assert.deepEqual(before.filter((dot) => !after.includes(dot)), []);
+  }
 });
 
 detail("the count, the switch and every option that needs them lead to all messages, and one click leads back", async (t) => {

@@ -6,7 +6,7 @@ use crate::audit::collisions::{DOTS, collisions, strong_arrows};
 use crate::audit::reading::{Mark, Written, marks, texts};
 use crate::audit::{Finding, Kind, Report};
 use crate::base::place::{Place, at};
-use crate::base::scene::{Scene, Shape, Target};
+use crate::base::scene::{Scene, Shape, Target, shapes};
 use crate::base::view::Frame;
 use crate::layout::Layout;
 use crate::layout::geometry::{Area, Line};
@@ -23,7 +23,7 @@ pub(super) struct Body<'a> {
     dots: Vec<Mark<'a>>,
     arrows: Vec<Mark<'a>>,
     bars: Vec<Mark<'a>>,
-    /// The messages' shafts, heads and dotted paths, routine ones too.
+    /// The messages' shafts, heads and dotted paths, routine and faint ones too.
     messages: Vec<Mark<'a>>,
 }
 
@@ -42,7 +42,10 @@ impl<'a> Body<'a> {
             dots: seen(marks(&scene.layers, &DOTS)),
             arrows: seen(strong_arrows(&scene.layers)),
             bars: seen(marks(&scene.layers, &["op"])),
-            messages: marks(&scene.layers, &["arrow", "ghost", "head"]),
+            messages: shapes(scene)
+                .filter(|it| ["arrow", "ghost", "head"].contains(&it.kind()))
+                .map(Mark::of)
+                .collect(),
         }
     }
 
@@ -119,7 +122,10 @@ impl<'a> Body<'a> {
     /// False if the text's mark lies in a hidden future, wholly or in part.
     fn is_due(&self, text: &Text, session: &dyn Session, frame: &Frame) -> bool {
         let now = frame.now.instant();
-        let is_complete = self.layout.hidden_after().is_some_and(|end| end <= now.0);
+        let is_complete = match &self.layout.told {
+            Some(told) => told.until <= frame.now,
+            None => self.layout.hidden_after().is_some_and(|end| end <= now.0),
+        };
         match (&text.about, &text.owner) {
             _ if !self.layout.view.hide_future => true,
             (&About::Event(_, id), _) => {

@@ -147,9 +147,11 @@ impl Cast {
         let past = events_between(trace, self.after, now).iter().rev().take(SEARCHED).copied();
         let future = events_between(trace, now, self.end);
         let mut ahead = future.iter().take(SEARCHED).copied().filter(is_extra);
-        let extras: Vec<EventId> =
+        let mut extras: Vec<EventId> =
             past.filter(is_extra).take(EXTRAS).chain(ahead.by_ref().take(EXTRAS)).collect();
         let unseen = ahead.next().or(future.get(SEARCHED).copied());
+        // A routine step of this column may send what turns out to be news in the next.
+        extras.extend(events_between(trace, self.end, NEVER).iter().take(EXTRAS).copied().filter(is_extra));
 
         for id in extras {
             self.add(trace, id, Reason::Extra);

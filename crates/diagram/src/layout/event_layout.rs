@@ -261,8 +261,7 @@ impl EventLayout {
         }
     }
 
-    pub fn add_single(&mut self, mut arrow: Arrow, em: f64) {
-        self.part_twins(&mut arrow, TWINS * em / 12.0);
+    pub fn add_single(&mut self, arrow: Arrow) {
         self.single.insert(arrow.id, self.arrows.len() as u32);
         self.arrows.push(arrow);
     }

@@ -99,7 +99,12 @@ impl Layout {
     /// The fraction of an arrow that is drawn, clipped to the focus window and to the start of a hidden future.
     pub(crate) fn seen_part(&self, arrow: &Arrow) -> f64 {
         let Some(shaft) = Shaft::of(arrow, &self.lanes) else { return arrow.part };
-        let up_to = |x: f64| ((x - arrow.x0) / (arrow.x1 - arrow.x0).max(1e-9)).max(0.04);
+        let least = match &self.told {
+            Some(told) if arrow.over <= told.now.instant() => 1.0,
+            Some(_) => HELD,
+            None => 0.04,
+        };
+        let up_to = |x: f64| ((x - arrow.x0) / (arrow.x1 - arrow.x0).max(1e-9)).max(least);
         let known = Arrow { part: arrow.part.min(up_to(self.horizon())), ..*arrow };
         let end = shaft.end_of(&known, &self.lanes);
         self.window().filter(|_| !arrow.held).map_or(end, |window| end.min(up_to(window.1)))

@@ -129,10 +129,16 @@ impl<'a> PresentLine<'a> {
             About::Event(_, id) => moment.shows_event(id),
             About::Arrow(place) => {
                 let arrow = &self.layout.event_layout.arrows[place as usize];
-                let is_drawn = self.layout.told.is_some()
-                    || known >= self.layout.horizon()
-                    || text.is_required() && moment.shows(arrow.over);
+                if moment.is_story() {
+                    return moment.shows_arrow(arrow) && self.layout.has_reached(caption, moment.now);
+                }
+                let is_drawn =
+                    known >= self.layout.horizon() || text.is_required() && moment.shows(arrow.over);
                 moment.shows_arrow(arrow) && (is_drawn || to.along <= known)
+            }
+            About::Call { .. } if moment.is_story() => {
+                moment.shows(text.from)
+                    && self.layout.bars.all().iter().any(|bar| text.target == Some(Target::Op(bar.id)))
             }
             _ => {
                 moment.shows(text.from)

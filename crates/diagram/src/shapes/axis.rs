@@ -13,8 +13,10 @@ use crate::layout::edge::{columns, idle, left_out};
 use crate::layout::geometry::Area;
 use crate::layout::measures::{CHUNK, LEAD};
 use crate::layout::numbers::Unit;
+use crate::layout::story::headings::row;
 use crate::shapes::moment::Moment;
 use crate::shapes::pen::{PathBuilder, Pen};
+use crate::shapes::story;
 
 /// Draws a chunk's axis line and labels, up to the position `until`.
 pub(crate) fn numbers(pen: &mut Pen, layout: &Layout, (chunk, until): (usize, f64)) {
@@ -206,6 +208,11 @@ pub(crate) fn pill(layout: &Layout, moment: &Moment<'_>, along: f64) -> (Area, S
         Some((_, to)) if along > to => (to, layout.event_layout.length),
         window => window.unwrap_or((0.0, layout.event_layout.length)),
     };
+    // Where time runs down, a story's last heading has the same margin.
+    let heading =
+        story::revealed(layout, moment.now).last().filter(|_| layout.view.flow == Flow::TopToBottom);
+    let least = heading
+        .map_or(least, |it| (it.from + (row(it.lines.len()) - 0.2) * text).min(most - 2.0 * half.1 - 2.0));
     let within = |half: f64| along.min(most - half - 1.0).max(least + half + 1.0);
     let (x, y) = match layout.view.flow {
         // A story's headings take the upper margin.

@@ -53,8 +53,25 @@ impl Seen {
             merged.map(|column| column.end).next_back()
         };
         let later = next.marks();
-        let lost = self.marks().into_iter().find(|(key, place)| later.get(key) != Some(place));
+        let lost = self.marks().into_iter().find(|&(key, place)| {
+            later.get(key).is_none_or(|&own| own != place && !next.has_dot_in_the_way(key, place))
+        });
         lost.map(|(key, _)| key).filter(|_| lanes(self) == lanes(next) && repeats(self) == repeats(next))
+    }
+
+    /// Whether an arrow would run through a dot if it had stayed in its place. It may then turn aside.
+    fn has_dot_in_the_way(&self, key: &str, place: &Geometry) -> bool {
+        let &Geometry::Line { x1, y1, x2, y2 } = place else { return false };
+        let is_lost = shapes(&self.scene).any(|it| it.key == key && !it.class.contains("delivered"));
+        let mut dots = shapes(&self.scene).filter_map(|shape| match shape.target? {
+            Target::Event(id) => self.layout.event_at(id),
+            _ => None,
+        });
+        is_lost
+            && dots.any(|(x, y)| {
+                let away = ((x - x1) * (y2 - y1) - (y - y1) * (x2 - x1)).abs() / (x2 - x1).hypot(y2 - y1);
+                (y - y1) * (y - y2) < 0.0 && away < self.layout.view().text_px
+            })
     }
 
     /// Whether the open column has no mark but the last event's.
@@ -165,6 +182,7 @@ fn sweep_an_edit_at_the_playhead_moves_nothing_and_a_drop_has_its_cross_at_once(
             message.is_under_way(now.instant())
                 && message.natural.0 > now.at
                 && !message.by_hand
+                && !id.is_copy()
                 && message.to != id.node
                 && seen.layout.message_at(&*session, *id).is_some()
         });

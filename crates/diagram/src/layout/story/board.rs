@@ -194,6 +194,7 @@ impl<'a> Writer<'a> {
     fn continued(&self, known: &Board, drawn: Key) -> Option<Board> {
         let place = known.place_of(self.session, drawn)?;
         let (closed, open) = (&known.parts[..place], &known.parts[place]);
+        let drawn = open.stops.iter().map(|stop| stop.at).rfind(|&at| at <= drawn).unwrap_or(open.after);
         let is_near = open.fold() == Fold::Open && self.begun() < open.episodes.start + IN_SIGHT;
         if !is_near || !closed.iter().all(|part| self.has_heading_of(part)) {
             return None;

@@ -83,6 +83,10 @@ impl Writer<'_> {
     pub(super) fn least_length(&self, part: &Part) -> f64 {
         let states = self.stage.states_length().unwrap_or_default();
         match part.fold() {
+            // A fault may name the column, above the playhead's time.
+            Fold::Open if part.stops.iter().any(|stop| !stop.kind.is_activation()) => {
+                part.head.lengths[0].max(row(4))
+            }
             Fold::Open => part.head.lengths[0].max(states),
             Fold::Narrow => part.head.lengths[if part.width == Width::Least { 2 } else { 1 }].max(states),
             Fold::Strip if self.stage.view.flow == Flow::TopToBottom => {

@@ -6,8 +6,9 @@ use lightcone_sim::scenario::Action;
 use lightcone_sim::session::Session;
 use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;
-use lightcone_sim::trace::{EventKind, FateKind, MessageRecord};
+use lightcone_sim::trace::{EventKind, FateKind, MessageRecord, Trace};
 
+use crate::base::place::at;
 use crate::content::cast::{MESSAGES, Reason, handler, holds_all, key_of, sent};
 use crate::content::focus::{Marks, phases};
 use crate::content::fold::{Folds, summary_of};
@@ -18,7 +19,7 @@ use crate::layout::shaft::Shaft;
 use crate::layout::slots::place_quiet;
 use crate::layout::story::Fold;
 use crate::layout::story::board::{Board, Writer};
-use crate::layout::story::spacing::{NUDGE, NUDGES, Width, runs_through};
+use crate::layout::story::spacing::{NUDGE, Width, clearance, nudged};
 
 impl Writer<'_> {
     /// Folds everything but the board's marks, and puts the strong ones in focus.
@@ -104,6 +105,10 @@ impl Writer<'_> {
 
             let mut arrow = layout.arrow_of(trace, view, lanes, folds, slant, (id, from, message));
             arrow.x0 = board.x_of(sent) * em;
+
+            let twins =
+                layout.arrows.iter().rev().take_while(|it| (it.from, it.event) == (from, arrow.event));
+            let slant = slant + twins.filter(|it| it.to == arrow.to).count() as f64 * em / 2.0;
             // The axis between two marks changes with an edit, so no end of an arrow depends on it.
             let arrival = (board.x_of(Key::fate(arrow.over, message.to, id)) * em).max(arrow.x0 + slant);
             if handler(trace, id, until).is_some() {
@@ -118,7 +123,7 @@ impl Writer<'_> {
                     (until, layout.end),
                 );
             }
-            layout.add_single(arrow, em);
+            layout.add_single(arrow);
         }
         layout
     }
@@ -168,22 +173,38 @@ impl Layout {
         }
     }
 
+    /// Gives the arrows that end at no dot the ends that the reader has `seen`, unless their starts have moved.
+    pub(super) fn keep_ends(&mut self, seen: &Layout, trace: &Trace) {
+        let Some(told) = seen.told.as_ref().filter(|_| seen.lanes == self.lanes) else { return };
+        for arrow in self.event_layout.arrows.iter_mut().filter(|it| it.landed == 0 || it.wait.is_some()) {
+            let has_ended = |old: &&Arrow| old.over == arrow.over && old.over <= told.now.instant();
+            if let Some(old) = seen.event_layout.arrow(trace, arrow.id).filter(has_ended)
+                && old.x0 == arrow.x0
+            {
+                *arrow = Arrow { x1: old.x1, part: old.part, ..*arrow };
+            }
+        }
+    }
+
     /// Turns each arrow that ends at no dot until it runs through none.
     pub(super) fn steer_clear(&mut self, board: &Board) {
         let em = self.view.text_px;
         let dots = self.dots(&board.parts);
 
         for arrow in self.event_layout.arrows.iter_mut().filter(|it| it.landed == 0 || it.wait.is_some()) {
-            let is_clear = |&x1: &f64| {
-                Shaft::of(&Arrow { x1, ..*arrow }, &self.lanes).is_none_or(|shaft| {
-                    let tip = shaft.after(arrow.part + shaft.part(em));
-                    let [from, to] = [shaft.from, tip].map(|end| (end.along / em, end.across / em));
-                    !runs_through(Line { from, to }, &dots)
-                })
-            };
+            let Some(shaft) = Shaft::of(arrow, &self.lanes) else { continue };
             let last = arrow.wait.filter(|_| arrow.landed > 0).map_or(f64::INFINITY, |(end, _)| end);
-            let mut ends = (0..NUDGES).map(|nudge| (arrow.x1 + f64::from(nudge) * NUDGE * em).min(last));
-            arrow.x1 = ends.find(|x1| *x1 == last || is_clear(x1)).unwrap_or(arrow.x1);
+            let step = (NUDGE * em).max((arrow.x1 - arrow.x0) / 40.0);
+
+            let x1 = nudged(arrow.x1, step, &|x1| {
+                let shaft = Shaft { to: at(x1.min(last), shaft.to.across), ..shaft };
+                // A cross reaches beyond its shaft.
+                let part = arrow.part + shaft.part(em);
+                let tip = if part < 1.0 { shaft.after(part) } else { shaft.to };
+                let [from, to] = [shaft.from, tip].map(|end| (end.along / em, end.across / em));
+                clearance(Line { from, to }, &dots)
+            });
+            arrow.x1 = x1.min(last);
         }
     }
 }

@@ -185,7 +185,11 @@ impl Layout {
         let columns =
             board.parts.iter().map(|it| stage.column_of(session, (story, &episodes), it, until)).collect();
         let told = Some(Told { now: until, until, columns, written: None });
-        let layout = Layout { told, folds: Rc::new(folds), event_layout, ..stage }.furnished(session, &board);
+        let layout = Layout { told, folds: Rc::new(folds), event_layout, ..stage }.furnished(
+            session,
+            &board,
+            written.and(known),
+        );
         if let Some(written) = written {
             layout.keep_captions(&written.layout, session.trace());
         }
@@ -201,14 +205,15 @@ impl Layout {
     }
 
     /// Adds the faults' bands, the calls' bars and the outcomes' counts.
-    fn furnished(mut self, session: &dyn Session, board: &Board) -> Layout {
+    fn furnished(mut self, session: &dyn Session, board: &Board, seen: Option<&Layout>) -> Layout {
         if self.shows_states() {
             return self;
         }
 
         let trace = session.trace();
         let mut bands = bands(session.scenario(), trace, &self.lanes, &self.view);
-        bands.retain(|band| self.is_known(band.from));
+        let slid_off = board.parts.first().filter(|it| it.fold() == Fold::Strip).map(|it| it.end.instant());
+        bands.retain(|band| self.is_known(band.from) && Some(band.to) > slid_off);
         bands.iter_mut().for_each(|band| band.is_early = true);
         stop_at_bands(&mut bands, trace, &self.lanes, &mut self.event_layout);
         // The present episode is tinted, so a partition's sides are tinted only where no wall can part them.
@@ -218,6 +223,7 @@ impl Layout {
 
         self.bands = bands;
         self.fan_out();
+        seen.into_iter().for_each(|seen| self.keep_ends(seen, trace));
         self.steer_clear(board);
         self.event_layout.cut_into_chunks();
 

@@ -11,17 +11,20 @@ use lightcone_sim::time::Ns;
 
 use crate::content::cast::{holds_all, key_of};
 use crate::layout::Layout;
+use crate::layout::geometry::Area;
+use crate::layout::placer::Caption;
 use crate::layout::scale::{Axis, Curve};
 use crate::layout::story::board::{Board, Part, Subject};
 use crate::layout::story::headings::{self, of_fault};
 use crate::layout::story::{Column, Fold, Told, Written};
+use crate::layout::texts::About;
 
 /// After an event, the playhead rests at this share of the way to the next mark. The event's messages then show.
-const REST: f64 = 0.55;
+const REST: f64 = 0.68;
 
 impl Part {
     /// The playhead's position, in em.
-    fn playhead(&self, now: Key) -> f64 {
+    pub fn playhead(&self, now: Key) -> f64 {
         let (past, future) = self.stops.split_at(self.stops.partition_point(|stop| stop.at <= now));
         let Some(next) = future.first() else { return self.to };
         let (since, x) = past.last().map_or((self.after, self.from), |last| (last.at, last.x));
@@ -104,6 +107,19 @@ impl Written {
 }
 
 impl Layout {
+    /// Whether a story shows a label at `now`: its arrow has ended, or has grown as far as the label.
+    pub(crate) fn has_reached(&self, label: &Caption, now: Key) -> bool {
+        let (About::Arrow(place), Some(told)) = (&label.text.about, &self.told) else { return true };
+        let arrow = &self.event_layout.arrows[*place as usize];
+        let foot = label.leader.map_or((label.area.x, label.area.y), |leader| leader.from);
+        let away = |layout: &Layout| {
+            let path = layout.path(&layout.event_layout.arrows[*place as usize]);
+            path.into_iter().map(|line| Area::along(line).distance(foot)).fold(f64::INFINITY, f64::min)
+        };
+        !arrow.hidden
+            && (arrow.over <= now.instant() || told.now <= now && away(self) < away(self.unrevealed()) + 1.0)
+    }
+
     /// A column as it is known at `now`. `episodes` are the story's up to then.
     pub(super) fn column_of(
         &self,

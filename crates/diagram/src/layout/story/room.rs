@@ -11,6 +11,9 @@ use crate::layout::story::spacing::Width;
 /// The room in em that the open column needs after the playhead, or else it has reached the edge.
 const AHEAD: f64 = 3.0;
 
+/// The board does not slide while this many em are free after the playhead.
+const WORTH_FILLING: f64 = 12.0;
+
 /// A way to shorten one column.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Change {
@@ -47,9 +50,16 @@ impl Writer<'_> {
                 Some((cost, board.parts[place].rank, place, change))
             });
             let Some((_, _, place, change)) = changes.min() else { break };
+            if change == Change::Slide && self.has_room_to_go_on(board) && self.end_at_edge(board) {
+                return;
+            }
             self.apply(board, place, change);
         }
         self.end_at_edge(board);
+    }
+
+    fn has_room_to_go_on(&self, board: &Board) -> bool {
+        board.parts.last().is_some_and(|open| open.playhead(self.telling.now) + WORTH_FILLING < self.room)
     }
 
     /// Opens a narrow column at the cost of the others. Nothing slides off.

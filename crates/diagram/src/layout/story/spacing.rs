@@ -17,7 +17,7 @@ const CLEAR: f64 = 0.68;
 
 /// A mark moves on by this much, so many times at most, until no arrow runs through a dot.
 pub(super) const NUDGE: f64 = 0.15;
-pub(super) const NUDGES: u32 = 60;
+const NUDGES: u32 = 60;
 
 /// The room for a violation's sentence or a note, for a fault's word, and for a message that does not arrive.
 const SENTENCE: f64 = 8.0;
@@ -223,18 +223,32 @@ impl Writer<'_> {
 
 /// Moves a dot on until it is clear of all arrows, and its own arrow from `start` of all dots.
 fn clear_place(dot: Dot, start: Option<(f64, f64)>, dots: &[Dot], arrows: &[Line]) -> Dot {
-    let is_clear = |&dot: &Dot| {
-        let mut near = arrows.iter().rev().take_while(|arrow| arrow.to.0 > dot.x - CLEAR);
-        !near.any(|&arrow| runs_through(arrow, &[dot]))
-            && !start.is_some_and(|from| runs_through(Line { from, to: (dot.x, dot.y) }, dots))
-    };
-    (0..NUDGES).map(|nudge| Dot { x: dot.x + f64::from(nudge) * NUDGE, ..dot }).find(is_clear).unwrap_or(dot)
+    let x = nudged(dot.x, NUDGE, &|x| {
+        let near = arrows.iter().rev().take_while(|arrow| arrow.to.0 > x - CLEAR);
+        let own = start.map_or(1.0, |from| clearance(Line { from, to: (x, dot.y) }, dots));
+        near.map(|&arrow| clearance(arrow, &[Dot { x, ..dot }])).fold(own, f64::min)
+    });
+    Dot { x, ..dot }
 }
 
-/// Whether an arrow touches a dot between its two lanes. The dots are in the order of time.
-pub(super) fn runs_through(arrow: Line, dots: &[Dot]) -> bool {
+/// The first position from `x` on that has a `clearance` of 1, or else the one that has most.
+pub(super) fn nudged(x: f64, step: f64, clearance: &dyn Fn(f64) -> f64) -> f64 {
+    let mut best = (x, 0.0);
+    for x in (0..NUDGES).map(|nudge| x + f64::from(nudge) * step) {
+        match clearance(x) {
+            1.0.. => return x,
+            own if own > best.1 => best = (x, own),
+            _ => {}
+        }
+    }
+    best.0
+}
+
+/// An arrow's least distance to the dots between its two lanes, as a share of what they need, and at most 1. The dots
+/// are in the order of time.
+pub(super) fn clearance(arrow: Line, dots: &[Dot]) -> f64 {
+    let shaft = Area::along(arrow);
     let later = dots.iter().rev().take_while(|dot| dot.x > arrow.from.0 - CLEAR);
-    later
-        .filter(|dot| (dot.y - arrow.from.1) * (dot.y - arrow.to.1) < 0.0)
-        .any(|dot| Area::along(arrow).distance((dot.x, dot.y)) < dot.reach)
+    let passed = later.filter(|dot| (dot.y - arrow.from.1) * (dot.y - arrow.to.1) < 0.0);
+    passed.map(|dot| shaft.distance((dot.x, dot.y)) / dot.reach).fold(1.0, f64::min)
 }

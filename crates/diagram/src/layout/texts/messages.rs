@@ -9,6 +9,7 @@ use crate::base::place::at;
 use crate::base::scene::Target;
 use crate::base::text::{grouped, wordings};
 use crate::base::view::{Flow, Labels};
+use crate::content::cast::sent;
 use crate::content::focus::Phase;
 use crate::layout::Layout;
 use crate::layout::event_layout::Arrow;
@@ -150,6 +151,15 @@ impl Collector<'_> {
         let class = if arrow.client { "label last client" } else { LAST };
         let label = Some(self.label(vec![place])).filter(|label| !label.wordings[0].trim().is_empty())?;
         Some(Text { key: "last-label".to_owned(), class, is_bold: true, hue: arrow.epoch, ..label })
+    }
+
+    /// The label of the first broadcast that an event sent.
+    pub fn last_sending(&self, event: EventId) -> Option<Text> {
+        let trace = self.session.trace();
+        let places = sent(trace, event).filter_map(|id| self.layout.event_layout.place_of(trace, id));
+        let drawn: Vec<u32> = places.filter(|&it| !self.arrow(it).hidden && !self.arrow(it).held).collect();
+        let label = self.label(self.broadcasts(&drawn).into_iter().next()?);
+        (!label.wordings[0].trim().is_empty()).then_some(label)
     }
 
     /// The number of rounds in each fold of routine messages. A focus dims those folds, and needs no counts.

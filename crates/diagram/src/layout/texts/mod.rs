@@ -202,16 +202,25 @@ impl Layout {
     pub(crate) fn texts_of_last(&self, session: &dyn Session, event: EventId) -> Vec<Text> {
         let collector = Collector::new(self, session, (0.0, f64::INFINITY));
         let texts = [collector.role(event), collector.last_message(event)].into_iter().flatten();
-        if self.told.is_none() {
+        let Some(told) = &self.told else {
             return texts.map(|text| Text { need: Need::Required, ..text }).collect();
-        }
+        };
 
         // A story repeats neither a heading nor the label of the message's group.
-        let is_news = |text: &Text| match text.target {
-            Some(Target::Message(id)) => self.folds.is_aside(Target::Message(id)),
+        let pages = self.pages(session, (0.0, self.length()));
+        let captions = || pages.iter().flat_map(|page| &page.captions);
+        let is_news = |text: &Text| match text.about {
+            About::Arrow(place) => !captions().any(|label| {
+                matches!(&label.text.owner, Owner::Arrows(places) if places.contains(&place))
+                    && self.has_reached(label, told.now)
+            }),
             _ => self.columns().last().is_some_and(|open| open.episodes == 0),
         };
-        texts.filter(is_news).map(|text| Text { need: Need::Wanted, ..text }).collect()
+        texts
+            .chain(collector.last_sending(event))
+            .filter(is_news)
+            .map(|text| Text { need: Need::Wanted, ..text })
+            .collect()
     }
 
     /// The end of the focus, if the future is hidden. Later events must not influence the texts.
