@@ -41,7 +41,7 @@ fn Stage(props: &StageProps) -> Html {
     let ask = work.lesson_notes().filter(|_| !work.is_answered()).map(|[_, question, _]| question.clone());
     let end = obey.reform(|_| Order::Present);
     html! {
-        <section class={classes!("stage-caption", work.is_story().then_some("of-story"))} aria-label="Caption" data-lecture={if lecture.black { "black" } else { "on" }}>
+        <section class="stage-caption" aria-label="Caption" data-lecture={if lecture.black { "black" } else { "on" }}>
             <p class={classes!("caption", caption.is_wrong.then_some("wrong"))}>
                 { trouble.unwrap_or_else(|| caption.text.clone()) }
                 <strong class="caption-ask" hidden={ask.is_none()}>{ ask.clone() }</strong>
