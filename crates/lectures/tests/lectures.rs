@@ -260,7 +260,7 @@ fn slides_and_handouts_keep_the_task_and_the_story_without_the_directions() {
     let shown: Vec<_> =
         slides.into_iter().flat_map(|it| [vec![it.title], it.text, it.notes].concat()).collect();
     for text in [printed.join("\n"), shown.join("\n")] {
-        assert!(text.contains("Task: Lose the echo.\n") && text.contains(STORY), "{text}");
+        assert!(text.contains("Task: Drop the echo.\n") && text.contains(STORY), "{text}");
         assert!(!speaks_of_the_page(&text.replace(STORY, "")), "{text}");
     }
 
