@@ -64,9 +64,11 @@ impl Thread {
         let mut strong: Vec<MsgId> =
             episode.messages().skip(episode.messages().count().saturating_sub(MESSAGES)).collect();
         // An outcome's own messages are strong where they give a node another role, as the decision of 2PC does.
+        // So is a refusal.
+        let refuses = |id| session.message(id).is_some_and(|it| session.legend().is_refusal(&it.label));
         strong.extend(sent(trace, episode.event()).take(MESSAGES).filter(|&id| {
             episode.rank() != Rank::Setup
-                && handler(trace, id, NEVER).is_some_and(|event| changes_role(trace, event))
+                && (refuses(id) || handler(trace, id, NEVER).is_some_and(|event| changes_role(trace, event)))
         }));
 
         let senders: Set<EventId> = strong.iter().filter_map(|&id| trace.sender(id)).collect();
@@ -105,7 +107,7 @@ impl Cast {
             cast.add(trace, id, Reason::Kept);
         }
 
-        for id in own_calls(trace, after, end) {
+        for id in own_calls(trace, end) {
             cast.add(trace, id, Reason::Kept);
             sent(trace, id).for_each(|message| cast.add_strong(trace, message, Reason::Episode));
         }
@@ -160,7 +162,7 @@ impl Cast {
 
         let kind = |&id: &MsgId| session.message(id).filter(|it| !it.routine).map(|it| it.kind);
         let told: Set<&str> = self.strong.iter().filter(|_| has_outcome).filter_map(kind).collect();
-        let calls: Vec<EventId> = own_calls(trace, Key::START, self.end).collect();
+        let calls: Vec<EventId> = own_calls(trace, self.end).collect();
         for &(id, _) in self.events.values() {
             if !has_outcome || calls.iter().any(|&call| story.are_of_one_wave(call, id)) {
                 let messages = trace.received_at(id).chain(sent(trace, id).take(MESSAGES));
@@ -190,14 +192,13 @@ impl Cast {
     }
 }
 
-/// The events at which the script's calls begin.
-fn own_calls(trace: &Trace, after: Key, end: Key) -> impl Iterator<Item = EventId> {
+/// The events at which the script's latest calls up to `end` begin.
+fn own_calls(trace: &Trace, end: Key) -> impl Iterator<Item = EventId> {
     trace.lanes().flat_map(move |(node, lane)| {
-        let [from, to] = [after, end.max(after)].map(|at| {
-            let count = trace.node_count_until(node, at);
-            lane.ops.partition_point(|call| call.invoked <= count)
-        });
-        let scripted = lane.ops[from..to].iter().filter(|call| matches!(call.id.source, OpSource::Entry(_)));
+        let count = trace.node_count_until(node, end);
+        let latest =
+            lane.ops[..lane.ops.partition_point(|call| call.invoked <= count)].iter().rev().take(KEPT);
+        let scripted = latest.filter(|call| matches!(call.id.source, OpSource::Entry(_)));
         scripted.map(move |call| EventId { node, index: call.invoked })
     })
 }

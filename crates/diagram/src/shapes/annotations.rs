@@ -136,6 +136,10 @@ impl<'a> PresentLine<'a> {
                     known >= self.layout.horizon() || text.is_required() && moment.shows(arrow.over);
                 moment.shows_arrow(arrow) && (is_drawn || to.along <= known)
             }
+            _ if moment.is_story() && text.topic == Topic::Band => {
+                moment.shows(text.from)
+                    && self.layout.bands.iter().any(|band| [band.from, band.to].contains(&text.from))
+            }
             About::Call { .. } if moment.is_story() => {
                 moment.shows(text.from)
                     && self.layout.bars.all().iter().any(|bar| text.target == Some(Target::Op(bar.id)))

@@ -86,7 +86,7 @@ pub(crate) fn headings(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
         let time =
             PlacedText { x, y, anchor: Anchor::End, ..PlacedText::unplaced(clock(column.end.at), em, false) };
         let fits = pen.flow == Flow::LeftToRight && x - time.width() > column.from;
-        if fits && !Area::of(&time).overlaps(&pill) {
+        if fits && x < pill.x && !Area::of(&time).padded(em / 2.0, 0.0).overlaps(&pill) {
             pen.words(format!("{key}-time"), "axis-number", &time);
         }
     }

@@ -41,6 +41,9 @@ const END: f64 = 0.4;
 /// The factor for the size of the marks in a narrow column.
 pub(crate) const SMALL: f64 = 0.7;
 
+/// A viewport that grows by more em than this gets a fresh board. The page's waiting messages give back less.
+const MOST_GROWTH: f64 = 16.0;
+
 /// A figure is stretched by at most this factor to fill its page.
 const MOST_STRETCH: f64 = 3.0;
 
@@ -134,8 +137,8 @@ impl Written {
         Telling { now: telling.now, ..self.telling } == *telling
             && !telling.fills
             && telling.unfolded.is_none()
-            && (own.view.flow, own.view.text_px, own.space.along_px)
-                == (view.flow, view.text_px, space.along_px)
+            && (own.view.flow, own.view.text_px) == (view.flow, view.text_px)
+            && space.along_px < own.space.along_px + MOST_GROWTH * view.text_px
     }
 }
 

@@ -8,6 +8,7 @@ use lightcone_sim::protocol::Rank;
 use lightcone_sim::session::Session;
 use lightcone_sim::story::{Episode, Heading, Story};
 use lightcone_sim::time::Ns;
+use lightcone_sim::trace::EventKind;
 
 use crate::content::cast::{holds_all, key_of};
 use crate::layout::Layout;
@@ -80,9 +81,18 @@ impl Written {
         }
         marks.cut_into_chunks();
 
+        // Links may heal later in the playhead's instant.
+        let is_pending = |at| {
+            board.stops().any(|stop| stop.kind == EventKind::Heal && stop.at > now && stop.at.instant() == at)
+        };
         let mut bands = whole.bands.clone();
         bands.retain(|band| band.from <= now.instant());
-        bands.iter_mut().for_each(|band| band.gates.retain(|gate| gate.way[0].along <= marks.end));
+        for band in &mut bands {
+            band.gates.retain(|gate| gate.way[0].along <= marks.end);
+            if is_pending(band.to) {
+                band.to = (Ns::NEVER, 0);
+            }
+        }
 
         let episodes = story.episodes(now);
         let columns =

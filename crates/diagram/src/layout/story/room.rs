@@ -14,6 +14,9 @@ const AHEAD: f64 = 3.0;
 /// The board does not slide while this many em are free after the playhead.
 const WORTH_FILLING: f64 = 12.0;
 
+/// The share of the board that is left free when room is made, if that costs no heading.
+const RESERVE: f64 = 0.4;
+
 /// A way to shorten one column.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Change {
@@ -44,18 +47,35 @@ impl Writer<'_> {
             return;
         }
 
+        let is_full = board.length() > self.room;
         while board.length() > self.room {
-            let changes = (0..board.parts.len()).filter_map(|place| {
-                let (cost, change) = self.cheapest_change(board, place)?;
-                Some((cost, board.parts[place].rank, place, change))
-            });
-            let Some((_, _, place, change)) = changes.min() else { break };
+            let Some((place, change)) = self.next_change(board, 0) else { break };
             if change == Change::Slide && self.has_room_to_go_on(board) && self.end_at_edge(board) {
                 return;
             }
             self.apply(board, place, change);
         }
         self.end_at_edge(board);
+
+        // The marks move anyway, so the older columns make room for the next ones too.
+        while is_full && !self.telling.fills && board.length() > self.room * (1.0 - RESERVE) {
+            let Some((place, change)) = self.next_change(board, 2) else { break };
+            if !matches!(change, Change::Shed | Change::To(Width::Tight | Width::Narrow))
+                && (change, board.parts[place].rank) != (Change::Merge, Rank::Background)
+            {
+                break;
+            }
+            self.apply(board, place, change);
+        }
+    }
+
+    /// The change that loses least, and its column. The latest `spared` columns stay as they are.
+    fn next_change(&self, board: &Board, spared: usize) -> Option<(usize, Change)> {
+        let changes = (0..board.parts.len().saturating_sub(spared)).filter_map(|place| {
+            let (cost, change) = self.cheapest_change(board, place)?;
+            Some((cost, board.parts[place].rank, place, change))
+        });
+        changes.min().map(|(_, _, place, change)| (place, change))
     }
 
     fn has_room_to_go_on(&self, board: &Board) -> bool {
@@ -127,6 +147,7 @@ impl Writer<'_> {
             (is_old && before.is_none() && part.rank == Rank::Setup, Change::Slide),
             (is_old && is_repeat, Change::Merge),
             (is_old, Change::To(Width::Least)),
+            (!is_figure && part.to - part.from > self.room / 2.0, Change::To(Width::Crowded)),
             (is_old && before.is_none(), Change::Slide),
             (!is_figure, Change::To(Width::Crowded)),
             (has_extras, Change::Shed),

@@ -17,7 +17,7 @@ const CLEAR: f64 = 0.68;
 
 /// A mark moves on by this much, so many times at most, until no arrow runs through a dot.
 pub(super) const NUDGE: f64 = 0.15;
-const NUDGES: u32 = 60;
+const NUDGES: u32 = 120;
 
 /// The room for a violation's sentence or a note, for a fault's word, and for a message that does not arrive.
 const SENTENCE: f64 = 8.0;
@@ -31,7 +31,7 @@ const FAINT: f64 = 1.5;
 pub(super) enum Width {
     Wide,
     Tight,
-    /// The column has the board to itself, and needs more.
+    /// The column would take over half of the board.
     Crowded,
     /// The column has no labels of messages.
     Narrow,
