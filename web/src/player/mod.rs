@@ -41,8 +41,10 @@ pub fn presenter() -> Callback<StageProps, Html> {
 fn obey(actions: &Actions, order: Order) {
     let (lecture, work) = (*actions.lecture.get(), &actions.work);
 
-    // The skew bar stays open after a choice, and covers the lowest lane.
-    if matches!(order, Order::Highlight(_) | Order::Step) && *actions.pop.get() == Some(Pop::Skew) {
+    // These menus would cover what the move shows.
+    if matches!(order, Order::Highlight(_) | Order::Step)
+        && matches!(*actions.pop.get(), Some(Pop::Skew | Pop::Message(..)))
+    {
         actions.pop.set(None);
     }
 

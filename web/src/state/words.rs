@@ -90,6 +90,27 @@ pub(crate) fn loss(id: MsgId, session: &dyn Session) -> Option<String> {
     Some(format!("{from}'s {} to {to} is lost.", session.message(id)?.label))
 }
 
+/// ` 3 others have got that message too.` `None` unless `event` handles a broadcast that has reached others before.
+pub(crate) fn other_receivers(event: EventId, session: &dyn Session) -> Option<String> {
+    let trace = session.trace();
+    let own = trace.received_at(event).next()?;
+    let label = session.message(own)?.label;
+    let siblings = trace.sends(trace.sender(own)?).map(|seq| MsgId::new(own.node, seq));
+    let broadcast = siblings.filter(|&id| session.message(id).is_some_and(|it| it.label == label));
+
+    let now = trace.event(event)?.key;
+    let arrivals =
+        broadcast.filter_map(|id| trace.message(id)).map(|it| EventId { node: it.to, index: it.fate.event });
+    let earlier: Vec<EventId> = arrivals
+        .filter(|&id| id.node != event.node && trace.event(id).is_some_and(|it| it.key < now))
+        .collect();
+    Some(match earlier[..] {
+        [] => return None,
+        [other] => format!(" {} has got that message too.", name(session.scenario(), other.node)),
+        _ => format!(" {} others have got that message too.", earlier.len()),
+    })
+}
+
 pub fn timer(id: TimerId, scenario: &Scenario, session: &dyn Session) -> String {
     let what = session.timer(id).unwrap_or_else(|| "timer".to_owned());
     format!("{} of {} ({id})", what, name(scenario, id.node))

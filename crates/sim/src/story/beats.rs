@@ -6,8 +6,10 @@
 use std::iter::successors;
 
 use super::Story;
+use super::cut::change_at;
 use crate::ids::{EventId, MsgId, OpId, OpSource};
 use crate::order::Key;
+use crate::protocol::Rank;
 use crate::trace::{Cause, EventKind, OpRecord, Trace};
 
 /// A call is followed over this many messages in a row. A token may circle for ever.
@@ -30,7 +32,9 @@ impl Story {
         beats.retain(|&at| !is_superseded(at));
         for call in trace.ops().filter(|call| matches!(call.id.source, OpSource::Entry(_))) {
             beats.extend(self.phases(trace, call));
+            beats.extend(self.last_retry(trace, call));
         }
+        beats.extend(self.last_consequence(trace));
 
         beats.sort();
         beats.dedup();
@@ -41,6 +45,21 @@ impl Story {
     /// `None` if its only request never arrives.
     pub fn opening_of(&self, trace: &Trace, call: OpId) -> Option<Key> {
         self.phases(trace, trace.ops().find(|it| it.id == call)?).first().copied()
+    }
+
+    /// The timeout at which a client begins the attempt that is answered, unless that is its first.
+    fn last_retry(&self, trace: &Trace, call: &OpRecord) -> Option<Key> {
+        let answer = EventId { node: call.id.client, index: call.returned? };
+        let attempt = &self.waves[self.waves.id_of(answer)?];
+        Some(trace.event(attempt.earlier.and(Some(attempt.first))?)?.key)
+    }
+
+    /// The end of the messages that follow the run's last outcome, such as those with which a leader repairs the logs.
+    fn last_consequence(&self, trace: &Trace) -> Option<Key> {
+        let last = self.outcomes.last().filter(|last| last.rank == Rank::Turn)?;
+        let wave =
+            Some(&self.waves[last.wave?]).filter(|wave| wave.call.is_none() && wave.end().is_some())?;
+        Some(trace.event(wave.last)?.key).filter(|&end| end > last.at)
     }
 
     /// The ends of a call's phases, in order.
@@ -63,12 +82,16 @@ impl Story {
         ends
     }
 
-    /// The phase's last outcome, or else its last step that does more than take note of a reply.
+    /// The phase's last outcome or later change of role. Without an outcome, its last step that does more than take
+    /// note of a reply.
     fn end_of_phase(&self, trace: &Trace, steps: &[EventId]) -> Option<Key> {
         let key = |&step: &EventId| Some(trace.event(step)?.key);
         let outcome = steps.iter().filter_map(key).filter(|&at| !self.outcomes_at(at).is_empty()).max();
         let is_news = |&&step: &&EventId| !trace.sends(step).is_empty() || !handles_reply(trace, step);
-        outcome.or_else(|| steps.iter().filter(is_news).filter_map(key).max())
+        let changes_role =
+            |step: &&EventId| trace.lane(step.node).is_some_and(|it| change_at(it, step.index).is_some());
+        let settled = outcome.map(|at| steps.iter().filter(changes_role).filter_map(key).fold(at, Key::max));
+        settled.or_else(|| steps.iter().filter(is_news).filter_map(key).max())
     }
 }
 

@@ -43,6 +43,10 @@ pub fn clicked(actions: &Actions, click: Click, event: &MouseEvent) {
 
     let at = (f64::from(event.client_x()), f64::from(event.client_y()));
     match click {
+        // A presentation has no panel that could offer to drop the message.
+        Click::Pick(Some(Pick::Message(id))) if actions.lecture.get().on && actions.work.get().is_story() => {
+            actions.pop.set(Some(Pop::Message(id, at)));
+        }
         Click::Pick(pick) => {
             actions.pick.set(pick);
             actions.look.dispatch(LookAction::Picked);

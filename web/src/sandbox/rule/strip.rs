@@ -65,7 +65,10 @@ fn deciding_lines(sections: &[Section]) -> Vec<Line> {
     let fits = |lines: &Vec<Line>| {
         lines.iter().map(|line| width(line, lines[0].depth).div_ceil(COLUMNS)).sum::<usize>() <= ROWS
     };
-    around.map(joined).find(fits).unwrap_or_default()
+    // A line that only opens a block decides nothing.
+    let decides =
+        |lines: &Vec<Line>| lines.iter().any(|line| line.verdict.is_some() || !line.text.ends_with(':'));
+    around.map(joined).find(fits).filter(decides).unwrap_or_default()
 }
 
 /// The first line, with the lines that it encloses and its `else` branches.

@@ -71,6 +71,10 @@ impl Work {
         stall
             .or_else(|| last.filter(|_| is_story).and_then(|(id, key)| outcome(key, Some(id))))
             .or_else(start)
-            .unwrap_or_else(|| words::happened(&*session, &self.scenario, at))
+            .unwrap_or_else(|| {
+                let others =
+                    last.filter(|_| is_story).and_then(|(id, _)| words::other_receivers(id, &*session));
+                words::happened(&*session, &self.scenario, at) + &others.unwrap_or_default()
+            })
     }
 }

@@ -59,7 +59,7 @@ impl Fact<Raft> for LeaderFact<'_> {
                     _ => "once a majority stores it (§5.3)",
                 };
                 let index = disk.log.last_index().next();
-                format!("It becomes entry {index} of term {}, and is executed {when}.", disk.current_term)
+                format!("The command becomes entry {index} of term {}, and is executed {when}.", disk.current_term)
             }),
             Self::SendsHeartbeats => _ = to.line("heartbeat"),
             Self::Resends { peer } => to.decision(|| {
