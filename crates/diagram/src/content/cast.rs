@@ -134,8 +134,9 @@ impl Cast {
 
     /// Adds the events around `now` that are no routine. Returns the first moment that it has not looked at.
     ///
-    /// A further kind of message is strong if it belongs to a call of the reader's, or the column has no outcome.
-    pub fn add_extras(&mut self, session: &dyn Session, story: &Story, now: Key, has_outcome: bool) -> Key {
+    /// `rank` is that of the column's episode. A further kind of message is strong, except in the set-up and in the
+    /// workload's calls.
+    pub fn add_extras(&mut self, session: &dyn Session, story: &Story, now: Key, rank: Option<Rank>) -> Key {
         let trace = session.trace();
         let is_extra = |&id: &EventId| {
             trace.event(id).is_some_and(|event| {
@@ -161,10 +162,12 @@ impl Cast {
         }
 
         let kind = |&id: &MsgId| session.message(id).filter(|it| !it.routine).map(|it| it.kind);
-        let told: Set<&str> = self.strong.iter().filter(|_| has_outcome).filter_map(kind).collect();
+        let told: Set<&str> = self.strong.iter().filter(|_| rank.is_some()).filter_map(kind).collect();
         let calls: Vec<EventId> = own_calls(trace, self.end).collect();
         for &(id, _) in self.events.values() {
-            if !has_outcome || calls.iter().any(|&call| story.are_of_one_wave(call, id)) {
+            if rank.is_none_or(|rank| rank > Rank::Background)
+                || calls.iter().any(|&call| story.are_of_one_wave(call, id))
+            {
                 let messages = trace.received_at(id).chain(sent(trace, id).take(MESSAGES));
                 self.strong.extend(messages.filter(|id| kind(id).is_some_and(|kind| !told.contains(kind))));
             }

@@ -172,6 +172,23 @@ fn sweep_no_word_or_mark_comes_from_beyond_the_playhead() {
 }
 
 #[test]
+fn sweep_a_step_back_from_the_end_draws_its_message() {
+    for (name, session, _) in moments(5 * sample_step()) {
+        let trace = session.trace();
+        let story = Story::of(trace);
+        let mut seen = Seen::new(None, &*session, Key::end_of(trace.reached()), SCREEN);
+        for _ in 0..STEPS {
+            let Some(now) = story.step_back(&*session, seen.now) else { break };
+            seen = Seen::new(Some(&seen), &*session, now, SCREEN);
+            let step = trace.last_event(now).filter(|&id| trace.event(id).unwrap().key == now);
+            for id in step.into_iter().flat_map(|step| trace.received_at(step)) {
+                assert!(seen.layout.message_at(&*session, id).is_some(), "{name} at {now}");
+            }
+        }
+    }
+}
+
+#[test]
 fn sweep_an_edit_at_the_playhead_moves_nothing_and_a_drop_has_its_cross_at_once() {
     let mut faults = Vec::new();
     let mut drops = 0;

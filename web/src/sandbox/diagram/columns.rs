@@ -38,7 +38,7 @@ pub struct Columns {
     actions: Actions,
 }
 
-/// The board returns to the present when the playhead moves.
+/// The board returns to the present when the playhead moves or the run changes.
 #[hook]
 pub fn use_columns(work: &Work, picture: Picture) -> Columns {
     let actions = use_actions();
@@ -46,6 +46,11 @@ pub fn use_columns(work: &Work, picture: Picture) -> Columns {
     let last_wheel = use_mut_ref(|| 0.0);
     let here = (work.number, work.now);
     let trail = if visited.1 == here { visited.0.clone() } else { Vec::new() };
+
+    use_effect_with((here, work.scenario.clone()), {
+        let visited = visited.setter();
+        move |_| visited.set((Vec::new(), (0, Key::START)))
+    });
 
     let mut telling = picture.telling(work.now);
     if let Some(telling) = &mut telling {
@@ -57,10 +62,11 @@ pub fn use_columns(work: &Work, picture: Picture) -> Columns {
 
 impl Columns {
     pub fn buttons(&self, layout: &Layout) -> Html {
-        let columns = layout
-            .columns()
-            .iter()
-            .filter(|column| column.fold == Fold::Strip || !column.heading.title.is_empty());
+        let columns = layout.columns().iter().filter(|column| {
+            column.episodes > 0
+                || column.fold == Fold::Strip && column.from > 0.0
+                || !column.heading.title.is_empty()
+        });
         let style = format!("--gutter: {}px; font-size: {}px", layout.gutter().ceil(), layout.view().text_px);
         html! {
             <div key="episodes" class="episodes" role="group" aria-label="Episodes" hidden={self.telling.is_none()} ~style={style}>

@@ -12,7 +12,7 @@ use lightcone_sim::story::{Episode, Story};
 use lightcone_sim::time::Ns;
 
 use crate::content::borders::{after_outcome, before_repeat};
-use crate::content::cast::{Cast, NEVER, Reason, Thread, key_of};
+use crate::content::cast::{Cast, NEVER, Reason, Thread, key_of, sent};
 use crate::layout::Layout;
 use crate::layout::story::headings::Head;
 use crate::layout::story::spacing::{Stop, Width};
@@ -23,6 +23,9 @@ const IN_SIGHT: usize = 14;
 
 /// A column looks for its marks in so many episodes on either side of its own.
 const NEIGHBOURS: usize = 2;
+
+/// A column is planned up to so many faults after the playhead.
+const FAULTS_AHEAD: usize = 12;
 
 /// The inputs from which a board is written.
 #[derive(Clone)]
@@ -65,6 +68,8 @@ pub(super) struct Part {
     pub episodes: Range<usize>,
     pub after: Key,
     pub end: Key,
+    /// The first outcome after it. A stall may come in the instant at which the column ends.
+    pub next: Key,
     pub rank: Rank,
     pub head: Head,
     pub width: Width,
@@ -82,6 +87,7 @@ impl Part {
             episodes,
             after,
             end,
+            next: NEVER,
             rank: Rank::Step,
             head: Head::default(),
             width: Width::Wide,
@@ -103,7 +109,9 @@ impl Part {
 
     /// Whether the playhead has left the part. At the end of an outcome's instant it has not.
     pub fn is_over(&self, session: &dyn Session, now: Key) -> bool {
-        self.end.at < now.at || session.trace().step(self.end).is_some_and(|next| next <= now)
+        self.end.at < now.at
+            || self.next <= now && self.next < NEVER
+            || session.trace().step(self.end).is_some_and(|next| next <= now)
     }
 }
 
@@ -118,13 +126,21 @@ impl Board {
 
     /// The index of the part that holds the playhead.
     pub fn place_of(&self, session: &dyn Session, now: Key) -> Option<usize> {
-        self.parts.iter().position(|part| !part.is_over(session, now))
+        let is_left =
+            |part: &Part| part.is_over(session, now) || part.subject == Subject::Earlier && part.end < now;
+        self.parts.iter().position(|part| !is_left(part))
     }
 
     /// Whether the board has all marks of the moment `now`, in an open column.
-    pub fn serves(&self, session: &dyn Session, now: Key) -> bool {
+    pub fn serves(&self, session: &dyn Session, story: &Story, now: Key) -> bool {
+        let trace = session.trace();
+        let step =
+            trace.last_event(now).filter(|&id| trace.received_at(id).chain(sent(trace, id)).next().is_some());
+        let has_step =
+            step.is_none_or(|id| self.stops().any(|stop| stop.event == id) || story.is_routine(session, id));
+
         let part = self.place_of(session, now).map(|place| &self.parts[place]);
-        now < self.expires && part.is_some_and(|part| part.fold() == Fold::Open)
+        now < self.expires && has_step && part.is_some_and(|part| part.fold() == Fold::Open)
     }
 }
 
@@ -145,7 +161,8 @@ impl<'a> Writer<'a> {
         let mut board =
             known.and_then(|(board, drawn)| self.continued(board, drawn)).unwrap_or_else(|| self.fresh());
         let begun = &self.episodes[..self.begun()];
-        let Some(wanted) = begun.iter().position(|it| Some(it.first()) == self.telling.unfolded) else {
+        let Some(wanted) = self.telling.unfolded.and_then(|at| begun.iter().position(|it| it.first() == at))
+        else {
             return board;
         };
 
@@ -196,13 +213,23 @@ impl<'a> Writer<'a> {
         let (closed, open) = (&known.parts[..place], &known.parts[place]);
         let drawn = open.stops.iter().map(|stop| stop.at).rfind(|&at| at <= drawn).unwrap_or(open.after);
         let is_near = open.fold() == Fold::Open && self.begun() < open.episodes.start + IN_SIGHT;
-        if !is_near || !closed.iter().all(|part| self.has_heading_of(part)) {
+        let is_one_column =
+            self.episodes.get(open.episodes.start + 1).is_none_or(|next| next.first() > drawn);
+        if !is_near || !is_one_column || !closed.iter().all(|part| self.has_heading_of(part)) {
             return None;
         }
 
         known.parts[..=place].iter().all(|part| self.has_marks_of(part, drawn)).then(|| {
-            let mut board = Board { parts: closed.to_vec(), expires: NEVER };
-            self.write(&mut board, Some((open, drawn)));
+            // After an edit, the ids of later messages name other ones.
+            let trace = self.session.trace();
+            let is_sent = |id: &MsgId| trace.sender(*id).is_some_and(|sender| key_of(trace, sender) <= drawn);
+            let past = |part: &Part| Part {
+                strong: part.strong.iter().copied().filter(is_sent).collect(),
+                ..part.clone()
+            };
+
+            let mut board = Board { parts: closed.iter().map(past).collect(), expires: NEVER };
+            self.write(&mut board, Some((&past(open), drawn)));
             board
         })
     }
@@ -273,7 +300,12 @@ impl<'a> Writer<'a> {
             (None, Some(episode)) => {
                 let is_hidden = self.is_old_call(next + 1);
                 let end = if is_hidden { episode.end() } else { self.border(next).max(drawn) };
-                Part { rank: episode.rank(), ..Part::new(Subject::Episode, next..next + 1, after, end) }
+                let following = self.episodes.get(next + 1).map_or(NEVER, |it| it.first());
+                Part {
+                    rank: episode.rank(),
+                    next: following,
+                    ..Part::new(Subject::Episode, next..next + 1, after, end)
+                }
             }
             (None, None) => Part::new(Subject::Rest, next..next, after, NEVER),
         }
@@ -291,7 +323,11 @@ impl<'a> Writer<'a> {
     /// Gives a part its marks and its heading. Returns the first moment at which it lacks a mark.
     fn fill(&self, part: &mut Part, begun: Option<(&Part, Key)>) -> Key {
         let Writer { session, story, telling, .. } = *self;
-        let end = if telling.fills { part.end.min(telling.now) } else { part.end };
+        let far_fault = story
+            .faults(part.end)
+            .get(story.faults(telling.now).len() + FAULTS_AHEAD)
+            .map_or(NEVER, |&(at, _)| at);
+        let end = part.end.min(if telling.fills { telling.now } else { far_fault });
         let mut cast = Cast::kept(session, story, begun.map_or(part.after, |(_, drawn)| drawn), end);
 
         let near = self.episodes.iter().enumerate().take(part.episodes.end + NEIGHBOURS);
@@ -302,24 +338,28 @@ impl<'a> Writer<'a> {
                 part.mesh = thread.mesh;
             }
         }
-        let mut expires = cast.add_extras(session, story, telling.now, part.subject == Subject::Episode);
 
         if let Some((old, drawn)) = begun {
             part.width = old.width;
             part.stops.extend(old.stops.iter().filter(|stop| stop.at <= drawn));
-            cast.strong.extend(old.strong.iter().copied());
+            part.strong.clone_from(&old.strong);
             // A mark that led nowhere may lead to an outcome after the edit.
             for stop in part.stops.iter_mut().filter(|stop| stop.is_strong(session.trace(), &cast.strong)) {
                 stop.reason = stop.reason.max(Reason::Episode);
             }
         }
+
+        let rank = (part.subject == Subject::Episode).then_some(part.rank);
+        let mut expires = cast.add_extras(session, story, telling.now, rank).min(far_fault);
         part.stops.extend(self.stops_of(&cast));
-        part.strong = cast.strong;
+        part.strong.extend(cast.strong);
 
         // A column asks for room only when its first mark or its outcome has come.
         let outcome = self.episodes[part.episodes.clone()].first().map_or(NEVER, |episode| episode.first());
         match part.stops.first().map_or(outcome, |first| first.at.min(outcome)) {
-            first if first > telling.now => expires = expires.min(first),
+            first if first > telling.now && !part.is_over(session, telling.now) => {
+                expires = expires.min(first)
+            }
             _ => part.head = self.head_of(part),
         }
         part.stops.retain(|stop| stop.at < expires);

@@ -121,6 +121,8 @@ struct Written {
     board: Board,
     layout: Layout,
     telling: Telling,
+    /// The shortest viewport for which the board has made room.
+    least_px: f64,
     scenario: Scenario,
     /// The length of the run, in events and in time.
     extent: (usize, Ns),
@@ -138,7 +140,7 @@ impl Written {
             && !telling.fills
             && telling.unfolded.is_none()
             && (own.view.flow, own.view.text_px) == (view.flow, view.text_px)
-            && space.along_px < own.space.along_px + MOST_GROWTH * view.text_px
+            && space.along_px < self.least_px + MOST_GROWTH * view.text_px
     }
 }
 
@@ -165,7 +167,7 @@ impl Layout {
         let written = written.filter(|written| written.suits(telling, &stage.view, stage.space));
         if let Some(written) = written.and(of_run)
             && written.layout.has_stage(&stage.view, stage.space, &stage.lanes)
-            && written.board.serves(session, telling.now)
+            && written.board.serves(session, story, telling.now)
         {
             return written.clone().revealed(session, story, telling.now);
         }
@@ -198,7 +200,9 @@ impl Layout {
         }
 
         let scenario = session.scenario().clone();
-        let written = Written { board, layout, telling: *telling, scenario, extent: extent(session.trace()) };
+        let least_px = written.map_or(space.along_px, |it| it.least_px.min(space.along_px));
+        let written =
+            Written { board, layout, least_px, telling: *telling, scenario, extent: extent(session.trace()) };
         Rc::new(written).revealed(session, story, telling.now)
     }
 

@@ -149,7 +149,7 @@ impl Layout {
             None => Heading::default(),
         };
         let fault = story
-            .faults(now)
+            .faults(now.min(part.end))
             .last()
             .filter(|&&(at, _)| at > part.after && !is_strip && heading.title.is_empty());
         let words = match part.subject {

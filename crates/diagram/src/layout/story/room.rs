@@ -33,6 +33,7 @@ impl Part {
     pub fn absorb(&mut self, repeat: Part) {
         self.episodes.end = repeat.episodes.end;
         self.end = repeat.end;
+        self.next = repeat.next;
         self.width = self.width.max(Width::Narrow);
         self.stops.extend(repeat.stops.into_iter().filter(|stop| stop.reason == Reason::Kept));
     }
@@ -50,7 +51,11 @@ impl Writer<'_> {
         let is_full = board.length() > self.room;
         while board.length() > self.room {
             let Some((place, change)) = self.next_change(board, 0) else { break };
-            if change == Change::Slide && self.has_room_to_go_on(board) && self.end_at_edge(board) {
+            if change == Change::Slide
+                && board.parts[place].rank > Rank::Setup
+                && self.has_room_to_go_on(board)
+                && self.end_at_edge(board)
+            {
                 return;
             }
             self.apply(board, place, change);
@@ -137,14 +142,15 @@ impl Writer<'_> {
             (is_figure, Change::To(Width::Tight)),
             (is_figure && has_extras, Change::Shed),
             (is_old && part.rank == Rank::Setup, Change::To(Width::Narrow)),
+            (is_old && part.rank == Rank::Setup && has_extras, Change::Shed),
             (is_old && is_call && age > 2, Change::Merge),
             (age > 0, Change::To(Width::Tight)),
             (age > 2, Change::To(Width::Narrow)),
             (true, Change::To(Width::Tight)),
+            (is_old && before.is_none() && part.rank == Rank::Setup, Change::Slide),
             (is_old, Change::To(Width::Narrow)),
             (is_old && is_call, Change::Merge),
             (is_old && has_extras, Change::Shed),
-            (is_old && before.is_none() && part.rank == Rank::Setup, Change::Slide),
             (is_old && is_repeat, Change::Merge),
             (is_old, Change::To(Width::Least)),
             (!is_figure && part.to - part.from > self.room / 2.0, Change::To(Width::Crowded)),

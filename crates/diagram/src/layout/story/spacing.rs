@@ -24,9 +24,6 @@ const SENTENCE: f64 = 8.0;
 const FAULT: f64 = 5.5;
 const LOSS: f64 = 3.1;
 
-/// The length of a faint arrow.
-const FAINT: f64 = 1.5;
-
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Width {
     Wide,
@@ -201,7 +198,8 @@ impl Writer<'_> {
 
             let mut start = None;
             if let Some(Arrival { sender, sent, is_strong }) = stop.arrival {
-                let slant = if is_strong { width.slant() } else { width.slant().min(FAINT) };
+                let slant =
+                    if is_strong { width.slant() } else { (width.slant() / 2.0).max(Width::Least.slant()) };
                 let x = board.x_of(sent);
                 stop.x = stop.x.max(x + slant * stretch);
                 start = across(sender).map(|y| (x, y));
