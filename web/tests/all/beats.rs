@@ -117,7 +117,7 @@ fn next_passes_over_idle_timers_and_ends_without_an_error() {
     let last = &path[path.len() - 1];
     let over = next(last);
     assert_eq!((over.now, &over.trouble), (last.now, &None));
-    assert_eq!(over.notice.as_deref(), Some("Nothing notable follows."));
+    assert!(over.notice.as_deref().is_some_and(|it| it.starts_with("Nothing notable follows.")));
     assert_eq!(over.reduce(WorkAction::Highlight(false)).notice, None);
 }
 
@@ -129,6 +129,23 @@ fn the_caption_names_a_dropped_message_until_the_playhead_moves() {
     assert!(notice.starts_with("C's ") && notice.ends_with(" to A is lost."), "{notice}");
     assert_eq!(dropped.now.at, sent.now.at);
     assert_eq!(next(&dropped).notice, None);
+}
+
+#[test]
+fn next_does_not_end_while_a_decision_is_on_its_way() {
+    for (seed, op) in (1..=12).zip(["run", "run no=C"].into_iter().cycle()) {
+        let start =
+            story(Scenario { seed, ..link::from_link("2pc?quiet&p.phases=true").unwrap().scenario }, 0);
+        let path = presses(start.reduce(WorkAction::Call { op: op.to_owned(), server: A, is_still: true }));
+        let last = &path[path.len() - 1];
+        for node in [NodeId::server(1), C] {
+            assert_ne!(
+                last.run.session().trace().status(node, last.now).unwrap().role,
+                "uncertain",
+                "seed {seed}"
+            );
+        }
+    }
 }
 
 #[test]

@@ -9,16 +9,20 @@ use super::Story;
 use super::cut::change_at;
 use crate::ids::{EventId, MsgId, OpId, OpSource};
 use crate::order::Key;
-use crate::protocol::Rank;
+use crate::session::Session;
 use crate::trace::{Cause, EventKind, OpRecord, Trace};
 
 /// A call is followed over this many messages in a row. A token may circle for ever.
 const MOST_HOPS: usize = 12;
 
+/// The number of events after the last outcome or fault in which to look for its consequences.
+const MOST_CONSEQUENCES: usize = 200;
+
 impl Story {
     /// The [stops](Story::stops) and the phases of scripted calls, in order. Links that change at one instant share a
     /// beat. Beats may differ between releases, so anything that is saved must count stops instead.
-    pub fn beats(&self, trace: &Trace) -> Vec<Key> {
+    pub fn beats(&self, session: &dyn Session) -> Vec<Key> {
+        let trace = session.trace();
         let is_of_links =
             |id| trace.event(id).is_some_and(|event| matches!(event.kind, EventKind::Cut | EventKind::Heal));
         let changes: Vec<Key> =
@@ -34,10 +38,10 @@ impl Story {
             beats.extend(self.phases(trace, call));
             beats.extend(self.last_retry(trace, call));
         }
-        beats.extend(self.last_consequence(trace));
 
         beats.sort();
         beats.dedup();
+        beats.extend(beats.last().and_then(|&last| self.last_consequence(session, last)));
         beats
     }
 
@@ -54,12 +58,19 @@ impl Story {
         Some(trace.event(attempt.earlier.and(Some(attempt.first))?)?.key)
     }
 
-    /// The end of the messages that follow the run's last outcome, such as those with which a leader repairs the logs.
-    fn last_consequence(&self, trace: &Trace) -> Option<Key> {
-        let last = self.outcomes.last().filter(|last| last.rank == Rank::Turn)?;
-        let wave =
-            Some(&self.waves[last.wave?]).filter(|wave| wave.call.is_none() && wave.end().is_some())?;
-        Some(trace.event(wave.last)?.key).filter(|&end| end > last.at)
+    /// The last step that the messages in flight at `now` lead to, apart from routine and from late replies.
+    fn last_consequence(&self, session: &dyn Session, now: Key) -> Option<Key> {
+        let trace = session.trace();
+        let was_under_way = |id| {
+            let first = self.waves.id_of(id).and_then(|wave| trace.event(self.waves[wave].first));
+            first.is_some_and(|first| first.key <= now)
+        };
+
+        let later = trace.order()[trace.count_until(now)..].iter().take(MOST_CONSEQUENCES).copied();
+        let steps: Vec<EventId> =
+            later.filter(|&id| was_under_way(id) && !self.is_routine(session, id)).collect();
+        let last = steps.last().filter(|_| steps.iter().any(|&id| is_news(trace, id)))?;
+        Some(trace.event(*last)?.key).filter(|&at| Some(at) > self.end_of_setup(trace))
     }
 
     /// The ends of a call's phases, in order.
@@ -87,11 +98,10 @@ impl Story {
     fn end_of_phase(&self, trace: &Trace, steps: &[EventId]) -> Option<Key> {
         let key = |&step: &EventId| Some(trace.event(step)?.key);
         let outcome = steps.iter().filter_map(key).filter(|&at| !self.outcomes_at(at).is_empty()).max();
-        let is_news = |&&step: &&EventId| !trace.sends(step).is_empty() || !handles_reply(trace, step);
         let changes_role =
             |step: &&EventId| trace.lane(step.node).is_some_and(|it| change_at(it, step.index).is_some());
         let settled = outcome.map(|at| steps.iter().filter(changes_role).filter_map(key).fold(at, Key::max));
-        settled.or_else(|| steps.iter().filter(is_news).filter_map(key).max())
+        settled.or_else(|| steps.iter().filter(|&&step| is_news(trace, step)).filter_map(key).max())
     }
 }
 
@@ -111,6 +121,10 @@ fn end_of_write(trace: &Trace, start: EventId) -> Option<EventId> {
     let mut later = (start.index + 1..).zip(lane.events.get(start.index as usize..)?);
     let (index, _) = later.find(|(_, event)| matches!(event.cause, Cause::Write(_)))?;
     Some(EventId { index, ..start }).filter(|&end| trace.cause(end) == Some(start))
+}
+
+fn is_news(trace: &Trace, step: EventId) -> bool {
+    !trace.sends(step).is_empty() || !handles_reply(trace, step)
 }
 
 /// Whether the step's message answers one from the step's own node.

@@ -7,6 +7,8 @@ use crate::state::gesture;
 use crate::state::run::Run;
 use crate::state::work::Work;
 
+const END: &str = "Nothing notable follows.";
+
 /// One press of *Next*. It may have begun between two beats.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Move {
@@ -22,7 +24,7 @@ impl Work {
 
     /// The beats of this run or a longer copy of it. An author's scenes replace the run's own beats between them.
     fn beats_in(&self, run: &Run) -> Vec<Key> {
-        let mut beats = run.story().beats(run.session().trace());
+        let mut beats = run.story().beats(&*run.session());
         if run.story().is_empty() {
             beats.extend(run.session().trace().notable());
         }
@@ -58,11 +60,23 @@ impl Work {
             self.reach(next.at);
             if self.is_story() { self.play_to(next, false) } else { self.arrive(next) }
         } else if self.run.is_done() {
-            self.notify("Nothing notable follows.");
+            self.notify_of_end();
         } else {
             self.step_past_end();
         }
         self.record_move(from);
+    }
+
+    /// A press too many must not take the story's last heading out of the caption.
+    fn notify_of_end(&mut self) {
+        self.notify(END);
+        if self.is_story()
+            && !self.awaits_call()
+            && let Some(last) = self.run.story().episodes(self.now).last()
+        {
+            self.notice =
+                Some(format!("{END} The last outcome was “{}”.", last.heading(&*self.run.session())).into());
+        }
     }
 
     /// The first beat beyond the run's end. Among all messages, the run's last event comes before that.
