@@ -122,6 +122,21 @@ pub(crate) fn condition(trace: &Trace, node: NodeId, now: Key) -> Condition {
     Faults::default().condition(trace, node, now)
 }
 
+/// The only role that a server has had up to `now`, unless all servers began with that role.
+pub(crate) fn lasting_role(trace: &Trace, node: NodeId, now: Key) -> Option<&'static str> {
+    let first_role = |lane: &Lane| lane.statuses.iter().find_map(|&(_, status)| Some(status?.role));
+    let lane = trace.lane(node).filter(|_| !node.is_client())?;
+    let role = first_role(lane)?;
+
+    let count = trace.node_count_until(node, now);
+    let mut past = lane.statuses.iter().take_while(|&&(from, _)| from <= count);
+    let has_lasted = past.all(|(_, status)| status.is_none_or(|status| status.role == role));
+
+    let servers = trace.lanes().filter(|(other, _)| !other.is_client());
+    let is_shared = servers.filter_map(|(_, lane)| first_role(lane)).all(|other| other == role);
+    (has_lasted && !is_shared).then_some(role)
+}
+
 /// The events that change one node's condition, among its first `scanned` events.
 #[derive(Debug, Default)]
 pub(crate) struct Faults {

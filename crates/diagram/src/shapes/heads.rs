@@ -13,7 +13,7 @@ use crate::base::view::{Flow, Stamps};
 use crate::content::names::name_of;
 use crate::content::rivals::rival_hue;
 use crate::content::stale::Stale;
-use crate::content::status::{Condition, clock_error, clock_label, tells_clocks};
+use crate::content::status::{Condition, clock_error, clock_label, lasting_role, tells_clocks};
 use crate::layout::Layout;
 use crate::layout::gutter::{APART, LINE, head_lines, parts, role_lines};
 use crate::layout::names;
@@ -144,10 +144,16 @@ fn summary(layout: &Layout, session: &dyn Session, node: NodeId, now: Key) -> Su
         return Summary { role, hue: None, condition, clock_error: String::new() };
     }
     let status = trace.status(node, now);
-    let role = status.map_or(String::new(), |status| session.role_words(status));
     let condition = match layout.condition(trace, node, now) {
         Condition::Healthy if is_stale(layout, trace, node, now) => Condition::Stale,
         condition => condition,
+    };
+    let role = match status {
+        Some(status) => session.role_words(status),
+        None if condition.is_down() && layout.told.is_some() => {
+            lasting_role(trace, node, now).unwrap_or_default().to_owned()
+        }
+        None => String::new(),
     };
     let rival = rival_hue(trace, EventId { node, index: trace.node_count_until(node, now) });
     Summary {
