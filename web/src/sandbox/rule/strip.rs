@@ -1,6 +1,7 @@
 //! The strip: the pseudocode that decided the selected or last event. If that does not fit whole, the sentence gets
 //! the room.
 
+use lightcone_sim::ids::EventId;
 use lightcone_sim::rules::{Card, Line, Section};
 use yew::prelude::*;
 
@@ -12,6 +13,7 @@ use crate::base::style;
 use crate::state::actions::{Actions, use_actions};
 use crate::state::look::LookAction;
 use crate::state::pick::Pick;
+use crate::state::work::Work;
 
 /// The strip's size in characters.
 const ROWS: usize = 4;
@@ -21,11 +23,18 @@ const COLUMNS: usize = 58;
 pub fn RuleStrip() -> Html {
     style::adopt(CSS);
     let actions = use_actions();
-    let work = use_store_by(&actions.work, |work| work.run.clone());
-    let event = use_explained_event(&actions);
+    let work = use_store_by(&actions.work, |work| (work.run.clone(), unrelated_event(work)));
+    let has_pick = use_store_by(&actions.pick, Option::is_some).is_some();
+    let event = use_explained_event(&actions).filter(|&id| has_pick || Some(id) != unrelated_event(&work));
     use_html((work.run.clone(), event), || {
         Card::at(&*work.run.session(), event).map(|card| strip(&actions, &card)).unwrap_or_default()
     })
+}
+
+/// The last event, if the sentence is about something else: a stall, or the start of a quiet run.
+fn unrelated_event(work: &Work) -> Option<EventId> {
+    let is_unrelated = !work.playing && (work.stall_at(work.now).is_some() || work.invitation().is_some());
+    work.last_event().filter(|_| is_unrelated)
 }
 
 fn strip(actions: &Actions, card: &Card) -> Html {

@@ -46,6 +46,17 @@ impl Work {
         }
     }
 
+    /// Describes the stall at `at`, if there is one.
+    pub fn stall_at(&self, at: Key) -> Option<String> {
+        let session = self.run.session();
+        let trace = session.trace();
+        let is_at_event = trace.event(trace.last_event(at)?)?.key == at;
+        if is_at_event || (!self.is_story() && self.run.events() >= MANY_EVENTS) {
+            return None;
+        }
+        Some(words::outcome(&*session, &self.run.story().heading_at(&*session, at)?, at, None))
+    }
+
     /// Describes a moment. In the story, its outcome comes first. A stall has no event, so both views name it.
     pub fn sentence_at(&self, at: Key) -> String {
         if let Some(sentence) = self.scene_caption(at) {
@@ -60,15 +71,12 @@ impl Work {
         };
 
         let is_story = self.is_story();
-        let may_be_stall =
-            last.is_some_and(|(_, key)| key != at) && (is_story || self.run.events() < MANY_EVENTS);
-        let stall = if may_be_stall { outcome(at, None) } else { None };
         let start = || {
             let (id, key) = last.filter(|&(_, key)| is_story && key.at == Ns::ZERO)?;
             let is_idle_boot = trace.event(id)?.cause == Cause::Start && trace.sends(id).is_empty();
             is_idle_boot.then(|| format!("{}: The run begins.", words::moment(trace, key.at)))
         };
-        stall
+        self.stall_at(at)
             .or_else(|| last.filter(|_| is_story).and_then(|(id, key)| outcome(key, Some(id))))
             .or_else(start)
             .unwrap_or_else(|| {
