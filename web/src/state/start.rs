@@ -11,7 +11,7 @@ use crate::state::work::Work;
 use crate::state::{calls, gesture};
 
 /// The protocols whose illustration tells more than their messages. `Look::of` opens any run of `services` as tiers.
-const ILLUSTRATED: [&str; 5] = ["sharding", "immutable", "plumtree", "windows", "itc"];
+const ILLUSTRATED: [&str; 3] = ["sharding", "plumtree", "itc"];
 
 impl Work {
     /// The moment at which a quiet run opens: when it is ready for calls. Without calls, the set-up is the subject.

@@ -136,6 +136,7 @@ impl Protocol for Epidemic {
         "Spreads an update among many sites: each tells random others, and stops when most seem to know it";
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
+    const OPENS_WITH: &'static [&'static str] = &["nodes=6"];
     const OPS: &'static [&'static str] = &["write x 1", "delete x"];
     const PLAIN_CLIENTS: bool = true;
 
