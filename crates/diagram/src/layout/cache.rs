@@ -6,7 +6,7 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::sorted::Map;
 
-use crate::base::scene::{Layer, Shape};
+use crate::base::scene::{Layer, Shape, Target};
 use crate::base::view::Selected;
 use crate::content::related::Related;
 use crate::content::stamps::ClockCache;
@@ -22,6 +22,8 @@ pub(crate) struct Cache {
     pub pages: Map<u32, Rc<Page>>,
     /// The captions that the reader has seen before this layout, and that should stay in place.
     pub kept: Vec<Caption>,
+    /// The shapes of a story's marks that no further step changes.
+    pub finished: Map<Target, Vec<Shape>>,
     pub related: Option<(Selected, Option<Rc<Related>>)>,
     pub faults: Map<NodeId, Faults>,
     pub overview: Option<CachedWindow>,

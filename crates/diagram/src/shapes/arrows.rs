@@ -51,7 +51,9 @@ pub(crate) fn chunk(
         }
         let known = as_far_as_known(moment, event_layout, *arrow);
         let unit = unit * moment.scale(EventId { node: arrow.id.node, index: arrow.event });
-        whole(pen, moment, lanes, &known, Style { more: moment.dim_arrow(arrow), unit });
+        let draw =
+            |pen: &mut Pen| whole(pen, moment, lanes, &known, Style { more: moment.dim_arrow(arrow), unit });
+        if arrow.wait.is_some() { draw(pen) } else { moment.draw_once(pen, Target::Message(arrow.id), &draw) }
     }
 }
 

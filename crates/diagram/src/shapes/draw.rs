@@ -37,6 +37,7 @@ impl Layout {
             hides_future: self.view.hide_future,
             related: related.as_deref(),
             focus: self.folds.focus.as_ref(),
+            finished: self.told.as_ref().map(|_| &self.unrevealed().cache),
         };
         let window = frame.window.unwrap_or((0.0, self.event_layout.length));
         let mut painter =

@@ -57,7 +57,9 @@ pub(crate) fn chunk(
                 mark(pen, moment, (node, bunch), at(x, across), unit);
                 continue;
             }
-            event_mark(pen, moment, (lane, id, event), at(x, across), unit, moment.dim_event(lane, id));
+            moment.draw_once(pen, Target::Event(id), &|pen| {
+                event_mark(pen, moment, (lane, id, event), at(x, across), unit, moment.dim_event(lane, id));
+            });
         }
     }
     if is_dense {

@@ -1,15 +1,20 @@
 //! The drawing state at a moment of a run: the facts known by then, and the selection's highlights.
 
+use std::cell::RefCell;
+
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 use lightcone_sim::trace::{FateKind, Instant, Trace};
 
+use crate::base::scene::Target;
 use crate::base::view::Selected;
 use crate::content::focus::Marks;
 use crate::content::related::Related;
+use crate::layout::cache::Cache;
 use crate::layout::event_layout::Arrow;
 use crate::layout::story::SMALL;
+use crate::shapes::pen::Pen;
 
 pub(crate) struct Moment<'a> {
     pub session: &'a dyn Session,
@@ -20,6 +25,8 @@ pub(crate) struct Moment<'a> {
     pub related: Option<&'a Related>,
     /// If set, the focus rather than the selection decides which marks are dimmed.
     pub focus: Option<&'a Marks>,
+    /// The cache that all steps on one board share.
+    pub finished: Option<&'a RefCell<Cache>>,
 }
 
 pub(crate) const IN_FOCUS: &str = " in-focus";
@@ -41,6 +48,18 @@ impl Moment<'_> {
     /// False if the message is sent in a hidden future.
     pub fn shows_arrow(&self, arrow: &Arrow) -> bool {
         self.shows(arrow.sent) && self.shows_event(EventId { node: arrow.id.node, index: arrow.event })
+    }
+
+    /// Draws a mark that no further step changes. A story builds its shapes once, since each tooltip costs a replay.
+    pub fn draw_once(&self, pen: &mut Pen, mark: Target, draw: &dyn Fn(&mut Pen)) {
+        let Some(cache) = self.finished else { return draw(pen) };
+        if let Some(shapes) = cache.borrow().finished.get(&mark) {
+            return pen.shapes.extend_from_slice(shapes);
+        }
+
+        let first = pen.shapes.len();
+        draw(pen);
+        cache.borrow_mut().finished.insert(mark, pen.shapes[first..].to_vec());
     }
 
     pub fn is_story(&self) -> bool {

@@ -58,6 +58,7 @@ impl Overlay {
     /// Draws both runs at the playhead. `frame.selected` refers to the run `side`.
     pub fn scene(&self, two: RunPair<'_>, frame: &Frame, side: Side) -> Scene {
         let moment = |session| Moment {
+            finished: None,
             focus: None,
             session,
             trace: session.trace(),

@@ -62,6 +62,7 @@ impl Overview {
 pub fn overview(layout: &Layout, session: &dyn Session, frame: &Frame) -> Overview {
     let related = layout.related(session, frame.selected);
     let moment = Moment {
+        finished: None,
         focus: None,
         session,
         trace: session.trace(),
