@@ -226,6 +226,12 @@ impl Survey<'_> {
                 && arrow.x1 > self.span.0
             {
                 self.arrow(arrow);
+            } else if layout.told.is_some() {
+                // A story's faint arrows are strong while they are in flight.
+                layout
+                    .path(arrow)
+                    .into_iter()
+                    .for_each(|line| self.occupancy.add(Kind::Rule, Area::along(line), None));
             }
         }
         for through in layout.throughs.iter().filter(|through| layout.is_known(through.over)) {

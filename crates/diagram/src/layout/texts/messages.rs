@@ -153,10 +153,12 @@ impl Collector<'_> {
         Some(Text { key: "last-label".to_owned(), class, is_bold: true, hue: arrow.epoch, ..label })
     }
 
-    /// The label of the first broadcast that an event sent.
+    /// The label of the first strong broadcast that an event sent.
     pub fn last_sending(&self, event: EventId) -> Option<Text> {
         let trace = self.session.trace();
-        let places = sent(trace, event).filter_map(|id| self.layout.event_layout.place_of(trace, id));
+        let places = sent(trace, event)
+            .filter(|&id| !self.layout.folds.is_aside(Target::Message(id)))
+            .filter_map(|id| self.layout.event_layout.place_of(trace, id));
         let drawn: Vec<u32> = places.filter(|&it| !self.arrow(it).hidden && !self.arrow(it).held).collect();
         let label = self.label(self.broadcasts(&drawn).into_iter().next()?);
         (!label.wordings[0].trim().is_empty()).then_some(label)
