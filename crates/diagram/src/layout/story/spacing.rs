@@ -189,6 +189,8 @@ impl Writer<'_> {
                 None => from + gap * 0.8,
                 // The messages that found the node down must end before it recovers.
                 Some(last) if stop.kind == EventKind::Recover && last.room == LOSS => last.x + width.slant(),
+                // A wall must be seen before anything runs into it.
+                Some(last) if last.kind == EventKind::Cut && width < Width::Narrow => last.x + width.slant(),
                 Some(last) if !last.kind.is_activation() => last.x + gap,
                 Some(last) => last.x + gap / 5.0,
             };

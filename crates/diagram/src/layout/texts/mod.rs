@@ -209,12 +209,19 @@ impl Layout {
         // A story repeats neither a heading nor the label of the message's group.
         let pages = self.pages(session, (0.0, self.length()));
         let captions = || pages.iter().flat_map(|page| &page.captions);
-        let is_news = |text: &Text| match text.about {
+        let sending = |&place: &u32| {
+            let arrow = &self.event_layout.arrows[place as usize];
+            (arrow.from, arrow.event)
+        };
+        let is_news = |text: &Text| {
+            match text.about {
             About::Arrow(place) => !captions().any(|label| {
-                matches!(&label.text.owner, Owner::Arrows(places) if places.contains(&place))
+                matches!(&label.text.owner, Owner::Arrows(places) if places.iter().any(|it| sending(it) == sending(&place)))
+ && label.text.wordings == text.wordings
                     && self.has_reached(label, told.now)
             }),
             _ => self.columns().last().is_some_and(|open| open.episodes == 0),
+        }
         };
         texts
             .chain(collector.last_sending(event))
