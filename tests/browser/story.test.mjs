@@ -130,8 +130,9 @@ detail("a click gives a narrow column its labels, and the wheel brings back what
 
   const present = await headings(page);
   assert.match(present, /^\d earlier/);
+  assert.doesNotMatch(present, /C cannot commit/);
   await page.mouse.wheel(0, -120);
-  await until(async () => /^C wins term 1.* later$/.test(await headings(page)), "the first election");
+  await until(async () => /C cannot commit x=1.* later$/.test(await headings(page)), "the first write");
   assert.equal((await playhead(page)).clock, "1.480 s");
   await page.locator(".episodes button").last().click();
   await until(async () => (await headings(page)) === present, "the present");
