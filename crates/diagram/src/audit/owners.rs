@@ -1,6 +1,8 @@
 //! Compares a diagram's body with its collected texts: each required one is there, and each stands at its own mark.
 
+use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
+use lightcone_sim::trace::Trace;
 
 use crate::audit::collisions::{DOTS, collisions, strong_arrows};
 use crate::audit::reading::{Mark, Written, marks, texts};
@@ -131,6 +133,7 @@ impl<'a> Body<'a> {
             (&About::Event(_, id), _) => {
                 session.trace().event(id).is_some_and(|event| event.key <= frame.now)
             }
+            _ if self.layout.told.is_some() && begins_after(session.trace(), text, frame.now) => false,
             (_, Owner::Arrows(places)) if !is_complete => {
                 places.iter().all(|&place| self.layout.event_layout.arrows[place as usize].over <= now)
             }
@@ -182,6 +185,19 @@ impl<'a> Body<'a> {
             _ => return true,
         };
         own <= other + ALIKE
+    }
+}
+
+/// Whether a text's message or call begins after `now`, if only later in the same instant.
+fn begins_after(trace: &Trace, text: &Text, now: Key) -> bool {
+    match text.target {
+        Some(Target::Message(id)) => {
+            trace.message(id).is_some_and(|it| it.event > trace.node_count_until(id.node, now))
+        }
+        Some(Target::Op(id)) => {
+            trace.ops().any(|it| it.id == id && it.invoked > trace.node_count_until(id.client, now))
+        }
+        _ => false,
     }
 }
 
