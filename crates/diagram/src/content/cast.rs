@@ -30,11 +30,11 @@ pub(crate) const NEVER: Key = Key::end_of(Ns::NEVER);
 /// The reason for which an event is drawn, from weak to strong.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Reason {
-    /// It is no routine.
+    /// The event is not routine.
     Extra,
-    /// It is an outcome, or has a part in a message or broadcast that led to one.
+    /// The event is an outcome, or has a part in a message or broadcast that led to one.
     Episode,
-    /// It is a fault, or the reader's own call, note or edit.
+    /// The event is a fault, or the reader's own call, note or edit.
     Kept,
 }
 

@@ -19,19 +19,19 @@ const ENDLESS: f64 = 20_000.0;
 const STEPS: usize = 40;
 
 /// The board as a reader sees it.
-struct Seen {
+struct ShownBoard {
     layout: Layout,
     scene: Scene,
     now: Key,
 }
 
-impl Seen {
-    fn new(before: Option<&Seen>, session: &dyn Session, now: Key, along_px: f64) -> Seen {
+impl ShownBoard {
+    fn new(before: Option<&ShownBoard>, session: &dyn Session, now: Key, along_px: f64) -> ShownBoard {
         let space = Space { along_px, across_px: 510.0, px_per_s: 2_400.0 };
         let story = Story::of(session.trace());
         let known = before.map(|before| &before.layout);
         let layout = Layout::story(known, session, &story, &Telling::at(now), &View::default(), space);
-        Seen { scene: layout.scene(session, &Frame::at(now)), layout, now }
+        ShownBoard { scene: layout.scene(session, &Frame::at(now)), layout, now }
     }
 
     /// The dots, and the arrows that have ended.
@@ -44,10 +44,11 @@ impl Seen {
     }
 
     /// The first mark that `next` has moved or removed, unless a lane has joined or moved, or timeouts have merged.
-    fn lost_in(&self, next: &Seen, session: &dyn Session) -> Option<&str> {
-        let lanes =
-            |seen: &Seen| Vec::from_iter(session.trace().nodes().iter().map(|it| seen.layout.lane_y(it)));
-        let repeats = |seen: &Seen| {
+    fn lost_in(&self, next: &ShownBoard, session: &dyn Session) -> Option<&str> {
+        let lanes = |seen: &ShownBoard| {
+            Vec::from_iter(session.trace().nodes().iter().map(|it| seen.layout.lane_y(it)))
+        };
+        let repeats = |seen: &ShownBoard| {
             let merged =
                 seen.layout.columns().iter().filter(|it| it.episodes == 0 && it.fold == Fold::Narrow);
             merged.map(|column| column.end).next_back()
@@ -75,7 +76,7 @@ impl Seen {
     }
 
     /// Whether the open column has no mark but the last event's.
-    fn begins_column(&self, before: &Seen, session: &dyn Session) -> bool {
+    fn begins_column(&self, before: &ShownBoard, session: &dyn Session) -> bool {
         let from = self.layout.columns().last().expect("a column").from;
         !shapes(&self.scene).any(|shape| {
             matches!(shape.target, Some(Target::Event(id))
@@ -92,16 +93,19 @@ impl Seen {
 }
 
 /// Calls `check` with the board before and after each step.
-fn step_through(along_px: f64, mut check: impl FnMut(&dyn Session, &Seen, &Seen) -> Option<String>) {
+fn step_through(
+    along_px: f64,
+    mut check: impl FnMut(&dyn Session, &ShownBoard, &ShownBoard) -> Option<String>,
+) {
     let mut faults = Vec::new();
     let mut steps = 0;
     for (name, session, early) in moments(2 * sample_step()) {
         let session = &*session;
         let story = Story::of(session.trace());
-        let mut seen = Seen::new(None, session, early, along_px);
+        let mut seen = ShownBoard::new(None, session, early, along_px);
         for _ in 0..STEPS {
             let Some(now) = story.step(session, seen.now) else { break };
-            let next = Seen::new(Some(&seen), session, now, along_px);
+            let next = ShownBoard::new(Some(&seen), session, now, along_px);
             if let Some(fault) = check(session, &seen, &next) {
                 faults.push(format!("{name} at {now}: {fault}"));
                 break;
@@ -134,7 +138,7 @@ fn sweep_no_arrow_runs_through_a_dot_or_seems_to_have_arrived() {
 
 #[test]
 fn sweep_no_word_or_mark_comes_from_beyond_the_playhead() {
-    step_through(SCREEN, |session, _, Seen { layout, scene, now }| {
+    step_through(SCREEN, |session, _, ShownBoard { layout, scene, now }| {
         let trace = session.trace();
         let is_ahead = |id| trace.event(id).unwrap().key > *now;
         let entry = |id| session.scenario().script.iter().find(|entry| entry.id == id).unwrap();
@@ -176,10 +180,10 @@ fn sweep_a_step_back_from_the_end_draws_its_message() {
     for (name, session, _) in moments(5 * sample_step()) {
         let trace = session.trace();
         let story = Story::of(trace);
-        let mut seen = Seen::new(None, &*session, Key::end_of(trace.reached()), SCREEN);
+        let mut seen = ShownBoard::new(None, &*session, Key::end_of(trace.reached()), SCREEN);
         for _ in 0..STEPS {
             let Some(now) = story.step_back(&*session, seen.now) else { break };
-            seen = Seen::new(Some(&seen), &*session, now, SCREEN);
+            seen = ShownBoard::new(Some(&seen), &*session, now, SCREEN);
             let step = trace.last_event(now).filter(|&id| trace.event(id).unwrap().key == now);
             for id in step.into_iter().flat_map(|step| trace.received_at(step)) {
                 assert!(seen.layout.message_at(&*session, id).is_some(), "{name} at {now}");
@@ -194,7 +198,7 @@ fn sweep_an_edit_at_the_playhead_moves_nothing_and_a_drop_has_its_cross_at_once(
     let mut drops = 0;
     for (name, session, early) in moments(2 * sample_step()) {
         let now = Key::end_of(early.at);
-        let seen = Seen::new(None, &*session, now, ENDLESS);
+        let seen = ShownBoard::new(None, &*session, now, ENDLESS);
         let flying = session.trace().messages().find(|(id, message)| {
             message.is_under_way(now.instant())
                 && message.natural.0 > now.at
@@ -214,7 +218,7 @@ fn sweep_an_edit_at_the_playhead_moves_nothing_and_a_drop_has_its_cross_at_once(
                 action: action.clone(),
             });
             let edited = run(&scenario);
-            let next = Seen::new(Some(&seen), &*edited, now, ENDLESS);
+            let next = ShownBoard::new(Some(&seen), &*edited, now, ENDLESS);
             faults.extend(seen.lost_in(&next, &*edited).map(|mark| format!("{name}, {action:?}: {mark}")));
 
             if let Action::Drop { message } = action {

@@ -210,7 +210,8 @@ impl<'a> Writer<'a> {
     /// Writes on from the moment `drawn`. `None` if the run differs before it, or the playhead has jumped far.
     fn continued(&self, known: &Board, drawn: Key) -> Option<Board> {
         let place = known.place_of(self.session, drawn)?;
-        let (closed, open) = (&known.parts[..place], &known.parts[place]);
+        let closed = &known.parts[..place];
+        let open = &known.parts[place];
         let drawn = open.stops.iter().map(|stop| stop.at).rfind(|&at| at <= drawn).unwrap_or(open.after);
         let is_near = open.fold() == Fold::Open && self.begun() < open.episodes.start + IN_SIGHT;
         let is_one_column =
