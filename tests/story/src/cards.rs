@@ -7,14 +7,14 @@ use lightcone_sim::rules::{Card, Line, Section};
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
 
-use crate::{A, Story, open_with, trouble, with};
+use crate::{A, Played, open_with, trouble, with};
 
-fn play(entry: &ProtocolEntry, scenario: Scenario) -> Story {
+fn play(entry: &ProtocolEntry, scenario: Scenario) -> Played {
     open_with(entry, scenario).unwrap()
 }
 
 /// Runs with random faults. In every fourth, A also loses its disk.
-fn troubled(entry: &ProtocolEntry, usual: Scenario) -> impl Iterator<Item = Story> {
+fn troubled(entry: &ProtocolEntry, usual: Scenario) -> impl Iterator<Item = Played> {
     (0..1_000).map(move |seed| {
         let mut scenario = trouble(seed, usual.clone(), Ns::s(6));
         if seed % 4 == 3 {
@@ -34,7 +34,7 @@ fn unlit_card(entry: &ProtocolEntry, scenario: Scenario) -> Card {
 }
 
 /// Plays stories until each of the `missing` lines, by its place on the card, has been lit.
-fn assert_reached(mut missing: Vec<(usize, &Line)>, mut stories: impl Iterator<Item = Story>) {
+fn assert_reached(mut missing: Vec<(usize, &Line)>, mut stories: impl Iterator<Item = Played>) {
     let mut labels = BTreeSet::new();
     while !missing.is_empty() {
         let story = stories.next().unwrap_or_else(|| panic!("no run lights {missing:?}"));
@@ -58,7 +58,7 @@ fn assert_reached(mut missing: Vec<(usize, &Line)>, mut stories: impl Iterator<I
 }
 
 /// Checks that each line fits the card, and that `scripted` or a random run lights it, also in each variant.
-pub fn assert_every_line_runs(entry: &ProtocolEntry, usual: Scenario, scripted: Vec<Story>) {
+pub fn assert_every_line_runs(entry: &ProtocolEntry, usual: Scenario, scripted: Vec<Played>) {
     let correct = unlit_card(entry, usual.clone());
     assert!(lines(&correct).all(|line| !line.is_lit && !line.is_struck));
     for line in lines(&correct) {

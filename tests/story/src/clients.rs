@@ -7,10 +7,10 @@ use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp};
 use lightcone_sim::time::Ns;
 
-use crate::{Story, play};
+use crate::{Played, play};
 
 /// Whether the run's register-map history satisfies `model`. Returns `None` if the checker exhausts its budget.
-pub fn is(story: &Story, model: Model) -> Option<bool> {
+pub fn is(story: &Played, model: Model) -> Option<bool> {
     let session = story.session();
     let told = runs::history_of(session, Key::end_of(session.scenario().until));
     let budget = Budget { steps: 200_000, ..Budget::default() };
@@ -28,12 +28,12 @@ pub fn cut(from: u64, groups: [&[NodeId]; 2], until: u64) -> (Ns, Action) {
     (Ns::ms(from), Action::Partition { groups, until: Some(Ns::ms(until)), one_way: false })
 }
 
-pub fn answers(story: &Story) -> Vec<String> {
+pub fn answers(story: &Played) -> Vec<String> {
     story.answers().into_iter().map(|answer| answer.unwrap_or_else(|| "nothing yet".to_owned())).collect()
 }
 
 /// Whether the run's client history satisfies `model`. Returns `None` if the verdict is unknown.
-pub fn holds(story: &Story, data: Data, model: Model) -> Option<bool> {
+pub fn holds(story: &Played, data: Data, model: Model) -> Option<bool> {
     let session = story.session();
     let history = runs::history_of(session, Key::end_of(session.scenario().until)).history;
     let question = Question { models: vec![model], ..Question::all(data) };

@@ -21,11 +21,11 @@ pub fn breaking(hunt: Hunt, guarantee: Guarantee) -> Option<Scenario> {
 }
 
 /// Returns the guarantee that the run violates, if any, and whether the protocol promises it under the run's faults.
-pub fn failure(story: &crate::Story) -> Option<(Guarantee, bool)> {
+pub fn failure(story: &crate::Played) -> Option<(Guarantee, bool)> {
     judge(story.session()).failure.map(|failure| (failure.guarantee, failure.is_promised()))
 }
 
-pub fn unjudged(story: &crate::Story) -> Option<String> {
+pub fn unjudged(story: &crate::Played) -> Option<String> {
     judge(story.session()).unjudged
 }
 

@@ -1,5 +1,5 @@
 //! Shared helpers for protocol tests: run a scenario, query the result, and inject random faults. Start with `play` and
-//! `Story` in this file.
+//! `Played` in this file.
 
 #![allow(clippy::unwrap_used)] // Only tests use it.
 
@@ -35,23 +35,23 @@ pub fn example<P: Protocol>(title: &str) -> Scenario {
     found.unwrap_or_else(|| panic!("no example is called `{title}`")).1
 }
 
-pub struct Story(Box<dyn Session>);
+pub struct Played(Box<dyn Session>);
 
-pub fn play<P: Registered>(scenario: Scenario) -> Story {
+pub fn play<P: Registered>(scenario: Scenario) -> Played {
     let until = scenario.until;
     let mut run = P::start_run(scenario).expect("the scenario makes sense");
     assert_eq!(run.run_until(until, 100_000), Progress::Done, "a run of so few seconds is over by now");
-    Story(Box::new(run))
+    Played(Box::new(run))
 }
 
-pub fn open_with(entry: &ProtocolEntry, scenario: Scenario) -> Result<Story, String> {
+pub fn open_with(entry: &ProtocolEntry, scenario: Scenario) -> Result<Played, String> {
     let until = scenario.until;
     let mut run = (entry.start)(scenario).map_err(|bad| bad.to_string())?;
     assert_eq!(run.run_until(until, 100_000), Progress::Done, "a run of so few seconds is over by now");
-    Ok(Story(run))
+    Ok(Played(run))
 }
 
-impl Story {
+impl Played {
     pub fn session(&self) -> &dyn Session {
         &*self.0
     }

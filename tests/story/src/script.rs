@@ -8,7 +8,7 @@ use lightcone_sim::session::PendingItem;
 use lightcone_sim::time::Ns;
 use serde_json::Value;
 
-use crate::{Story, open_with, with};
+use crate::{Played, open_with, with};
 
 /// Builds a scenario in chronological order, with times in milliseconds. Timers are looked up by purpose and messages
 /// by kind, and a failed lookup panics.
@@ -27,7 +27,7 @@ impl Script {
         Script(with(self.0, name, value), self.1)
     }
 
-    pub fn play(&self, until: u64) -> Story {
+    pub fn play(&self, until: u64) -> Played {
         open_with(&self.1, Scenario { until: Ns::ms(until), ..self.0.clone() }).unwrap()
     }
 
@@ -95,6 +95,6 @@ impl Script {
     }
 }
 
-pub fn answers(story: &Story) -> Vec<String> {
+pub fn answers(story: &Played) -> Vec<String> {
     story.answers().into_iter().map(|answer| answer.unwrap_or_else(|| "–".to_owned())).collect()
 }

@@ -7,10 +7,10 @@ use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
 
-use crate::{A, B, C, CALM, Story, play, quiet, with};
+use crate::{A, B, C, CALM, Played, play, quiet, with};
 
 /// Counts the calls that return more than two seconds after `CALM`.
-pub fn served(story: &Story) -> usize {
+pub fn served(story: &Played) -> usize {
     let trace = story.session().trace();
     let answers =
         trace.ops().filter_map(|op| trace.event(EventId { node: op.id.client, index: op.returned? }));
@@ -19,7 +19,7 @@ pub fn served(story: &Story) -> usize {
 
 /// Like `served`, but retries with a run three times as long if the count is below three. Under message loss, a group
 /// with no spare server can take long to recover.
-pub fn served_at_last<P: Registered>(story: &Story) -> usize {
+pub fn served_at_last<P: Registered>(story: &Played) -> usize {
     let scenario = story.session().scenario();
     match served(story) {
         0..3 => served(&play::<P>(longer(scenario))),
@@ -92,7 +92,7 @@ impl<P: Registered> Stage<P> {
         self.at(sent + Ns::ms(4), Action::Hold { message }).at(arrives, Action::Deliver { message })
     }
 
-    pub fn play(&self, variant: &str) -> Story {
+    pub fn play(&self, variant: &str) -> Played {
         play::<P>(with(self.scenario.clone(), "variant", variant))
     }
 }

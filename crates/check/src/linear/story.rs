@@ -16,7 +16,7 @@ const NAMED: usize = 8;
 pub(super) fn explain(history: &History, calls: &[Call], smallest: &Smallest, model: Model) -> Evidence {
     let place = |at: u32| calls[at as usize].operation;
     let operations: Vec<u32> = smallest.left.iter().map(|&at| place(at)).collect();
-    let story = Story {
+    let story = Narrator {
         history,
         notation: Notation::of(history),
         witnesses: operations.iter().map(|&at| &history.operations[at as usize]).collect(),
@@ -42,7 +42,7 @@ pub(super) fn explain(history: &History, calls: &[Call], smallest: &Smallest, mo
 /// An anomaly's name, and the sentence that describes it.
 type Phenomenon = (&'static str, String);
 
-struct Story<'a> {
+struct Narrator<'a> {
     history: &'a History,
     notation: Notation,
     witnesses: Vec<&'a Operation>,
@@ -80,7 +80,7 @@ fn object(operation: &Operation) -> String {
     }
 }
 
-impl Story<'_> {
+impl Narrator<'_> {
     fn shown(&self, value: &Value) -> String {
         let text = self.notation.show(value);
         match text.char_indices().nth(40) {

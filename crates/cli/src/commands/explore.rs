@@ -52,7 +52,7 @@ pub(super) fn run(
     let is_too_large = !report.finished && !is_deep;
     let growing = is_too_large.then(|| query.search.growing());
     let answer = Answer { name, query: &query, report: &report, growing, seconds: progress.seconds() };
-    let story = report.found.as_ref().map(|found| Story::new(registry, &query, found));
+    let story = report.found.as_ref().map(|found| ToldRun::new(registry, &query, found));
     if args.json {
         writeln!(streams.out, "{}", answer.json(story.as_ref()))?;
     } else {
@@ -147,7 +147,7 @@ fn list(out: &mut dyn Write) -> Result<Code, Failure> {
     Ok(Code::Fine)
 }
 
-struct Story {
+struct ToldRun {
     property: &'static str,
     text: String,
     steps: Vec<String>,
@@ -156,8 +156,8 @@ struct Story {
     link: Option<String>,
 }
 
-impl Story {
-    fn new(registry: &[ProtocolEntry], query: &Query, found: &Counterexample) -> Story {
+impl ToldRun {
+    fn new(registry: &[ProtocolEntry], query: &Query, found: &Counterexample) -> ToldRun {
         let scenario = query.search.scenario(found).map_err(|error| error.to_string());
         let link = scenario.as_ref().ok().and_then(|scenario| {
             let entry = registry.iter().find(|entry| entry.name == scenario.protocol)?;
@@ -171,7 +171,7 @@ impl Story {
             settings::abbreviate(&mut document.scenario, entry);
             Some(format!("#{}", link::to_fragment(&document, registry)))
         });
-        Story {
+        ToldRun {
             property: found.property,
             text: found.text.clone(),
             steps: query.search.story(found),
@@ -196,7 +196,7 @@ impl Answer<'_> {
         resident("VmHWM:").unwrap_or(self.report.bytes)
     }
 
-    fn json(&self, story: Option<&Story>) -> Value {
+    fn json(&self, story: Option<&ToldRun>) -> Value {
         let never = self.report.never().map(|name| {
             json!({ "property": name, "text": never(name), "steps": [], "link": null, "scenario": null, "untold": null })
         });
@@ -243,7 +243,7 @@ impl Answer<'_> {
         })
     }
 
-    fn print(&self, story: Option<&Story>, out: &mut dyn Write) -> std::io::Result<()> {
+    fn print(&self, story: Option<&ToldRun>, out: &mut dyn Write) -> std::io::Result<()> {
         let Report { distinct, generated, depth, finished, .. } = self.report;
         writeln!(out, "{}: {}", self.name, self.query.assumed.join("; "))?;
         writeln!(
@@ -262,7 +262,7 @@ impl Answer<'_> {
             writeln!(out, "violated: {name}: {}", never(name))?;
         }
         match story {
-            Some(Story { property, text, steps, scenario, link }) => {
+            Some(ToldRun { property, text, steps, scenario, link }) => {
                 writeln!(out, "violated: {property}: {text}")?;
                 for (step, number) in steps.iter().zip(1..) {
                     writeln!(out, "  {number:>2}. {step}")?;

@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 
 use super::faults;
-use super::story::Story;
+use super::story::Diagnosis;
 use crate::judge::Calls;
 use crate::record::{Fate, FaultKind, Message, MessageId, PartyId, Record};
 
@@ -18,7 +18,7 @@ struct LostDelta {
     message: MessageId,
 }
 
-pub(super) fn explain(record: &Record, calls: &Calls, read: usize, story: &mut Story) -> Option<()> {
+pub(super) fn explain(record: &Record, calls: &Calls, read: usize, story: &mut Diagnosis) -> Option<()> {
     let reader = calls.node(record, read)?;
     let name = record.name(reader);
     let sum: i64 = calls.succeeded("add").filter_map(|(_, add)| add.asked.as_i64()).sum();

@@ -28,7 +28,7 @@ use std::io::{self, BufWriter, Write};
 use std::path::{Path, PathBuf};
 
 use self::selection::Selection;
-use self::story::Story;
+use self::story::Diagnosis;
 use crate::judge::{Judgement, judge};
 use crate::numbers;
 use crate::record::{Nanos, Record};
@@ -52,7 +52,7 @@ pub struct Report {
 /// Fails if a file cannot be written. The error names the file.
 pub fn write(record: &Record, store: &Path, page: Option<&str>) -> io::Result<Report> {
     let judgement = judge(record);
-    let story = Story::of(record, &judgement);
+    let story = Diagnosis::of(record, &judgement);
     // The history files are large, so write them in parallel with the pictures.
     let (histories, files) = std::thread::scope(|scope| {
         let histories = scope.spawn(|| {
@@ -75,7 +75,7 @@ const HTML: &str = "run.html";
 fn write_files(
     record: &Record,
     judgement: &Judgement,
-    story: Option<&Story>,
+    story: Option<&Diagnosis>,
     store: &Path,
     page: Option<&str>,
 ) -> io::Result<Vec<(&'static str, String)>> {

@@ -12,7 +12,7 @@ use serde_json::Map;
 
 use super::recording::{IN_STORY, RecordedStory, draw};
 use super::selection::Selection;
-use super::story::Story;
+use super::story::Diagnosis;
 use super::{CAVEAT, summary};
 use crate::judge::{Calls, Judgement};
 use crate::record::{Fate, Nanos, Record};
@@ -29,7 +29,7 @@ const LINE: f64 = 22.0;
 pub(super) fn html(
     record: &Record,
     judgement: &Judgement,
-    story: Option<&Story>,
+    story: Option<&Diagnosis>,
     script: &str,
 ) -> Result<(String, String), String> {
     let (calls, title) = (&judgement.calls, summary::title(record, judgement));
@@ -52,7 +52,7 @@ pub(super) fn html(
 /// Builds a document that opens at the story's focus event, or at the first requests if there is none.
 fn document(
     record: &Record,
-    story: Option<&Story>,
+    story: Option<&Diagnosis>,
     RecordedStory { scenario, times, focus }: RecordedStory,
 ) -> Document {
     let middle = focus.map_or(record.began.unwrap_or(0), |(_, at)| at);
@@ -82,7 +82,7 @@ pub(super) fn svg(
     record: &Record,
     calls: &Calls,
     selection: &Selection,
-    story: Option<&Story>,
+    story: Option<&Diagnosis>,
 ) -> Result<String, String> {
     let drawn = draw(record, calls, (selection, story), ("", None))?;
     let until = drawn.scenario.until;

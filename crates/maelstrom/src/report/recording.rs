@@ -14,7 +14,7 @@ use lightcone_sim::trace::FateKind;
 use serde_json::Value;
 
 use super::selection::{KEPT, Selection};
-use super::story::{self, Story};
+use super::story::{self, Diagnosis};
 use super::{shortened, spread};
 use crate::judge::Calls;
 use crate::numbers;
@@ -102,7 +102,7 @@ struct Builder<'a> {
 pub(super) fn draw(
     record: &Record,
     calls: &Calls,
-    (selection, story): (&Selection, Option<&Story>),
+    (selection, story): (&Selection, Option<&Diagnosis>),
     (title, remark): (&str, Option<&str>),
 ) -> Result<RecordedStory, String> {
     let workers =
@@ -173,7 +173,7 @@ impl<'a> Builder<'a> {
         &self,
         calls: &Calls,
         selection: &Selection,
-        story: Option<&Story>,
+        story: Option<&Diagnosis>,
     ) -> Vec<(Nanos, TimelineEvent)> {
         let record = self.record;
         let mut all = Vec::new();
@@ -308,7 +308,7 @@ impl<'a> Builder<'a> {
     }
 
     /// Marks the story's events and attaches its sentences as notes. Returns the event to focus on.
-    fn mark(&mut self, calls: &Calls, story: &Story) -> Option<usize> {
+    fn mark(&mut self, calls: &Calls, story: &Diagnosis) -> Option<usize> {
         let of_messages = story.messages.iter().flat_map(|id| [self.sendings.get(id), self.receipts.get(id)]);
         let of_operations = story.operations.iter().map(|place| self.endings.get(place));
         for &event in of_messages.chain(of_operations).flatten() {

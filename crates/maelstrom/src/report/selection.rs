@@ -2,7 +2,7 @@
 
 use lightcone_formats::maelstrom::repeats_message;
 
-use super::story::Story;
+use super::story::Diagnosis;
 use crate::record::{Message, MessageId, Nanos, Record};
 
 /// The maximum number of messages in `messages.svg`, and of stderr lines in any SVG.
@@ -31,7 +31,7 @@ impl Selection {
         )
     }
 
-    pub fn of(record: &Record, story: &Story) -> Selection {
+    pub fn of(record: &Record, story: &Diagnosis) -> Selection {
         let mut selection = Selection::with_lines(record, story.messages.clone());
         if let Some((_, node)) = story.crash {
             selection.lines =
@@ -56,7 +56,7 @@ impl Selection {
 
     /// Selects about `bytes` of messages and stderr lines: those closest in time to the story, or the earliest if there
     /// is no story.
-    pub fn within(record: &Record, story: Option<&Story>, bytes: usize) -> Selection {
+    pub fn within(record: &Record, story: Option<&Diagnosis>, bytes: usize) -> Selection {
         let (all, mut messages) =
             (&record.journal.messages, story.map_or(Vec::new(), |it| it.messages.clone()));
         let mut moments: Vec<Nanos> = messages.iter().map(|&id| all[id as usize].sent).collect();

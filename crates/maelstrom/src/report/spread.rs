@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 
 use super::carriers::ElementFields;
-use super::story::{Story, names};
+use super::story::{Diagnosis, names};
 use super::{faults, moment, stale};
 use crate::judge::Calls;
 use crate::record::{Fate, FaultKind, Loss, Message, MessageId, Nanos, PartyId, Record};
@@ -16,7 +16,7 @@ use crate::record::{Fate, FaultKind, Loss, Message, MessageId, Nanos, PartyId, R
 const DRAWN: usize = 6;
 
 /// Adds the causes to a story whose first operation adds an element and whose last is a read that lacks it.
-pub(super) fn explain(record: &Record, calls: &Calls, story: &mut Story) -> Option<()> {
+pub(super) fn explain(record: &Record, calls: &Calls, story: &mut Diagnosis) -> Option<()> {
     let (&add, &read) = (story.operations.first()?, story.operations.last()?);
     let value = calls.history.operations[add].asked.as_i64()?;
     let (origin, reader) = (calls.node(record, add)?, calls.node(record, read)?);

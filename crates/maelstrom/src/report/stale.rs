@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use serde_json::Value;
 
-use super::story::Story;
+use super::story::Diagnosis;
 use super::{excerpt, moment};
 use crate::judge::Calls;
 use crate::numbers;
@@ -47,7 +47,12 @@ struct Stale {
 
 /// Finds the last operation in `suspects` that relied on stale replies, and adds those to the story. Returns `None` if
 /// there is no such operation.
-pub(super) fn explain(record: &Record, calls: &Calls, suspects: &[usize], story: &mut Story) -> Option<()> {
+pub(super) fn explain(
+    record: &Record,
+    calls: &Calls,
+    suspects: &[usize],
+    story: &mut Diagnosis,
+) -> Option<()> {
     SERVICES.into_iter().find_map(|(service, source, rule)| {
         let replies = replies(record, record.parties.iter().position(|it| it.name == service)? as PartyId);
         let found = suspects.iter().rev().map(|&it| behind(record, calls, it, &replies)).find(|it| !it.is_empty())?;

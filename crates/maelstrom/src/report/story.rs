@@ -14,7 +14,7 @@ const CONTEXT: usize = 8;
 
 /// The explanation of a failure, or of an anomaly that Maelstrom overlooks.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Story {
+pub(super) struct Diagnosis {
     pub sentence: String,
     /// The indices of the operations that prove the failure.
     pub operations: Vec<usize>,
@@ -28,16 +28,16 @@ pub(super) struct Story {
     pub crash: Option<(Nanos, PartyId)>,
 }
 
-impl Story {
+impl Diagnosis {
     /// Explains the crash, or else the first anomaly. Returns `None` if nothing went wrong.
-    pub fn of(record: &Record, judgement: &Judgement) -> Option<Story> {
+    pub fn of(record: &Record, judgement: &Judgement) -> Option<Diagnosis> {
         if record.ending == Ending::Aborted {
-            return Story::of_crash(record);
+            return Diagnosis::of_crash(record);
         }
         let (evidence, calls) =
             (judgement.failures.first().or(judgement.stricter.first())?, &judgement.calls);
         let operations = operations(evidence);
-        let mut story = Story {
+        let mut story = Diagnosis {
             sentence: sentence(evidence),
             proof: proof(record, calls, evidence),
             messages: operations
@@ -46,7 +46,7 @@ impl Story {
                 .filter_map(|it| it.message)
                 .collect(),
             operations,
-            ..Story::default()
+            ..Diagnosis::default()
         };
         let is_set = matches!(record.test.workload, Workload::Broadcast | Workload::GSet);
         if is_set && matches!(evidence.anomaly, Some("lost" | "missing")) {
@@ -88,17 +88,17 @@ impl Story {
         }
     }
 
-    fn of_crash(record: &Record) -> Option<Story> {
+    fn of_crash(record: &Record) -> Option<Diagnosis> {
         let problem = record.problems.last()?;
         let messages = (0..record.journal.messages.len()).rev().filter(|&id| {
             let message = &record.journal.messages[id];
             message.sent <= problem.time && [message.src, message.dest].contains(&problem.node)
         });
-        Some(Story {
+        Some(Diagnosis {
             sentence: shortened(&problem.sentence, 400),
             messages: messages.take(CONTEXT).map(|id| id as MessageId).collect(),
             crash: Some((problem.time, problem.node)),
-            ..Story::default()
+            ..Diagnosis::default()
         })
     }
 

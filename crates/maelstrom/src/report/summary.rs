@@ -4,7 +4,7 @@ use std::path::Path;
 
 use lightcone_check::Evidence;
 
-use super::story::{self, Story};
+use super::story::{self, Diagnosis};
 use super::{CAVEAT, faults, shortened};
 use crate::judge::{Element, Figures, Judgement, Mark, MarkResult, Tally, Validity};
 use crate::record::{Ending, Problem, Record};
@@ -14,7 +14,7 @@ pub(super) const ABORTED: &str = "The run was aborted, so there is no verdict.";
 pub(super) fn text(
     record: &Record,
     judgement: &Judgement,
-    story: Option<&Story>,
+    story: Option<&Diagnosis>,
     store: &Path,
     files: &[(&str, String)],
 ) -> String {

@@ -11,7 +11,7 @@ use super::classes::private_name;
 use super::graph::Graph;
 use super::heap::{Content, DEEPEST, Heap};
 use super::list::List;
-use super::stop::{Result, Stop, refuse};
+use super::stop::{Interruption, Result, refuse};
 use super::syntax::Program;
 use super::value::{Body, Frozen, Kind, Shape, Summary, Value};
 
@@ -47,7 +47,7 @@ impl Heap {
         variables: &mut [Value],
         before: &[Value],
         program: &Program,
-    ) -> (Graph, Option<Box<Stop>>) {
+    ) -> (Graph, Option<Box<Interruption>>) {
         let roots = self.disks();
         let disks = roots.len();
         let mut freezer = Freezer::new(self, Target::Memory, roots, variables);

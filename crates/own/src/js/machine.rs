@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use super::heap::Heap;
 use super::operators::Binary;
 use super::promises::Jobs;
-use super::stop::{Cause, Problem, Result, Stop, refuse};
+use super::stop::{Cause, Interruption, Problem, Result, refuse};
 use super::syntax::{ExprId, ExprKind, Pattern, Place, Program, Update, Variable};
 use super::value::{Kind, Value};
 
@@ -102,7 +102,7 @@ impl<'a> Machine<'a> {
     }
 
     /// Describes an error that the program did not catch.
-    pub fn problem(&mut self, stop: &Stop) -> Problem {
+    pub fn problem(&mut self, stop: &Interruption) -> Problem {
         let mut text = self.heap.explain(stop);
         if !stop.values.is_empty() {
             text += &format!(" (here {})", stop.values.join(", "));
@@ -111,7 +111,7 @@ impl<'a> Machine<'a> {
     }
 
     /// Describes an error of a whole step. One from a job or from the library gets the latest line that has run.
-    pub fn failure(&mut self, stop: &Stop) -> Problem {
+    pub fn failure(&mut self, stop: &Interruption) -> Problem {
         Problem { line: if stop.line > 0 { stop.line } else { self.line }, ..self.problem(stop) }
     }
 
@@ -126,7 +126,7 @@ impl<'a> Machine<'a> {
 
     /// Gives an error its line and the values there, unless an inner expression has done so.
     #[cold]
-    pub(super) fn locate(&mut self, mut stop: Box<Stop>, line: u32) -> Box<Stop> {
+    pub(super) fn locate(&mut self, mut stop: Box<Interruption>, line: u32) -> Box<Interruption> {
         if stop.line > 0 || line == 0 || matches!(stop.cause, Cause::Waits { .. }) {
             return stop;
         }
@@ -316,7 +316,7 @@ impl<'a> Machine<'a> {
         }
     }
 
-    fn hold_reference(&mut self, stop: &Stop, reference: &Reference<'_>) {
+    fn hold_reference(&mut self, stop: &Interruption, reference: &Reference<'_>) {
         if let Reference::Member(object, key) = reference {
             self.hold(stop, &[object, key]);
         }

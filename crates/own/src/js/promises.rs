@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 use super::builtins::argument;
 use super::machine::Machine;
-use super::stop::{Cause, Result, Stop, type_error};
+use super::stop::{Cause, Interruption, Result, type_error};
 use super::value::{Kind, Outcome, Value};
 
 enum Job {
@@ -20,7 +20,7 @@ pub(super) struct Jobs {
     /// The rejected promises that have no reaction yet, with their place in `rejections`.
     unhandled: BTreeMap<usize, usize>,
     /// The reasons of this step's rejections, with the errors that tell their lines.
-    rejections: Vec<(Value, Stop)>,
+    rejections: Vec<(Value, Interruption)>,
 }
 
 impl Machine<'_> {
@@ -49,7 +49,7 @@ impl Machine<'_> {
             self.jobs.unhandled.insert(promise, self.jobs.rejections.len());
         }
         let line = if stop.line > 0 { stop.line } else { self.line };
-        self.jobs.rejections.push((reason.clone(), Stop { line, ..*stop }));
+        self.jobs.rejections.push((reason.clone(), Interruption { line, ..*stop }));
         self.settle(promise, Outcome::Rejected, reason)
     }
 

@@ -1,7 +1,7 @@
 //! Runs statements, and binds variables.
 
 use super::machine::Machine;
-use super::stop::{Cause, Result, Stop, stop, type_error};
+use super::stop::{Cause, Interruption, Result, stop, type_error};
 use super::syntax::{
     Declaration, Each, ExprId, ExprKind, Function, Label, Loop, Pattern, Place, ScopeId, Statement,
     StatementKind, Switch, Try,
@@ -378,7 +378,7 @@ impl<'a> Machine<'a> {
         }
     }
 
-    fn hold_ending(&mut self, stop: &Stop, ending: Result<Flow>) -> Result<()> {
+    fn hold_ending(&mut self, stop: &Interruption, ending: Result<Flow>) -> Result<()> {
         let (word, number, value) = match ending {
             Ok(Flow::Next) => ("next", 0, Value::Undefined),
             Ok(Flow::Break(label)) => ("break", label, Value::Undefined),
@@ -403,7 +403,7 @@ impl<'a> Machine<'a> {
     }
 
     /// The value that `catch` gets for an error.
-    pub(super) fn caught(&mut self, stop: &Stop) -> Result<Value> {
+    pub(super) fn caught(&mut self, stop: &Interruption) -> Result<Value> {
         self.heap.burn(20)?;
         if let Cause::Thrown(value) = &stop.cause {
             return Ok(value.clone());
@@ -412,7 +412,7 @@ impl<'a> Machine<'a> {
         self.error("TypeError", &message)
     }
 
-    fn catch(&mut self, stop: &Stop, scope: ScopeId, pattern: Option<&'a Pattern>) -> Result<()> {
+    fn catch(&mut self, stop: &Interruption, scope: ScopeId, pattern: Option<&'a Pattern>) -> Result<()> {
         let error = self.caught(stop)?;
         self.enter(scope)?;
         pattern.map_or(Ok(()), |pattern| self.bind(pattern, error, true))

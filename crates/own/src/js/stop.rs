@@ -35,7 +35,7 @@ pub(crate) enum Cause {
 
 /// Ends the evaluation of an expression early.
 #[derive(Debug)]
-pub(crate) struct Stop {
+pub(crate) struct Interruption {
     pub cause: Cause,
     /// 0 until the innermost expression has filled it in.
     pub line: u32,
@@ -43,16 +43,16 @@ pub(crate) struct Stop {
     pub values: Vec<String>,
 }
 
-impl Stop {
+impl Interruption {
     pub(super) fn can_be_caught(&self) -> bool {
         matches!(self.cause, Cause::Thrown(_) | Cause::TypeError(_))
     }
 }
 
-pub(crate) type Result<T> = std::result::Result<T, Box<Stop>>;
+pub(crate) type Result<T> = std::result::Result<T, Box<Interruption>>;
 
 pub(crate) fn stop<T>(cause: Cause) -> Result<T> {
-    Err(Box::new(Stop { cause, line: 0, values: Vec::new() }))
+    Err(Box::new(Interruption { cause, line: 0, values: Vec::new() }))
 }
 
 pub(crate) fn refuse<T>(text: impl Into<String>) -> Result<T> {
@@ -60,7 +60,7 @@ pub(crate) fn refuse<T>(text: impl Into<String>) -> Result<T> {
 }
 
 pub(crate) fn refuse_in<T>(line: u32, text: &str) -> Result<T> {
-    Err(Box::new(Stop { cause: Cause::Refused(text.to_owned()), line, values: Vec::new() }))
+    Err(Box::new(Interruption { cause: Cause::Refused(text.to_owned()), line, values: Vec::new() }))
 }
 
 pub(crate) fn type_error<T>(text: impl Into<String>) -> Result<T> {

@@ -6,7 +6,7 @@ use ecow::{EcoString, eco_format};
 
 use super::classes::private_name;
 use super::heap::{DEEPEST, Heap};
-use super::stop::{Cause, Result, Stop, refuse};
+use super::stop::{Cause, Interruption, Result, refuse};
 use super::value::{Body, Kind, Value};
 
 /// The inspector leaves out what is nested deeper.
@@ -60,7 +60,7 @@ fn primitive_text(value: &Value) -> Option<EcoString> {
 }
 
 impl Heap {
-    pub fn explain(&mut self, stop: &Stop) -> String {
+    pub fn explain(&mut self, stop: &Interruption) -> String {
         match &stop.cause {
             Cause::TypeError(text) | Cause::Refused(text) => text.clone(),
             Cause::Waits { .. } => "this code cannot wait".to_owned(),

@@ -8,7 +8,7 @@
 use super::graph::Graph;
 use super::heap::Heap;
 use super::machine::Machine;
-use super::stop::{Cause, Result, Stop, stop};
+use super::stop::{Cause, Interruption, Result, stop};
 use super::syntax::{ExprId, ExprKind, Place, Program};
 use super::value::{Kind, Value};
 
@@ -23,7 +23,7 @@ impl Machine<'_> {
 
     /// Holds values if `stop` is an `await`. `take_held` returns them in the same order.
     #[cold]
-    pub(super) fn hold(&mut self, stop: &Stop, values: &[&Value]) {
+    pub(super) fn hold(&mut self, stop: &Interruption, values: &[&Value]) {
         if matches!(stop.cause, Cause::Waits { .. }) {
             self.held.extend(values.iter().rev().map(|&value| value.clone()));
         }
@@ -35,7 +35,7 @@ impl Machine<'_> {
     }
 
     #[cold]
-    pub(super) fn hold_list(&mut self, stop: &Stop, values: &[Value]) {
+    pub(super) fn hold_list(&mut self, stop: &Interruption, values: &[Value]) {
         self.hold(stop, &values.iter().collect::<Vec<_>>());
         self.hold(stop, &[&Value::count(values.len())]);
     }

@@ -15,7 +15,7 @@ mod warnings;
 use lightcone_sim::program;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
-use lightcone_story::{Story, open_with};
+use lightcone_story::{Played, open_with};
 
 const ABD: &str = include_str!("../../programs/abd.js");
 const ABD_AWAIT: &str = include_str!("../../programs/abd-await.js");
@@ -31,7 +31,7 @@ fn scenario(source: &str) -> Scenario {
     program::scenario(&entry(), source)
 }
 
-fn run(source: &str) -> Result<Story, String> {
+fn run(source: &str) -> Result<Played, String> {
     open_with(&entry(), scenario(source))
 }
 

@@ -3,7 +3,7 @@
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::time::Ns;
-use lightcone_story::{A, B, Story, open_with, with};
+use lightcone_story::{A, B, Played, open_with, with};
 use serde_json::json;
 
 use crate::{ABD, START, complaint, entry, run, scenario};
@@ -28,11 +28,11 @@ pub(crate) fn action(entry: serde_json::Value) -> Action {
     serde_json::from_value::<lightcone_sim::scenario::Entry>(entry).unwrap().action
 }
 
-pub(crate) fn play(scenario: Scenario) -> Story {
+pub(crate) fn play(scenario: Scenario) -> Played {
     open_with(&entry(), scenario).unwrap()
 }
 
-pub(crate) fn answers(story: &Story) -> Vec<String> {
+pub(crate) fn answers(story: &Played) -> Vec<String> {
     story.answers().into_iter().flatten().collect()
 }
 

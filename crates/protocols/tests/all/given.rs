@@ -6,14 +6,14 @@ use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
 use lightcone_story::hunted::{failure, hunt_of, keeps_its_promises};
-use lightcone_story::{A, B, C, Story, open_with, with, with_script};
+use lightcone_story::{A, B, C, Played, open_with, with, with_script};
 use serde_json::{Value, json};
 
 fn given(protocol: &str, start: Value) -> Scenario {
     with(Scenario { until: Ns::s(2), ..Scenario::new(protocol, 3) }, "start", start)
 }
 
-fn open(scenario: Scenario) -> Result<Story, String> {
+fn open(scenario: Scenario) -> Result<Played, String> {
     open_with(find(&scenario.protocol).unwrap(), scenario)
 }
 

@@ -10,7 +10,7 @@ use lightcone_story::*;
 
 const C1: NodeId = NodeId::client(0);
 
-fn calls(story: &Story) -> Vec<Ns> {
+fn calls(story: &Played) -> Vec<Ns> {
     let trace = story.session().trace();
     let called = |index| trace.event(EventId { node: C1, index }).map(|event| event.at());
     trace.ops().filter_map(|op| called(op.invoked)).collect()

@@ -8,7 +8,7 @@ use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{EventKind, Trace};
 use lightcone_story::*;
 
-fn two_leaders() -> (Story, NodeId) {
+fn two_leaders() -> (Played, NodeId) {
     let calm = play::<Raft>(Raft::scenario(None));
     let (first, _) = calm.session().trace().next_landmark(Key::START, Landmark::Leader).expect("a leader");
     let mut scenario = Raft::scenario(None);

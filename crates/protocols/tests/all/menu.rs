@@ -6,7 +6,7 @@ use lightcone_sim::rules::Card;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
 use lightcone_story::hunted::{hunt_of, keeps_its_promises};
-use lightcone_story::{A, C, Story, cards, open_with, with};
+use lightcone_story::{A, C, Played, cards, open_with, with};
 
 const SWITCHES: [(&str, &str); 3] = [("paxos", "only_proposer"), ("2pc", "phases"), ("3pc", "phases")];
 
@@ -15,7 +15,7 @@ fn usual(protocol: &str) -> Scenario {
 }
 
 /// Makes a call every two seconds, with three servers and the switch on.
-fn play(protocol: &str, switch: &str, calls: &[(&str, NodeId)]) -> Story {
+fn play(protocol: &str, switch: &str, calls: &[(&str, NodeId)]) -> Played {
     let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(protocol, 3) };
     scenario.workload.clients = 1;
     for (index, &(op, node)) in (0..).zip(calls) {
@@ -25,7 +25,7 @@ fn play(protocol: &str, switch: &str, calls: &[(&str, NodeId)]) -> Story {
     open_with(find(protocol).unwrap(), with(scenario, switch, true)).unwrap()
 }
 
-fn assert_tells(story: &Story, phrases: &[&str]) {
+fn assert_tells(story: &Played, phrases: &[&str]) {
     let headings = story.headings().join("\n");
     assert!(phrases.iter().all(|phrase| headings.contains(phrase)), "{headings}");
 }

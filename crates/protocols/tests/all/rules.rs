@@ -9,7 +9,7 @@ use lightcone_sim::trace::EventKind;
 use lightcone_sim::why;
 use lightcone_story::cards::{self, lines};
 use lightcone_story::script::Script;
-use lightcone_story::{A, B, C, Story, with};
+use lightcone_story::{A, B, C, Played, with};
 
 const D: NodeId = NodeId::server(3);
 const E: NodeId = NodeId::server(4);
@@ -24,7 +24,7 @@ fn usual(protocol: &str) -> Scenario {
     (find(protocol).unwrap().scenario)(None)
 }
 
-fn assert_every_line_runs(usual: Scenario, scripted: Vec<Story>) {
+fn assert_every_line_runs(usual: Scenario, scripted: Vec<Played>) {
     cards::assert_every_line_runs(find(&usual.protocol).unwrap(), usual, scripted);
 }
 
@@ -76,7 +76,7 @@ fn every_line_of_multi_paxos_runs() {
 }
 
 /// The first event of a node from `ms` on whose title has these words.
-fn event(story: &Story, node: NodeId, ms: u64, words: &str) -> EventId {
+fn event(story: &Played, node: NodeId, ms: u64, words: &str) -> EventId {
     let (run, trace) = (story.session(), story.session().trace());
     let mut events =
         trace.order().iter().filter(|&&id| id.node == node && trace.event(id).unwrap().at() >= Ns::ms(ms));

@@ -28,7 +28,7 @@ fn ask(scenario: &mut Scenario, ms: u64, op: &str) {
     scenario.push(Ns::ms(ms), Action::Op { client: CLIENT, op: op.to_owned(), node: Some(A) });
 }
 
-fn steps(story: &Story) -> Vec<(EventKind, Ns)> {
+fn steps(story: &Played) -> Vec<(EventKind, Ns)> {
     let events = &story.session().trace().lane(A).expect("it is there").events;
     events.iter().skip(2).map(|event| (event.kind, event.at())).collect()
 }

@@ -9,7 +9,7 @@ use lightcone_sim::time::Ns;
 use lightcone_sim::trace::EventKind;
 use lightcone_story::*;
 
-fn open(scenario: Scenario) -> Result<Story, String> {
+fn open(scenario: Scenario) -> Result<Played, String> {
     open_with(find(&scenario.protocol).unwrap(), scenario)
 }
 
@@ -28,20 +28,20 @@ fn rough(mut scenario: Scenario) -> Scenario {
     with(with(scenario, "rto", Ns::ms(60).0), "retries", 8)
 }
 
-fn run(scenario: Scenario) -> Story {
+fn run(scenario: Scenario) -> Played {
     open(scenario).unwrap_or_else(|bad| panic!("{bad}"))
 }
 
-fn servers(story: &Story) -> impl Iterator<Item = NodeId> + use<> {
+fn servers(story: &Played) -> impl Iterator<Item = NodeId> + use<> {
     (0..story.session().scenario().nodes).map(NodeId::server)
 }
 
-fn leader(story: &Story, at: Ns) -> NodeId {
+fn leader(story: &Played, at: Ns) -> NodeId {
     servers(story).find(|&node| story.role(node, at) == Some("leader")).expect("somebody leads")
 }
 
 /// Returns `node`'s description of its connection to `peer`.
-fn end(story: &Story, node: NodeId, peer: NodeId, at: Ns) -> Option<String> {
+fn end(story: &Played, node: NodeId, peer: NodeId, at: Ns) -> Option<String> {
     let begin = format!("{peer}: ");
     let ends = story.field(node, at, "connection").into_iter();
     ends.filter_map(|end| end.strip_prefix(&begin).map(str::to_owned)).next()
@@ -52,7 +52,7 @@ fn name(end: &str) -> Option<&str> {
 }
 
 /// Returns the time and kind of each event of `node` whose notes contain `words`.
-fn places(story: &Story, node: NodeId, words: &str) -> Vec<(Ns, EventKind)> {
+fn places(story: &Played, node: NodeId, words: &str) -> Vec<(Ns, EventKind)> {
     let trace = story.session().trace();
     let mine = trace.order().iter().filter(|event| event.node == node);
     let said = mine.filter(|&&event| {
@@ -183,7 +183,7 @@ fn the_inspector_shows_the_protocol_and_the_ends_of_its_connections() {
     let story = run(scenario);
     let end = Ns::s(10);
     let plain = run(usual("raft"));
-    let names = |story: &Story, node| {
+    let names = |story: &Played, node| {
         let view = story.session().node(node, Key::end_of(end)).and_then(|node| node.view).expect("it is up");
         (view.fields.iter().map(|field| field.name).collect::<Vec<_>>(), view.log.len())
     };

@@ -5,10 +5,10 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::Action;
 use lightcone_sim::time::Ns;
 use lightcone_story::script::Script;
-use lightcone_story::{A, B, C, Story, open_with, trouble, with};
+use lightcone_story::{A, B, C, Played, open_with, trouble, with};
 
 /// All notes, and the sentences of all messages.
-fn sentences(story: &Story) -> String {
+fn sentences(story: &Played) -> String {
     let run = story.session();
     let notes = run.trace().order().iter().flat_map(|&event| run.explain(event).unwrap().notes);
     let messages = run.trace().messages().filter_map(|(id, _)| Some(run.message(id)?.sentence));

@@ -19,7 +19,7 @@ use crate::state::actions::Actions;
 use crate::state::code;
 use crate::state::look::{LESSON, Look, LookAction};
 use crate::state::opening::Opening;
-use crate::state::work::{Lesson, Scene, Work, WorkAction};
+use crate::state::work::{Lesson, LessonBeat, Work, WorkAction};
 
 /// The labels of a lesson's three notes.
 pub const NOTES: [&str; 3] = ["Point at", "Ask", "Answer"];
@@ -47,7 +47,7 @@ fn prepare(lesson: &lightcone_labs::Lesson) -> Option<(Document, Lesson)> {
     let mut scenes = Vec::new();
     for (beat, stop) in beats.iter().zip(&source.stops) {
         let view = Look::from_map(&stop.document.view).view;
-        scenes.push(Scene {
+        scenes.push(LessonBeat {
             at: stop.document.playhead?,
             caption: beat.sentence()?,
             focus: view.focus.unwrap_or_default(),

@@ -10,7 +10,7 @@ use crate::state::work::Work;
 pub struct Lesson {
     pub scenario: Scenario,
     /// In order.
-    pub scenes: Vec<Scene>,
+    pub scenes: Vec<LessonBeat>,
     /// The moment at which the run answers the lesson's question.
     pub answered: Key,
     /// The presenter's notes: the thing to point at, the question, and its answer.
@@ -19,7 +19,7 @@ pub struct Lesson {
 
 /// A beat with an author's caption and picture.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Scene {
+pub struct LessonBeat {
     pub at: Key,
     pub caption: String,
     pub focus: Focus,
@@ -42,14 +42,14 @@ impl Work {
     }
 
     /// The open lesson's scenes. An edited run has none, since their captions may be wrong.
-    pub fn scenes(&self) -> &[Scene] {
+    pub fn scenes(&self) -> &[LessonBeat] {
         let until = self.scenario.until;
         let is_unedited = |lesson: &&Lesson| Scenario { until, ..lesson.scenario.clone() } == *self.scenario;
         self.lesson.as_deref().filter(is_unedited).map_or(&[], |lesson| &lesson.scenes)
     }
 
     /// Returns the next scene, once the playhead has entered its time span.
-    pub fn scene(&self) -> Option<&Scene> {
+    pub fn scene(&self) -> Option<&LessonBeat> {
         let next = self.scenes().iter().find(|scene| scene.at >= self.now);
         next.filter(|scene| scene.focus.from.is_none_or(|from| from <= self.now.at))
     }

@@ -23,7 +23,7 @@ use lightcone_sim::scenario::{Action, Entry, Scenario};
 use lightcone_sim::time::Ns;
 use yew::{AttrValue, Reducible};
 
-pub use self::lesson::{Lesson, Scene};
+pub use self::lesson::{Lesson, LessonBeat};
 use crate::base::dom;
 use crate::state::opening::Opening;
 use crate::state::run::{Run, fitted};

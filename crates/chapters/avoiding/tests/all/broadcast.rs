@@ -10,7 +10,7 @@ fn say(ms: u64, text: &str) -> (Ns, Action) {
     (Ns::ms(ms), Action::Op { client: NodeId::client(0), op: text.to_owned(), node: Some(A) })
 }
 
-fn who_has(story: &Story, text: &str) -> Vec<NodeId> {
+fn who_has(story: &Played, text: &str) -> Vec<NodeId> {
     let scenario = story.session().scenario();
     let servers = (0..scenario.nodes).map(NodeId::server);
     servers
@@ -18,7 +18,7 @@ fn who_has(story: &Story, text: &str) -> Vec<NodeId> {
         .collect()
 }
 
-fn count(story: &Story, kind: &str, label: &str) -> usize {
+fn count(story: &Played, kind: &str, label: &str) -> usize {
     story.labels_of(kind).iter().filter(|(_, said)| said == label).count()
 }
 

@@ -12,7 +12,7 @@ fn ask(ms: u64, client: u16, op: &str, node: NodeId) -> (Ns, Action) {
     (Ns::ms(ms), Action::Op { client: NodeId::client(client), op: op.to_owned(), node: Some(node) })
 }
 
-fn concluded(story: &Story, name: &str) -> Vec<String> {
+fn concluded(story: &Played, name: &str) -> Vec<String> {
     let scenario = story.session().scenario();
     let servers = (0..scenario.nodes).map(NodeId::server);
     servers.flat_map(|node| story.field(node, scenario.until, name)).collect()

@@ -34,7 +34,7 @@ fn ask(ms: u64, client: u16, op: &str, node: NodeId) -> (Ns, Action) {
     (Ns::ms(ms), Action::Op { client: NodeId::client(client), op: op.to_owned(), node: Some(node) })
 }
 
-fn values(story: &Story) -> Vec<String> {
+fn values(story: &Played) -> Vec<String> {
     let until = story.session().scenario().until;
     let held = |node| story.field(node, until, "value").into_iter().chain(story.field(node, until, "text"));
     [A, B, C].into_iter().flat_map(held).collect()

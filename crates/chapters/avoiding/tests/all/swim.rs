@@ -13,7 +13,7 @@ fn at(ms: u64, action: Action) -> (Ns, Action) {
     (Ns::ms(ms), action)
 }
 
-fn dead(story: &Story) -> Vec<String> {
+fn dead(story: &Played) -> Vec<String> {
     let scenario = story.session().scenario();
     let nodes = 0..scenario.nodes;
     nodes.flat_map(|node| story.field(NodeId::server(node), scenario.until, "dead")).collect()

@@ -18,7 +18,7 @@ fn naive(scenario: Scenario) -> Scenario {
     with(scenario, "snapshot", "naive")
 }
 
-fn total(story: &Story) -> Option<String> {
+fn total(story: &Played) -> Option<String> {
     let until = story.session().scenario().until;
     story.field(A, until, "total").pop()
 }

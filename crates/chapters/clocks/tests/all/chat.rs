@@ -3,7 +3,7 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::time::Ns;
-use lightcone_story::{A, B, C, Story, example, play};
+use lightcone_story::{A, B, C, Played, example, play};
 
 #[allow(dead_code, reason = "each file tells its own stories with what they share")]
 use lightcone_kit::chapter::Registered;
@@ -19,7 +19,7 @@ fn types(scenario: &mut Scenario, at: Ns, node: NodeId, op: &str) {
     scenario.push(at, Action::Op { client: NodeId::client(0), op: op.to_owned(), node: Some(node) });
 }
 
-fn lines(story: &Story, node: NodeId) -> Vec<String> {
+fn lines(story: &Played, node: NodeId) -> Vec<String> {
     story.field(node, Ns::s(1), "line")
 }
 

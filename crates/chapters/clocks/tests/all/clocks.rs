@@ -23,7 +23,7 @@ fn op(at: u64, client: NodeId, op: &str, node: NodeId) -> (Ns, Action) {
 }
 
 /// Returns an operation's start and end, in true time.
-fn span(story: &Story, op: &OpRecord) -> Option<(Ns, Ns)> {
+fn span(story: &Played, op: &OpRecord) -> Option<(Ns, Ns)> {
     let at =
         |index| story.session().trace().event(EventId { node: op.id.client, index }).map(|event| event.at());
     Some((at(op.invoked)?, at(op.returned?)?))
@@ -183,7 +183,7 @@ fn the_scenarios_that_open_show_what_they_are_about() {
     assert_eq!(play::<TrueTime>(hasty).broken(), ["external consistency"]);
 }
 
-fn lease(clock: &str, fencing: bool, script: impl IntoIterator<Item = (Ns, Action)>) -> Story {
+fn lease(clock: &str, fencing: bool, script: impl IntoIterator<Item = (Ns, Action)>) -> Played {
     let scenario = with(with(quiet::<Lease>(), "clock", clock), "fencing", fencing);
     let ops = [op(100, C1, "write", A), op(700, C2, "write", A)];
     play::<Lease>(with_script(scenario, ops.into_iter().chain(script)))
@@ -262,7 +262,7 @@ fn the_write_of_the_fastest_clock_wins_and_a_later_one_is_lost() {
         let ops = [op(100, C1, "put x 1", A), op(300, C2, "put x 2", B), op(600, C2, "get x", B)];
         with_script(scenario, ops)
     };
-    let answers = |story: &Story| story.answers().into_iter().flatten().collect::<Vec<_>>();
+    let answers = |story: &Played| story.answers().into_iter().flatten().collect::<Vec<_>>();
     let story = play::<LastWriteWins>(scenario(500_000_000));
     assert_eq!(answers(&story), ["ok", "ok", "1"]);
     assert_eq!(story.broken(), ["no later write is lost"]);

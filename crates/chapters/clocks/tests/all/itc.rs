@@ -16,7 +16,7 @@ fn call(scenario: &mut Scenario, at: u64, node: NodeId, op: &str) {
     scenario.push(Ns::ms(at), Action::Op { client: NodeId::client(0), op: op.to_owned(), node: Some(node) });
 }
 
-fn stamp(story: &Story, node: NodeId, at: u64) -> String {
+fn stamp(story: &Played, node: NodeId, at: u64) -> String {
     story.field(node, Ns::ms(at), "stamp").join("")
 }
 

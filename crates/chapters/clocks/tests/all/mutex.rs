@@ -9,7 +9,7 @@ use lightcone_story::*;
 use serde_json::json;
 
 /// Returns each stay in the critical section as `(node, entered, left)`, in order of entry.
-fn visits(story: &Story) -> Vec<(NodeId, Ns, Ns)> {
+fn visits(story: &Played) -> Vec<(NodeId, Ns, Ns)> {
     let trace = story.session().trace();
     let mut visits = Vec::new();
     for (node, lane) in trace.lanes() {
@@ -25,7 +25,7 @@ fn visits(story: &Story) -> Vec<(NodeId, Ns, Ns)> {
     visits
 }
 
-fn answered(story: &Story) -> usize {
+fn answered(story: &Played) -> usize {
     story.answers().iter().flatten().count()
 }
 

@@ -23,7 +23,7 @@ fn call(scenario: &mut Scenario, at: u64, client: NodeId, op: &str) {
 
 /// Two clients write in turn through one server, and each reads right after its own write. Every write thus supersedes
 /// all earlier ones except the other client's latest.
-fn in_turn(clock: &str, rounds: u64) -> Story {
+fn in_turn(clock: &str, rounds: u64) -> Played {
     let mut scenario = quiet(1, clock);
     for round in 0..rounds {
         for (client, name, at) in [(C1, 'a', 100 + round * 120), (C2, 'b', 160 + round * 120)] {
@@ -35,7 +35,7 @@ fn in_turn(clock: &str, rounds: u64) -> Story {
     play::<Versions>(scenario)
 }
 
-fn siblings(story: &Story, node: NodeId, at: Ns) -> u64 {
+fn siblings(story: &Played, node: NodeId, at: Ns) -> u64 {
     story.field(node, at, "siblings")[0].parse().expect("a count")
 }
 

@@ -15,7 +15,7 @@ fn processes(inputs: &str) -> Scenario {
     with(scenario, "inputs", inputs)
 }
 
-fn decisions(story: &Story, processes: u16) -> Vec<String> {
+fn decisions(story: &Played, processes: u16) -> Vec<String> {
     (0..processes).map(|place| story.field(NodeId::server(place), END, "decision").join(" ")).collect()
 }
 

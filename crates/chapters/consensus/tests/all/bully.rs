@@ -18,12 +18,12 @@ fn at(ms: u64, action: Action) -> (Ns, Action) {
 }
 
 /// The roles of all servers, A first; `-` for one that is down.
-fn roles(story: &Story, ms: u64) -> Vec<&'static str> {
+fn roles(story: &Played, ms: u64) -> Vec<&'static str> {
     let nodes = 0..story.session().scenario().nodes;
     nodes.map(|node| story.role(NodeId::server(node), Ns::ms(ms)).unwrap_or("-")).collect()
 }
 
-fn follows(story: &Story, ms: u64) -> String {
+fn follows(story: &Played, ms: u64) -> String {
     let nodes = 0..story.session().scenario().nodes;
     let names = nodes.flat_map(|node| story.field(NodeId::server(node), Ns::ms(ms), "coordinator"));
     names.collect::<Vec<_>>().join(" ")

@@ -15,11 +15,11 @@ fn crash(ms: u64, node: NodeId) -> (Ns, Action) {
     (Ns::ms(ms), Action::Crash { node })
 }
 
-fn roles(story: &Story, at: Ns) -> [Option<&'static str>; 3] {
+fn roles(story: &Played, at: Ns) -> [Option<&'static str>; 3] {
     [A, B, C].map(|node| story.role(node, at))
 }
 
-fn answered(story: &Story, call: usize) -> Option<Ns> {
+fn answered(story: &Played, call: usize) -> Option<Ns> {
     let trace = story.session().trace();
     let op = trace.ops().nth(call)?;
     Some(trace.event(EventId { node: op.id.client, index: op.returned? })?.at())

@@ -4,7 +4,7 @@ use lightcone_consensus::commit::Commit;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
-use lightcone_story::{A, B, C, Story, example, play, quiet, with, with_script};
+use lightcone_story::{A, B, C, Played, example, play, quiet, with, with_script};
 
 use crate::open;
 
@@ -13,7 +13,7 @@ fn run(op: &str) -> Action {
 }
 
 /// Runs one transaction with a message latency of 10 ms.
-fn one(managers: u16, faults: u16, apart: bool, faster: bool) -> Story {
+fn one(managers: u16, faults: u16, apart: bool, faster: bool) -> Played {
     let others = if apart { 3 * faults + 2 } else { 0 };
     let mut scenario = Scenario { nodes: managers + others, until: Ns::s(1), ..quiet::<Commit>() };
     scenario.params.clear();
@@ -25,7 +25,7 @@ fn one(managers: u16, faults: u16, apart: bool, faster: bool) -> Story {
 
 /// Returns the number of messages between servers, and the number of message delays from the first manager's vote to
 /// the last decision.
-fn cost(story: &Story, managers: u16) -> (u64, u64) {
+fn cost(story: &Played, managers: u16) -> (u64, u64) {
     assert_eq!(story.findings(), Vec::<&str>::new());
     assert_eq!(story.answers(), [Some("committed c1/t1".to_owned())]);
     let among_servers = |id: &NodeId| !id.is_client();

@@ -17,13 +17,13 @@ fn op(ms: u64, client: NodeId, op: &str) -> (Ns, Action) {
     (Ns::ms(ms), Action::Op { client, op: op.to_owned(), node: None })
 }
 
-fn answered(story: &Story, call: usize) -> Option<Ns> {
+fn answered(story: &Played, call: usize) -> Option<Ns> {
     let trace = story.session().trace();
     let op = trace.ops().nth(call)?;
     Some(trace.event(EventId { node: op.id.client, index: op.returned? })?.at())
 }
 
-fn entries(story: &Story, node: NodeId) -> Vec<String> {
+fn entries(story: &Played, node: NodeId) -> Vec<String> {
     let end = Key::end_of(story.session().scenario().until);
     let log = story.session().node(node, end).unwrap().view.unwrap().log;
     log.into_iter().map(|item| format!("{}: {}", item.index, item.text)).collect()

@@ -2,7 +2,7 @@ use lightcone_consensus::fast::Fast;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::scenario::{Action, Latency, LinkSpec, Scenario};
 use lightcone_sim::time::Ns;
-use lightcone_story::{Story, example, play, quiet, with, with_script};
+use lightcone_story::{Played, example, play, quiet, with, with_script};
 
 use crate::open;
 
@@ -11,7 +11,7 @@ fn propose(client: u16, value: &str) -> Action {
 }
 
 /// Returns each call's duration in message delays of 10 ms, or `None` if it got no answer.
-fn delays(story: &Story) -> Vec<Option<u64>> {
+fn delays(story: &Played) -> Vec<Option<u64>> {
     let trace = story.session().trace();
     let at = |client, index| trace.event(EventId { node: client, index }).expect("it happened").at();
     trace

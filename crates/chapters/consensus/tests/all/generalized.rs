@@ -2,12 +2,12 @@ use lightcone_consensus::generalized::Generalized;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::time::Ns;
-use lightcone_story::{A, Story, example, play, with};
+use lightcone_story::{A, Played, example, play, with};
 
 const TWO_KEYS: &str = "Two keys: nothing collides";
 const ONE_KEY: &str = "One key: two writes collide";
 
-fn waits(story: &Story) -> Vec<Option<Ns>> {
+fn waits(story: &Played) -> Vec<Option<Ns>> {
     let trace = story.session().trace();
     let at = |client, index| trace.event(EventId { node: client, index }).expect("it happened").at();
     let wait =

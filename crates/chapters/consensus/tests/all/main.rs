@@ -24,6 +24,6 @@ fn entry(protocol: &str) -> ProtocolEntry {
     lightcone_consensus::protocols().into_iter().find(|line| line.entry.name == protocol).unwrap().entry
 }
 
-fn open(scenario: Scenario) -> Result<lightcone_story::Story, String> {
+fn open(scenario: Scenario) -> Result<lightcone_story::Played, String> {
     lightcone_story::open_with(&entry(&scenario.protocol), scenario)
 }

@@ -3,7 +3,7 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
-use lightcone_story::{Story, play, quiet, with, with_script};
+use lightcone_story::{Played, play, quiet, with, with_script};
 
 use crate::open;
 
@@ -11,7 +11,7 @@ fn op(client: u16, text: &str, node: NodeId) -> Action {
     Action::Op { client: NodeId::client(client), op: text.to_owned(), node: Some(node) }
 }
 
-fn leader(story: &Story, at: Ns) -> Option<NodeId> {
+fn leader(story: &Played, at: Ns) -> Option<NodeId> {
     (0..5).map(NodeId::server).find(|&node| story.role(node, at) == Some("leader"))
 }
 

@@ -11,11 +11,11 @@ use lightcone_sim::time::Ns;
 use lightcone_story::*;
 use lightcone_test_data::sample;
 
-fn learned(story: &Story, node: NodeId, at: Ns) -> String {
+fn learned(story: &Played, node: NodeId, at: Ns) -> String {
     story.field(node, at, "learned").join(" ")
 }
 
-fn ballots(story: &Story) -> BTreeSet<String> {
+fn ballots(story: &Played) -> BTreeSet<String> {
     story.labels_of("prepare").into_iter().map(|(_, label)| label).collect()
 }
 

@@ -23,13 +23,13 @@ fn lies(ms: u64, node: NodeId, to: Option<NodeId>, field: &str, value: i64) -> (
     (Ns::ms(ms), Action::Byzantine { node, how, to, field, value, until: None })
 }
 
-fn answered(story: &Story, call: usize) -> Option<Ns> {
+fn answered(story: &Played, call: usize) -> Option<Ns> {
     let trace = story.session().trace();
     let op = trace.ops().nth(call)?;
     Some(trace.event(EventId { node: op.id.client, index: op.returned? })?.at())
 }
 
-fn executed(story: &Story, node: NodeId) -> Vec<String> {
+fn executed(story: &Played, node: NodeId) -> Vec<String> {
     let end = lightcone_sim::order::Key::end_of(story.session().scenario().until);
     let log = story.session().node(node, end).unwrap().view.unwrap().log;
     log.into_iter().map(|item| item.text).collect()

@@ -8,18 +8,18 @@ use lightcone_sim::pictures::{Form, Item, Standing};
 use lightcone_sim::scenario::Action;
 use lightcone_sim::time::Ns;
 use lightcone_story::clients::{cut, op};
-use lightcone_story::{Story, play, quiet, with_script};
+use lightcone_story::{Played, play, quiet, with_script};
 
 const A: NodeId = NodeId::server(0);
 const B: NodeId = NodeId::server(1);
 const CLIENT: NodeId = NodeId::client(0);
 
-fn form(story: &Story, node: NodeId, ms: u64, name: &str) -> Option<Form> {
+fn form(story: &Played, node: NodeId, ms: u64, name: &str) -> Option<Form> {
     let pictures = story.session().pictures(node, Key::end_of(Ns::ms(ms)));
     pictures.into_iter().find(|picture| picture.name == name).map(|picture| picture.form)
 }
 
-fn leader(story: &Story) -> (NodeId, Vec<NodeId>) {
+fn leader(story: &Played) -> (NodeId, Vec<NodeId>) {
     let leads = |&node: &NodeId| story.role(node, Ns::ms(800)) == Some("leader");
     let (leaders, others): (Vec<_>, Vec<_>) = (0..5).map(NodeId::server).partition(leads);
     (leaders[0], others)

@@ -27,7 +27,7 @@ fn troubled<P: Protocol>(seed: u64) -> Scenario {
 }
 
 /// Returns the seeds whose runs violate `model`. Panics if the checker cannot decide more than 5% of the runs.
-fn violated(seeds: u64, model: Model, run: impl Fn(u64) -> Story) -> Vec<u64> {
+fn violated(seeds: u64, model: Model, run: impl Fn(u64) -> Played) -> Vec<u64> {
     let verdicts: Vec<Option<bool>> = (0..seeds).map(|seed| is(&run(seed), model)).collect();
     let unknown = verdicts.iter().filter(|verdict| verdict.is_none()).count() as u64;
     assert!(unknown * 20 <= seeds, "{unknown} of {seeds} are not judged");
@@ -169,7 +169,7 @@ const GUARANTEES: [(&str, Model, &[Model]); 4] = [
     ("writes_follow_reads", Model::MrWfr, &[Model::MrMwRyw]),
 ];
 
-fn without(guarantee: &str, seed: u64) -> Story {
+fn without(guarantee: &str, seed: u64) -> Played {
     let on = GUARANTEES.iter().filter(|(name, ..)| *name != guarantee);
     play::<Session>(on.fold(troubled::<Session>(seed), |scenario, (name, ..)| with(scenario, name, true)))
 }

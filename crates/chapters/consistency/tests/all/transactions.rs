@@ -15,7 +15,7 @@ use lightcone_sim::scenario::{Action, Scenario, WeightedOp};
 use lightcone_sim::time::Ns;
 use lightcone_story::clients::holds;
 use lightcone_story::hunted::failure;
-use lightcone_story::{A, CALM, Story, example, play, quiet, trouble, with};
+use lightcone_story::{A, CALM, Played, example, play, quiet, trouble, with};
 use serde_json::json;
 
 const C1: NodeId = NodeId::client(0);
@@ -125,7 +125,7 @@ fn scenario(meeting: &AnomalyCase, level: Level) -> Scenario {
     scenario
 }
 
-fn committed(story: &Story, at: Ns) -> BTreeMap<String, i64> {
+fn committed(story: &Played, at: Ns) -> BTreeMap<String, i64> {
     let items = story.field(A, at, "committed");
     let item = |item: String| {
         let (key, value) = item.split_once(" = ").expect("an item");
@@ -218,7 +218,7 @@ fn store_at(level: Level, ops: &[(u64, NodeId, &str)]) -> Scenario {
     scenario
 }
 
-fn answers(story: &Story) -> Vec<String> {
+fn answers(story: &Played) -> Vec<String> {
     story.answers().into_iter().map(|answer| answer.unwrap_or_default()).collect()
 }
 
@@ -331,7 +331,7 @@ const REGISTERS: [&str; 3] = ["txn r x, w y {c}{n}", "txn r y, w x {c}{n}", "txn
 const PREDICATES: [&str; 2] = ["txn r t*, append t{c}{n} 1", "txn r t*"];
 
 /// Plays four clients that run transactions back to back. Even seeds add random faults.
-fn busy(level: Level, ops: &[&str], seed: u64, until: Ns) -> Story {
+fn busy(level: Level, ops: &[&str], seed: u64, until: Ns) -> Played {
     let mut usual = at(level, quiet::<TxnStore>());
     usual = with(usual, "constraint", "");
     usual.workload.clients = 4;
@@ -346,7 +346,7 @@ fn busy(level: Level, ops: &[&str], seed: u64, until: Ns) -> Story {
 /// Asserts that `promised` holds in every run, and that `not_promised` fails in at least one.
 fn promises(level: Level, ops: &[&str], data: Data, promised: Model, not_promised: Option<Model>) {
     let (until, seeds) = if data == Data::RwRegister { (Ns::ms(400), 0..20) } else { (Ns::ms(1_500), 0..20) };
-    let stories: Vec<Story> = seeds.map(|seed| busy(level, ops, seed, until)).collect();
+    let stories: Vec<Played> = seeds.map(|seed| busy(level, ops, seed, until)).collect();
     for (seed, story) in stories.iter().enumerate() {
         assert_eq!(holds(story, data, promised), Some(true), "{level:?}, {promised}, seed {seed}");
     }

@@ -21,7 +21,7 @@ fn calm(rounds: u32) -> Scenario {
 }
 
 /// Returns the events in which `node` broadcasts, one per round.
-fn floods(story: &Story, node: NodeId) -> Vec<EventId> {
+fn floods(story: &Played, node: NodeId) -> Vec<EventId> {
     let trace = story.session().trace();
     let events = &trace.lane(node).expect("it is there").events;
     let ids = (1..).map(|index| EventId { node, index }).zip(events);
@@ -47,7 +47,7 @@ fn every_placement(
     scenario: &Scenario,
     crashes: u32,
     from: (usize, u16),
-    judge: &mut dyn FnMut(&Scenario, &Story),
+    judge: &mut dyn FnMut(&Scenario, &Played),
 ) {
     let story = play::<FloodMin>(scenario.clone());
     judge(scenario, &story);

@@ -15,7 +15,7 @@ fn counting(op: &str) -> Scenario {
     scenario
 }
 
-fn last(story: &Story, node: NodeId, name: &str) -> String {
+fn last(story: &Played, node: NodeId, name: &str) -> String {
     story.field(node, story.session().scenario().until, name).join("; ")
 }
 

@@ -16,15 +16,15 @@ fn calm() -> Scenario {
     scenario
 }
 
-fn sent(story: &Story, from: NodeId) -> Vec<MessageRecord> {
+fn sent(story: &Played, from: NodeId) -> Vec<MessageRecord> {
     story.session().trace().lane(from).expect("it is there").messages.clone()
 }
 
-fn trips(story: &Story) -> String {
+fn trips(story: &Played) -> String {
     story.field(A, Ns::s(10), "round trips").join("; ")
 }
 
-fn times(story: &Story, node: NodeId, kind: EventKind) -> Vec<Ns> {
+fn times(story: &Played, node: NodeId, kind: EventKind) -> Vec<Ns> {
     let events = &story.session().trace().lane(node).expect("it is there").events;
     events.iter().filter(|event| event.kind == kind).map(|event| event.at()).collect()
 }
@@ -174,7 +174,7 @@ fn what_is_measured_is_what_the_model_says() {
     assert!((178.0..238.0).contains(&p99), "{text}");
 }
 
-fn trips_at(story: &Story, at: Ns) -> String {
+fn trips_at(story: &Played, at: Ns) -> String {
     story.field(A, at, "round trips").join("; ")
 }
 

@@ -10,7 +10,7 @@ use lightcone_story::*;
 
 const END: Ns = Ns::ms(300);
 
-fn run(nodes: u16, send: &str, programs: &str) -> Story {
+fn run(nodes: u16, send: &str, programs: &str) -> Played {
     play::<Processes>(with(with(Processes::scenario(Some(nodes)), "send", send), "programs", programs))
 }
 

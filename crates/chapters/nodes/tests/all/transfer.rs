@@ -21,7 +21,7 @@ fn rewrite(copy: u32, field: &str, value: i64) -> Action {
     Action::Rewrite { message: MsgId { node: C1, seq: 1, copy }, field: field.to_owned(), value }
 }
 
-fn paid(story: &Story) -> Vec<String> {
+fn paid(story: &Played) -> Vec<String> {
     story.field(A, END, "paid in all")
 }
 
@@ -107,7 +107,7 @@ fn a_signature_fits_one_content_alone() {
 
 #[test]
 fn a_network_that_corrupts_is_borne_with_a_guard_and_not_without() {
-    let runs = |guard: &str| -> Vec<Story> {
+    let runs = |guard: &str| -> Vec<Played> {
         let corrupted = |seed| Scenario { seed, ..with(Transfer::scenario(None), "guard", guard) };
         (0..20).map(|seed| play::<Transfer>(corrupted(seed))).collect()
     };

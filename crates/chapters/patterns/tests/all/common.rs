@@ -7,7 +7,7 @@ use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::time::Ns;
 use lightcone_story::hunted::failure;
-use lightcone_story::{Story, play};
+use lightcone_story::{Played, play};
 use serde_json::Value;
 
 /// A two-second scenario with 10 ms latency. Each call is (time in ms, client number from 1, operation).
@@ -60,7 +60,7 @@ impl MessageFault {
     }
 }
 
-fn messages(story: &Story) -> Vec<((MsgId, Ns), &'static str)> {
+fn messages(story: &Played) -> Vec<((MsgId, Ns), &'static str)> {
     let session = story.session();
     let all = session.trace().messages().map(|(id, it)| ((id, it.sent.0), session.message(id).unwrap().kind));
     all.sorted_by_key(|((_, sent), _)| *sent).collect()
@@ -70,7 +70,7 @@ fn messages(story: &Story) -> Vec<((MsgId, Ns), &'static str)> {
 ///
 /// Each message is lost, 600 ms late, or repeated 600 ms later. Each server crashes inside each of its steps, after 0
 /// to 3 effects, and restarts.
-pub fn outcomes<P: Registered>(calm: &Scenario, outcome: impl Fn(&Story) -> String) -> Vec<String> {
+pub fn outcomes<P: Registered>(calm: &Scenario, outcome: impl Fn(&Played) -> String) -> Vec<String> {
     let (story, mut runs) = (play::<P>(calm.clone()), Vec::new());
     let mishaps = [MessageFault::Lost, MessageFault::Late, MessageFault::Repeated];
     for (((id, sent), kind), mishap) in iproduct!(messages(&story), mishaps) {
@@ -95,12 +95,12 @@ pub fn outcomes<P: Registered>(calm: &Scenario, outcome: impl Fn(&Story) -> Stri
     found.into_keys().collect()
 }
 
-pub fn last(story: &Story, node: NodeId, field: &str) -> String {
+pub fn last(story: &Played, node: NodeId, field: &str) -> String {
     story.field(node, story.session().scenario().until, field).concat()
 }
 
 /// All answers, client by client, each cut off at its first colon: `refused: …` becomes `refused`.
-pub fn told(story: &Story) -> Vec<String> {
+pub fn told(story: &Played) -> Vec<String> {
     story
         .answers()
         .iter()

@@ -4,7 +4,7 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
-use lightcone_story::{Story, quiet, with_script};
+use lightcone_story::{Played, quiet, with_script};
 
 pub type Entry = (Ns, Action);
 
@@ -27,11 +27,11 @@ pub fn recover(ms: u64, node: NodeId) -> Entry {
     (Ns::ms(ms), Action::Recover { node })
 }
 
-pub fn last(story: &Story, node: NodeId, name: &str) -> String {
+pub fn last(story: &Played, node: NodeId, name: &str) -> String {
     story.field(node, story.session().trace().reached(), name).concat()
 }
 
-pub fn count(story: &Story, kind: &str) -> f64 {
+pub fn count(story: &Played, kind: &str) -> f64 {
     story.labels_of(kind).len() as f64
 }
 

@@ -114,7 +114,7 @@ fn a_tally_counts_as_jepsen_does() {
     assert_eq!(tally.unacknowledged_found(), 1);
 }
 
-fn log(story: &Story, broker: NodeId) -> String {
+fn log(story: &Played, broker: NodeId) -> String {
     let end = Key::end_of(story.session().trace().reached());
     let view = story.session().node(broker, end).unwrap().view.unwrap();
     view.log.iter().map(|item| item.text.as_str()).collect::<Vec<_>>().join(" ")

@@ -5,7 +5,7 @@ use lightcone_kit::chapter::Registered;
 use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
-use lightcone_story::{Story, play, with_script};
+use lightcone_story::{Played, play, with_script};
 
 fn delay(scenario: Scenario, message: MsgId, sent: Ns, arrival: Ns) -> Scenario {
     with_script(scenario, [(sent + Ns(1), Action::Hold { message }), (arrival, Action::Deliver { message })])
@@ -35,7 +35,7 @@ pub fn late<P: Registered>(
 
 /// Returns one run per non-routine message, in which that message takes `ms` to arrive, plus one run in which every
 /// message is duplicated.
-pub fn each_late<P: Registered>(scenario: Scenario, ms: u64) -> Vec<(String, Story)> {
+pub fn each_late<P: Registered>(scenario: Scenario, ms: u64) -> Vec<(String, Played)> {
     let story = play::<P>(scenario.clone());
     let session = story.session();
     let delayed = session.trace().messages().filter_map(|(id, record)| {

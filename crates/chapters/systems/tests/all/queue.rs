@@ -10,7 +10,7 @@ use crate::late::{each_late, late};
 
 const D: NodeId = NodeId::server(3);
 
-fn number(story: &Story, node: NodeId, name: &str) -> f64 {
+fn number(story: &Played, node: NodeId, name: &str) -> f64 {
     last(story, node, name).parse().unwrap()
 }
 

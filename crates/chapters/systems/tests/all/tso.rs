@@ -83,7 +83,7 @@ fn a_core_does_not_forward_a_store_after_it_has_read_something_newer() {
     assert_eq!(loaded(&play::<Tso>(scenario)), ["1", "2"]);
 }
 
-fn loaded(story: &Story) -> Vec<String> {
+fn loaded(story: &Played) -> Vec<String> {
     story.answers().into_iter().flatten().filter(|answer| answer != "ok").collect()
 }
 

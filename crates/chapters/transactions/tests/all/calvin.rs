@@ -6,7 +6,7 @@ use lightcone_story::*;
 use lightcone_transactions::calvin::Calvin;
 
 /// Returns the latency of the last transaction.
-fn took(story: &Story) -> Ns {
+fn took(story: &Played) -> Ns {
     let op = *story.session().trace().ops().last().unwrap();
     let at = |index| story.session().trace().event(EventId { node: op.id.client, index }).unwrap().at();
     at(op.returned.unwrap()).since(at(op.invoked))

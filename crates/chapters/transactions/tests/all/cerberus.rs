@@ -10,7 +10,7 @@ use lightcone_transactions::cerberus::Cerberus;
 const POSTS: &str = "Ann blocks somebody who is just looking, and then posts";
 const LOOKS: &str = "Ann looks, and whoever she has blocked wants to write";
 
-fn last(story: &Story) -> String {
+fn last(story: &Played) -> String {
     answers(story).pop().unwrap()
 }
 

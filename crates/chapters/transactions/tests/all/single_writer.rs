@@ -14,7 +14,7 @@ fn op(ms: u64, client: NodeId, op: &str) -> (Ns, Action) {
     (Ns::ms(ms), Action::Op { client, op: op.to_owned(), node: None })
 }
 
-fn delays(story: &Story) -> Vec<Ns> {
+fn delays(story: &Played) -> Vec<Ns> {
     let trace = story.session().trace();
     let at = |client, index| trace.event(EventId { node: client, index }).map(|event| event.at());
     let delay = |call: &lightcone_sim::trace::OpRecord| {

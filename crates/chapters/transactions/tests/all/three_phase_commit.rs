@@ -14,7 +14,7 @@ fn run(ms: u64, client: u16, op: &str, node: NodeId) -> (Ns, Action) {
 }
 
 /// Returns the last transaction's phase on each live server, in node order.
-fn last(story: &Story) -> String {
+fn last(story: &Played) -> String {
     let scenario = story.session().scenario();
     let all = (0..scenario.nodes).map(NodeId::server);
     let up = all.filter(|node| story.role(*node, scenario.until).is_some());
@@ -107,7 +107,7 @@ fn a_call_that_comes_twice_is_one_transaction() {
     let once = play::<ThreePhaseCommit>(scenario.clone());
     scenario.push(Ns::ms(105), Action::Duplicate { message: MsgId::new(NodeId::client(0), 1) });
     let twice = play::<ThreePhaseCommit>(scenario);
-    let sent = |story: &Story| story.session().trace().messages().filter(|(id, _)| id.node == A).count();
+    let sent = |story: &Played| story.session().trace().messages().filter(|(id, _)| id.node == A).count();
     assert_eq!(sent(&twice), sent(&once));
 }
 

@@ -8,11 +8,11 @@ use lightcone_story::*;
 use lightcone_test_data::sample;
 use lightcone_transactions::two_phase_commit::TwoPhaseCommit;
 
-fn story_of(title: &str) -> Story {
+fn story_of(title: &str) -> Played {
     play::<TwoPhaseCommit>(example::<TwoPhaseCommit>(title))
 }
 
-fn log(story: &Story, node: NodeId, at: Ns) -> Vec<String> {
+fn log(story: &Played, node: NodeId, at: Ns) -> Vec<String> {
     let view = story.session().node(node, Key::end_of(at)).and_then(|node| node.view);
     view.into_iter().flat_map(|view| view.log).map(|item| item.text).collect()
 }

@@ -15,7 +15,7 @@ use crate::content::borders::{after_outcome, before_repeat};
 use crate::content::cast::{Cast, NEVER, Reason, Thread, key_of, sent};
 use crate::layout::Layout;
 use crate::layout::story::headings::Head;
-use crate::layout::story::spacing::{Stop, Width};
+use crate::layout::story::spacing::{PlacedEvent, Width};
 use crate::layout::story::{END, Fold, Telling};
 
 /// A fresh board begins so many columns before the playhead. No more fit into a view.
@@ -73,7 +73,7 @@ pub(super) struct Part {
     pub rank: Rank,
     pub head: Head,
     pub width: Width,
-    pub stops: Vec<Stop>,
+    pub stops: Vec<PlacedEvent>,
     pub strong: Set<MsgId>,
     pub mesh: Vec<NodeId>,
     pub from: f64,
@@ -123,7 +123,7 @@ impl Board {
         self.parts.last().map_or(0.0, |last| last.to)
     }
 
-    pub fn stops(&self) -> impl DoubleEndedIterator<Item = &Stop> {
+    pub fn stops(&self) -> impl DoubleEndedIterator<Item = &PlacedEvent> {
         self.parts.iter().flat_map(|part| &part.stops)
     }
 

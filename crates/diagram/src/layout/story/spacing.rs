@@ -62,7 +62,7 @@ impl Width {
 
 /// An event that has a position of its own.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Stop {
+pub(super) struct PlacedEvent {
     pub at: Key,
     pub event: EventId,
     pub kind: EventKind,
@@ -85,7 +85,7 @@ struct Arrival {
     is_strong: bool,
 }
 
-impl Stop {
+impl PlacedEvent {
     /// A band stands for the events of a cut.
     pub fn has_dot(&self) -> bool {
         !matches!(self.kind, EventKind::Cut | EventKind::Heal)
@@ -105,7 +105,7 @@ pub(super) struct Dot {
 }
 
 impl Layout {
-    fn dot(&self, stop: &Stop, width: Width) -> Option<Dot> {
+    fn dot(&self, stop: &PlacedEvent, width: Width) -> Option<Dot> {
         let y = self.lanes.across(stop.event.node).filter(|_| stop.has_dot())? / self.view.text_px;
         Some(Dot { x: stop.x, y, reach: if width >= Width::Narrow { CLEAR * SMALL } else { CLEAR } })
     }
@@ -143,7 +143,7 @@ impl Board {
 }
 
 impl Writer<'_> {
-    pub fn stops_of(&self, cast: &Cast) -> Vec<Stop> {
+    pub fn stops_of(&self, cast: &Cast) -> Vec<PlacedEvent> {
         let trace = self.session.trace();
         let stop = |(&at, &(event, reason)): (&Key, &(EventId, Reason))| {
             let kind = trace.event(event)?.kind;
@@ -162,7 +162,7 @@ impl Writer<'_> {
                     Flow::LeftToRight => text::width(&stamp, 1.0) + CLEAR,
                     Flow::TopToBottom => LEADING + CLEAR,
                 });
-            Some(Stop { at, event, kind, reason, arrival, room, stamp, least_x: 0.0, x: 0.0 })
+            Some(PlacedEvent { at, event, kind, reason, arrival, room, stamp, least_x: 0.0, x: 0.0 })
         };
         cast.events.iter().filter(|_| !self.telling.states).filter_map(stop).collect()
     }

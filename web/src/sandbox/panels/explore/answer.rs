@@ -10,7 +10,7 @@ use yew::prelude::*;
 
 use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
-use crate::sandbox::panels::explore::job::{Outcome, Over, SearchProgress, Story};
+use crate::sandbox::panels::explore::job::{FoundRun, Outcome, Over, SearchProgress};
 use crate::sandbox::panels::job::{bring_into_sight, facts};
 use crate::state::actions::Actions;
 use crate::state::words::{self, grouped};
@@ -193,7 +193,7 @@ fn sometimes(outcome: &Outcome) -> Html {
     html! { <p class="small" hidden={is_so.is_empty()}>{ format!("Sometimes {}.", is_so.join(", ")) }</p> }
 }
 
-fn found(story: &Story, outcome: &Outcome, actions: &Actions) -> Html {
+fn found(story: &FoundRun, outcome: &Outcome, actions: &Actions) -> Html {
     let at = outcome.at;
     let steps = match story.steps.len() {
         0 => "This is already true at the start.".to_owned(),

@@ -12,7 +12,7 @@ use yew::prelude::*;
 use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
 use crate::sandbox::panels::explore::answer::Refusal;
-use crate::sandbox::panels::explore::job::{self, JobStatus, Over, Story};
+use crate::sandbox::panels::explore::job::{self, FoundRun, JobStatus, Over};
 use crate::sandbox::panels::job::use_job;
 use crate::state::actions::{Actions, use_actions};
 use crate::state::requests::{Request, use_request};
@@ -106,7 +106,7 @@ fn refusal(scenario: &Scenario, candidate: NodeId) -> String {
     }
 }
 
-fn show(actions: &Actions, name: &str, story: &Story) -> Option<Html> {
+fn show(actions: &Actions, name: &str, story: &FoundRun) -> Option<Html> {
     let (actions, scenario) = (actions.clone(), story.scenario.clone().ok()?);
     let onclick = Callback::from(move |_| {
         actions.apply(scenario.clone());

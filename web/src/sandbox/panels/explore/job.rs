@@ -39,7 +39,7 @@ pub enum Over {
 
 /// A run that violates a property, or reaches the requested state.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Story {
+pub struct FoundRun {
     /// Describes the violation or the state reached.
     pub text: String,
     /// The violated property, or `ASKED_FOR` for a requested state.
@@ -64,7 +64,7 @@ pub struct Outcome {
     pub may_be_long: bool,
     /// Whether the run starts from a given state, which may rightly rule out a usual outcome.
     pub is_given: bool,
-    pub story: Option<Story>,
+    pub story: Option<FoundRun>,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -171,9 +171,9 @@ fn growth(part: &Growing) -> String {
 }
 
 /// Describes a finding with the node names that the page shows.
-fn story(query: &Query, found: &Found, scenario: &Scenario) -> Story {
+fn story(query: &Query, found: &Found, scenario: &Scenario) -> FoundRun {
     let steps = query.search.story(found).into_iter();
-    Story {
+    FoundRun {
         text: scenario.named(found.text.clone()),
         property: found.property,
         steps: steps.map(|step| scenario.named(step)).collect(),

@@ -10,7 +10,7 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::{Action, Latency};
 use lightcone_sim::time::Ns;
 use lightcone_story::script::{Script, answers};
-use lightcone_story::{A, B, C, Story};
+use lightcone_story::{A, B, C, Played};
 
 const D: NodeId = NodeId::server(3);
 const E: NodeId = NodeId::server(4);

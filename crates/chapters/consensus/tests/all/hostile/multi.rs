@@ -2,7 +2,7 @@ use super::*;
 
 /// A's `Ask` to C is delayed. A leads ballot 2 and proposes x=1 for slot 2, which only B accepts. C leads ballot 3 and
 /// chooses x=2 for that slot. Then C answers the old `Ask`.
-fn overruled_leader(variant: &str) -> Story {
+fn overruled_leader(variant: &str) -> Played {
     let mut script = script("multi_paxos", 5).set("variant", variant).set("client_timeout", Ns::s(10).0);
     script.fire(50, C, "no leader heard");
     script.cut(195, C, A, 225);

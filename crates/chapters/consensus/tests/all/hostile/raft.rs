@@ -2,7 +2,7 @@ use super::*;
 
 /// A leads term 1 and sends B a heartbeat to confirm a read. The heartbeat arrives when A leads term 3. Then A is cut
 /// off and replaced.
-fn late_heartbeat(variant: &str) -> Story {
+fn late_heartbeat(variant: &str) -> Played {
     let mut script = script("raft", 3).set("variant", variant).set("read_index", true);
     script.fire(50, A, "election");
     script.op(200, C1, "put x 1", A);
@@ -29,7 +29,7 @@ fn a_heartbeat_of_an_earlier_term_confirms_no_read() {
 
 /// Server A leads term 1, and then term 3. B rejects a heartbeat of term 1 and receives none of term 3, so it may vote
 /// for C.
-fn late_heartbeat_with_lease(variant: &str) -> Story {
+fn late_heartbeat_with_lease(variant: &str) -> Played {
     let mut script = script("raft", 3).set("variant", variant).set("lease", Ns::ms(140).0);
     script = script.set("election_timeout_max", Ns::s(100).0);
     script.fire(50, A, "election");

@@ -3,7 +3,7 @@
 use lightcone_consensus::zab::Zab;
 use lightcone_sim::scenario::Action;
 use lightcone_sim::time::Ns;
-use lightcone_story::{A, B, C, Story, shared_log};
+use lightcone_story::{A, B, C, Played, shared_log};
 
 type Stage = shared_log::Stage<Zab>;
 
@@ -74,7 +74,7 @@ fn a_primary_first_delivers_what_was_before() {
     });
 }
 
-fn last_answer(story: &Story) -> Option<String> {
+fn last_answer(story: &Played) -> Option<String> {
     story.answers().pop().flatten()
 }
 

@@ -4,13 +4,13 @@ use lightcone_consensus::zab::Zab;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::Action;
 use lightcone_sim::time::Ns;
-use lightcone_story::{A, B, C, Story, play, quiet, with_script};
+use lightcone_story::{A, B, C, Played, play, quiet, with_script};
 
 fn op(client: u16, text: &str, node: NodeId) -> Action {
     Action::Op { client: NodeId::client(client), op: text.to_owned(), node: Some(node) }
 }
 
-fn servers(story: &Story, at: Ns) -> (NodeId, Vec<NodeId>) {
+fn servers(story: &Played, at: Ns) -> (NodeId, Vec<NodeId>) {
     let leads = |node: &NodeId| story.role(*node, at) == Some("leader");
     let (leader, others): (Vec<NodeId>, Vec<NodeId>) = [A, B, C].into_iter().partition(leads);
     (leader[0], others)

@@ -69,7 +69,7 @@ fn with_a_sloppy_quorum_r_plus_w_beyond_n_reads_what_is_old() {
     let scenario = example::<Dynamo>("R + W > N, and a stale read all the same");
     let story = play::<Dynamo>(scenario.clone());
     assert_eq!(story.broken(), ["no stale read"]);
-    let told = |story: &Story| story.answers().into_iter().flatten().collect::<Vec<_>>();
+    let told = |story: &Played| story.answers().into_iter().flatten().collect::<Vec<_>>();
     assert_eq!(told(&story), ["ok", "ok", "old", "new"], "and after the handoff it is found");
     // With a strict quorum, the write is not acknowledged.
     let story = play::<Dynamo>(with(scenario, "sloppy", false));
@@ -90,7 +90,7 @@ fn who_stands_in_keeps_the_write_apart_and_hands_it_over() {
     assert_eq!(story.answers(), [Some("ok".to_owned()), Some("1".to_owned())]);
 }
 
-fn copies(story: &Story, n: usize) -> BTreeSet<Vec<String>> {
+fn copies(story: &Played, n: usize) -> BTreeSet<Vec<String>> {
     let until = story.session().scenario().until;
     ring("x", 5).take(n).map(|node| story.field(node, until, "store")).collect()
 }

@@ -10,14 +10,14 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
-use lightcone_story::Story;
+use lightcone_story::Played;
 
 const D: NodeId = NodeId::server(3);
 const E: NodeId = NodeId::server(4);
 const C1: NodeId = NodeId::client(0);
 const C2: NodeId = NodeId::client(1);
 
-fn history(story: &Story) -> History {
+fn history(story: &Played) -> History {
     history_of(story.session(), Key::end_of(story.session().scenario().until)).history
 }
 
