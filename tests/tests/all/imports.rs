@@ -7,6 +7,9 @@ use std::path::{Path, PathBuf};
 const STAGES: [&str; 6] = ["base", "content", "layout", "shapes", "svg", "audit"];
 /// The folders of `web/src`, likewise.
 const LAYERS: [&str; 6] = ["base", "state", "render", "sandbox", "player", "routes"];
+/// The modules of `web/labs/src`, likewise.
+const LAB_LAYERS: [&str; 12] =
+    ["base", "reader", "class", "step", "slide", "lectures", "lab", "source", "home", "end", "manual", "app"];
 
 /// The path after each `crate::` in source text. A list `crate::{…}` gives one path for each item.
 fn paths(source: &str) -> Vec<String> {
@@ -67,10 +70,11 @@ fn imports_are_found_in_lists_and_in_code_but_not_in_comments() {
 /// Asserts that each of the folders uses only itself and those before it.
 fn assert_order(source: &str, folders: &[&str]) {
     for (place, folder) in folders.iter().enumerate() {
+        let module = format!("{source}/{folder}");
+        let module = if in_repository(source).join(folder).is_dir() { module } else { module + ".rs" };
+
         // This also rejects re-exports from `lib.rs`, which would hide an item's folder.
-        let found = find(format!("{source}/{folder}"), &|path| {
-            !folders[..=place].iter().any(|earlier| is_in(path, earlier))
-        });
+        let found = find(module, &|path| !folders[..=place].iter().any(|earlier| is_in(path, earlier)));
         assert!(found.is_empty(), "{found:#?}");
     }
 }
@@ -83,16 +87,20 @@ fn a_stage_of_the_diagram_uses_only_earlier_stages() {
 #[test]
 fn a_layer_of_the_page_uses_only_lower_layers() {
     assert_order("web/src", &LAYERS);
+    assert_order("web/labs/src", &LAB_LAYERS);
 }
 
 #[test]
 fn every_module_of_the_page_is_in_a_layer() {
-    for entry in fs::read_dir(in_repository("web/src")).unwrap() {
-        let name = entry.unwrap().file_name().into_string().unwrap();
-        assert!(
-            name == "lib.rs" || name.starts_with('.') || LAYERS.contains(&name.as_str()),
-            "web/src/{name} is in no layer"
-        );
+    for (source, layers) in [("web/src", &LAYERS[..]), ("web/labs/src", &LAB_LAYERS)] {
+        for entry in fs::read_dir(in_repository(source)).unwrap() {
+            let name = entry.unwrap().file_name().into_string().unwrap();
+            let module = name.trim_end_matches(".rs");
+            assert!(
+                module == "lib" || name.starts_with('.') || layers.contains(&module),
+                "{source}/{name} is in no layer"
+            );
+        }
     }
 }
 

@@ -12,17 +12,18 @@ use lightcone_web::state::preferences::{Preferences, use_dark};
 use web_sys::DragEvent;
 use yew::prelude::*;
 
+use crate::base::course::{LoadedLab, Refused, describe_refusal, summary_of};
 use crate::class;
-use crate::course::{LoadedLab, summary_of};
 use crate::end;
-use crate::home::{Home, short};
+use crate::home::{self, Home};
 use crate::lab::fetched::Fetching;
+use crate::lab::origin;
 use crate::lab::page::Page;
 use crate::lectures;
 use crate::manual;
-use crate::origin;
-use crate::progress::use_progress;
-use crate::source::{self, Opening, Refused, describe_refusal};
+use crate::reader::progress::use_progress;
+use crate::reader::short;
+use crate::source::{self, Opening};
 
 #[component]
 pub fn App() -> Html {
@@ -55,7 +56,7 @@ pub fn App() -> Html {
     let shown = end::page(&place, &progress).unwrap_or_else(|| match &*place {
         Place::Lab { id, .. } if id == class::ROUTE => class::homework(progress),
         Place::Lab { id, .. } if id.starts_with(class::PROGRAM) => class::program(id),
-        Place::Lab { id, .. } if id == short::ROUTE => short::page(&progress),
+        Place::Lab { id, .. } if id == short::ROUTE => home::short::page(&progress),
         Place::Home => {
             html! { <Home key="home" {progress} strange={None::<String>} {open} /> }
         }

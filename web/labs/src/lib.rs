@@ -1,28 +1,22 @@
 //! The routes under `labs/`: the list of labs, a lab, lectures, homework and the manual.
 //!
 //! Read `app.rs` first, which picks the route, and then `lab/page.rs`, which mounts the sandbox beside a lab's text. `slide` draws
-//! the beats of a presented lab or lecture, and `progress.rs` stores the reader's answers.
+//! the beats of a presented lab or lecture, and `reader/progress.rs` stores the reader's answers.
 
 #![deny(clippy::unwrap_used)]
 
 pub mod app;
-mod appearance;
-mod backup;
+pub mod base;
 pub mod class;
-pub mod course;
 mod end;
 pub mod home;
 pub mod lab;
 pub mod lectures;
 mod manual;
-pub mod origin;
-pub mod progress;
+pub mod reader;
 pub mod slide;
 pub mod source;
-mod standing;
-mod storage;
-mod viewport;
-pub mod way;
+pub mod step;
 
 use gloo::utils::document;
 use lightcone_web::routes::failure::{Apology, show_failures};
@@ -38,7 +32,7 @@ pub fn begin() {
     spawn_local(async {
         // first.js shows the lab's text while the app loads. Keep the reader's scroll position when the app replaces
         // it.
-        course::ahead().await;
+        base::course::ahead().await;
         source::ahead().await;
         let scrolled = text().map(|text| text.scroll_top());
         yew::Renderer::<app::App>::new().render();

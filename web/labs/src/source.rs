@@ -5,35 +5,19 @@ use std::rc::Rc;
 
 use gloo::file::Blob;
 use gloo::utils::window;
-use lightcone_labs::BadLab;
 use lightcone_web::base::fetch::fetched;
 use lightcone_web::routes::lab::place::OPENED;
 use lightcone_web::state::keep;
 use wasm_bindgen_futures::spawn_local;
-use web_sys::{DragEvent, Url};
+use web_sys::{DragEvent, FileList, Url};
 use yew::prelude::*;
 
-use crate::backup;
-use crate::course::{LoadedLab, lab};
+use crate::base::course::{LoadedLab, Refused, lab};
+use crate::reader::backup;
 
 /// The session storage key of the open lab file, for restoring it after a reload.
 const KEPT: &str = "lightcone.labs.opened";
 const MAX_BYTES: f64 = 1_048_576.0;
-
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Refused {
-    Bad(BadLab),
-    /// The lab could not be fetched or read.
-    Missing(String),
-}
-
-/// The title (file and line, or "No lab") and the reason of a refusal.
-pub fn describe_refusal(refused: &Refused) -> (String, String) {
-    match refused {
-        Refused::Bad(bad) => (format!("{}, line {}", bad.file, bad.line), bad.text.clone()),
-        Refused::Missing(why) => ("No lab".to_owned(), why.clone()),
-    }
-}
 
 pub type Opening = Result<LoadedLab, Refused>;
 
@@ -73,7 +57,7 @@ async fn open_text(name: &str, text: &str, open: &Callback<Opening>) {
     }
 }
 
-pub fn open_file(file: web_sys::File, open: Callback<Opening>) {
+fn open_file(file: web_sys::File, open: Callback<Opening>) {
     let name = file.name();
     if file.size() > MAX_BYTES {
         return open.emit(Err(Refused::Missing(format!("{name} is too large for a lab."))));
@@ -91,8 +75,12 @@ pub fn open_file(file: web_sys::File, open: Callback<Opening>) {
 pub fn dropped(event: &DragEvent, open: Callback<Opening>) {
     event.prevent_default();
     if let Some(data) = event.data_transfer() {
-        crate::class::open_dropped(&data, open);
+        crate::class::open_dropped(&data, |file| open_file(file, open));
     }
+}
+
+pub fn chosen(files: &FileList, open: Callback<Opening>) {
+    crate::class::open_files(files, |file| open_file(file, open));
 }
 
 pub fn lab_of_address() -> Option<String> {

@@ -9,7 +9,7 @@ use yew::prelude::*;
 
 use super::homework::Shared;
 use super::student;
-use crate::storage::{store, stored};
+use crate::reader::storage::{store, stored};
 
 /// Ends the name of a file for students.
 pub const FOR_STUDENTS: &str = ".students.txt";

@@ -14,7 +14,6 @@ use yew::prelude::*;
 use super::exercise::Sheet;
 use super::homework::Shared;
 use super::marking::{State, Table, use_marking};
-use crate::lab::share::with_run;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -115,7 +114,7 @@ fn cell(name: &str, item: &Item, cell: &Cell, score: Option<&Score>, onclick: Ca
     let place = Place::Lab { id: id.clone(), step: *step };
     let href = match cell.run.as_deref().cloned() {
         Some(run) if item.program().is_some() => super::program::address(run),
-        Some(run) => with_run(&place, &stage::whole(run)),
+        Some(run) => place.with_run(&stage::whole(run)),
         None => place.fragment(),
     };
     html! { <td {class}><a {href} target="_blank" title={&label} aria-label={&label}>{ sign }</a></td> }

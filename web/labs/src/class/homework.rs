@@ -1,20 +1,18 @@
 //! The homework page: opens an assignment, then shows it to a student or grades the hand-ins.
 
-use std::collections::BTreeMap;
 use std::ops::Deref;
 use std::rc::Rc;
 
 use gloo::events::EventListener;
 use gloo::utils::window;
 use js_sys::decode_uri_component;
-use lightcone_class::{CAVEAT, Grader, HandIn, Homework, Upload};
+use lightcone_class::{CAVEAT, Grader, HandIn, Upload};
 use lightcone_web::base::dom;
 use lightcone_web::base::icons::{Sign, icon};
 use lightcone_web::base::parts::button::Button;
 use lightcone_web::base::site::Area;
 use lightcone_web::routes::bar::site_bar;
 use lightcone_web::routes::lab::place;
-use lightcone_web::state::code;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::{FileList, HtmlInputElement};
 use yew::prelude::*;
@@ -24,10 +22,9 @@ use super::grading::Grading;
 use super::student::Student;
 use super::writing::Writing;
 use super::{ARRIVED, INBOX, is_open, open_files};
-use crate::backup::{self, Restored};
-use crate::course;
-use crate::progress::{Progress, ProgressAction};
-use crate::source::describe_refusal;
+use crate::base::grader;
+use crate::reader::backup::{self, Restored};
+use crate::reader::progress::{Progress, ProgressAction};
 
 const FORGET: &str = "Forget your name, your exercises and programs, and your answers and solutions in all labs? The next student at this \
     browser starts afresh. To keep your work, cancel, and choose “Export progress” first.";
@@ -175,7 +172,7 @@ fn seed_field(seed: &UseStateHandle<u64>) -> Html {
 }
 
 fn opening(caveat: &'static str) -> Html {
-    let open = |files: FileList| open_files(&files, Callback::noop());
+    let open = |files: FileList| open_files(&files, drop);
     html! {
         <section class="chapter" aria-label="Open and grade">
             <h2>{ "Open and grade" }</h2>
@@ -227,30 +224,13 @@ fn use_grader(text: Option<(String, u64)>) -> Option<Loaded> {
         latest.replace(text.clone());
         let Some(text) = text.clone() else { return };
         spawn_local(async move {
-            let grader = load(&text.0, text.1).await;
+            let grader = grader::load(&text.0, text.1).await.map(Shared::new);
             if latest.borrow().as_ref() == Some(&text) {
                 set.set(Some((text, grader)));
             }
         });
     });
     (*made).clone().filter(|made| Some(&made.0) == text.as_ref()).map(|made| made.1)
-}
-
-pub(super) async fn load(text: &str, seed: u64) -> Loaded {
-    let homework = Homework::read(text).map_err(|bad| bad.to_string())?;
-    let mut labs = BTreeMap::new();
-    for id in homework.assignment.labs() {
-        let known = course::fetch(&id.into()).await.map_err(|why| {
-            format!("The lab {id} could not be loaded: {}. Reload to try again.", describe_refusal(&why).1)
-        })?;
-        labs.insert(id.to_owned(), known.lab);
-    }
-    if homework.has_programs() {
-        code::programs()
-            .await
-            .map_err(|_| "The code that runs programs could not be loaded. Reload to try again.")?;
-    }
-    Grader::for_homework(homework, labs, &code::loaded()).map(|grader| Shared::new(grader.with_seed(seed)))
 }
 
 pub fn chooser(label: &'static str, is_folder: bool, onchoose: impl Fn(FileList) + 'static) -> Html {

@@ -7,7 +7,6 @@ mod grading;
 mod homework;
 mod marking;
 mod program;
-mod restoring;
 mod student;
 mod writing;
 
@@ -22,9 +21,7 @@ use wasm_bindgen_futures::spawn_local;
 use web_sys::{DataTransfer, File, FileList};
 use yew::prelude::*;
 
-pub(crate) use self::restoring::READ_HAND_IN;
-use crate::progress::Progress;
-use crate::source::{Opening, open_file};
+use crate::reader::progress::Progress;
 
 pub const ROUTE: &str = "homework";
 /// Begins the route of a programming exercise.
@@ -72,17 +69,17 @@ fn is_open() -> bool {
 }
 
 /// Opens dropped files. A folder is assumed to contain hand-ins or an exercise.
-pub fn open_dropped(data: &DataTransfer, open: Callback<Opening>) {
+pub fn open_dropped(data: &DataTransfer, open_other: impl FnOnce(File) + 'static) {
     if let Some(entries) = files::entries_with_folder(data) {
         spawn_local(async move { deliver(files::read_entries(entries).await) });
     } else if let Some(list) = data.files() {
-        open_files(&list, open);
+        open_files(&list, open_other);
     }
 }
 
 /// Opens files as homework if one is an assignment, a hand-in or an archive, or if the homework page is open. Otherwise
-/// opens the first as a lab.
-pub fn open_files(list: &FileList, open: Callback<Opening>) {
+/// passes the first to `open_other`.
+pub fn open_files(list: &FileList, open_other: impl FnOnce(File) + 'static) {
     let files: Vec<File> = (0..list.length()).filter_map(|place| list.get(place)).collect();
     spawn_local(async move {
         let mut loaded = Vec::new();
@@ -97,7 +94,7 @@ pub fn open_files(list: &FileList, open: Callback<Opening>) {
         if is_open() || loaded.iter().any(is_homework) {
             deliver(loaded);
         } else if let Some(first) = files.into_iter().next() {
-            open_file(first, open);
+            open_other(first);
         }
     });
 }

@@ -18,11 +18,11 @@ use super::PROGRAM;
 use super::exercise::Sheet;
 use super::homework::Shared;
 use super::program::start_address;
-use crate::backup::{is_unsaved, use_keeping};
-use crate::course::summary_of;
-use crate::progress::Progress;
-use crate::standing::counted;
-use crate::storage::{DRAFT, Draft, store};
+use crate::base::course::summary_of;
+use crate::reader::backup::{is_unsaved, use_keeping};
+use crate::reader::progress::Progress;
+use crate::reader::standing::counted;
+use crate::reader::storage::{DRAFT, Draft, store};
 
 const OWN_COPY: &str = "You have opened the lecturer's own copy, with hidden cases or solutions. Do not pass it on. \
     “For lecturers” has the link and the file for students.";

@@ -16,7 +16,7 @@ use yew::prelude::*;
 use super::desk::{Change, Desk, FOR_STUDENTS, Folder};
 use super::files::read_file;
 use super::homework::chooser;
-use crate::storage::WRITTEN;
+use crate::reader::storage::WRITTEN;
 
 const EXAMPLE: &str = "assignment 1\ntitle Week 3: clocks\nnote Due on Friday.\nlab clocks/vector\nexercise lamport\nexercise vector 5";
 

@@ -6,13 +6,14 @@ use lightcone_web::base::site::{Area, SANDBOX};
 use lightcone_web::routes::bar::site_bar;
 use yew::prelude::*;
 
-use super::{Review, missed, use_heading};
-use crate::course::{Fetched, use_lab};
-use crate::lab::prose::marked;
-use crate::progress::Progress;
-use crate::standing::{Standing, counted, tally};
-use crate::viewport::use_in_sight;
-use crate::way::{Course, Part, href, is_through};
+use super::use_heading;
+use crate::base::course::{Fetched, use_lab};
+use crate::base::viewport::use_in_sight;
+use crate::reader::progress::Progress;
+use crate::reader::review::{Review, missed};
+use crate::reader::standing::{Standing, counted, tally};
+use crate::reader::way::{Course, Part, href, is_through};
+use crate::step::prose::marked;
 
 /// A longer list of missed questions starts folded, so that it does not bury the rest of the page.
 const MOST_UNFOLDED: usize = 5;

@@ -9,20 +9,21 @@ use lightcone_web::routes::lab::stage;
 use lightcone_web::state::lecture::Order;
 use yew::prelude::*;
 
-use super::{Review, use_heading};
-use crate::course::{Fetched, LoadedLab, use_lab};
+use super::use_heading;
+use crate::base::course::{Fetched, LoadedLab, use_lab};
 use crate::lab::acts::use_acts;
-use crate::lab::charts::{Charts, TEXT_PX};
-use crate::lab::controls::use_controls;
 use crate::lab::fetched::failed;
 use crate::lab::focus::use_kept_focus;
-use crate::lab::keys::use_keys;
-use crate::lab::page::tables;
-use crate::lab::phrases::{Phrases, use_phrases};
 use crate::lab::prediction::Prediction;
-use crate::lab::prose::{ProseRenderer, Spot};
-use crate::lab::sandbox::{mounted, use_player};
-use crate::progress::{Done, Progress, ProgressAction, today};
+use crate::reader::progress::{Done, Progress, ProgressAction, today};
+use crate::reader::review::Review;
+use crate::step::charts::{Charts, TEXT_PX};
+use crate::step::controls::use_controls;
+use crate::step::keys::use_keys;
+use crate::step::phrases::{Phrases, use_phrases};
+use crate::step::prose::{ProseRenderer, Spot};
+use crate::step::sandbox::{mounted, use_player};
+use crate::step::table::tables;
 
 #[derive(Properties, PartialEq)]
 pub(super) struct Props {

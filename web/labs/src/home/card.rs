@@ -5,9 +5,9 @@ use lightcone_web::routes::lab::place::Place;
 use yew::prelude::*;
 
 use crate::home::thumbnail::Thumbnail;
-use crate::progress::Done;
-use crate::standing::{Standing, score};
-use crate::way::resume;
+use crate::reader::progress::Done;
+use crate::reader::standing::{Standing, score};
+use crate::reader::way::resume;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {

@@ -4,9 +4,9 @@ use lightcone_labs::CHAPTERS;
 use lightcone_protocols::all;
 use yew::prelude::*;
 
-use crate::progress::Progress;
-use crate::standing::tally;
-use crate::way::{Course, Onward, onward};
+use crate::reader::progress::Progress;
+use crate::reader::standing::tally;
+use crate::reader::way::{Course, Onward, onward};
 
 pub const SANDBOXES: &str = "Sandboxes";
 

@@ -7,7 +7,7 @@ use lightcone_web::sandbox::topics::row::use_opener;
 use yew::prelude::*;
 
 use crate::home::card::{Card, Excerpt};
-use crate::progress::Progress;
+use crate::reader::progress::Progress;
 
 /// The hits that a group shows at first.
 const FIRST_HITS: usize = 6;

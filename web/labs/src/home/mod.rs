@@ -23,8 +23,8 @@ use crate::home::card::Card;
 use crate::home::contents::{SANDBOXES, contents, first_chapter};
 use crate::home::onward::way;
 use crate::home::remembered::Remembered;
-use crate::progress::Progress;
-use crate::source::Opening;
+use crate::reader::progress::Progress;
+use crate::source::{self, Opening};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -153,7 +153,7 @@ fn chooser(open: Callback<Opening>) -> Html {
     let onchange = Callback::from(move |event: Event| {
         let Some(field) = event.target_dyn_into::<HtmlInputElement>() else { return };
         if let Some(files) = field.files() {
-            crate::class::open_files(&files, open.clone());
+            source::chosen(&files, open.clone());
         }
         // Clear the input, so that choosing the same file again fires a change event.
         field.set_value("");

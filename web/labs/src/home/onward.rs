@@ -5,10 +5,10 @@ use lightcone_web::base::icons::{Sign, icon};
 use lightcone_web::routes::lab::place::Place;
 use yew::prelude::*;
 
-use crate::home::short;
-use crate::progress::{Progress, today};
-use crate::standing::tally;
-use crate::way::{Course, Onward, due, onward};
+use crate::reader::progress::{Progress, today};
+use crate::reader::short;
+use crate::reader::standing::tally;
+use crate::reader::way::{Course, Onward, due, onward};
 
 /// The maximum number of review questions listed.
 const MOST: usize = 5;

@@ -5,8 +5,8 @@ use std::rc::Rc;
 use lightcone_web::base::icons::{Sign, icon};
 use yew::prelude::*;
 
-use crate::backup::{self, Restored, use_keeping};
-use crate::progress::{Progress, ProgressAction};
+use crate::reader::backup::{self, Restored, use_keeping};
+use crate::reader::progress::{Progress, ProgressAction};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {

@@ -14,9 +14,9 @@ use lightcone_web::state::code;
 use lightcone_web::state::preferences::use_dark;
 use yew::prelude::*;
 
-use crate::appearance::use_preferences;
-use crate::course::{Fetched, LoadedLab, use_lab};
-use crate::viewport::use_in_sight;
+use crate::base::appearance::use_preferences;
+use crate::base::course::{Fetched, LoadedLab, use_lab};
+use crate::base::viewport::use_in_sight;
 
 /// The minimum layout size in px. The image is scaled down for display.
 const ROOM: Room = Room { width: 520.0, height: 290.0, ..Room::DESK };
@@ -42,6 +42,8 @@ struct Drawn {
 impl Drawn {
     fn of(known: &LoadedLab) -> Option<Rc<Drawn>> {
         let mut scene = Scenes::new(&known.lab, &code::loaded()).cover().ok()?;
+        // Nobody can read headings at this size.
+        scene.is_board = false;
         let lanes = scene.run.trace().nodes().len().max(1) as f64;
         let lane_gap_px = ((ROOM.height - 70.0) / lanes).clamp(20.0, 110.0);
         scene.view = View { labels: Labels::None, state: Some(Vec::new()), lane_gap_px, ..scene.view };

@@ -11,9 +11,9 @@ use lightcone_web::state::actions::Actions;
 use lightcone_web::state::code;
 use yew::prelude::*;
 
-use crate::course::LoadedLab;
-use crate::lab::prose::Spot;
-use crate::progress::{Progress, ProgressAction, today};
+use crate::base::course::LoadedLab;
+use crate::reader::progress::{Progress, ProgressAction, today};
+use crate::step::prose::Spot;
 
 #[derive(Clone)]
 pub struct StepActions {

@@ -12,7 +12,7 @@ use lightcone_web::state::actions::Actions;
 use web_sys::Element;
 use yew::prelude::*;
 
-use crate::course::LoadedLab;
+use crate::base::course::LoadedLab;
 
 #[derive(Clone, PartialEq)]
 pub struct BuildUp {

@@ -4,10 +4,9 @@ use lightcone_labs::Summary;
 use lightcone_web::base::parts::retry::Retry;
 use yew::prelude::*;
 
-use crate::course::{Fetched, use_lab};
+use crate::base::course::{Fetched, Refused, describe_refusal, use_lab};
 use crate::lab::page::Page;
-use crate::progress::Progress;
-use crate::source::{Refused, describe_refusal};
+use crate::reader::progress::Progress;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {

@@ -5,11 +5,11 @@ use lightcone_formats::link::Document;
 use lightcone_web::state::actions::Actions;
 use yew::prelude::*;
 
-use crate::course::LoadedLab;
+use crate::base::course::LoadedLab;
 use crate::lab::acts::StepActions;
 use crate::lab::staging::differs;
 use crate::lab::verdict::{Verdict, judge};
-use crate::progress::{Progress, ProgressAction};
+use crate::reader::progress::{Progress, ProgressAction};
 
 /// Judges the sandbox's run against the step's task, regardless of the playhead. Returns `Waiting` unless `is_own`,
 /// which means that the run is the reader's work.

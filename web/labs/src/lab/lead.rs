@@ -11,12 +11,12 @@ use lightcone_web::routes::lab::stage;
 use lightcone_web::state::actions::Actions;
 use yew::prelude::*;
 
-use crate::course::LoadedLab;
+use crate::base::course::LoadedLab;
 use crate::lab::acts::StepActions;
 use crate::lab::build_up::BuildUp;
 use crate::lab::unread::{Unread, show};
-use crate::progress::Ask;
-use crate::way;
+use crate::reader::progress::Ask;
+use crate::reader::way;
 
 /// The state of one visit to a step.
 #[derive(Default, PartialEq)]

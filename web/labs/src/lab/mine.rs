@@ -9,8 +9,8 @@ use lightcone_web::state::pick::Pick;
 use lightcone_web::state::{keep, link};
 use yew::prelude::*;
 
-use crate::course::LoadedLab;
-use crate::progress::RUN_KEY;
+use crate::base::course::LoadedLab;
+use crate::reader::progress::RUN_KEY;
 
 /// Marks a stored run as containing a revealed solution.
 const HELPED: &str = "helped";

@@ -11,9 +11,9 @@ use lightcone_web::state::pointer::{Click, Phrases};
 use web_sys::{Element, HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
-use crate::course::LoadedLab;
+use crate::base::course::LoadedLab;
 use crate::lab::prediction::{because, on_single_click, sign, sort};
-use crate::lab::prose::marked;
+use crate::step::prose::marked;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {

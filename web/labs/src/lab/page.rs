@@ -4,7 +4,6 @@ use gloo::utils::document;
 use lightcone_formats::link::Document;
 use lightcone_labs::{Explained, SHORT_COURSE, Summary, explained, linked};
 use lightcone_lectures::Beat;
-use lightcone_sim::scenario::Scenario;
 use lightcone_web::base::hooks::media::{NARROW, use_media};
 use lightcone_web::base::icons::{Sign, icon};
 use lightcone_web::routes::lab::place::Place;
@@ -14,33 +13,33 @@ use lightcone_web::state::lecture::Order;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
-use crate::backup::Keeping;
-use crate::course::{LoadedLab, summary_of};
-use crate::home::short;
+use crate::base::course::{LoadedLab, summary_of};
 use crate::lab::acts::{StepActions, use_acts};
 use crate::lab::build_up::use_build_up;
-use crate::lab::charts::{Charts, TEXT_PX};
-use crate::lab::controls::use_controls;
 use crate::lab::focus::use_kept_focus;
 use crate::lab::judging::{use_edits, use_mended, use_solved, use_verdict};
 use crate::lab::lead::{Lead, use_reading, use_visit};
 use crate::lab::mine::{recall, use_remembering};
-use crate::lab::phrases::{Phrases, use_phrases};
+use crate::lab::origin;
 use crate::lab::prediction::Prediction;
 use crate::lab::presenting::use_orders;
-use crate::lab::prose::{ProseRenderer, Spot, marked};
-use crate::lab::sandbox::{mounted, use_player, use_playhead};
 use crate::lab::share::Share;
 use crate::lab::staging::{differs, use_stage};
 use crate::lab::steps::{steps, tick};
-use crate::lab::table::Table;
 use crate::lab::task::Task;
 use crate::lab::tools;
 use crate::lab::verdict::Verdict;
-use crate::origin;
-use crate::progress::{Ask, Progress, today};
+use crate::reader::backup::Keeping;
+use crate::reader::progress::{Ask, Progress, today};
+use crate::reader::short;
+use crate::reader::way;
 use crate::slide::{self, Slide};
-use crate::way;
+use crate::step::charts::{Charts, TEXT_PX};
+use crate::step::controls::use_controls;
+use crate::step::phrases::{Phrases, use_phrases};
+use crate::step::prose::{ProseRenderer, Spot, marked};
+use crate::step::sandbox::{mounted, use_player, use_playhead};
+use crate::step::table::tables;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -189,12 +188,6 @@ fn context(known: &LoadedLab) -> String {
     let in_course =
         short::place_of(&known.id).map(|place| format!("Lab {} of {}", place + 1, SHORT_COURSE.len()));
     in_course.unwrap_or_else(|| known.lab.chapter.clone())
-}
-
-pub fn tables(known: &LoadedLab, step: usize, onrun: &Callback<Scenario>, text_px: f64) -> Html {
-    let count = known.lab.steps.get(step).map_or(0, |step| step.tables.len());
-    let one = |place: usize| html! { <Table key={format!("{step} {place}")} known={known.clone()} {step} {place} {text_px} onrun={onrun.clone()} /> };
-    (0..count).map(one).collect()
 }
 
 fn asks(

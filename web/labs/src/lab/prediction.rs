@@ -13,10 +13,10 @@ use lightcone_web::state::requests::{Request, use_requests};
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
-use crate::course::LoadedLab;
+use crate::base::course::LoadedLab;
 use crate::lab::open_answer::OpenAnswer;
-use crate::lab::prose::{explained, marked};
-use crate::progress::{Done, today};
+use crate::reader::progress::{Done, today};
+use crate::step::prose::{explained, marked};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {

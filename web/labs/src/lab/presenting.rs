@@ -8,11 +8,11 @@ use lightcone_web::routes::lab::place::Place;
 use lightcone_web::state::lecture::Order;
 use yew::prelude::*;
 
-use crate::course::LoadedLab;
-use crate::lab::keys::use_keys;
+use crate::base::course::LoadedLab;
 use crate::lab::lead::Lead;
+use crate::reader::way::Course;
 use crate::slide::use_presenter_window;
-use crate::way::Course;
+use crate::step::keys::use_keys;
 
 /// Listens to the keys and the presenter window, and returns the callback for buttons. `onpresent` is called just before a
 /// presentation replaces the reader's run.

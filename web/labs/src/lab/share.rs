@@ -1,6 +1,5 @@
 //! Shares a lab step as a link, or as embed code for slides and other pages.
 
-use lightcone_formats::link::Document;
 use lightcone_lectures::Item;
 use lightcone_web::base::dom;
 use lightcone_web::base::icons::{Sign, icon};
@@ -13,7 +12,7 @@ use lightcone_web::sandbox::top::share::slides::{SaveSlides, Source};
 use lightcone_web::state::actions::Actions;
 use yew::prelude::*;
 
-use crate::course::{LoadedLab, summary_of};
+use crate::base::course::{LoadedLab, summary_of};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -22,10 +21,6 @@ pub struct Props {
     pub step: usize,
     /// The sandbox, if its run solves the step's task. The link then holds that run.
     pub solved: Option<Actions>,
-}
-
-pub fn with_run(place: &Place, run: &Document) -> String {
-    format!("{}?{}", place.fragment(), lightcone_web::state::link::fragment(run))
 }
 
 /// The Share button and its popover. Hidden for a lab opened from a file, which has no URL to share.
@@ -45,7 +40,7 @@ pub fn Share(props: &Props) -> Html {
     let page = dom::page();
     let place = Place::Lab { id: known.id.to_string(), step: *step };
     let link =
-        format!("{page}{}", solution.as_ref().map_or_else(|| place.fragment(), |run| with_run(&place, run)));
+        format!("{page}{}", solution.as_ref().map_or_else(|| place.fragment(), |run| place.with_run(run)));
     let oncopy = {
         let (link, field, status) = (link.clone(), field.clone(), status.setter());
         Callback::from(move |_| copy(link.clone(), field.clone(), status.clone()))

@@ -8,9 +8,9 @@ use lightcone_web::state::actions::Actions;
 use lightcone_web::state::run::is_same_run;
 use yew::prelude::*;
 
-use crate::course::LoadedLab;
+use crate::base::course::LoadedLab;
 use crate::lab::mine::recall;
-use crate::progress::{Ask, Progress, ProgressAction, today};
+use crate::reader::progress::{Ask, Progress, ProgressAction, today};
 
 pub fn differs(known: &LoadedLab, step: usize, made: &Document) -> bool {
     !is_same_run(&made.scenario, known.lab.scenario_of(step))

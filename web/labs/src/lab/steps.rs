@@ -4,11 +4,11 @@ use lightcone_web::routes::lab::place::Place;
 use lightcone_web::state::lecture::Order;
 use yew::prelude::*;
 
-use crate::course::LoadedLab;
+use crate::base::course::LoadedLab;
 use crate::lab::lead::Lead;
 use crate::lab::prediction::on_single_click;
-use crate::progress::{Ask, Done};
-use crate::standing;
+use crate::reader::progress::{Ask, Done};
+use crate::reader::standing;
 
 pub fn steps(lead: &Lead, done: &Done, obey: &Callback<Order>) -> Html {
     let Lead { known, build_up, visit, .. } = lead;

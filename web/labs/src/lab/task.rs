@@ -5,9 +5,9 @@ use lightcone_web::base::hooks::reveal::use_reveal;
 use lightcone_web::base::icons::{Sign, icon};
 use yew::prelude::*;
 
-use crate::lab::prose::{explained, marked};
 use crate::lab::tools::Tools;
 use crate::lab::verdict::Verdict;
+use crate::step::prose::{explained, marked};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {

@@ -3,7 +3,7 @@
 use lightcone_labs::{Lab, Tool};
 use yew::prelude::*;
 
-use crate::lab::prose::marked;
+use crate::step::prose::marked;
 
 /// The value of the page's `data-tools`. Without one, all buttons are shown.
 pub fn names(lab: &Lab, step: usize) -> Option<String> {

@@ -8,8 +8,7 @@ use lightcone_sim::recorded;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_web::state::code;
 
-use crate::course::{self, LoadedLab};
-use crate::source::describe_refusal;
+use crate::base::course::{self, LoadedLab, describe_refusal};
 
 /// Fetches all items, and returns their beats between a title and an end. An item that fails becomes a slide that says why.
 pub async fn load(lecture: &Lecture) -> Vec<Beat> {

@@ -20,8 +20,8 @@ use lightcone_web::routes::bar::site_bar;
 use lightcone_web::sandbox::top::share::mine::{self, MINE};
 use yew::prelude::*;
 
-use crate::source::Refused;
-use crate::way;
+use crate::base::course::Refused;
+use crate::reader::way;
 
 const LIST: &str = "lectures";
 

@@ -203,7 +203,7 @@ fn add_lab(edit: &Callback<Edit>) -> Html {
         .unzip();
     let edit = edit.clone();
     let onpick = Callback::from(move |id: String| {
-        if let Some(lab) = crate::course::summary_of(&id) {
+        if let Some(lab) = crate::base::course::summary_of(&id) {
             edit.emit(Edit::Append(Item::lab(lab)));
         }
     });

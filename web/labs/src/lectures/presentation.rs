@@ -14,9 +14,9 @@ use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 use super::{Spot, deck, go, href, parse, spot_text};
-use crate::lab::keys::use_keys;
-use crate::lab::sandbox::{mounted, use_player};
 use crate::slide::{self, Slide, place_in_item, use_presenter_window};
+use crate::step::keys::use_keys;
+use crate::step::sandbox::{mounted, use_player};
 
 /// The session storage key of the presenter window's number, which keeps that window connected after a reload.
 const NOTES: &str = "lightcone.lecture.notes";

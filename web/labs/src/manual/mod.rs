@@ -18,7 +18,7 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use self::markdown::{Renderer, moved_to, page_name};
-use crate::appearance::use_preferences;
+use crate::base::appearance::use_preferences;
 
 lazy::chunk! {
     static MANUAL: manual(String) = |route| {

@@ -12,13 +12,13 @@ use yew::prelude::*;
 
 use super::fit::use_fit;
 use super::{SlideProps, framed, use_detour};
-use crate::course::LoadedLab;
-use crate::lab::charts::Charts;
-use crate::lab::charts::TEXT_PX;
-use crate::lab::controls::use_controls;
-use crate::lab::page::tables;
-use crate::lab::prose::{marked, unlinked};
-use crate::lab::sandbox::use_playhead;
+use crate::base::course::LoadedLab;
+use crate::step::charts::Charts;
+use crate::step::charts::TEXT_PX;
+use crate::step::controls::use_controls;
+use crate::step::prose::{marked, unlinked};
+use crate::step::sandbox::use_playhead;
+use crate::step::table::tables;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {

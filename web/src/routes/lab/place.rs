@@ -1,7 +1,10 @@
 //! The reader's position in the URL: `#raft/election/3` is the third step of a lab.
 
 use gloo::utils::{document, window};
+use lightcone_formats::link::Document;
 use wasm_bindgen::JsValue;
+
+use crate::state::link;
 
 /// The id of a lab that was opened from a file.
 pub const OPENED: &str = "opened";
@@ -56,6 +59,11 @@ impl Place {
             Place::Lab { id, step: 0 } => format!("#{id}"),
             Place::Lab { id, step } => format!("#{id}/{}", step + 1),
         }
+    }
+
+    /// The fragment that opens this place with `run` in its sandbox.
+    pub fn with_run(&self, run: &Document) -> String {
+        format!("{}?{}", self.fragment(), link::fragment(run))
     }
 
     pub fn current() -> Place {

@@ -8,8 +8,8 @@ use lightcone_web::state::texts;
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 
-use crate::progress::Progress;
-use crate::storage::{Draft, WRITTEN, stored};
+use crate::reader::progress::Progress;
+use crate::reader::storage::{Draft, WRITTEN, stored};
 
 const VERSION: u32 = 2;
 

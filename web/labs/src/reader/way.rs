@@ -3,9 +3,9 @@
 use lightcone_labs::{CHAPTERS, SHORT_COURSE, Summary, course};
 use lightcone_web::routes::lab::place::Place;
 
-use crate::course::summary_of;
-use crate::home::short;
-use crate::progress::{Done, Progress};
+use crate::base::course::summary_of;
+use crate::reader::progress::{Done, Progress};
+use crate::reader::short;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Course {

@@ -1,6 +1,7 @@
 //! Saves all of the reader's work in one [`file`], and [`merge`]s such a file or a hand-in back in.
 
 mod file;
+mod hand_in;
 mod merge;
 
 use std::rc::Rc;
@@ -16,9 +17,9 @@ use web_sys::{File, HtmlInputElement};
 use yew::prelude::*;
 
 pub use self::file::{Backup, version};
-use crate::class::READ_HAND_IN;
-use crate::progress::{Progress, ProgressAction};
-use crate::storage::{self, Draft};
+use self::hand_in::READ_HAND_IN;
+use crate::reader::progress::{Progress, ProgressAction};
+use crate::reader::storage::{self, Draft};
 
 const NAME: &str = "lightcone-progress.json";
 /// More than a browser's storage holds.

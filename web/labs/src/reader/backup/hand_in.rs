@@ -5,14 +5,14 @@ use std::collections::BTreeSet;
 use lightcone_class::{Assignment, HandIn, Mark, Subject};
 use lightcone_web::base::lazy::{self, Fetching, NotFetched};
 
-use super::homework::load;
-use crate::backup::Backup;
-use crate::course::summary_of;
-use crate::progress::{Progress, today};
+use crate::base::course::summary_of;
+use crate::base::grader::load;
+use crate::reader::backup::Backup;
+use crate::reader::progress::{Progress, today};
 
 lazy::chunk! {
     /// Takes the hand-in, and the reader's present progress.
-    pub(crate) static READ_HAND_IN: hand_in((HandIn, Progress)) -> Fetching<Backup> =
+    pub(super) static READ_HAND_IN: hand_in((HandIn, Progress)) -> Fetching<Backup> =
         |(work, present)| Box::pin(read(work.clone(), present.clone()));
 }
 

@@ -6,7 +6,7 @@ use lightcone_web::routes::lab::place::Place;
 use lightcone_web::state::keep;
 use yew::prelude::*;
 
-use crate::home::short;
+use crate::reader::short;
 use crate::{class, lectures};
 
 /// The session storage key of the origin page's URL fragment.

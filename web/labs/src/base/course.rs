@@ -4,14 +4,12 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use lightcone_labs::{Lab, Summary, course, read};
+use lightcone_labs::{BadLab, Lab, Summary, course, read};
 use lightcone_web::base::fetch::lab_text;
 use lightcone_web::routes::lab::place::Place;
 use lightcone_web::state::code;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
-
-use crate::source::Refused;
 
 #[derive(Clone, Debug)]
 pub struct LoadedLab {
@@ -104,4 +102,19 @@ pub async fn fetch(id: &Rc<str>) -> Result<LoadedLab, Refused> {
 pub async fn lab(name: &str, text: &str) -> Result<Lab, Refused> {
     code::fetch(text).await.map_err(|why| Refused::Missing(why.to_string()))?;
     read(name, text, &code::loaded()).map_err(Refused::Bad)
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Refused {
+    Bad(BadLab),
+    /// The lab could not be fetched or read.
+    Missing(String),
+}
+
+/// The title (file and line, or "No lab") and the reason of a refusal.
+pub fn describe_refusal(refused: &Refused) -> (String, String) {
+    match refused {
+        Refused::Bad(bad) => (format!("{}, line {}", bad.file, bad.line), bad.text.clone()),
+        Refused::Missing(why) => ("No lab".to_owned(), why.clone()),
+    }
 }

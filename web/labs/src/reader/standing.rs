@@ -5,10 +5,10 @@ use lightcone_web::base::icons::{Sign, icon};
 use lightcone_web::routes::lab::place::Place;
 use yew::prelude::*;
 
-use crate::course::summary_of;
-use crate::end::Review;
-use crate::progress::{Done, Progress};
-use crate::way::is_through;
+use crate::base::course::summary_of;
+use crate::reader::progress::{Done, Progress};
+use crate::reader::review::Review;
+use crate::reader::way::is_through;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Standing {

@@ -11,7 +11,7 @@ use lightcone_web::base::lazy::Lazy;
 use lightcone_web::render::chart::{CHART, LiveChartProps, Playhead};
 use yew::prelude::*;
 
-use crate::lab::controls::Controls;
+use crate::step::controls::Controls;
 
 /// The font size of charts in px: (for a reader, when presenting).
 pub const TEXT_PX: (f64, f64) = (13.0, 18.0);

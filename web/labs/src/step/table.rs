@@ -11,7 +11,7 @@ use lightcone_web::render::chart::PlotView;
 use lightcone_web::state::code;
 use yew::prelude::*;
 
-use crate::course::LoadedLab;
+use crate::base::course::LoadedLab;
 
 /// The cell results computed so far, row by row.
 type Answers = Vec<Result<String, String>>;
@@ -118,4 +118,10 @@ fn cell(
             <button type="button" class="cell" aria-label={format!("{name}: {text}")} {title} {onclick}>{ text }</button>
         </td>
     }
+}
+
+pub fn tables(known: &LoadedLab, step: usize, onrun: &Callback<Scenario>, text_px: f64) -> Html {
+    let count = known.lab.steps.get(step).map_or(0, |step| step.tables.len());
+    let one = |place: usize| html! { <Table key={format!("{step} {place}")} known={known.clone()} {step} {place} {text_px} onrun={onrun.clone()} /> };
+    (0..count).map(one).collect()
 }

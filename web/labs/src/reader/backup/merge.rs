@@ -7,9 +7,9 @@ use lightcone_web::sandbox::top::share::mine;
 use lightcone_web::state::texts;
 
 use super::Backup;
-use crate::progress::Progress;
-use crate::standing::counted;
-use crate::storage::{Draft, WRITTEN, store, stored};
+use crate::reader::progress::Progress;
+use crate::reader::standing::counted;
+use crate::reader::storage::{Draft, WRITTEN, store, stored};
 
 #[derive(Default)]
 struct Merge {

@@ -14,7 +14,7 @@ use lightcone_web::state::code;
 use lightcone_web::state::offer::Offer;
 use yew::prelude::*;
 
-use crate::appearance::use_preferences;
+use crate::base::appearance::use_preferences;
 use crate::class;
 
 fn offer() -> Offer {

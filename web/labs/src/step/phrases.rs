@@ -16,8 +16,8 @@ use lightcone_web::state::pointer;
 use lightcone_web::state::run::Run;
 use yew::prelude::*;
 
-use crate::course::LoadedLab;
-use crate::lab::sandbox::use_scene_state;
+use crate::base::course::LoadedLab;
+use crate::step::sandbox::use_scene_state;
 
 /// The phrases of a step, identified by their index in `all`.
 #[derive(Clone, PartialEq)]

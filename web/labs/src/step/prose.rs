@@ -9,7 +9,7 @@ use lightcone_web::base::icons::{Sign, icon};
 use lightcone_web::routes::lab::place::Place;
 use yew::prelude::*;
 
-use crate::lab::phrases::Phrase;
+use crate::step::phrases::Phrase;
 
 /// The target of a link into the run.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -18,8 +18,8 @@ use lightcone_web::state::run::Run;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use crate::course::LoadedLab;
-use crate::lab::sandbox::use_scene_state;
+use crate::base::course::LoadedLab;
+use crate::step::sandbox::use_scene_state;
 
 /// The debounce delay of a slider in ms, which keeps dragging smooth.
 const REST: u32 = 100;

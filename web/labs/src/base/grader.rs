@@ -1,0 +1,25 @@
+//! Fetches the labs and the code that an assignment's grader needs.
+
+use std::collections::BTreeMap;
+
+use lightcone_class::{Grader, Homework};
+use lightcone_web::state::code;
+
+use crate::base::course::{self, describe_refusal};
+
+pub async fn load(text: &str, seed: u64) -> Result<Grader, String> {
+    let homework = Homework::read(text).map_err(|bad| bad.to_string())?;
+    let mut labs = BTreeMap::new();
+    for id in homework.assignment.labs() {
+        let known = course::fetch(&id.into()).await.map_err(|why| {
+            format!("The lab {id} could not be loaded: {}. Reload to try again.", describe_refusal(&why).1)
+        })?;
+        labs.insert(id.to_owned(), known.lab);
+    }
+    if homework.has_programs() {
+        code::programs()
+            .await
+            .map_err(|_| "The code that runs programs could not be loaded. Reload to try again.")?;
+    }
+    Grader::for_homework(homework, labs, &code::loaded()).map(|grader| grader.with_seed(seed))
+}

@@ -1,0 +1,9 @@
+//! The parts of a step that a lab, a slide and a review all show.
+
+pub mod charts;
+pub mod controls;
+pub mod keys;
+pub mod phrases;
+pub mod prose;
+pub mod sandbox;
+pub mod table;
