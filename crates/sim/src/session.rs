@@ -140,6 +140,11 @@ pub trait Session {
         &[]
     }
 
+    /// False for a sketch whose text gives only the order of its events.
+    fn has_own_times(&self) -> bool {
+        true
+    }
+
     /// The frames, spans and clocks of a sketch. Of two frames with equal times, the first is the outer one.
     fn annotations(&self) -> &[Annotation] {
         &[]

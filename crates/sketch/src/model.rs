@@ -171,6 +171,8 @@ pub struct Sketch {
     /// Lines that were skipped, or that may not mean what their author thinks.
     pub warnings: Vec<Remark>,
     pub(crate) annotations: Vec<Annotation>,
+    /// Whether the text gives any time, as in `A@3`.
+    pub(crate) has_times: bool,
     end: Time,
 }
 

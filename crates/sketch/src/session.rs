@@ -291,6 +291,10 @@ impl Session for Playback {
         &self.cut_lines
     }
 
+    fn has_own_times(&self) -> bool {
+        self.sketch.has_times
+    }
+
     fn annotations(&self) -> &[Annotation] {
         &self.sketch.annotations
     }

@@ -38,7 +38,7 @@ fn a_quorum_has_a_tally_before_any_answer() {
 #[test]
 fn a_reached_quorum_explains_no_later_stall() {
     let (headings, tallies) = told("await quorum(servers, 'Who'); await rpc('C', 'Who');");
-    assert_eq!(headings, ["ask has to wait: A cannot reach C"]);
+    assert_eq!(headings, ["the call “ask” has to wait: A cannot reach C"]);
     assert_eq!(tallies, []);
 }
 

@@ -188,6 +188,12 @@ impl Phrase {
         let verb = Some(self.verb.as_str()).filter(|_| !self.is_singular)?;
         let adds_es = ["sses", "shes", "ches", "xes", "oes"].iter().any(|end| verb.ends_with(end));
         let plural = match verb {
+            // In `is a candidate`, the noun would have to change too.
+            "is" | "was" | "becomes" | "stays"
+                if matches!(self.object.split(' ').next(), Some("a" | "an")) =>
+            {
+                return None;
+            }
             "is" => "are",
             "was" => "were",
             "has" => "have",

@@ -5,6 +5,7 @@
 
 use std::collections::BTreeSet;
 
+use super::cut::leadership;
 use super::{Kind, Outcome, Story};
 use crate::fact::Phrase;
 use crate::ids::{EventId, OpId};
@@ -17,6 +18,9 @@ const MOST_OUTCOMES: usize = 2_000;
 
 /// An outcome stands against an unrelated one only if at most so many common ones lie between them.
 const MOST_BETWEEN: usize = 2;
+
+/// A takeover is a run's ending only if it is among the first so many outcomes that differ.
+const MOST_TO_TAKEOVER: usize = 8;
 
 /// An outcome with its words.
 #[derive(Clone)]
@@ -62,6 +66,13 @@ impl Deed {
 
     pub fn is_answer(&self) -> bool {
         matches!(self.kind, Kind::Answer(_))
+    }
+
+    fn is_takeover(&self, session: &dyn Session) -> bool {
+        let trace = session.trace();
+        let record = trace.lane(self.event.node).zip(trace.event(self.event));
+        !self.is_stall()
+            && record.and_then(|(lane, event)| leadership(lane, self.event, event)) == Some(Kind::Leads)
     }
 
     fn topic(&self) -> Option<u64> {
@@ -159,8 +170,27 @@ impl Contrast {
         if is_last && violation.is_none() && first.at.at + lag > until {
             return Contrast { difference: slight(&common), until: first.at.at.since(Ns(1)), violation };
         }
-        Contrast { difference: first_difference(run, &own, &common), until, violation }
+
+        let is_contested = own[1 - run].iter().any(|it| it.is_rival(first));
+        let difference = match [run, 1 - run].map(|run| takeover(sessions[run], &own[run])) {
+            [Some(one), Some(other)] if !is_contested => {
+                Difference::Both(if run == 0 { [one, other] } else { [other, one] })
+            }
+            [Some(deed), None] if own[1 - run].is_empty() => {
+                own[run] = vec![deed];
+                first_difference(run, &own, &common)
+            }
+            _ => first_difference(run, &own, &common),
+        };
+        Contrast { difference, until, violation }
     }
+}
+
+/// The outcome with which a server takes the lead. It says more than the suspicions before it, but less than a call's
+/// result or a violation.
+fn takeover(session: &dyn Session, own: &[Deed]) -> Option<Deed> {
+    let early = own.iter().take_while(|it| it.call.is_none() && !matches!(it.kind, Kind::Violation(_)));
+    early.take(MOST_TO_TAKEOVER).find(|it| it.is_takeover(session)).cloned()
 }
 
 /// Removes the outcomes that both runs have, and returns them in the first run's order.

@@ -492,7 +492,7 @@ pub(super) fn change_at(lane: &Lane, event: u32) -> Option<(Status, Status)> {
 }
 
 /// A server that coordinates a client's request has won nothing, and one that is done with it has lost nothing.
-fn leadership(lane: &Lane, id: EventId, event: &EventRecord) -> Option<Kind> {
+pub(super) fn leadership(lane: &Lane, id: EventId, event: &EventRecord) -> Option<Kind> {
     let (before, after) = change_at(lane, id.index).filter(|_| !id.node.is_client())?;
     let is_asked = matches!(event.cause, Cause::Message(request) if request.node.is_client());
     match [before, after].map(|status| status.weight == Weight::Thick) {

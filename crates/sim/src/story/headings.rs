@@ -94,7 +94,7 @@ impl Story {
                 let reason =
                     setback.and_then(declared).map(|it| it.title()).or_else(|| self.cause(session, outcome));
                 let phrase = match call {
-                    Some(call) => Phrase::new(session.op(call)?.0, "has", "to wait"),
+                    Some(call) => Phrase::new(call_as_subject(session.op(call)?.0), "has", "to wait"),
                     None => Phrase::new(node, "stays", role()?),
                 };
                 phrase.because(reason.unwrap_or_default())
@@ -197,6 +197,11 @@ impl<'a> Episode<'a> {
         }
         (phrase, moment)
     }
+}
+
+/// A request of one word, such as `run`, would read as a word of the sentence.
+fn call_as_subject(request: String) -> String {
+    if request.contains(' ') { request } else { format!("the call “{request}”") }
 }
 
 /// `B, C and D vote yes`, or else `B drops its copy, and so does C`. A detail that suits only one node is left out.

@@ -220,6 +220,11 @@ impl<'a> Episode<'a> {
         self.outcomes.iter().filter_map(Outcome::call)
     }
 
+    /// The call whose answer is all that the heading says.
+    pub fn bare_answer(self) -> Option<OpId> {
+        if let Kind::Answer(call) = self.lead().kind { Some(call) } else { None }
+    }
+
     /// The episode reduced to its last outcome, if that is a stall.
     pub(crate) fn closing_stall(self) -> Option<Episode<'a>> {
         let last = self.outcomes.last().filter(|it| matches!(it.kind, Kind::Stall { .. }))?;

@@ -86,8 +86,8 @@ pub fn outcome_caption(session: &dyn Session, heading: &Heading, at: Key, event:
     let at = moment(session.trace(), at.at);
     let outcome = with_full_stop(&heading.to_string());
     match event.and_then(|id| session.explain(id)).unwrap_or_default().notes.first() {
-        // Do not print the same words twice.
-        Some(note) if note.contains(&heading.title) && note.contains(&heading.detail) => {
+        // Do not print the same words twice. The heading's detail stands in its column anyway.
+        Some(note) if note.contains(&heading.title) => {
             format!("{at}: {note}")
         }
         Some(note) => format!("{at}: {outcome} {note}"),

@@ -402,7 +402,9 @@ impl<'a> Reader<'a> {
     }
 
     fn time(&mut self) -> Parsed<Option<Time>> {
-        if self.eat("@") { self.number().map(Some) } else { Ok(None) }
+        let is_given = self.eat("@");
+        self.sketch.has_times |= is_given;
+        is_given.then(|| self.number()).transpose()
     }
 
     /// Parses `..5` as `Some(Some(5))`, and an open-ended `..` as `Some(None)`.

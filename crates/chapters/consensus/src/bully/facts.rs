@@ -96,11 +96,9 @@ impl Fact<Bully> for CallerFact<'_> {
                 to.line("lead").decision(|| {
                     let up = servers(disk.up.iter());
                     if halts {
-                        format!("{me} becomes the coordinator: it has halted {up}.")
+                        format!("{me} becomes coordinator: it has halted {up}.")
                     } else {
-                        format!(
-                            "{me} becomes the coordinator. It has heard from {up}, and has halted nobody."
-                        )
+                        format!("{me} becomes coordinator. It has heard from {up}, and has halted nobody.")
                     }
                 });
                 to.after_effects(1).outcome(Rank::Turn, ("coordinator", me), || {

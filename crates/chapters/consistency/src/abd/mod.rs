@@ -210,7 +210,10 @@ impl Protocol for Abd {
         if let Some(State::Server(running)) = state
             && let Some(one) = running.values().last()
         {
-            pictures.push(Picture::set("answered", one.answered.iter().map(Item::new)));
+            // The set starts afresh with the second phase, whose answer is "kept".
+            let answer = if matches!(one.phase, Phase::Query(_)) { "" } else { "kept" };
+            let answered = one.answered.iter().map(|node| Item::new(node).version(answer));
+            pictures.push(Picture::set("answered", answered));
         }
         pictures
     }

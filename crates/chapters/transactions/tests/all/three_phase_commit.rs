@@ -120,7 +120,7 @@ fn the_story_tells_how_the_others_terminate() {
         story.headings(),
         [
             "B, C and D vote yes on A1 and are uncertain",
-            "run has to wait: A is down",
+            "the call “run” has to wait: A is down",
             "B takes over A1: A seems down",
             "B aborts A1: all reports are uncertain; then C and D abort A1"
         ]

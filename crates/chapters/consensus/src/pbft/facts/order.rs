@@ -96,7 +96,7 @@ impl ReplicaFact for OrderFact<'_> {
                 if n > disk.executed.last_index() {
                     to.outcome(Rank::Step, ("pre-prepared", proposal.view, n), || {
                         Phrase::new(me, "accepts", named::command(&proposal.command))
-                            .because(format!("as number {n}"))
+                            .continued(format!("as number {n}"))
                     });
                 }
             }
