@@ -37,6 +37,14 @@ pub struct Scene {
 pub(crate) const TAIL: &str = "tail";
 
 impl Scene {
+    /// Sentences for the author about the texts and state pictures that have no room.
+    pub fn remarks(&self) -> Vec<String> {
+        let own = shapes(self).filter(|shape| shape.is_for_author());
+        let mut remarks: Vec<String> = own.filter_map(|shape| shape.title.clone()).collect();
+        remarks.dedup();
+        remarks
+    }
+
     pub fn names(&self) -> &[Layer] {
         &self.heads[..self.heads.len() - usize::from(self.tail().is_some())]
     }
@@ -85,7 +93,15 @@ pub struct Shape {
     pub title: Option<String>,
 }
 
+/// The class of the shapes that only the maker of a picture needs. Files, embeds and Present leave them out.
+pub(crate) const FOR_AUTHOR: &str = "for-author ";
+
 impl Shape {
+    /// Whether only the maker of the picture needs the shape. Such a shape's title is a [remark](Scene::remarks).
+    pub fn is_for_author(&self) -> bool {
+        self.class.starts_with(FOR_AUTHOR)
+    }
+
     /// The value of the `class` attribute: the semantic classes, plus the class of the epoch's hue.
     pub fn classes(&self) -> String {
         match self.epoch {

@@ -1,5 +1,7 @@
 //! Measures, wraps and shortens text in the [typeface](crate::typeface).
 
+use std::borrow::Cow;
+
 use lightcone_sim::time::Ns;
 
 /// The widths of the printable ASCII characters, in thousandths of an em. Each is the larger of the
@@ -25,6 +27,16 @@ pub(crate) const BOLD: f64 = 1.06;
 /// The width of a line of bold text at a font size, in px.
 pub fn bold_width(text: &str, size: f64) -> f64 {
     width(text, size * BOLD)
+}
+
+/// Wraps a line whose first letter is Arabic or Hebrew in the marks that make it run from the right.
+pub fn with_direction(line: &str) -> Cow<'_, str> {
+    match line.chars().find(|c| c.is_alphabetic()) {
+        Some('\u{590}'..='\u{8ff}' | '\u{fb1d}'..='\u{fdff}' | '\u{fe70}'..='\u{fefc}') => {
+            format!("\u{202b}{line}\u{202c}").into()
+        }
+        _ => line.into(),
+    }
 }
 
 fn char_width(c: char) -> u16 {

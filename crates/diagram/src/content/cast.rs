@@ -80,6 +80,15 @@ impl Thread {
         thread
     }
 
+    /// If `outcome` is a timeout, adds the requests that were sent when its timer was set.
+    pub fn add_unanswered(&mut self, session: &dyn Session, outcome: EventId) {
+        let trace = session.trace();
+        let is_timeout = trace.event(outcome).is_some_and(|event| event.kind == EventKind::Timer);
+        let Some(asked) = trace.cause(outcome).filter(|_| is_timeout) else { return };
+        let requests = sent(trace, asked).take(MESSAGES);
+        self.strong.extend(requests.filter(|&id| session.message(id).is_some_and(|it| !it.routine)));
+    }
+
     /// Of a phase in which all tell all, keeps strong only the messages to the heading's node. Rivals who ask for
     /// votes each time out on their own, and make no such phase.
     fn thin_meshes(&mut self, session: &dyn Session, node: NodeId) {
@@ -129,6 +138,14 @@ impl Cast {
             cast.strong.extend(sent(trace, id).take(MESSAGES).filter(is_unfolded));
         }
         cast
+    }
+
+    /// Adds an author's subjects. A partition has an event on every lane, and is kept once as a fault.
+    pub fn keep(&mut self, trace: &Trace, events: impl Iterator<Item = EventId>) {
+        let has_dot = |&id: &EventId| {
+            trace.event(id).is_some_and(|it| !matches!(it.kind, EventKind::Cut | EventKind::Heal))
+        };
+        events.filter(has_dot).for_each(|id| self.add(trace, id, Reason::Kept));
     }
 
     /// Adds the marks of an episode, which may end in another column.

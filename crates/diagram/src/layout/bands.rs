@@ -1,4 +1,4 @@
-//! Places the bands for script entries. A partition is a wall between tinted sides, a single cut is a small band at the
+//! Places the bands for script entries. A partition is a wall between its sides, a single cut is a small band at the
 //! receiver, and a load change is a band beside the clients.
 
 use lightcone_sim::ids::{EntryId, NodeId};
@@ -31,7 +31,7 @@ pub(crate) struct Band {
     pub is_partition: bool,
     pub is_load: bool,
     pub strips: Vec<Strip>,
-    /// The tinted areas of a partition's sides, as (hue, extent).
+    /// The tinted areas of a partition's sides, as (hue, extent). Empty if walls part them.
     pub islands: Vec<(usize, Strip)>,
     pub gates: Vec<Gate>,
     /// Whether the band begins and ends at the first position of an instant. A story stretches the present instant.
@@ -149,7 +149,7 @@ fn hues(trace: &Trace, groups: &[Vec<NodeId>], healed: Instant, view: &View) -> 
 /// Adjacent lanes on one side of a partition, as (side, first index, last index) among the shown lanes.
 type Run = (usize, usize, usize);
 
-/// Returns a partition's walls and the tinted area of each side.
+/// Returns a partition's walls, or else a strip and the tinted area of each side.
 ///
 /// If a side is not contiguous, or a message delivered within `span` would cross a wall, a single strip before the
 /// first lane replaces the walls. `span` is set only with a focus. Without a focus, the walls stay in place during
@@ -186,10 +186,11 @@ fn parted(
         near: border(place) - half,
         far: border(place) + half,
     };
-    let strips = match walls(trace, lanes, &runs, span) {
-        Some(walls) => walls.into_iter().map(wall).collect(),
-        None => vec![Strip { lanes: (lane(0), lane(0)), near: lanes.from, far: lanes.from + half * 1.8 }],
-    };
+    if let Some(walls) = walls(trace, lanes, &runs, span) {
+        return (walls.into_iter().map(wall).collect(), Vec::new());
+    }
+
+    let strips = vec![Strip { lanes: (lane(0), lane(0)), near: lanes.from, far: lanes.from + half * 1.8 }];
     let island = |&(side, first, last): &Run| {
         (side, Strip { lanes: (lane(first), lane(last)), near: border(first), far: border(last + 1) })
     };

@@ -33,9 +33,9 @@ pub(crate) fn clear_edge(layout: &Layout, x: f64) -> f64 {
     cut.unwrap_or(x).max(0.0)
 }
 
-/// The label of an axis break.
+/// The label of an axis break. Its verb tells it from the times beside it.
 pub(crate) fn left_out(gap: &Break) -> String {
-    format!("⋯ {} ⋯", idle(gap.span))
+    format!("skips {}", idle(gap.span))
 }
 
 /// The axis labels of the logical scale, at every fifth column.

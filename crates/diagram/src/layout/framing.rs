@@ -30,6 +30,9 @@ type Positions = (Axis, Vec<Vec<f64>>);
 /// The smallest scale factor at which marks are still distinct.
 const TIGHTEST: f64 = 0.3;
 
+/// The least and the most room before and after a focus, in em.
+const MARGIN: (f64, f64) = (2.2, 4.0);
+
 /// If the focus window has more dimmed messages than this, none of them is drawn.
 const MOST_DIM: usize = 240;
 
@@ -94,14 +97,17 @@ impl Layout {
     fn fitted(session: &dyn Session, plain: &Layout, marks: &InFocus, claims: &[Slot]) -> Layout {
         let (trace, view) = (session.trace(), &plain.view);
         let framing = Framing::new(session, plain, marks, claims);
-        let (room, margin) =
-            (plain.room(), view.text_px * if view.flow == Flow::TopToBottom { 2.2 } else { 4.0 });
-        let factor = framing.factor(room, margin.min(room / 4.0));
+        let room = plain.room();
+        let widest = if view.flow == Flow::TopToBottom { MARGIN.0 } else { MARGIN.1 };
+        let margin = (room / 12.0).clamp(MARGIN.0 * view.text_px, widest * view.text_px).min(room / 4.0);
+        let factor = framing.factor(room, margin);
         let (placed, (first, last)) = framing.place(factor);
-        // Put more of the spare room before the focus than after it.
-        let long = room.max(last - first + 2.0 * margin.min(room / 4.0) - 0.5);
+
+        // Most of the spare room goes before the focus. A hidden future needs none.
+        let long = room.max(last - first + 2.0 * margin - 0.5);
         let spare = long - (last - first);
-        let from = (first - (spare / 2.0).max(spare * 0.6 - margin * 0.2)).max(0.0).round();
+        let before = if view.hide_future { spare - margin } else { spare * 0.6 - margin * 0.2 };
+        let from = (first - before.max(spare / 2.0)).max(0.0).round();
         let window = (from, from + long);
         let mut folds = Folds::clone(&plain.folds);
         framing.leave_out(&placed.0, &mut folds);
@@ -119,6 +125,18 @@ impl Layout {
     /// `Layout::framed`. Exceeds the viewport if the focus does not fit.
     pub fn window(&self) -> Option<(f64, f64)> {
         self.event_layout.window
+    }
+
+    /// Whether the lanes have their clocks' ticks. A scene needs them only to measure time, or to compare clocks.
+    pub(crate) fn has_ticks(&self, trace: &Trace) -> bool {
+        let mut segments = trace.lanes().flat_map(|(_, lane)| lane.clock.segments());
+        match self.view.focus {
+            _ if self.told.is_some() => false,
+            Some(_) => {
+                self.view.scale == TimeScale::True || segments.any(|it| it.pace() != 1.0 || it.offset != 0)
+            }
+            None => true,
+        }
     }
 
     /// The room for the body along the time axis.

@@ -415,7 +415,7 @@ impl Layout {
 
 /// The maximum stretch factor. Beyond it, related marks are too far apart to see together.
 const STRETCH: f64 = 3.0;
-/// The minimum stretch factor, used to squeeze a sketch into the viewport.
+/// The stretch factor down to which a sketch is squeezed into the viewport. Below it, its texts claim less room too.
 const SQUEEZE: f64 = 0.3;
 
 /// Clamps the view's sizes and the zoom to valid ranges for a run of length `reached`.
@@ -423,7 +423,7 @@ pub(crate) fn sane(view: &View, space: Space, reached: Ns) -> (View, Space) {
     let mut view = view.clone();
     view.text_px = if view.text_px.is_finite() { view.text_px.clamp(MIN_TEXT_PX, 48.0) } else { MIN_TEXT_PX };
     view.lane_gap_px = if view.lane_gap_px.is_finite() { view.lane_gap_px.clamp(16.0, 400.0) } else { 56.0 };
-    view.stretch = if view.stretch.is_finite() { view.stretch.clamp(SQUEEZE, STRETCH) } else { 1.0 };
+    view.stretch = if view.stretch.is_finite() { view.stretch.clamp(SQUEEZE / 4.0, STRETCH) } else { 1.0 };
     let px_per_s = sane_zoom(space.px_per_s * view.stretch).min(longest(reached));
     (view, Space { px_per_s, ..space })
 }

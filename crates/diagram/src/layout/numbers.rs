@@ -140,7 +140,7 @@ fn middle(gap: &Break) -> f64 {
 fn break_room(gap: &Break, view: &View) -> f64 {
     let half = (gap.to - gap.from) / 2.0;
     match view.flow {
-        Flow::LeftToRight => half.max(view.text_px * 5.6),
+        Flow::LeftToRight => half.max(view.text_px * 5.8),
         Flow::TopToBottom => half.max(view.text_px * 1.4),
     }
 }
@@ -192,7 +192,8 @@ pub(crate) fn digits_of(step: f64) -> usize {
 }
 
 pub(crate) fn seconds_text(seconds: f64, digits: usize) -> String {
-    format!("{seconds:.digits$} s")
+    // Adding zero turns −0 into 0.
+    format!("{:.digits$} s", seconds + 0.0)
 }
 
 #[cfg(test)]

@@ -14,10 +14,10 @@ use crate::base::view::{Flow, Labels, TimeScale, View};
 use crate::content::fold::Folds;
 use crate::content::names::name_of;
 use crate::content::stamps;
-use crate::layout::bars;
 use crate::layout::gutter::APART;
 use crate::layout::lanes::Lanes;
 use crate::layout::slots::Slot;
+use crate::layout::{SQUEEZE, bars};
 
 /// The space around a text, both sides together, in em.
 const AROUND: f64 = 1.8;
@@ -203,7 +203,7 @@ pub(crate) fn claim(
         } else {
             text.to.1
         };
-        claims.push(Slot::claim(at, text.length(lanes, view)));
+        claims.push(Slot::claim(at, text.length(lanes, view) * (view.stretch / SQUEEZE).min(1.0)));
     }
     for annotation in session.annotations() {
         claims.extend(claim_of_frame(annotation, view, &claims));

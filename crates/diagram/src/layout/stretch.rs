@@ -1,15 +1,49 @@
 //! Fits a diagram to the viewport: chooses the zoom, and stretches a short run to give its labels more room.
 
+use lightcone_sim::order::Key;
+use lightcone_sim::recorded::STEP;
 use lightcone_sim::session::Session;
 
-use crate::base::view::{Flow, Space, View};
+use crate::base::view::{Flow, Frame, Space, TimeScale, View};
 use crate::layout::measures::{TAIL, natural_zoom};
 use crate::layout::{Layout, SQUEEZE, STRETCH, sane_zoom};
 
 /// A burst of fewer messages than this is readable without extra stretch.
 const BUSY: usize = 16;
 
+/// The least and the greatest length of a unit of time in a sketch that fills its room, in em.
+const SKETCH_UNIT: (f64, f64) = (1.4, 24.0);
+
 impl Layout {
+    /// Lays a horizontal sketch out over the whole length of `space`. Its texts claim ever less of the axis until it
+    /// fits. `None` for any other run, and if a text then has no place beside its mark.
+    pub fn filled_sketch(session: &dyn Session, view: &View, space: Space) -> Option<Layout> {
+        if !session.trace().is_sketch() || view.flow != Flow::LeftToRight || view.scale != TimeScale::True {
+            return None;
+        }
+        let lay = |share: f64, unit: f64| {
+            let stretch = SQUEEZE * share;
+            let px_per_s = unit * view.text_px / STEP.as_secs_f64() / stretch;
+            Layout::new(session, &View { stretch, ..view.clone() }, Space { px_per_s, ..space })
+        };
+        let fits = |it: Layout| {
+            it.length() + it.gutter + it.tail() <= space.along_px && it.across() <= space.across_px
+        };
+
+        let (mut low, mut high) = SKETCH_UNIT;
+        let share = [1.0, 0.8, 0.6, 0.45, 0.3].into_iter().find(|&share| fits(lay(share, low)))?;
+        for _ in 0..9 {
+            let middle = (low * high).sqrt();
+            if fits(lay(share, middle)) { low = middle } else { high = middle }
+        }
+
+        let layout = lay(share, low);
+        let pages = layout.pages(session, (0.0, layout.length()));
+        let has_leaders = pages.iter().flat_map(|page| &page.captions).any(|it| it.leader.is_some());
+        let end = Frame::at(Key::end_of(session.trace().reached()));
+        (!has_leaders && layout.unplaced(session, &end).is_empty()).then_some(layout)
+    }
+
     /// The default zoom in px per second, at which a typical message has a visible slope.
     pub fn natural_zoom(session: &dyn Session) -> f64 {
         sane_zoom(natural_zoom(session))

@@ -6,6 +6,7 @@ use lightcone_sim::session::Session;
 use lightcone_sim::trace::Instant;
 
 use crate::base::place::at;
+use crate::base::scene::Target;
 use crate::content::fold::Folds;
 use crate::layout::event_layout::EventLayout;
 use crate::layout::lanes::Lanes;
@@ -59,7 +60,7 @@ pub(crate) fn throughs(
                 known[sender].get((send.index as usize).wrapping_sub(1)).cloned().unwrap_or_default();
             let is_folded =
                 folds.summary(sender, message).is_some_and(|summary| summary.folded || summary.hidden);
-            if !is_hidden(id.node) && !is_folded {
+            if !is_hidden(id.node) && !is_folded && !folds.is_aside(Target::Message(message)) {
                 let others = passed.iter().filter(|source| source.node != id.node);
                 found.extend(
                     others.filter_map(|&from| through(session, (lanes, event_layout), (from, id), message)),

@@ -13,7 +13,7 @@ use crate::layout::event_layout::{Arrow, Chunk, EventLayout};
 use crate::layout::lanes::Lanes;
 use crate::layout::shaft::Shaft;
 use crate::shapes::fog::question_mark;
-use crate::shapes::moment::{IN_FOCUS, Moment};
+use crate::shapes::moment::{IN_FOCUS, IN_STORY, Moment};
 use crate::shapes::pen::{LOST, PAUSE, Pen};
 
 #[derive(Clone, Copy, Debug)]
@@ -25,11 +25,10 @@ pub(crate) struct Style<'a> {
 }
 
 impl Style<'_> {
-    /// The scale of the arrowhead, and the shaft's classes. An arrow in focus is heavier, more so with large text.
-    fn weight(self) -> (f64, String) {
-        let in_focus = self.more.ends_with(IN_FOCUS);
-        let large = if in_focus && self.unit > 1.3 { " large" } else { "" };
-        (self.unit * if in_focus { 1.25 } else { 1.0 }, format!("{}{large}", self.more))
+    /// The shaft's classes. The strong arrows of a scene or a story are heavier with large text.
+    fn weight(self) -> String {
+        let is_strong = matches!(self.more.trim_start_matches(" client"), IN_FOCUS | IN_STORY);
+        [self.more, if is_strong && self.unit > 1.3 { " large" } else { "" }].concat()
     }
 }
 
@@ -76,7 +75,8 @@ pub(crate) fn as_far_as_known(moment: &Moment<'_>, event_layout: &EventLayout, m
 /// Draws a complete arrow, including the mark of its fate.
 pub(crate) fn whole(pen: &mut Pen, moment: &Moment<'_>, lanes: &Lanes, arrow: &Arrow, style: Style<'_>) {
     let Some(shaft) = Shaft::of(arrow, lanes) else { return };
-    let (u, more) = style.weight();
+    let u = style.unit;
+    let more = style.weight();
     let key = arrow.id.to_string();
     let content = moment.session.message(arrow.id);
     let refusal = content.as_ref().map_or("", |content| refusal(moment, &content.label));
@@ -157,7 +157,7 @@ pub(crate) fn under_way(
     let client = if arrow.client { " client" } else { "" };
     let more = format!("{client}{}", moment.dim_arrow(arrow));
     let more = more.as_str();
-    let class = classes(arrow).replace(name_of_fate(arrow), "in-flight") + &Style { more, unit }.weight().1;
+    let class = classes(arrow).replace(name_of_fate(arrow), "in-flight") + &Style { more, unit }.weight();
     pen.line(&key, class, shaft.from, end).hue(arrow.epoch).target(Target::Message(arrow.id)).title(title(
         moment,
         arrow,

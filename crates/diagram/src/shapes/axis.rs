@@ -15,7 +15,7 @@ use crate::layout::measures::{CHUNK, LEAD};
 use crate::layout::numbers::Unit;
 use crate::layout::story::headings::row;
 use crate::shapes::moment::Moment;
-use crate::shapes::pen::{PathBuilder, Pen};
+use crate::shapes::pen::Pen;
 use crate::shapes::story;
 
 /// Draws a chunk's axis line and labels, up to the position `until`.
@@ -83,27 +83,9 @@ pub(crate) fn breaks(pen: &mut Pen, layout: &Layout, (chunk, until): (usize, f64
     let here = breaks[first..].iter().take_while(|gap| (gap.from + gap.to) / 2.0 < to && gap.to <= until);
     for gap in here {
         let middle = (gap.from + gap.to) / 2.0;
-        let edge_across = layout.axis_across();
-        let (top, bottom) = (layout.lanes.from.min(edge_across), layout.lanes.to.max(edge_across));
         let key = format!("{}", gap.from as i64);
         let span = idle(gap.span);
-        let title = format!("{span} left out: nothing is drawn in them");
-        let edge = |along: f64, mut way: PathBuilder, down: bool| {
-            let (from, to) = (top.min(bottom), top.max(bottom));
-            let steps = ((to - from) / 8.0).ceil() as usize;
-            for step in 0..=steps {
-                let step = if down { step } else { steps - step };
-                let across = (from + step as f64 * 8.0).min(to);
-                let place = at(along + if step % 2 == 0 { -2.0 } else { 2.0 }, across);
-                way = if way.is_empty() { way.to(place) } else { way.line(place) };
-            }
-            way
-        };
-        let strip = edge(middle + 3.0, edge(middle - 3.0, pen.way(), true), false).close();
-        pen.path(format!("{key}-strip"), "break", strip).title(title);
-        let (left, right) = (edge(middle - 3.0, pen.way(), true), edge(middle + 3.0, pen.way(), true));
-        pen.path(format!("{key}-left"), "break-edge", left);
-        pen.path(format!("{key}-right"), "break-edge", right);
+        break_marks(pen, layout, &key, middle, format!("{span} left out: nothing is drawn in them"));
         let text = layout.view.text_px;
         let words = match layout.view.flow {
             Flow::LeftToRight => PlacedText {
@@ -134,6 +116,22 @@ pub(crate) fn breaks(pen: &mut Pen, layout: &Layout, (chunk, until): (usize, f64
     }
 }
 
+/// Cuts the axis and each lane with two slanted strokes.
+fn break_marks(pen: &mut Pen, layout: &Layout, key: &str, along: f64, title: String) {
+    let unit = layout.view.text_px / 12.0;
+    let lanes = layout.lanes.shown().iter().filter_map(|&node| layout.lanes.across(node));
+    let mut gaps = pen.way();
+    let mut edges = pen.way();
+    for across in lanes.chain([layout.axis_across()]) {
+        let [a, b, c, d] = [(-4.0, 5.0), (0.0, -5.0), (4.0, -5.0), (0.0, 5.0)]
+            .map(|(later, aside)| at(along + later * unit, across + aside * unit));
+        gaps = gaps.to(a).line(b).line(c).line(d).close();
+        edges = edges.to(a).line(b).to(c).line(d);
+    }
+    pen.path(format!("{key}-strip"), "break", gaps).title(title);
+    pen.path(format!("{key}-edges"), "break-edge", edges);
+}
+
 /// The vertices of the playhead's line, which is straight except on the logical scale.
 pub(crate) fn present(layout: &Layout, now: Key) -> Vec<Place> {
     let nodes = layout.nodes;
@@ -159,6 +157,17 @@ pub(crate) fn present(layout: &Layout, now: Key) -> Vec<Place> {
 /// Draws the translucent veil that fades the future.
 pub(crate) fn veil(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
     veil_behind(pen, layout, moment, &present(layout, moment.now));
+}
+
+/// Continues the lanes through a hidden future, so that they lead to their state and can be pointed at there.
+pub(crate) fn lanes_ahead(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
+    let Some((_, end)) = layout.window().filter(|_| moment.hides_future) else { return };
+    for &node in layout.lanes.shown() {
+        let now = layout.frontier(layout.nodes.index(node).unwrap_or(0), moment.now);
+        let across = layout.lanes.across(node).unwrap_or_default();
+        pen.line(format!("{node}-ahead"), "lane-ahead", at(now, across), at(end.max(now), across))
+            .target(Target::Lane(node));
+    }
 }
 
 /// Like `veil`, starting at the line through `places`.

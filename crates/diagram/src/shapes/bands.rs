@@ -1,4 +1,4 @@
-//! Draws partitions as hatched walls between tinted sides, and single cuts as small bands at the receiver.
+//! Draws partitions as hatched walls or tinted sides, and single cuts as small bands at the receiver.
 
 use lightcone_sim::time::Ns;
 

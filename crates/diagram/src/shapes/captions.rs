@@ -4,9 +4,10 @@ use crate::base::place::PlacedText;
 use crate::base::text::{shorten, wrap};
 use crate::layout::Layout;
 use crate::layout::placer::Caption;
+use crate::layout::placer::costs::FLAW;
 use crate::layout::texts::{About, Owner, Topic};
 use crate::shapes::arrows::refusal;
-use crate::shapes::moment::Moment;
+use crate::shapes::moment::{IN_STORY, Moment};
 use crate::shapes::pen::Pen;
 use crate::shapes::state::signs::{Signs, extent};
 
@@ -16,7 +17,7 @@ pub(crate) fn draw(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, caption:
     let whole = text.pending(moment.now.instant()).unwrap_or(&text.wordings[0]);
     let dim = match text.about {
         About::Event(lane, id) => moment.dim_event(lane, id),
-        About::Arrow(_) if moment.is_story() => " in-story",
+        About::Arrow(_) if moment.is_story() => IN_STORY,
         About::Arrow(place) => moment.dim_arrow(&layout.event_layout.arrows[place as usize]),
         About::Call { .. } | About::Other => "",
     };
@@ -63,11 +64,18 @@ fn reworded(caption: &Caption, pending: &str) -> Vec<PlacedText> {
     caption.lines.iter().zip(contents).map(|(line, content)| PlacedText { content, ..*line }).collect()
 }
 
-/// Fades the lanes behind an upright text. They would show between its words, and look like letters.
+/// Fades the lanes behind an upright text, and a scene's dim marks behind a sentence. They would show between its words.
 fn clear_lanes(pen: &mut Pen, layout: &Layout, caption: &Caption) {
     let (one, other) = caption.area.padded(1.0, 1.0).corners(pen.flow);
     let mut lanes = layout.lanes.shown().iter().filter_map(|&node| layout.lanes.across(node));
-    if caption.area.turn.1 == 0.0 && lanes.any(|lane| (one.across..other.across).contains(&lane)) {
+    let mut walls = layout.bands.iter().flat_map(|band| &band.strips);
+    let is_on_dim_marks = caption.text.topic == Topic::Sentence
+        && layout.view.focus.is_some()
+        && caption.cost < FLAW
+        && walls.all(|wall| wall.far < one.across || other.across < wall.near);
+    if caption.area.turn.1 == 0.0
+        && (is_on_dim_marks || lanes.any(|lane| (one.across..other.across).contains(&lane)))
+    {
         pen.rect(format!("{}~ground", caption.text.key), "text-ground", one, other, 3.0);
     }
 }

@@ -50,7 +50,7 @@ pub(crate) fn desc(moment: &Moment<'_>, layout: &Layout) -> String {
     }
     let titled = revealed(layout, moment.now).iter().filter(|column| column.event.is_some());
     sentences.extend(titled.map(|column| column.heading.to_string()));
-    sentences.extend(focus(moment).filter(|_| layout.told.is_none()));
+    sentences.extend(focus(moment).filter(|_| layout.told.is_none() || layout.is_board()));
     for band in layout.bands.iter().filter(|band| moment.shows(band.from)).take(8) {
         sentences.push(format!("{} from {}", capital(&band.name), band.from.0));
     }

@@ -59,7 +59,8 @@ impl Layout {
             Painter { layout: self, moment: &moment, frame, window, layers: Vec::new(), words: Vec::new() };
         painter.now("heads", &|pen| {
             heads::heads(pen, self, session, frame.now);
-            if self.told.is_some() && !self.shows_states() {
+            heads::hidden_lanes(pen, self, session);
+            if self.told.is_some() && !self.shows_states() && !self.is_board() {
                 story::count(pen, self, &moment);
             }
             heads::left_out(pen, self, &self.unplaced(session, frame));
@@ -103,8 +104,11 @@ impl Painter<'_> {
         let known = if hides { event_layout.axis.x_of(self.frame.now.instant()) } else { f64::INFINITY };
         let marked = self.layout.view.marked.map(Selected::Event);
         let is_story = layout.told.is_some();
-        if is_story {
-            self.now("episodes", &|pen| story::ground(pen, layout, moment));
+        if layout.window().is_some() {
+            self.now("episodes", &|pen| {
+                story::ground(pen, layout, moment);
+                axis::lanes_ahead(pen, layout, moment);
+            });
         }
         self.still(cones::CONES, 0, hides, true, &|pen| {
             if let Some(related) = moment.related.filter(|related| Some(related.selected) != marked) {
@@ -120,7 +124,7 @@ impl Painter<'_> {
             });
             self.still("ticks", chunk, hides, false, &|pen| {
                 let view = (&layout.view, layout.space.px_per_s);
-                if !is_story {
+                if layout.has_ticks(moment.trace) {
                     worldlines::ticks(pen, moment, (lanes, event_layout), view, (chunk, known));
                 }
             });
@@ -166,6 +170,7 @@ impl Painter<'_> {
         self.now("intervals", &|pen| intervals::draw(pen, layout, moment));
         self.now("current", &|pen| {
             last.iter().for_each(|&id| last_event::emphasize(pen, layout, moment, id));
+            last_event::in_scene(pen, layout, moment);
             current(pen, layout, moment);
         });
         self.now("selection", &|pen| selection(pen, layout, moment));
@@ -245,6 +250,11 @@ impl Painter<'_> {
         self.still(name, chunk, moment.hides_future || is_near, false, &|pen| {
             draw(pen);
             pen.shapes.retain(|shape| shape.words().is_none_or(|words| !Area::of(&words).overlaps(&pill)));
+
+            // A sketch without times has an axis only for editing.
+            for shape in pen.shapes.iter_mut().filter(|_| !moment.session.has_own_times()) {
+                shape.for_author().title = None;
+            }
         });
     }
 

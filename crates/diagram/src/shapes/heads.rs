@@ -38,6 +38,28 @@ pub(crate) fn heads(pen: &mut Pen, layout: &Layout, session: &dyn Session, now: 
     }
 }
 
+/// Names the lanes that a scene leaves out, in the corner where a story counts its folded messages.
+pub(crate) fn hidden_lanes(pen: &mut Pen, layout: &Layout, session: &dyn Session) {
+    let view = &layout.view;
+    let hidden = layout.nodes.iter().filter(|node| view.focus.is_some() && view.hidden_nodes.contains(node));
+    let names: Vec<String> = hidden.map(|node| name_of(session.scenario(), node)).collect();
+    // The names of a vector's entries take that corner, and list all nodes.
+    if names.is_empty() || view.stamps == Stamps::Vector {
+        return;
+    }
+
+    let em = view.text_px;
+    let (x, y, room) = match pen.flow {
+        Flow::LeftToRight => (0.9 * em, layout.axis_across() + 1.5 * em, layout.gutter),
+        Flow::TopToBottom => (0.4 * em, 1.5 * em, layout.lanes.from),
+    };
+    let list = names.join(", ");
+    let line = Some(format!("{list} hidden")).filter(|line| x + width(line, em) <= room);
+    let line = line.unwrap_or_else(|| format!("{} hidden", names.len()));
+    pen.words("hidden-lanes", "hidden-lanes", &PlacedText { x, y, ..PlacedText::unplaced(line, em, false) })
+        .title(format!("The scene leaves out {list}"));
+}
+
 /// Says in the picture's corner how many required texts found no place. The tooltip has them.
 pub(crate) fn left_out(pen: &mut Pen, layout: &Layout, texts: &[String]) {
     let count = match texts.len() {
@@ -59,6 +81,7 @@ pub(crate) fn left_out(pen: &mut Pen, layout: &Layout, texts: &[String]) {
             ..PlacedText::unplaced(line, em, true)
         };
         pen.words(format!("left-out~{row}"), "head-condition left-out", &words)
+            .for_author()
             .title(format!("There is no room for: {}", texts.join("; ")));
     }
 }

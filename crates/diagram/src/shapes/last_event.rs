@@ -10,10 +10,29 @@ use crate::shapes::arrows::{head, refusal};
 use crate::shapes::moment::Moment;
 use crate::shapes::pen::Pen;
 
+/// A scene rings its last step too. All its messages keep their weight, since its author has chosen them.
+pub(crate) fn in_scene(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
+    let trace = moment.trace;
+    if layout.view.focus.is_some()
+        && moment.related.is_none()
+        && !trace.is_sketch()
+        && let Some(id) = trace.last_event(moment.now)
+        && trace.event(id).is_some_and(|event| event.kind.is_activation())
+        && !layout.folds.is_aside(Target::Event(id))
+        && let Some(dot) = layout.event_at(id)
+    {
+        ring(pen, layout, dot);
+    }
+}
+
+fn ring(pen: &mut Pen, layout: &Layout, (x, y): (f64, f64)) {
+    pen.circle("last-ring", "last-ring", pen.flow.place(x, y), layout.view.text_px / 1.5);
+}
+
 pub(crate) fn emphasize(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, id: EventId) {
     let unit = layout.view.text_px / 12.0;
-    let Some(((x, y), event)) = layout.event_at(id).zip(moment.trace.event(id)) else { return };
-    pen.circle("last-ring", "last-ring", pen.flow.place(x, y), 8.0 * unit);
+    let Some((dot, event)) = layout.event_at(id).zip(moment.trace.event(id)) else { return };
+    ring(pen, layout, dot);
 
     let Cause::Message(message) = event.cause else { return };
     let arrow = layout.event_layout.arrow(moment.trace, message);

@@ -31,6 +31,8 @@ pub(crate) struct Moment<'a> {
 
 pub(crate) const IN_FOCUS: &str = " in-focus";
 
+pub(crate) const IN_STORY: &str = " in-story";
+
 pub(crate) const ASIDE: &str = " dim aside";
 
 impl Moment<'_> {
@@ -106,8 +108,10 @@ impl Moment<'_> {
         if let Some(focus) = self.focus {
             return match (focus.messages.contains(&arrow.id), focus.is_story) {
                 // The weight of a message in flight must not tell whether it will count.
-                (_, true) if self.is_under_way(arrow) => " dim aside in-story on-its-way",
-                (true, true) => " in-story",
+                (_, true) if self.is_under_way(arrow) && !focus.is_authored => {
+                    " dim aside in-story on-its-way"
+                }
+                (true, true) => IN_STORY,
                 (true, false) => IN_FOCUS,
                 (false, true) => " dim aside in-story",
                 (false, false) => ASIDE,

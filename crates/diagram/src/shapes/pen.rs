@@ -5,7 +5,7 @@ use std::fmt::Write;
 use lightcone_sim::decimal;
 
 use crate::base::place::{Place, PlacedText, px};
-use crate::base::scene::{Geometry, Shape, Target};
+use crate::base::scene::{FOR_AUTHOR, Geometry, Shape, Target};
 use crate::base::view::Flow;
 use crate::layout::placer::nearby::Label;
 
@@ -129,13 +129,18 @@ impl Pen {
     }
 
     /// Writes the note that `texts` have no room. Its tooltip lists them.
-    pub fn left_out(&mut self, note: &PlacedText, texts: &[String]) {
+    pub fn left_out(&mut self, note: &PlacedText, texts: &[String]) -> &mut Shape {
         self.words("left-out", "state-aside left-out", note)
-            .title(format!("There is no room for: {}", texts.join("; ")));
+            .title(format!("There is no room for: {}", texts.join("; ")))
     }
 }
 
 impl Shape {
+    pub(crate) fn for_author(&mut self) -> &mut Shape {
+        self.class.insert_str(0, FOR_AUTHOR);
+        self
+    }
+
     pub(crate) fn hue(&mut self, hue: Option<u8>) -> &mut Shape {
         self.epoch = hue;
         self

@@ -5,9 +5,9 @@ use lightcone_sim::words::clock;
 
 use crate::base::palette::hue;
 use crate::base::place::{PlacedText, at};
-use crate::base::scene::{Anchor, Target};
+use crate::base::scene::Anchor;
 use crate::base::text::{LEADING, grouped, width};
-use crate::base::view::{Flow, Stamps};
+use crate::base::view::{Flow, Selected, Stamps};
 use crate::layout::Layout;
 use crate::layout::geometry::Area;
 use crate::layout::story::Column;
@@ -25,7 +25,10 @@ pub(crate) fn revealed(layout: &Layout, now: Key) -> &[Column] {
 /// Draws everything that lies below the lanes.
 pub(crate) fn ground(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
     let columns = revealed(layout, moment.now);
-    if let Some(last) = columns.last() {
+    // A tint would single nothing out while a focus has only one column.
+    let takes_tint = |column: &&Column| !layout.is_board() || 0.0 < column.from && column.from < column.to;
+    let is_named = |column: &&Column| !layout.is_board() || !column.lines.is_empty();
+    if let Some(last) = columns.iter().rfind(takes_tint).filter(is_named) {
         pen.rect("present", "episode-present", at(last.from, 0.0), at(last.to, layout.lanes.size), 0.0);
     }
 
@@ -40,14 +43,6 @@ pub(crate) fn ground(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
         if let Some(lanes) = column.mesh {
             band(pen, layout, moment, column, lanes);
         }
-    }
-
-    // The lanes go on to their state, and can be pointed at there.
-    let now = layout.frontier(0, moment.now);
-    for &node in layout.lanes.shown() {
-        let across = layout.lanes.across(node).unwrap_or_default();
-        pen.line(format!("{node}-ahead"), "lane-ahead", at(now, across), at(layout.length(), across))
-            .target(Target::Lane(node));
     }
 }
 
@@ -86,10 +81,15 @@ pub(crate) fn headings(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
         let time =
             PlacedText { x, y, anchor: Anchor::End, ..PlacedText::unplaced(clock(column.end.at), em, false) };
         // The legend of a selection's bands takes this row.
-        let fits =
-            moment.related.is_none() && pen.flow == Flow::LeftToRight && x - time.width() > column.from;
+        let has_legend =
+            moment.related.is_some_and(|it| Some(it.selected) != layout.view.marked.map(Selected::Event));
+        let fits = !has_legend && pen.flow == Flow::LeftToRight && x - time.width() > column.from;
         if fits && x < pill.x && !Area::of(&time).padded(em / 2.0, 0.0).overlaps(&pill) {
-            pen.words(format!("{key}-time"), "axis-number", &time);
+            // An author's subjects may follow the outcome in its column, so the time stands below its own moment.
+            let below =
+                (layout.x_of(column.end.instant()) + time.width() / 2.0).max(column.from + time.width());
+            let x = if layout.is_board() { x.min(below) } else { x };
+            pen.words(format!("{key}-time"), "axis-number", &PlacedText { x, ..time });
         }
     }
 }

@@ -7,7 +7,7 @@ use crate::base::markup::escape_markup;
 use crate::base::palette::{Theme, css_of_either, plain_css};
 use crate::base::place::px;
 use crate::base::scene::{Geometry, Layer, Scene, Shape, shapes};
-use crate::base::text::wrap;
+use crate::base::text::{with_direction, wrap};
 use crate::base::typeface::embedded;
 use crate::base::view::Flow;
 use crate::shapes::cluster::Cluster;
@@ -205,7 +205,7 @@ fn write_layer(out: &mut String, layer: &Layer) {
         return;
     }
     let _ = writeln!(out, "<g class=\"layer-{}\">", layer.name);
-    layer.shapes.iter().for_each(|shape| write_shape(out, shape));
+    layer.shapes.iter().filter(|shape| !shape.is_for_author()).for_each(|shape| write_shape(out, shape));
     out.push_str("</g>\n");
 }
 
@@ -250,7 +250,7 @@ fn write_shape(out: &mut String, shape: &Shape) {
                 px(*size),
                 title.as_deref().unwrap_or(""),
             );
-            let _ = writeln!(out, "{}</text>", escape_markup(content));
+            let _ = writeln!(out, "{}</text>", escape_markup(&with_direction(content)));
             return;
         }
     };

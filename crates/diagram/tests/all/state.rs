@@ -276,14 +276,12 @@ fn the_sides_of_a_partition_are_islands_with_one_wall_between_them() {
     let y = |name: &str| layout.lane_y(name.parse().unwrap()).unwrap();
     let whole = scene(&*session, &view, Ns::ms(2_500));
     assert!(matches!(walls(&whole)[..], [(near, far)] if y("C") < near && far < y("D")));
+    assert_eq!(count(&whole, "island"), 0, "the wall tells the sides");
+    let split = View { order: vec![NodeId::server(0)], ..about(&["all"], 1_200, 1_290) };
     let tints = |scene: &Scene| -> Vec<_> {
         shapes(scene).filter(|shape| is(shape, "island")).filter_map(|shape| shape.epoch).take(2).collect()
     };
-    assert_eq!(
-        tints(&framed(&*session, &about(&["all"], 1_200, 1_290), SPACE, 1_290)),
-        [2, 1],
-        "the terms of B and E"
-    );
+    assert_eq!(tints(&framed(&*session, &split, SPACE, 1_290)), [2, 1], "the terms of B and E");
     assert_eq!(count(&whole, "gate"), 0);
     let quiz = scene(&*session, &View { hide_future: true, ..view }, Ns::ms(900));
     assert_eq!(count(&quiz, "island") + count(&quiz, "band"), 0);

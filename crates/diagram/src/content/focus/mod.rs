@@ -50,6 +50,8 @@ pub struct Marks {
     pub(crate) stays: Vec<Stay>,
     /// Whether these are the marks of a story, which draws little else.
     pub(crate) is_story: bool,
+    /// Whether an author has chosen a story's strong marks. Otherwise their outcomes have.
+    pub(crate) is_authored: bool,
     /// The events of a story's narrow columns, whose marks are smaller.
     pub(crate) narrow: Set<EventId>,
 }
@@ -105,6 +107,11 @@ pub fn split_remark(text: &str) -> (&str, Option<&str>) {
         }
         None => (text, None),
     }
+}
+
+/// The messages that a focus names as `edited`.
+pub(crate) fn edited(focus: &Focus) -> impl Iterator<Item = MsgId> {
+    focus.on.iter().filter_map(|text| split_remark(text).0.strip_prefix("edited ")?.trim().parse().ok())
 }
 
 /// The remarks and named headlines of a focus, each with the event at which it stands.

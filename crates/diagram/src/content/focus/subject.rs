@@ -53,6 +53,7 @@ pub(super) fn read<'a>(text: &'a str, scenario: &Scenario) -> Result<Subject<'a>
         "at" => Subject::Moment(rest.parse()?),
         "sent" => Subject::Sent(message()?),
         "got" => Subject::Got(message()?),
+        "edited" if let Ok(id) = message() => Subject::Message(id),
         "timer" => Subject::Timers(optional()?),
         "role" => Subject::Roles(optional()?),
         "headline" => {

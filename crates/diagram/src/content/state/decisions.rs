@@ -69,10 +69,14 @@ fn leads(session: &dyn Session, node: NodeId, count: u32) -> bool {
     trace.status(node, after(trace, node, count)).is_some_and(|status| status.weight == Weight::Thick)
 }
 
-/// The counts that one event completes or raises.
+/// The counts that one event completes, or else those that it raises.
 pub(crate) fn decisions_at(session: &dyn Session, event: EventId) -> Vec<(EventId, Picture)> {
     let marks = Marks { events: [event].into_iter().collect(), ..Marks::default() };
-    decisions(session, &marks, session.trace().event(event).map_or(Ns::ZERO, |event| event.at()))
+    let all = decisions(session, &marks, session.trace().event(event).map_or(Ns::ZERO, |event| event.at()));
+    let (complete, raised): (Vec<_>, _) = all
+        .into_iter()
+        .partition(|(_, it)| matches!(it.form, Form::Count { have, need, .. } if have >= need));
+    if complete.is_empty() { raised } else { complete }
 }
 
 /// The counts of the trace's viewer among `events`. A node's view has no stall that would show them.

@@ -27,6 +27,8 @@ pub const ASTRAY: usize = 18;
 pub const TOO_MUCH_IF_WANTED: usize = 21;
 /// An arrow crosses a text in its own bar. The audit reports that, but a very long leader line would be worse.
 pub const ARROW_THROUGH_BAR: usize = 28;
+/// The text stands at a time at which it is false, such as "partition" after the healing.
+pub const MISTIMED: usize = 40;
 /// The text is hard to read or misleads: it covers a mark or another arrow, or stands nearer to one.
 pub const FLAW: usize = 80;
 /// A required text is left out rather than cost this much, since it would hide more than it tells.

@@ -185,7 +185,8 @@ impl Survey<'_> {
                 None,
             );
         }
-        for band in layout.bands.iter().filter(|_| layout.told.is_some()) {
+        for band in layout.bands.iter().filter(|band| layout.window().is_some() && layout.is_known(band.from))
+        {
             for strip in &band.strips {
                 let [(from, to), _] = band.span(strip, &layout.event_layout);
                 self.rectangle(Kind::Rule, at(from, strip.near), at(to, strip.far), None);

@@ -8,7 +8,7 @@ use crate::layout::Layout;
 use crate::layout::geometry::{Area, Line};
 use crate::layout::placer::costs::{
     ARROW_THROUGH_BAR, ARROW_THROUGH_PAIR, ASTRAY, CLOSE_RIVAL, FLAW, HIDES_TEXT, LEADER_THROUGH_TEXT,
-    ON_LANE, OVER_LANE, OVER_OWN_ARROW, OVER_RULE, TIED, UPRIGHT_LAST, WRAPPED,
+    MISTIMED, ON_LANE, OVER_LANE, OVER_OWN_ARROW, OVER_RULE, TIED, UPRIGHT_LAST, WRAPPED,
 };
 use crate::layout::placer::occupancy::{Kind, Obstacle, Occupancy};
 use crate::layout::placer::spots::{Spot, Spots};
@@ -231,6 +231,7 @@ impl Search<'_> {
         let cost = spot.cost
             + more
             + ASTRAY * usize::from(self.is_astray(spot))
+            + MISTIMED * usize::from(self.is_mistimed(spot))
             + UPRIGHT_LAST * usize::from(is_upright_last)
             + FLAW * usize::from(is_on_wrong_side)
             + (hidden / self.em()).ceil() as usize;
@@ -268,6 +269,14 @@ impl Search<'_> {
             self.layout.columns().partition_point(|column| column.from <= along)
         };
         self.text.topic == Topic::Count && column(spot.foot) != column((spot.area.x, spot.area.y))
+    }
+
+    /// Whether a text of a scene or a story stands outside its time. Among all messages, the lanes must stay clear.
+    fn is_mistimed(&self, spot: &Spot) -> bool {
+        let (from, to) = self.text.during;
+        self.layout.window().is_some()
+            && !(from - CLEAR..=to + CLEAR)
+                .contains(&self.layout.view.flow.place(spot.area.x, spot.area.y).along)
     }
 
     fn cost_of_lane(&self, area: &Area) -> usize {

@@ -266,7 +266,7 @@ impl<'a> Writer<'a> {
     }
 
     /// Adds columns up to the playhead. `begun` is an earlier plan of the first, and the moment up to which it is drawn.
-    fn write(&self, board: &mut Board, mut begun: Option<(&Part, Key)>) {
+    pub fn write(&self, board: &mut Board, mut begun: Option<(&Part, Key)>) {
         self.space_out(board, 0);
         loop {
             let begun = begun.take();
@@ -278,6 +278,7 @@ impl<'a> Writer<'a> {
             {
                 let kept = self.kept(part.after, part.end);
                 part.stops = self.stops_of(&kept);
+                last.strong.extend(kept.strong.into_iter().filter(|_| self.stage.is_board()));
                 last.absorb(part);
                 continue;
             }
@@ -287,7 +288,12 @@ impl<'a> Writer<'a> {
 
             board.expires = self.fill(&mut part, begun);
             board.parts.push(part);
-            self.fit(board, begun.is_some_and(|(old, drawn)| old.stops.iter().any(|stop| stop.at <= drawn)));
+            if !self.stage.is_board() {
+                self.fit(
+                    board,
+                    begun.is_some_and(|(old, drawn)| old.stops.iter().any(|stop| stop.at <= drawn)),
+                );
+            }
             if !is_over {
                 return;
             }
@@ -326,7 +332,13 @@ impl<'a> Writer<'a> {
     }
 
     fn kept(&self, after: Key, end: Key) -> Cast {
-        Cast::kept(self.session, self.story, &self.stage.view.unfolded, after, end)
+        let view = &self.stage.view;
+        let mut cast = Cast::kept(self.session, self.story, &view.unfolded, after, end);
+        if let Some(subjects) = self.subjects() {
+            cast.keep(self.session.trace(), subjects.events.iter().copied().chain(view.marked));
+            cast.strong.extend(subjects.messages.iter().copied());
+        }
+        cast
     }
 
     /// Gives a part its marks and its heading. Returns the first moment at which it lacks a mark.
@@ -341,7 +353,11 @@ impl<'a> Writer<'a> {
 
         let near = self.episodes.iter().enumerate().take(part.episodes.end + NEIGHBOURS);
         for (place, &episode) in near.skip(part.episodes.start.saturating_sub(NEIGHBOURS)) {
-            let thread = Thread::of(session, episode);
+            let mut thread = Thread::of(session, episode);
+            // The reader of a figure cannot ask why a timer has fired.
+            if telling.fills && !self.stage.is_board() {
+                thread.add_unanswered(session, episode.event());
+            }
             cast.add_episode(session.trace(), episode, &thread);
             if part.episodes.contains(&place) {
                 part.mesh = thread.mesh;

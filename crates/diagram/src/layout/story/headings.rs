@@ -9,6 +9,7 @@ use crate::base::text::{BOLD, LEADING, shorten, widest, width, wrap_evenly, wrap
 use crate::base::view::Flow;
 use crate::content::borders::timeouts;
 use crate::content::names::name_of;
+use crate::layout::Layout;
 use crate::layout::story::Fold;
 use crate::layout::story::board::{Part, Subject, Writer};
 use crate::layout::story::spacing::Width;
@@ -66,6 +67,7 @@ impl Writer<'_> {
     /// The heading of a column that has ended. It names the first of several repeats, and counts the rest.
     pub(super) fn heading_of(&self, part: &Part) -> Heading {
         match (part.subject, &self.episodes[part.episodes.clone()]) {
+            _ if !self.telling.has_headings => Heading::default(),
             (Subject::Episode, [only]) => only.heading(self.session),
             (Subject::Episode, [first, rest @ ..]) => {
                 let title = first.heading(self.session).title;
@@ -83,6 +85,9 @@ impl Writer<'_> {
     pub(super) fn least_length(&self, part: &Part) -> f64 {
         let states = self.stage.states_length().unwrap_or_default();
         match part.fold() {
+            _ if self.stage.is_board() && part.subject == Subject::Rest => 0.0,
+            Fold::Strip if self.stage.is_board() && part.subject == Subject::Earlier => 0.0,
+            Fold::Open if self.stage.heading_width(part) == Width::Least => part.head.lengths[2],
             // A fault may name the column, above the playhead's time.
             Fold::Open if part.stops.iter().any(|stop| !stop.kind.is_activation()) => {
                 part.head.lengths[0].max(row(4))
@@ -95,6 +100,18 @@ impl Writer<'_> {
             Fold::Strip => width("earlier", 1.0) + 2.0 * INSET + 0.1,
         }
     }
+}
+
+impl Layout {
+    /// The width for which a column's heading is worded. An author's subjects come before a heading's detail.
+    pub(super) fn heading_width(&self, part: &Part) -> Width {
+        let is_crowded = part.width == Width::Crowded && self.view.flow == Flow::LeftToRight;
+        if self.is_board() && is_crowded { Width::Least } else { part.width }
+    }
+}
+
+pub(super) fn of_left_out(episodes: usize) -> Heading {
+    untitled(if episodes == 0 { String::new() } else { format!("{episodes} left out") })
 }
 
 fn titled(title: String) -> Heading {
@@ -146,7 +163,9 @@ pub(super) fn of_strip(part: &Part) -> Heading {
 /// A heading's lines in a column of this `length` along the time axis.
 pub(super) fn lines(heading: &Heading, column: Width, flow: Flow, length: f64) -> Vec<Line> {
     let (room, most) = if flow == Flow::LeftToRight { (length, LINES) } else { (MARGIN, LINES_IN_MARGIN) };
-    let room = room - 2.0 * INSET;
+    // A long word takes the space beside vertical lanes before it breaks.
+    let is_long = |word: &str| flow == Flow::TopToBottom && width(word, BOLD) > room - 2.0 * INSET;
+    let room = room - if heading.title.split(' ').any(is_long) { INSET } else { 2.0 * INSET };
     let wrapped = |text: &str, is_title: bool| -> Vec<Line> {
         let lines = wrap_evenly(text, if is_title { BOLD } else { 1.0 }, room);
         lines.into_iter().filter(|line| !line.is_empty()).map(|line| (line, is_title)).collect()

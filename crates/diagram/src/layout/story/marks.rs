@@ -63,6 +63,9 @@ impl Writer<'_> {
                 }
             }
         }
+        if let Some(subjects) = self.subjects() {
+            return self.emphasize(board, subjects, focus, folds);
+        }
         focus.phases = phases(session, labelled.into_iter());
 
         // A call that still waits has its bar, even if its request has slid off.

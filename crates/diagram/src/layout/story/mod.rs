@@ -4,6 +4,7 @@
 //! more of it. So places may come from the future, but no word or mark does.
 
 mod board;
+pub(crate) mod focused;
 pub(crate) mod headings;
 mod marks;
 pub(crate) mod pair;
@@ -26,6 +27,7 @@ use self::board::{Board, Writer};
 use self::headings::{LINES, Line, MARGIN, row};
 use crate::base::text::width;
 use crate::base::view::{Flow, Space, Stamps, TimeScale, View};
+use crate::content::focus::Marks;
 use crate::content::sides::{lane_order_for, partitions_until};
 use crate::content::stale::stales;
 use crate::content::state::decisions::{counts_of_viewer, decisions_at};
@@ -63,11 +65,12 @@ pub struct Telling {
     pub fills: bool,
     /// Whether each column shows the nodes' state pictures at its end, in place of its messages.
     pub states: bool,
+    has_headings: bool,
 }
 
 impl Telling {
     pub fn at(now: Key) -> Telling {
-        Telling { now, from: Key::START, unfolded: None, fills: false, states: false }
+        Telling { now, from: Key::START, unfolded: None, fills: false, states: false, has_headings: true }
     }
 }
 
@@ -165,7 +168,7 @@ impl Layout {
             .and_then(|known| known.told.as_ref());
         let written = seen.and_then(|seen| seen.written.as_ref());
         let of_run = written.filter(|written| written.is_of(session));
-        let stage = Layout::stage(of_run.map(|it| &it.layout), session, telling, view, space);
+        let stage = Layout::stage(of_run.map(|it| &it.layout), session, telling, view, space, None);
 
         // News adds marks to the past that a node knows, so an earlier board would lack them.
         let written = if session.trace().viewer().is_some() { of_run } else { written };
@@ -215,8 +218,11 @@ impl Layout {
         event_layout.window = Some((0.0, event_layout.length));
 
         let episodes = story.episodes(until);
-        let columns =
-            board.parts.iter().map(|it| self.column_of(session, (story, &episodes), it, until)).collect();
+        let columns = board
+            .parts
+            .iter()
+            .map(|it| self.column_of(session, (story, &episodes), it, Telling { now: until, ..telling }))
+            .collect();
         let told = Some(Told { now: until, until, columns, written: None });
         Layout { told, folds: Rc::new(folds), event_layout, ..self }.furnished(session, board, seen)
     }
@@ -238,10 +244,6 @@ impl Layout {
         bands.retain(|band| self.is_known(band.from) && Some(band.to) > slid_off);
         bands.iter_mut().for_each(|band| band.is_early = true);
         stop_at_bands(&mut bands, trace, &self.lanes, &mut self.event_layout);
-        // The present episode is tinted, so a partition's sides are tinted only where no wall can part them.
-        for band in bands.iter_mut().filter(|band| band.strips.iter().any(|it| it.lanes.0 != it.lanes.1)) {
-            band.islands.clear();
-        }
 
         self.bands = bands;
         self.fan_out();
@@ -254,7 +256,13 @@ impl Layout {
         let since_outcome = board.parts.last().filter(|part| part.episodes.is_empty()).into_iter();
         let open =
             counts_of_viewer(session, since_outcome.flat_map(|part| &part.stops).map(|stop| stop.event));
-        self.tail.decisions = Rc::new(counts.chain(open).collect());
+        let mut counts: Vec<_> = counts.chain(open).collect();
+        if self.is_board() {
+            let of_subjects = self.counts_of_subjects(session, board);
+            counts.retain(|(id, _)| of_subjects.iter().all(|(other, _)| other != id));
+            counts.extend(of_subjects);
+        }
+        self.tail.decisions = Rc::new(counts);
 
         let bars = bars(trace, &self.lanes, &self.event_layout, &self.folds, self.view.text_px);
         let bars = bars.filter_map(|bar| (!bar.is_aside).then(|| bar.clone()));
@@ -269,7 +277,7 @@ impl Layout {
         view: &View,
         space: Space,
     ) -> Vec<Telling> {
-        let stage = Layout::stage(None, session, telling, view, space);
+        let stage = Layout::stage(None, session, telling, view, space, None);
         let fits = |page: &Telling| {
             let writer = Writer::new(session, story, &stage, *page);
             let board = writer.board(None);
@@ -317,20 +325,25 @@ impl Layout {
         self.nodes.iter().map(|node| sent_by(node) as usize).sum::<usize>() - drawn
     }
 
-    /// The lanes, their heads and the state pictures, without any marks.
+    /// The lanes, their heads and the state pictures, without any marks. Only a stage with `subjects` keeps the
+    /// view's focus.
     fn stage(
         known: Option<&Layout>,
         session: &dyn Session,
         telling: &Telling,
         view: &View,
         space: Space,
+        subjects: Option<Marks>,
     ) -> Layout {
         let now = telling.now;
         let trace = session.trace();
         let (mut view, space) = sane(view, space, trace.reached());
-        view = View { scale: TimeScale::Warped, focus: None, hide_future: true, overview: false, ..view };
-        view.state.get_or_insert_default();
-        view.hidden_nodes.extend(trace.nodes().iter().filter(|&node| is_spare(trace, node, now)));
+        view = View { scale: TimeScale::Warped, hide_future: true, overview: false, ..view };
+        if subjects.is_none() {
+            view.focus = None;
+            view.state.get_or_insert_default();
+            view.hidden_nodes.extend(trace.nodes().iter().filter(|&node| is_spare(trace, node, now)));
+        }
 
         let em = view.text_px;
         let partitions = partitions_until(session, now.at);
@@ -342,12 +355,17 @@ impl Layout {
         };
         let lanes =
             Lanes::new(trace.nodes(), &[], &ordered, &space, margins, false).with_walls(&view, &partitions);
+        // A client above the servers is close to the headings already.
+        let has_thin_clients =
+            telling.fills && !telling.states && lanes.shown().first().is_some_and(|it| !it.is_client());
+        let lanes = if has_thin_clients { lanes.with_thin_clients(trace, &view) } else { lanes };
 
         let stales = known.map_or_else(|| Rc::new(stales(session)), |known| known.stales.clone());
         let alike = known.filter(|known| known.has_stage(&view, space, &lanes));
         let gutter = alike.map_or_else(|| gutter(session, &lanes, &view), |known| known.gutter);
         let mut stage =
             Layout::bare(session, (view, space), (lanes, gutter), stales, EventLayout::bare(trace, 0.0));
+        Rc::make_mut(&mut stage.folds).focus = subjects;
         stage.told = Some(Told { now, until: now, columns: Vec::new(), written: None });
         if stage.view.stamps == Stamps::Vector && stage.view.flow == Flow::LeftToRight {
             let names = width(&stage.vector_names(session), em) + 1.5 * em;

@@ -17,7 +17,7 @@ use crate::layout::placer::Caption;
 use crate::layout::scale::{Axis, Curve};
 use crate::layout::story::board::{Board, Part, Subject};
 use crate::layout::story::headings::{self, of_fault};
-use crate::layout::story::{Column, Fold, Told, Written};
+use crate::layout::story::{Column, Fold, Telling, Told, Written};
 use crate::layout::texts::About;
 
 /// After an event, the playhead rests at this share of the way to the next mark. The event's messages then show.
@@ -95,8 +95,10 @@ impl Written {
         }
 
         let episodes = story.episodes(now);
-        let columns =
-            parts.iter().map(|part| whole.column_of(session, (story, &episodes), part, now)).collect();
+        let columns = parts
+            .iter()
+            .map(|part| whole.column_of(session, (story, &episodes), part, Telling { now, ..self.telling }))
+            .collect();
         let until = whole.told.as_ref().map_or(now, |told| told.until);
         Layout {
             told: Some(Told { now, until, columns, written: Some(self.clone()) }),
@@ -117,6 +119,17 @@ impl Written {
 }
 
 impl Layout {
+    /// This story at any of its moments, for a slide: the open column has its whole width, and each count stands
+    /// only at its outcome. `None` for other layouts.
+    pub fn slide_at(&self, session: &dyn Session, story: &Story, now: Key) -> Option<Layout> {
+        let mut slide = self.told.as_ref()?.written.clone()?.revealed(session, story, now);
+        slide.tail.is_on_slide = true;
+        for (column, whole) in slide.told.as_mut()?.columns.iter_mut().zip(self.unrevealed().columns()) {
+            column.to = whole.to;
+        }
+        Some(slide)
+    }
+
     /// Whether a story shows a label at `now`: its arrow has ended, or has grown as far as the label.
     pub(crate) fn has_reached(&self, label: &Caption, now: Key) -> bool {
         let (About::Arrow(place), Some(told)) = (&label.text.about, &self.told) else { return true };
@@ -136,15 +149,15 @@ impl Layout {
         session: &dyn Session,
         (story, episodes): (&Story, &[Episode<'_>]),
         part: &Part,
-        now: Key,
+        Telling { now, has_headings, .. }: Telling,
     ) -> Column {
         let own = episodes.get(part.episodes.clone()).unwrap_or_default();
         let is_strip = part.fold() == Fold::Strip;
         let is_over = part.is_over(session, now);
-        let drawn = own.first().filter(|_| !is_strip);
+        let drawn = own.first().filter(|_| !is_strip && has_headings);
 
         let heading = match drawn {
-            _ if is_over => part.head.heading.clone(),
+            _ if is_over && !is_strip => part.head.heading.clone(),
             Some(episode) => episode.heading(session),
             None => Heading::default(),
         };
@@ -153,6 +166,10 @@ impl Layout {
             .last()
             .filter(|&&(at, _)| at > part.after && !is_strip && heading.title.is_empty());
         let words = match part.subject {
+            _ if !has_headings => Heading::default(),
+            Subject::Later if self.is_board() => headings::of_left_out(own.len()),
+            // An author's faults have their words at their marks.
+            _ if self.is_board() => heading.clone(),
             Subject::Earlier | Subject::Later => headings::of_strip(part),
             _ => fault.map_or_else(|| heading.clone(), |&(_, event)| of_fault(session, event)),
         };
@@ -169,7 +186,7 @@ impl Layout {
             end: if !is_over && end.at == now.at { now } else { end },
             heading,
             after: part.after,
-            lines: headings::lines(&words, part.width, self.view.flow, part.to - part.from),
+            lines: headings::lines(&words, self.heading_width(part), self.view.flow, part.to - part.from),
             is_violation: own.iter().any(|episode| episode.rank() == Rank::Violation),
             event: drawn.map(|episode| episode.event()),
             mesh: lanes.clone().reduce(f64::min).zip(lanes.reduce(f64::max)),

@@ -149,7 +149,8 @@ impl Writer<'_> {
             let kind = trace.event(event)?.kind;
             let arrival = trace.received_at(event).next().and_then(|id| {
                 let sent = key_of(trace, trace.sender(id)?);
-                Some(Arrival { sender: id.node, sent, is_strong: cast.strong.contains(&id) })
+                let strong = self.subjects().map_or(&cast.strong, |subjects| &subjects.messages);
+                Some(Arrival { sender: id.node, sent, is_strong: strong.contains(&id) })
             });
             let room = match kind {
                 _ if has_sentence(self.session, event) => SENTENCE,
@@ -175,8 +176,9 @@ impl Writer<'_> {
             board.parts[place].from = from;
 
             let mut to = self.place_stops(board, place, 1.0);
-            // The short arrows of a narrow column take the room that its heading leaves them.
-            if board.parts[place].fold() == Fold::Narrow && to - from < least - 1.0 {
+            // The short arrows of a narrow column, and all of a focus, take the room that their heading leaves them.
+            if (board.parts[place].fold() == Fold::Narrow || self.stage.is_board()) && to - from < least - 1.0
+            {
                 to = self.place_stops(board, place, (least / (to - from)).min(2.0));
             }
             board.parts[place].to = to.max(from + least).max(board.parts[place].least_to);
@@ -191,7 +193,7 @@ impl Writer<'_> {
 
         let mut dots = self.stage.dots(&board.parts[..place]);
         let mut arrows: Vec<Line> = Vec::new();
-        let mut to = from + 2.0 * gap;
+        let mut to = if self.stage.is_board() { from } else { from + 2.0 * gap };
 
         for index in 0..board.parts[place].stops.len() {
             let (before, rest) = board.parts[place].stops.split_at(index);
@@ -229,7 +231,8 @@ impl Writer<'_> {
                 arrows.extend(start.map(|from| Line { from, to: (dot.x, dot.y) }));
             }
 
-            let room = if width >= Width::Narrow { stop.room / 2.0 } else { stop.room };
+            let is_short = width >= if self.stage.is_board() { Width::Tight } else { Width::Narrow };
+            let room = if is_short { stop.room / 2.0 } else { stop.room };
             to = to.max(stop.x + room.max(gap).max(stop.stamp / 2.0));
             board.parts[place].stops[index] = stop;
         }

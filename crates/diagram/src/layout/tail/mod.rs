@@ -64,6 +64,8 @@ pub(crate) struct Tail {
     /// The offset of a node's progress within its row: below the columns, or after them if the row is too low.
     pub progress: (f64, f64),
     pub hides_progress: bool,
+    /// A story's slide leaves out counts and further columns of empty sets, which would compete with its title.
+    pub is_on_slide: bool,
     /// The index of a subject that has no column, and stands in each row after its name.
     pub inset: Option<usize>,
     /// The note that names the pictures without a column, and the position of its left end.
@@ -365,10 +367,20 @@ impl Tail {
     }
 }
 
-/// Names the pictures or nodes that are left out, in at most `room` em. Counts them if their names do not fit.
-pub(crate) fn no_room_for(names: &[&str], room: f64) -> Option<String> {
+/// Tells the author which pictures are left out.
+fn no_room_for(pictures: &[&str], room: f64) -> Option<String> {
+    listed("no room for", pictures, room)
+}
+
+/// Tells the audience which nodes are left out.
+pub(crate) fn not_shown(nodes: &[&str], room: f64) -> Option<String> {
+    listed("not shown:", nodes, room)
+}
+
+/// Lists `names` in at most `room` em. Counts them if they do not fit.
+fn listed(opening: &str, names: &[&str], room: f64) -> Option<String> {
     let list = names.join(", ");
-    let wordings = [format!("no room for {list}"), format!("+ {list}")];
+    let wordings = [format!("{opening} {list}"), format!("+ {list}")];
     let named = wordings.into_iter().find(|wording| width(wording, 1.0) <= room);
     (!names.is_empty()).then(|| named.unwrap_or_else(|| format!("+{} more", names.len())))
 }

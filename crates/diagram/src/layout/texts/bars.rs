@@ -8,7 +8,7 @@ use crate::base::place::{Place, at};
 use crate::base::scene::Target;
 use crate::base::text::{width, wordings};
 use crate::base::view::Flow;
-use crate::layout::bands::Band;
+use crate::layout::bands::{Band, Strip};
 use crate::layout::bars::{AGAIN, Bar, words};
 use crate::layout::room::LONGEST_LINE;
 use crate::layout::texts::{About, Collector, Need, Owner, Text, Topic};
@@ -43,13 +43,9 @@ impl Collector<'_> {
             let Some(strip) = band.strips.first() else { continue };
             let [near, far] = band.span(strip, &layout.event_layout);
             let begin = near.0.max(far.0);
-            let names_end = layout.told.is_some() && layout.view.flow == Flow::LeftToRight;
-            if names_end && !band.is_load && layout.is_known(band.to) {
-                let after = corners((near.1, near.1 + 4.5 * layout.view.text_px), (strip.near, strip.far));
-                let key = format!("healed-{}", band.entry);
-                let text =
-                    Text::new(key, "fault-word", Topic::Band, "healed".to_owned(), Owner::Bars(vec![after]));
-                self.texts.push(Text { need: Need::Wanted, is_bold: true, from: band.to, ..text });
+            let has_ended = layout.is_known(band.to) && band.to.0 <= self.session.trace().reached();
+            if has_ended {
+                self.healing(band, strip, near.1.max(far.1));
             }
 
             for piece in self.pieces((begin, near.1.min(far.1))) {
@@ -64,13 +60,43 @@ impl Collector<'_> {
                     is_bold: true,
                     target: Some(Target::Entry(band.entry)),
                     from: band.from,
+                    during: (begin, if has_ended { piece.1 } else { f64::INFINITY }),
                     ..Text::new(key, class, topic, self.name_of(band).to_owned(), Owner::Bars(strips))
                 });
             }
         }
     }
 
-    /// A band's name. The tints show a partition's sides, so a wall in focus or among many nodes does not list them.
+    /// A scene or a story names the `end` of a band, unless another cut holds there.
+    fn healing(&mut self, band: &Band, strip: &Strip, end: f64) {
+        let layout = self.layout;
+        let is_still_cut = layout
+            .bands
+            .iter()
+            .any(|other| !other.is_load && (other.from.0..other.to.0).contains(&band.to.0));
+        if band.is_load || is_still_cut || layout.window() != Some(self.span) || !self.holds(end) {
+            return;
+        }
+
+        let em = layout.view.text_px;
+        let half = if layout.view.flow == Flow::LeftToRight { width("healed", 0.6) } else { 0.5 };
+        let after = Owner::Bars(vec![corners((end, end + 4.5 * em), (strip.near, strip.far))]);
+        self.texts.push(Text {
+            need: Need::Wanted,
+            is_bold: true,
+            from: band.to,
+            during: (end + half * em, f64::INFINITY),
+            ..Text::new(
+                format!("healed-{}", band.entry),
+                "fault-word",
+                Topic::Band,
+                "healed".to_owned(),
+                after,
+            )
+        });
+    }
+
+    /// A band's name. A wall shows its sides, so in focus or among many nodes it does not list them.
     fn name_of<'b>(&self, band: &'b Band) -> &'b str {
         let is_wall =
             band.strips.iter().any(|strip| strip.lanes.0 != strip.lanes.1) && !band.name.contains('→');

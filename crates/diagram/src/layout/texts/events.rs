@@ -170,10 +170,29 @@ impl Collector<'_> {
             };
             let text = self.at_event(id, class, Topic::Fault, &word);
             // A story names every timer that it draws, and no author has asked for that.
-            let is_extra = self.layout.told.is_some() && event.kind == EventKind::Timer;
+            let is_extra =
+                self.layout.told.is_some() && !self.layout.is_board() && event.kind == EventKind::Timer;
             let need = if is_extra { Need::Wanted } else { Need::Required };
-            self.texts.extend(text.map(|text| Text { need, is_bold: true, ..text.lasting(0.0) }));
+            let text = text.map(|text| match self.pause(lane, id) {
+                Some(during) => Text { during, ..text.lasting(during.1) },
+                None => text.lasting(0.0),
+            });
+            self.texts.extend(text.map(|text| Text { need, is_bold: true, ..text }));
         }
+    }
+
+    /// The range of the axis for which an event pauses its node.
+    fn pause(&self, lane: usize, id: EventId) -> Option<(f64, f64)> {
+        let layout = self.layout;
+        let events = &self.session.trace().lane(id.node)?.events[id.index as usize - 1..];
+        let from =
+            layout.event_layout.event(lane, id.index).filter(|_| events[0].kind == EventKind::Pause)?;
+
+        let end = events
+            .iter()
+            .find(|it| matches!(it.kind, EventKind::Resume | EventKind::Crash | EventKind::Amnesia));
+        let end = end.map(|event| event.key.instant()).filter(|&end| layout.is_known(end));
+        Some((from, end.map_or(f64::INFINITY, |end| layout.x_on(id.node, end))))
     }
 
     /// A story marks each event at which a server deletes entries of its log.
@@ -389,7 +408,10 @@ impl Collector<'_> {
             dots.pieces.truncate(1);
 
             // In a story, the heading says what is counted.
-            let forms = if self.layout.told.is_some() { [&dots; 3] } else { [&named, &plain, &dots] };
+            let is_unheaded =
+                self.layout.is_board() && self.layout.columns().iter().all(|it| it.event != Some(*id));
+            let forms =
+                if self.layout.told.is_some() && !is_unheaded { [&dots; 3] } else { [&named, &plain, &dots] };
             let figures = forms.map(|cell| {
                 let wide = length(&cell.pieces);
                 (wide, flow(cell, (wide, BOX)))

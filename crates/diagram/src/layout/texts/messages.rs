@@ -1,5 +1,7 @@
 //! The labels of messages, and the counts of folded ones. Outside a sketch, the messages of a broadcast share a label.
 
+use std::cmp::Ordering;
+
 use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::sorted::Set;
 use lightcone_sim::trace::{Cause, FateKind};
@@ -8,9 +10,9 @@ use crate::base::palette::hue;
 use crate::base::place::at;
 use crate::base::scene::Target;
 use crate::base::text::{grouped, wordings};
-use crate::base::view::{Flow, Labels};
+use crate::base::view::Labels;
 use crate::content::cast::sent;
-use crate::content::focus::Phase;
+use crate::content::focus::{Phase, edited};
 use crate::layout::Layout;
 use crate::layout::event_layout::Arrow;
 use crate::layout::pulses::pulses_in;
@@ -18,6 +20,8 @@ use crate::layout::texts::{About, Collector, Need, Owner, Text, Topic};
 
 /// The class of the last message's label.
 const LAST: &str = "label last";
+/// The class of a label that says how its message was edited.
+const EDITED: &str = "label edited";
 
 impl Text {
     /// Gives a label the look of the arrow that carries it.
@@ -27,6 +31,7 @@ impl Text {
             return self;
         }
         let class = match arrow.fate {
+            _ if self.class == EDITED => EDITED,
             _ if arrow.client => "label client",
             _ if arrow.is_in_fog || layout.told.is_some() || !layout.is_known(arrow.over) => "label",
             FateKind::Delivered => "label",
@@ -50,7 +55,15 @@ impl Collector<'_> {
     }
 
     pub fn messages(&mut self) {
-        let own = self.own_arrows();
+        let mut own = self.own_arrows();
+        for id in self.layout.view.focus.iter().flat_map(edited) {
+            let Some(index) = own.iter().position(|&place| self.arrow(place).id == id) else { continue };
+            if let Some(label) = self.edit_label(own[index]) {
+                own.remove(index);
+                self.texts.push(label);
+            }
+        }
+
         if let Some(focus) = &self.layout.folds.focus {
             focus.phases.iter().for_each(|phase| self.phase(phase, &own));
         } else if self.session.trace().is_sketch() {
@@ -109,14 +122,37 @@ impl Collector<'_> {
     fn label(&self, places: Vec<u32>) -> Text {
         let first = places[0];
         let wording = self.wording(first);
-        let in_focus = self.layout.view.focus.is_some();
         let text = Text {
-            size: if in_focus && self.layout.view.flow == Flow::LeftToRight { 13.0 / 12.0 } else { 1.0 },
-            is_bold: in_focus,
+            is_bold: self.layout.folds.focus.is_some(),
             series: Some((wording.clone(), 1.0)),
             ..Text::new(String::new(), "label", Topic::Message, wording, Owner::Arrows(places))
         };
         text.on_arrow(self.layout, first)
+    }
+
+    /// The label of an arrow, with the change of its fate. `None` if no script entry has changed that.
+    fn edit_label(&self, place: u32) -> Option<Text> {
+        let trace = self.session.trace();
+        let message = trace.message(self.arrow(place).id).filter(|it| it.by_hand)?;
+        let change = match message.fate.at.0.min(message.arrived).cmp(&message.natural.0) {
+            _ if message.fate.kind == FateKind::Dropped => "dropped",
+            // Where the reader chooses each message, none has a usual time.
+            _ if !trace.held_spans().is_empty() => return None,
+            _ if message.is_held() => "held",
+            Ordering::Greater => "delayed",
+            Ordering::Less => "early",
+            Ordering::Equal => return None,
+        };
+
+        let wordings = vec![format!("{change}: {}", self.wording(place))];
+        Some(Text {
+            class: EDITED,
+            need: Need::Required,
+            is_bold: true,
+            series: None,
+            wordings,
+            ..self.label(vec![place])
+        })
     }
 
     /// A group in focus requires one label. Its other senders repeat the label where it fits.
@@ -128,8 +164,11 @@ impl Collector<'_> {
             return;
         }
 
-        let senders =
-            if phase.is_mesh() || self.layout.told.is_some() { Vec::new() } else { self.broadcasts(&places) };
+        let senders = if phase.is_mesh() || self.layout.told.is_some() && !self.layout.is_board() {
+            Vec::new()
+        } else {
+            self.broadcasts(&places)
+        };
         self.texts.push(Text { need: Need::Required, ..self.label(places) });
         for sent in senders {
             let label = self.label(sent);

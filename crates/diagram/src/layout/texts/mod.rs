@@ -37,6 +37,8 @@ pub(crate) struct Text {
     /// The instant from which the text applies.
     pub from: Instant,
     pub about: About,
+    /// The range of the axis in which the text is true. Its middle stands there, if at all possible.
+    pub during: (f64, f64),
     /// Texts of one series say nearly the same. An optional one keeps this many em away from the others.
     pub series: Option<(String, f64)>,
     /// For a quorum count: the drawing that stands for each wording, with its width in em.
@@ -123,6 +125,7 @@ impl Text {
             target: None,
             from: (Ns::ZERO, 0),
             about: About::Other,
+            during: (f64::NEG_INFINITY, f64::INFINITY),
             series: None,
             figures: Vec::new(),
         }
@@ -183,9 +186,10 @@ impl Layout {
             collector.messages();
             // In a story, the headings and the last event tell the roles.
             if self.told.is_some() {
-                collector.deletions()
-            } else {
-                collector.roles()
+                collector.deletions();
+            }
+            if self.told.is_none() || self.is_board() {
+                collector.roles();
             }
             collector.writes();
             collector.stamps_and_names();
@@ -220,7 +224,7 @@ impl Layout {
  && label.text.wordings == text.wordings
                     && self.has_reached(label, told.now)
             }),
-            _ => self.columns().last().is_some_and(|open| open.episodes == 0),
+            _ => !self.is_board() && self.columns().last().is_some_and(|open| open.episodes == 0),
         }
         };
         texts

@@ -135,7 +135,8 @@ impl Painter<'_> {
         pen.left_out(
             &PlacedText { x, y, anchor: Anchor::End, ..PlacedText::unplaced(content, text, false) },
             &self.left_out,
-        );
+        )
+        .for_author();
     }
 }
 

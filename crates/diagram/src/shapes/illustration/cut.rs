@@ -14,7 +14,7 @@ use crate::base::scene::{Anchor, Target};
 use crate::base::view::{Stamps, View};
 use crate::content::focus::gather;
 use crate::layout::geometry::Area;
-use crate::layout::tail::no_room_for;
+use crate::layout::tail::not_shown;
 
 const MOST_EVENTS: usize = 48;
 /// The number of events that are drawn after the playhead, unless a focus sets the end.
@@ -96,7 +96,7 @@ fn lanes(canvas: &mut Canvas<'_>, cut: &Cut, view: &View, least_row: f64) -> Vec
     lanes.retain(|lane| !idle.contains(lane));
 
     let note =
-        no_room_for(&names.iter().map(String::as_str).collect::<Vec<_>>(), canvas.width / canvas.em - 1.0);
+        not_shown(&names.iter().map(String::as_str).collect::<Vec<_>>(), canvas.width / canvas.em - 1.0);
     let words = PlacedText::unplaced(note.unwrap_or_default(), canvas.em, false);
     canvas
         .pen
@@ -134,10 +134,14 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, cut: &Cut, view: &View) {
     let place = |event: EventId| {
         Some(at(left + (f64::from(*columns.get(&event)?) + shift(event.node)) * step, y(event.node)))
     };
+    let has_two_sides = row >= 2.0 * words * em;
     let crossing = |&(node, _): &(NodeId, u32)| {
         let last = events.iter().rfind(|&&event| event.node == node && is_inside(event));
         let x = last.and_then(|&event| place(event)).map_or(left, |last| last.along + step / 2.0);
-        [at(x, y(node) - 0.4 * row), at(x, y(node) + 0.4 * row)]
+        // Between close lanes all words stand above their events, and the frontier turns above the words.
+        let [above, below] =
+            if has_two_sides { [0.45 * row; 2] } else { [words * em, (row - words * em).min(0.4 * row)] };
+        [at(x, y(node) - above), at(x, y(node) + below)]
     };
     let frontier: Vec<Place> = lanes.iter().flat_map(crossing).collect();
     let [first, .., last] = frontier[..] else { return };
@@ -175,11 +179,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, cut: &Cut, view: &View) {
         // Write on the side that the event's arrow does not use, if the next lane's names leave room there.
         let sent = trace.sends(event).filter_map(|seq| trace.message(MsgId::new(event.node, seq)));
         let other = trace.received_at(event).map(|id| id.node).chain(sent.map(|message| message.to)).next();
-        let side = if row >= 2.0 * words * em && other.is_some_and(|other| y(other) < centre.across) {
-            1.0
-        } else {
-            -1.0
-        };
+        let side =
+            if has_two_sides && other.is_some_and(|other| y(other) < centre.across) { 1.0 } else { -1.0 };
         dot(canvas, event, (centre, side), (view.stamps, step));
     }
     label_arrows(canvas, &labels, row);
@@ -198,7 +199,23 @@ fn label_arrows(canvas: &mut Canvas<'_>, labels: &[((Place, Place), String)], ro
     for &((from, to), ref label) in labels {
         let share = 0.5 * row / (to.across - from.across).abs().max(row);
         let shares = [share, 1.0 - share, 0.5, 0.4, 0.6, 0.3, 0.7];
-        canvas.optional_text("muted halo", &shares.map(|share| between(from, to, share)), label);
+        let size = (canvas.text_width(label) + 0.3 * canvas.em, 1.04 * canvas.em);
+        if let Some(place) = canvas.free(&shares.map(|share| between(from, to, share)), size) {
+            on_ground(canvas, place, label);
+        }
+    }
+}
+
+/// Writes a text on a ground of its own. A halo would let lines show between its words and numbers.
+fn on_ground(canvas: &mut Canvas<'_>, place: Place, text: &str) {
+    if !text.is_empty() {
+        canvas.rect(
+            "ground",
+            place,
+            (canvas.text_width(text) + 0.2 * canvas.em, canvas.em),
+            0.25 * canvas.em,
+        );
+        canvas.text("muted", place, Anchor::Middle, text);
     }
 }
 
@@ -216,6 +233,6 @@ fn dot(canvas: &mut Canvas<'_>, event: EventId, (centre, side): (Place, f64), (s
     };
     let stamp = stamp.iter().map(u32::to_string).collect::<Vec<_>>().join(" ");
     let stamp = canvas.shortened(&stamp, room * 1.05);
-    canvas.text("muted halo", at(centre.along, centre.across + side * 2.1 * em), Anchor::Middle, &stamp);
+    on_ground(canvas, at(centre.along, centre.across + side * 2.1 * em), &stamp);
     canvas.circle("reach", centre, 1.2 * em).title(format!("{name}: {title}")).target(Target::Event(event));
 }

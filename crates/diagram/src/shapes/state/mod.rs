@@ -8,6 +8,7 @@ use std::rc::Rc;
 
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
+use lightcone_sim::pictures::Form;
 use lightcone_sim::session::Session;
 use lightcone_sim::sorted::sort_by_key;
 
@@ -22,7 +23,7 @@ use crate::content::state::contrast::{are_alike, compare};
 use crate::layout::Layout;
 use crate::layout::tail::cells::{GAP, LINE, arrange, flow, height_of};
 use crate::layout::tail::columns::Column;
-use crate::layout::tail::{Row, no_room_for};
+use crate::layout::tail::{Row, not_shown};
 use crate::shapes::pen::Pen;
 use crate::shapes::state::signs::Signs;
 
@@ -57,10 +58,12 @@ impl Layout {
         let folded = self.choose_rows(session, now, &mut rows);
 
         let mut signs = Signs::new(self.view.flow.xy(at(self.gutter, 0.0)), text);
-        for column in &tail.columns {
+        for column in tail.columns.iter().filter(|it| !self.is_needless(session, now, it.subject)) {
             self.column_of_state(&mut signs, (session, now), column, &mut rows);
         }
-        rows.iter().for_each(|row| self.inset(&mut signs, row));
+        if tail.inset.is_some_and(|subject| !self.is_needless(session, now, subject)) {
+            rows.iter().for_each(|row| self.inset(&mut signs, row));
+        }
         rows.iter().for_each(|row| self.name_and_call(&mut signs, (session, now), row));
         rows.iter()
             .filter(|_| !tail.hides_progress)
@@ -68,6 +71,19 @@ impl Layout {
         self.name_folded(&mut signs, session, &folded);
         pen.shapes.extend(signs.shapes());
         Some(Layer { name: TAIL, chunk: 0, shapes: Rc::new(pen.shapes) })
+    }
+
+    /// Whether a slide leaves out a further picture, because no node has anything in it at `now`.
+    fn is_needless(&self, session: &dyn Session, now: Key, subject: usize) -> bool {
+        let tail = &self.tail;
+        let is_empty = |row: &Row| {
+            let pictures =
+                tail.survey.read(session, row.node, session.trace().node_count_until(row.node, now));
+            pictures[subject]
+                .as_ref()
+                .is_none_or(|it| matches!(&it.form, Form::Set(items) if items.is_empty()))
+        };
+        tail.is_on_slide && !tail.survey.is_declared && subject > 0 && tail.rows.iter().all(is_empty)
     }
 
     pub(crate) fn state_of(&self, session: &dyn Session, frame: &Frame) -> Option<Layer> {
@@ -120,7 +136,7 @@ impl Layout {
         let (tail, text) = (&self.tail, self.view.text_px);
         signs.begin("folded".to_owned());
         if let Some((note, place)) = &tail.note {
-            let shape = signs.folded(*place, note, &tail.folded());
+            let shape = signs.folded(*place, note, &tail.folded()).for_author();
             // Beside horizontal lanes, a tail without columns is one line wide.
             if tail.columns.is_empty()
                 && self.view.flow == Flow::LeftToRight
@@ -133,7 +149,7 @@ impl Layout {
 
         let names: Vec<String> = nodes.iter().map(|&node| name_of(session.scenario(), node)).collect();
         let names: Vec<&str> = names.iter().map(String::as_str).collect();
-        if let Some((note, last)) = no_room_for(&names, tail.name + tail.room.0).zip(tail.rows.last()) {
+        if let Some((note, last)) = not_shown(&names, tail.name + tail.room.0).zip(tail.rows.last()) {
             signs.folded((last.x - tail.name, last.y + tail.room.1), &note, &names);
         }
     }
@@ -189,7 +205,8 @@ impl Layout {
     /// Draws a node's progress, such as a candidate's votes, or the entries that it has deleted in this episode.
     fn progress(&self, signs: &mut Signs, (session, now): (&dyn Session, Key), (row, (cells, _)): &RowCells) {
         let survey = &self.tail.survey;
-        let mut candidates = survey.subjects.iter().zip(cells).rev().take(survey.progress);
+        let candidates = survey.subjects.iter().zip(cells).rev().take(survey.progress);
+        let mut candidates = candidates.filter(|(subject, _)| !(subject.is_count && self.tail.is_on_slide));
         let last = candidates.find_map(|(subject, cell)| Some((subject.name, cell.as_ref()?)));
         let before = self.before_episode(now).filter(|_| survey.progress > 0);
         let lost = before.and_then(|before| deleted(session, row.node, before, now));

@@ -1,0 +1,249 @@
+//! The board of an author's focus: the story of its time range, with its subjects as kept marks. The whole range has
+//! its place from the start, so nothing narrows or slides while it plays.
+
+use std::fmt;
+use std::rc::Rc;
+
+use lightcone_sim::ids::{EventId, MsgId};
+use lightcone_sim::order::Key;
+use lightcone_sim::pictures::{Form, Picture};
+use lightcone_sim::recorded::is_recorded;
+use lightcone_sim::session::Session;
+use lightcone_sim::story::Story;
+use lightcone_sim::time::Ns;
+
+use crate::base::view::{Frame, Space, TimeScale, View};
+use crate::content::cast::{NEVER, Reason, key_of};
+use crate::content::focus::{Marks, gather};
+use crate::content::fold::Folds;
+use crate::content::state::decisions::decisions;
+use crate::layout::Layout;
+use crate::layout::framing::most_screens;
+use crate::layout::story::board::{Board, Part, Subject, Writer};
+use crate::layout::story::spacing::Width;
+use crate::layout::story::{Fold, Telling, Written, extent};
+
+/// No room holds more episodes, or more events in focus.
+const MOST_EPISODES: usize = 40;
+const MOST_EVENTS: usize = 300;
+
+/// A board that is at most this much longer than its room is squeezed, and does not scroll.
+const MOST_SQUEEZE: f64 = 1.08;
+
+/// A length in em, and the change to the columns of a board that is longer.
+type Change<'a> = (f64, &'a dyn Fn(&mut Part));
+
+/// The reason why a focus cannot be drawn on the board.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum NoBoard {
+    NoStory,
+    OtherView,
+    TooLong,
+    Undrawn(MsgId),
+}
+
+impl fmt::Display for NoBoard {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            NoBoard::NoStory => f.write_str("the run has no story in this span"),
+            NoBoard::OtherView => f.write_str("the board has no time scale, no merged lanes and no fog"),
+            NoBoard::TooLong => f.write_str("the subjects and their episodes do not fit on the board"),
+            NoBoard::Undrawn(id) => write!(f, "the board cannot draw the message {id}"),
+        }
+    }
+}
+
+impl std::error::Error for NoBoard {}
+
+impl Layout {
+    /// Lays out the view's focus on the board, from its first subject to its end. [`Layout::board_at`] goes back to an
+    /// earlier moment.
+    ///
+    /// # Errors
+    /// If the board cannot show all subjects. [`Layout::framed`] can.
+    pub fn board(
+        session: &dyn Session,
+        story: &Story,
+        view: &View,
+        space: Space,
+        has_headings: bool,
+    ) -> Result<Layout, NoBoard> {
+        let trace = session.trace();
+        let is_usual = view.scale == TimeScale::Warped && view.groups.is_empty() && trace.viewer().is_none();
+        let focus = view.focus.as_ref().filter(|_| is_usual).ok_or(NoBoard::OtherView)?;
+        if story.is_empty() || trace.is_sketch() || is_recorded(session.scenario()) {
+            return Err(NoBoard::NoStory);
+        }
+
+        let subjects = gather(session, focus).0;
+        let now = Key::end_of(focus.to.unwrap_or(subjects.span.1).min(trace.reached()));
+        let kept = subjects.events.iter().chain(&view.unfolded).chain(&view.marked);
+        let start = kept.map(|&id| key_of(trace, id).at).fold(subjects.span.0.min(now.at), Ns::min);
+        let from = start.0.checked_sub(1).map_or(Key::START, |before| Key::end_of(Ns(before)));
+        if subjects.events.len() > MOST_EVENTS
+            || story.episodes(now).len() > story.episodes(from).len() + MOST_EPISODES
+        {
+            return Err(NoBoard::TooLong);
+        }
+
+        let telling = Telling { from, fills: true, has_headings, ..Telling::at(now) };
+        let stage = Layout::stage(None, session, &telling, view, space, Some(subjects.clone()));
+        let board = Writer::new(session, story, &stage, telling).board_of(&subjects)?;
+        let layout = stage.with_board(session, story, telling, &board, None);
+
+        let is_sent = |id| trace.sender(id).is_some_and(|sender| key_of(trace, sender) <= now);
+        let is_undrawn = |&&id: &&MsgId| is_sent(id) && layout.event_layout.arrow(trace, id).is_none();
+        if let Some(&id) = subjects.messages.iter().find(is_undrawn) {
+            return Err(NoBoard::Undrawn(id));
+        }
+
+        let is_cramped = board.parts.iter().any(|part| part.width == Width::Least && part.has_any(&subjects));
+        let scenario = session.scenario().clone();
+        let written =
+            Written { board, layout, telling, least_px: space.along_px, scenario, extent: extent(trace) };
+        let layout = Rc::new(written).revealed(session, story, now);
+        if is_cramped && !layout.unplaced(session, &Frame::at(now)).is_empty() {
+            return Err(NoBoard::TooLong);
+        }
+        Ok(layout)
+    }
+
+    /// A [board](Layout::board) without the marks and headings that come after `now`. `None` for any other layout.
+    pub fn board_at(&self, session: &dyn Session, story: &Story, now: Key) -> Option<Layout> {
+        let written = self.told.as_ref().filter(|_| self.is_board())?.written.clone()?;
+        let now = now.min(written.telling.now);
+        Some(written.revealed(session, story, now))
+    }
+
+    /// Whether this is the [board](Layout::board) of a focus.
+    pub fn is_board(&self) -> bool {
+        self.told.is_some() && self.view.focus.is_some()
+    }
+
+    /// The subjects' counts. A column also keeps those that stay short of their quorum, as in a split vote.
+    pub(super) fn counts_of_subjects(&self, session: &dyn Session, board: &Board) -> Vec<(EventId, Picture)> {
+        let mut counts = Vec::clone(&self.tail.decisions);
+        for part in board.parts.iter().rev().filter(|part| part.subject == Subject::Episode) {
+            let kept = part.stops.iter().filter(|stop| stop.reason == Reason::Kept);
+            let marks = Marks { events: kept.map(|stop| stop.event).collect(), ..Marks::default() };
+            let Some(last) = part.stops.last() else { continue };
+
+            for (event, count) in decisions(session, &marks, last.at.at) {
+                let is_short = matches!(count.form, Form::Count { have, need, .. } if have < need);
+                if is_short && counts.iter().all(|(other, _)| other.node != event.node) {
+                    counts.push((event, count));
+                }
+            }
+        }
+        counts
+    }
+}
+
+impl Writer<'_> {
+    /// The marks in focus. `None` in the story of a whole run.
+    pub(super) fn subjects(&self) -> Option<&Marks> {
+        self.stage.folds.focus.as_ref()
+    }
+
+    fn board_of(&self, subjects: &Marks) -> Result<Board, NoBoard> {
+        let from = self.telling.from;
+        let mut board = Board { parts: Vec::new(), expires: NEVER };
+        if from > Key::START {
+            let earlier = self.episodes.partition_point(|episode| episode.first() <= from);
+            board.parts.push(Part::new(Subject::Earlier, 0..earlier, Key::START, from));
+        }
+        self.write(&mut board, None);
+
+        // Readers scroll if time runs down, which is better than crowding the subjects.
+        let most = self.room * most_screens(&self.stage.view);
+        self.shorten(&mut board, subjects, most);
+        if board.length() > most {
+            return Err(NoBoard::TooLong);
+        }
+        if board.stops().next().is_none() {
+            return Err(NoBoard::NoStory);
+        }
+        board.scale_to(if board.length() < self.room * MOST_SQUEEZE { self.room } else { board.length() });
+        Ok(board)
+    }
+
+    /// Makes one change after another, in the lowest ranks first, until the board fits.
+    fn shorten(&self, board: &mut Board, subjects: &Marks, most: f64) {
+        let widths = |of_subjects: Width, of_others: Width| {
+            move |part: &mut Part| part.width = if part.has_any(subjects) { of_subjects } else { of_others }
+        };
+        let shed = |least: Reason| move |part: &mut Part| part.stops.retain(|stop| stop.reason >= least);
+        let leave_out = |part: &mut Part| {
+            if !part.has_any(subjects) && part.subject == Subject::Episode {
+                part.subject = Subject::Later;
+                shed(Reason::Kept)(part);
+            }
+        };
+        let changes: [Change<'_>; 8] = [
+            (0.0, &widths(Width::Wide, Width::Narrow)),
+            (0.0, &shed(Reason::Episode)),
+            (self.room, &widths(Width::Tight, Width::Narrow)),
+            (self.room, &widths(Width::Tight, Width::Least)),
+            (most, &widths(Width::Crowded, Width::Least)),
+            (most, &leave_out),
+            (most, &shed(Reason::Kept)),
+            (most, &widths(Width::Least, Width::Least)),
+        ];
+
+        self.space_out(board, 0);
+        for (length, change) in changes {
+            let mut order: Vec<_> = board.parts.iter().map(|part| (part.rank, part.after)).collect();
+            order.sort_unstable();
+            for (_, after) in order {
+                if board.length() > length {
+                    board.parts.iter_mut().filter(|part| part.after == after).for_each(change);
+                    board.join_strips();
+                    self.space_out(board, 0);
+                }
+            }
+        }
+    }
+
+    /// Puts only the subjects and the outcomes in focus, so that the story's other marks are faint and have no labels.
+    pub(super) fn emphasize(&self, board: &Board, subjects: &Marks, drawn: Marks, mut folds: Folds) -> Folds {
+        let trace = self.session.trace();
+        let headed =
+            board.parts.iter().filter(|part| part.fold() != Fold::Strip && self.telling.has_headings);
+        let outcomes = headed.filter_map(|it| Some(self.episodes[it.episodes.clone()].first()?.event()));
+        let events =
+            subjects.events.iter().copied().chain(outcomes).filter(|id| drawn.events.contains(id)).collect();
+
+        // An arrow from before the board would begin at a false place.
+        let is_from_board = |id| trace.sender(id).is_some_and(|it| key_of(trace, it) > self.telling.from);
+        folds.single.retain(|&id, _| subjects.messages.contains(&id) || is_from_board(id));
+
+        let mut focus =
+            Marks { events, is_story: true, is_authored: true, narrow: drawn.narrow, ..subjects.clone() };
+
+        // A named headline is not repeated under a heading that shows all of it.
+        for part in board.parts.iter().filter(|part| self.stage.heading_width(part) < Width::Least) {
+            let heading = part.head.heading.to_string();
+            focus.remarks.retain(|(_, remark)| *remark != heading);
+        }
+        Folds { focus: Some(focus), ..folds }
+    }
+}
+
+impl Part {
+    fn has_any(&self, subjects: &Marks) -> bool {
+        self.stops.iter().any(|stop| subjects.events.contains(&stop.event))
+    }
+}
+
+impl Board {
+    fn join_strips(&mut self) {
+        self.parts.dedup_by(|next, last| {
+            let are_strips = last.subject == Subject::Later && next.subject == Subject::Later;
+            if are_strips {
+                last.absorb(next.clone());
+            }
+            are_strips
+        });
+    }
+}
