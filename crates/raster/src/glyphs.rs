@@ -1,8 +1,9 @@
 //! Finds fonts for the characters that the bundled ones lack.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
-use resvg::usvg::fontdb::Database;
+use resvg::usvg::fontdb::{Database, FaceInfo, ID};
 use ttf_parser::Face;
 
 /// Adds the machine's fonts if `letters` is not empty. Returns the letters that no font has.
@@ -26,4 +27,14 @@ pub(crate) fn load_fonts_for(fonts: &mut Database, mut letters: BTreeSet<char>) 
         }
     }
     letters.into_iter().collect()
+}
+
+/// The font with `letter` that is most like the first of the fonts `tried`. usvg would take any, also a bold one.
+pub(crate) fn fallback(letter: char, tried: &[ID], fonts: &mut Arc<Database>) -> Option<ID> {
+    let wanted = fonts.face(*tried.first()?)?;
+    let mut faces: Vec<&FaceInfo> = fonts.faces().filter(|face| !tried.contains(&face.id)).collect();
+    faces.sort_by_key(|it| (it.style != wanted.style, it.monospaced, it.weight.0.abs_diff(wanted.weight.0)));
+
+    let glyph = |data: &[u8], index| Face::parse(data, index).ok()?.glyph_index(letter);
+    faces.into_iter().map(|face| face.id).find(|&id| fonts.with_face_data(id, glyph).flatten().is_some())
 }

@@ -11,7 +11,7 @@ use svg2pdf::{ConversionOptions, PageOptions};
 use crate::FONTS;
 use crate::film::Film;
 use crate::frame_painter::{FramePainter, without_clip};
-use crate::glyphs::load_fonts_for;
+use crate::glyphs::{fallback, load_fonts_for};
 
 const FAMILY: &str = "Lightcone Sans";
 /// The maximum width and height of an image.
@@ -66,8 +66,9 @@ impl Painter {
         let missing = load_fonts_for(&mut fonts, texts.chars().filter(|&c| !is_ours(c)).collect());
         fonts.set_serif_family(FAMILY);
         fonts.set_sans_serif_family(FAMILY);
-        let options =
+        let mut options =
             Options { font_family: FAMILY.to_owned(), fontdb: Arc::new(fonts), ..Options::default() };
+        options.font_resolver.select_fallback = Box::new(fallback);
         Painter { options, missing }
     }
 

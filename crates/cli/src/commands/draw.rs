@@ -89,7 +89,13 @@ pub(super) fn run(
     } else {
         write_one(&picture.output, kind, &layout.svg(session, now), picture.density)?;
     }
-    advise(&layout, layout.warning(session, now), picture, streams)?;
+    let warning = layout.warning(session, now);
+    if warning.is_none() {
+        for remark in layout.remarks(session, now) {
+            writeln!(streams.err, "lightcone: {remark}")?;
+        }
+    }
+    advise(&layout, warning, picture, streams)?;
     Ok(simulation.conclude(streams.err)?)
 }
 

@@ -19,6 +19,8 @@ pub struct Drawing {
     pub(crate) description: String,
     /// In painter's order.
     pub(crate) marks: Vec<Mark>,
+    /// The scene's sentences for the author, which have no marks.
+    pub(crate) remarks: Vec<String>,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -88,7 +90,13 @@ impl Drawing {
         if let Some((tail, _)) = scene.tail() {
             add(tail, if scene.flow == Flow::LeftToRight { (width, 0.0) } else { (0.0, height) }, None);
         }
-        Drawing { size: sheet.size, ground: styles.colour("ground"), description: scene.desc.clone(), marks }
+        Drawing {
+            size: sheet.size,
+            ground: styles.colour("ground"),
+            description: scene.desc.clone(),
+            marks,
+            remarks: scene.remarks(),
+        }
     }
 
     pub(crate) fn scale_in(&self, [left, top, right, bottom]: Bounds) -> f64 {
@@ -119,7 +127,7 @@ impl Drawing {
 }
 
 impl Mark {
-    /// Returns `None` for the playhead and for invisible shapes.
+    /// Returns `None` for the playhead, for the author's shapes and for invisible ones.
     fn of(layer: &Layer, shape: &Shape, styles: &StyleSheet) -> Option<Mark> {
         let (element, form) = match shape.geometry.clone() {
             Geometry::Text { x, y, anchor, rotate, size, content } => {
@@ -149,7 +157,9 @@ impl Mark {
             (_, Some(title)) => format!("{kind}: {title}"),
             _ => kind,
         };
-        let is_visible = style.fill.or(style.stroke).is_some() && !shape.class.starts_with("now-");
+        let is_visible = style.fill.or(style.stroke).is_some()
+            && !shape.class.starts_with("now-")
+            && !shape.is_for_author();
         is_visible.then_some(Mark { group, name, form, style })
     }
 

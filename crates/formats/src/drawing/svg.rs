@@ -13,6 +13,7 @@ impl Drawing {
         let document = Document::parse(&svg).map_err(|error| error.to_string())?;
         Ok(Drawing {
             size: (chart.width, chart.height),
+            remarks: Vec::new(),
             ground: StyleSheet::new(&css(theme)).colour("ground"),
             description: format!(
                 "A chart: {}",

@@ -85,6 +85,12 @@ pub(super) fn within(
             space(1.0, Layout::fitting_zoom(session, space(1.0, natural).along_px)),
         );
     }
+    if span == (None, None)
+        && let Some(sketch) = Layout::filled_sketch(session, view, space(1.0, natural))
+    {
+        return sketch;
+    }
+
     let known = Layout::new(session, view, space(1.0, natural));
     let fits = |scale: f64, px_per_s: f64| {
         let layout = known.again(session, view, space(scale, px_per_s));

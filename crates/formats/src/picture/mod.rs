@@ -14,13 +14,14 @@ use std::fmt;
 use std::str::FromStr;
 
 use lightcone_diagram::{
-    Caption, Column, Flow, Frame, Geometry, Layout, MIN_TEXT_PX, PRESENTER_TEXT_PX, Scene, Selected, Sheet,
-    Theme, View, lit, overview, shapes, svg_on, svg_with_caption,
+    AUTO_STATE, Caption, Column, Flow, Frame, Geometry, Layout, MIN_TEXT_PX, PRESENTER_TEXT_PX, Scene,
+    Selected, Sheet, Theme, View, lit, overview, shapes, svg_on, svg_with_caption,
 };
 use lightcone_sim::order::Key;
 use lightcone_sim::rules::Card;
 use lightcone_sim::scenario::located;
 use lightcone_sim::session::Session;
+use lightcone_sim::story::Story;
 use lightcone_sim::time::Ns;
 use serde_json::{Map, Value};
 
@@ -132,7 +133,7 @@ impl Picture {
 
     /// Computes the layout, which is the same for every playhead position.
     pub fn lay(&self, session: &dyn Session) -> PictureLayout {
-        self.lay_with(session, false)
+        self.lay_with(session, &Screen::from(self.clone()))
     }
 
     /// The view, with the type, the direction and the lanes' distance that the size asks for.
@@ -150,17 +151,20 @@ impl Picture {
         view
     }
 
-    fn lay_with(&self, session: &dyn Session, is_compact: bool) -> PictureLayout {
+    fn lay_with(&self, session: &dyn Session, screen: &Screen) -> PictureLayout {
         let view = self.sized_view();
         let span = (self.from, self.to);
         let (layout, sheet) = match self.size.room() {
             room if view.focus.is_some() && !view.overview => {
-                let layout =
-                    Layout::framed(session, &view, fit::frame(session, &view, room, self.size.width()));
+                let space = fit::frame(session, &view, room, self.size.width());
+                let story = screen.shows_board.then(|| Story::of(session.trace()));
+                let board = story
+                    .and_then(|it| Layout::board(session, &it, &view, space, screen.shows_headings).ok());
+                let layout = board.unwrap_or_else(|| Layout::framed(session, &view, space));
                 let sheet = room.map(|(room, fills)| fit::sheet(&layout, span, room, fills));
                 (layout, sheet)
             }
-            None => (fit::natural(session, view, self.size.width(), is_compact), None),
+            None => (fit::natural(session, view, self.size.width(), screen.is_compact), None),
             Some((room, fills)) => {
                 let layout = fit::within(session, &view, span, (room, fills));
                 let sheet = fit::sheet(&layout, span, room, fills);
@@ -244,7 +248,8 @@ impl PictureLayout {
             extras.view.as_ref().and_then(|(name, room)| views::scene(session, name, view, now, *room));
         let part = other.as_ref().map_or(self.part, |scene| (0.0, scene.width));
         let mut scene = other.unwrap_or_else(|| self.diagram(session, now));
-        scene.layers.retain(|layer| !extras.hides_playhead || layer.name != "now");
+        let hides_playhead = extras.hides_playhead || !session.has_own_times() && now >= self.ends.1;
+        scene.layers.retain(|layer| !hides_playhead || layer.name != "now");
 
         let answer = screen::answer(session, extras.question, now);
         if let Some(answer) = answer.as_ref().filter(|_| extras.view.is_none() && !self.layout.is_overview())
@@ -296,6 +301,10 @@ impl PictureLayout {
         let frame = self.frame(now);
         let mut scene = if self.layout.is_overview() {
             overview(&self.layout, session, &frame).scene(&self.layout, session)
+        } else if self.layout.is_board()
+            && let Some(board) = self.layout.board_at(session, &Story::of(session.trace()), now)
+        {
+            board.scene(session, &frame)
         } else {
             self.layout.scene(session, &frame)
         };
@@ -341,6 +350,16 @@ impl PictureLayout {
             (Some(small), Some(lack)) => Some(format!("{small}, and {lack}")),
             (small, lack) => small.or(lack.map(|lack| format!("{TOO_FULL}: {lack}"))),
         }
+    }
+
+    /// The remarks for the author, which the picture itself leaves out. State that nobody asked for gets none.
+    pub fn remarks(&self, session: &dyn Session, now: Key) -> Vec<String> {
+        let mut scene = self.scene(session, now).0;
+        let is_named = self.layout.view().state.iter().flatten().any(|name| name != AUTO_STATE);
+        if !is_named {
+            scene.heads.truncate(scene.names().len());
+        }
+        scene.remarks()
     }
 
     /// A sentence, if the smallest text is below 12 px, or below 14 pt on a slide.

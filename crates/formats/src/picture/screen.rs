@@ -40,6 +40,10 @@ pub struct Screen {
     pub shows_story: bool,
     /// Whether the story's columns show the nodes' states in place of messages.
     pub shows_states: bool,
+    /// Whether the view's focus is drawn on the [board](lightcone_diagram::Layout::board), if it can be.
+    pub shows_board: bool,
+    /// Whether that board has headings.
+    pub shows_headings: bool,
     pub selected: Option<Selected>,
     /// The question that the picture answers.
     pub question: Option<Question>,
@@ -84,6 +88,8 @@ impl From<Picture> for Screen {
             shows_sign: true,
             shows_story: false,
             shows_states: false,
+            shows_board: false,
+            shows_headings: true,
             selected: None,
             question: None,
             before: None,
@@ -119,6 +125,8 @@ impl Screen {
             shows_sign: flag("sign").unwrap_or(true),
             shows_story: flag("story").unwrap_or(shows_states) && !needs_all_messages,
             shows_states,
+            shows_board: flag("board") == Some(true),
+            shows_headings: flag("headings") != Some(false),
             selected: event.or_else(|| text("pick").parse().ok().map(Selected::Message)),
             question: text("ask").parse().ok(),
             before: options.get("before").cloned(),
@@ -138,9 +146,9 @@ impl Screen {
         rules::sign(session).filter(|_| self.shows_sign)
     }
 
-    /// Computes a layout of all messages, for any number of moments.
+    /// Computes a layout of all messages, or of a focus, for any number of moments.
     pub fn lay(&self, session: &dyn Session) -> PictureLayout {
-        self.lay_by(session, |picture| picture.lay_with(session, self.is_compact))
+        self.lay_by(session, |picture| picture.lay_with(session, self))
     }
 
     /// Shares the room out between the view, the rule and the sign. `lay` lays the diagram out in its part.

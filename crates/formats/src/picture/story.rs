@@ -114,6 +114,21 @@ impl Screen {
     }
 }
 
+impl PictureLayout {
+    /// The share of a story's length that its marks up to `now` take. The strip of earlier episodes does not count.
+    pub fn share_until(&self, now: Key) -> f64 {
+        let start = self.columns().iter().find(|it| it.fold != Fold::Strip).map_or(0.0, |first| first.from);
+        (self.layout.x_of(now.instant()) - start) / (self.length() - start)
+    }
+
+    /// Moves a story to one of its moments, as a slide shows it. Returns the number of messages that have no arrow.
+    pub fn turn_to(&mut self, session: &dyn Session, story: &Story, now: Key) -> usize {
+        let Some(slide) = self.layout.slide_at(session, story, now) else { return 0 };
+        self.layout = slide;
+        self.layout.folded_messages(session.trace(), now)
+    }
+}
+
 /// A sentence that counts the episodes and faults between `shown` and `end`, if there are any.
 fn later(story: &Story, shown: Key, end: Key) -> Option<String> {
     let counts = [

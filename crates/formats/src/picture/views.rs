@@ -226,7 +226,7 @@ fn event_scene(session: &dyn Session, now: Key, size: f64, room: (f64, f64)) -> 
 
     // Long sentences take several lines, and leave room for fewer events.
     loop {
-        let scene = table_scene(&rows, size, room);
+        let scene = table_scene(&rows, size, 0.0, room);
         if scene.height <= room.1 || rows.len() <= 2 {
             return scene;
         }
@@ -234,7 +234,8 @@ fn event_scene(session: &dyn Session, now: Key, size: f64, room: (f64, f64)) -> 
     }
 }
 
-fn table_scene(rows: &[Vec<String>], size: f64, room: (f64, f64)) -> Scene {
+/// `padding` is further room above and below each row, in px.
+fn table_scene(rows: &[Vec<String>], size: f64, padding: f64, room: (f64, f64)) -> Scene {
     // A column gets room for its longest word, and a share of the rest by the length of its cells.
     let measure = |column: usize| {
         let cells = || rows.iter().filter_map(move |row| row.get(column));
@@ -249,7 +250,7 @@ fn table_scene(rows: &[Vec<String>], size: f64, room: (f64, f64)) -> Scene {
     for (row, cells) in rows.iter().enumerate() {
         let (mut x, mut bottom) = (size / 2.0, top);
         for (column, (cell, needs)) in cells.iter().zip(&columns).enumerate() {
-            let (wide, mut y) = (needs.0 + (width - least) * needs.1 / more, top + size * 0.1);
+            let (wide, mut y) = (needs.0 + (width - least) * needs.1 / more, top + size * 0.1 + padding);
             for (number, line) in
                 wrapped(cell, |line| bold_width(line, size) <= wide - size).into_iter().enumerate()
             {
@@ -265,7 +266,7 @@ fn table_scene(rows: &[Vec<String>], size: f64, room: (f64, f64)) -> Scene {
             }
             (x, bottom) = (x + wide, y.max(bottom));
         }
-        top = bottom + size * 0.65;
+        top = bottom + size * 0.65 + padding;
         pen.line("axis-line", [0.0, top, width, top]);
     }
     let desc: Vec<String> = rows.iter().map(|row| row.join(", ")).collect();
@@ -275,9 +276,10 @@ fn table_scene(rows: &[Vec<String>], size: f64, room: (f64, f64)) -> Scene {
 impl Drawing {
     /// Draws a table for a slide. The first row and the first column are headings.
     pub fn of_table(rows: &[Vec<String>], room: (f64, f64), theme: Theme) -> Drawing {
-        let mut scenes = [26.0, 22.0, 19.0].into_iter().map(|size| table_scene(rows, size, room));
-        let scene =
-            scenes.find(|scene| scene.height <= room.1).unwrap_or_else(|| table_scene(rows, 16.0, room));
+        let styles = [(30.0, 24.0), (30.0, 12.0), (26.0, 12.0), (26.0, 0.0), (22.0, 0.0), (19.0, 0.0)];
+        let mut scenes = styles.into_iter().map(|(size, padding)| table_scene(rows, size, padding, room));
+        let scene = scenes.find(|scene| scene.width <= room.0 && scene.height <= room.1);
+        let scene = scene.unwrap_or_else(|| table_scene(rows, 16.0, 0.0, room));
         Drawing::of(&scene, &Sheet::of(&scene, (0.0, scene.width), Some(room)), theme)
     }
 }

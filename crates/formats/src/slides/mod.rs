@@ -18,6 +18,9 @@ const LINK_TEXT: &str = "Open the live run";
 const LEADING: f64 = 1.2;
 /// The gap after a paragraph, in em.
 const GAP: f64 = 0.25;
+/// The gap after an item of a list, and the room for its bullet, in em.
+const LIST_GAP: f64 = 0.7;
+const INDENT: f64 = 1.0;
 const TITLE: Bounds = [32.0, 14.0, 1248.0, 84.0];
 /// The sign takes its room from the title, so that the figure stays as it is.
 const SIGN: Bounds = [32.0, 5.0, 1248.0, 28.0];
@@ -56,8 +59,12 @@ pub struct Slide {
     pub is_wide: bool,
     /// The parts of the scene that the figure leaves out, such as `lane c2`. The foot names them.
     pub omitted: Vec<String>,
-    /// The texts for which the figure has no room. The foot and [`Deck::warning`] say so.
+    /// The texts for which the figure has no room. The notes and [`Deck::warning`] say so.
     pub unplaced: Vec<String>,
+    /// Whether each paragraph of a slide without a figure has a bullet.
+    pub is_list: bool,
+    /// Sentences about parts of the source that got no slide. Only [`Deck::warning`] has them.
+    pub skipped: Vec<String>,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -72,6 +79,7 @@ pub struct Deck {
 enum Role {
     Title,
     Body,
+    List,
     Sign,
     Footer,
     Link,
@@ -94,39 +102,53 @@ impl TextBox {
         text
     }
 
-    /// Each line with the distance of its top from the first line's.
-    fn lines(&self) -> Vec<(f64, String)> {
+    /// The gap after a paragraph, in px.
+    fn gap(&self) -> f64 {
+        self.size * if self.role == Role::List { LIST_GAP } else { GAP }
+    }
+
+    /// The room for a bullet, in px.
+    fn indent(&self) -> f64 {
+        if self.role == Role::List { self.size * INDENT } else { 0.0 }
+    }
+
+    /// Each line and bullet, with its distance from the top left corner of the text.
+    fn lines(&self) -> Vec<((f64, f64), String)> {
         let measure = if self.role == Role::Title { bold_width } else { width };
-        let (mut lines, mut top) = (Vec::new(), 0.0);
+        let length = self.room[2] - self.room[0] - self.indent();
+
+        let mut lines = Vec::new();
+        let mut top = 0.0;
         for paragraph in &self.paragraphs {
-            for line in wrapped(paragraph, |line| measure(line, self.size) <= self.room[2] - self.room[0]) {
-                lines.push((top, line));
+            lines.extend((self.role == Role::List).then(|| ((0.0, top), "•".to_owned())));
+            for line in wrapped(paragraph, |line| measure(line, self.size) <= length) {
+                lines.push(((self.indent(), top), line));
                 top += self.size * LEADING;
             }
-            top += self.size * GAP;
+            top += self.gap();
         }
         lines
     }
 
     fn height(&self) -> f64 {
-        self.lines().last().map_or(0.0, |(top, _)| top + self.size * LEADING)
+        self.lines().last().map_or(0.0, |((_, top), _)| top + self.size * LEADING)
     }
 
     fn marks(&self, styles: &StyleSheet) -> Vec<Mark> {
         let [left, top, right, bottom] = self.room;
         let (colour, anchor, x, top) = match self.role {
             Role::Title => ("ink", Anchor::Start, left, (top + bottom - self.height()) / 2.0),
-            Role::Body => ("ink", Anchor::Start, left, top),
+            Role::Body | Role::List => ("ink", Anchor::Start, left, top),
             Role::Sign => ("alarm-text", Anchor::Start, left, top),
             Role::Footer => ("muted", Anchor::Start, left, top),
             Role::Link => ("t1", Anchor::End, right, top),
         };
         let fill = Some(Paint { colour: styles.colour(colour), opacity: 1.0 });
-        let mark = |(down, content): (f64, String)| Mark {
+        let mark = |((across, down), content): ((f64, f64), String)| Mark {
             group: String::new(),
             name: String::new(),
             form: Form::Text(Text {
-                at: (x, top + down + self.size),
+                at: (x + across, top + down + self.size),
                 anchor,
                 rotate: 0.0,
                 size: self.size,
@@ -218,17 +240,22 @@ impl Slide {
         self.unplaced.is_empty() && self.small_figure_px().is_none()
     }
 
-    /// The footer, followed by what the figure lacks. The footer yields if the line cannot hold both.
-    fn foot(&self) -> String {
-        let omitted = (!self.omitted.is_empty()).then(|| format!("Not shown: {}", self.omitted.join("; ")));
+    /// The speaker's notes, followed by the remarks for the author.
+    fn all_notes(&self) -> Vec<String> {
         let small = self.small_figure_px().map(|px| format!("Too full: type of {}", points(px)));
-        let unplaced = (!self.unplaced.is_empty()).then(|| format!("No room for {}", quoted(&self.unplaced)));
-        let notices: Vec<String> = [omitted, small, unplaced].into_iter().flatten().collect();
-        if notices.is_empty() {
+        let unplaced =
+            (!self.unplaced.is_empty()).then(|| format!("Too full: no room for {}", quoted(&self.unplaced)));
+        let of_figure = self.figure.iter().flat_map(|figure| &figure.remarks);
+        self.notes.iter().cloned().chain(small).chain(unplaced).chain(of_figure.cloned()).collect()
+    }
+
+    /// The footer, followed by the parts of the run that are left out. The footer yields if the line cannot hold both.
+    fn foot(&self) -> String {
+        if self.omitted.is_empty() {
             return self.footer.clone();
         }
 
-        let notices = notices.join(" · ");
+        let notices = format!("Not shown: {}", self.omitted.join("; "));
         let whole = format!("{} · {notices}", self.footer);
         if self.footer.is_empty() || width(&whole, MIN_TEXT_PX) > FOOTER[2] - FOOTER[0] {
             notices
@@ -256,6 +283,10 @@ impl Slide {
             None if self.text.is_empty() => {
                 vec![line(Role::Title, [96.0, 200.0, 1184.0, 500.0], 56.0, &self.title)]
             }
+            None if self.is_list => vec![
+                line(Role::Title, [96.0, 40.0, 1184.0, 150.0], 44.0, &self.title),
+                TextBox::fitted(Role::List, [96.0, 170.0, 1184.0, 670.0], 30.0, &self.text),
+            ],
             None => vec![
                 line(Role::Title, [96.0, 70.0, 1184.0, 190.0], 44.0, &self.title),
                 TextBox::fitted(Role::Body, [96.0, 210.0, 1184.0, 660.0], 30.0, &self.text),
@@ -274,7 +305,13 @@ impl Slide {
         let texts = self.text_boxes().into_iter().flat_map(|text| text.marks(&styles));
         let figure = self.figure.iter().flat_map(|figure| figure.fitted(self.figure_room(figure)));
         let marks = texts.chain(figure).collect();
-        Drawing { size: SIZE, ground: styles.colour("ground"), description: self.title.clone(), marks }
+        Drawing {
+            size: SIZE,
+            ground: styles.colour("ground"),
+            description: self.title.clone(),
+            marks,
+            remarks: Vec::new(),
+        }
     }
 }
 
@@ -297,7 +334,12 @@ impl Deck {
         let unplaced = self.list(|slide| !slide.unplaced.is_empty());
         let unplaced =
             unplaced.map(|slides| format!("The figure has no room for some of its texts on {slides}."));
-        [links, small, unplaced].into_iter().flatten().reduce(|one, next| format!("{one} {next}"))
+        let skipped = self.slides.iter().flat_map(|slide| slide.skipped.clone());
+        [links, small, unplaced]
+            .into_iter()
+            .flatten()
+            .chain(skipped)
+            .reduce(|one, next| format!("{one} {next}"))
     }
 
     /// Names the slides that match, if there are any.

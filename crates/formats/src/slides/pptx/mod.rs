@@ -118,7 +118,7 @@ impl Package {
         relations.extend(slide.usable_link().map(|link| ("hyperlink", link.to_owned())));
         let page = |element, tree: String| root(element, &format!("<p:cSld>{tree}</p:cSld>{MASTER_COLOURS}"));
         self.add_numbered("slide", number, page("sld", tree.finish()), &relations);
-        let notes = page("notes", ShapeTree::of_notes(&slide.notes));
+        let notes = page("notes", ShapeTree::of_notes(&slide.all_notes()));
         self.add_numbered("notesSlide", number, notes, &[to("notesMaster", 1), to("slide", number)]);
     }
 

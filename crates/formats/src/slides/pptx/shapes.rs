@@ -1,12 +1,12 @@
 //! A slide's shapes in DrawingML.
 
-use lightcone_diagram::text::bold_width;
+use lightcone_diagram::text::{bold_width, with_direction};
 use lightcone_diagram::{Anchor, escape_markup};
 
 use super::LINK_RELATION;
 use super::arrows::{Piece, joined};
 use crate::drawing::{Bounds, Form, Mark, Paint, Segment, Style, Text, bounds};
-use crate::slides::{GAP, LEADING, Role, TextBox};
+use crate::slides::{LEADING, Role, TextBox};
 
 const RECTANGLE: &str = r#"<a:prstGeom prst="rect"><a:avLst/></a:prstGeom>"#;
 const TEXT_BOX: &str = r#"<p:cNvSpPr txBox="1"/><p:nvPr/>"#;
@@ -72,14 +72,17 @@ impl ShapeTree {
         let link = format!(r#"<a:hlinkClick r:id="{LINK_RELATION}"/>"#);
         let (name, kind, anchor, align, look) = match text.role {
             Role::Title => ("Title", placeholder(r#"type="title""#), "ctr", "l", ""),
-            Role::Body => ("Text", placeholder(BODY), "t", "l", ""),
+            Role::Body | Role::List => ("Text", placeholder(BODY), "t", "l", ""),
             Role::Sign => ("Sign", TEXT_BOX.to_owned(), "t", "l", alarm),
             Role::Footer => ("Footer", TEXT_BOX.to_owned(), "t", "l", muted),
             Role::Link => ("Link", TEXT_BOX.to_owned(), "t", "r", link.as_str()),
         };
-        let gap = centipoints(text.size * GAP);
+        let gap = centipoints(text.gap());
+        let margin = emu(text.indent());
+        let indent = -margin;
+        let bullet = if text.role == Role::List { r#"<a:buChar char="•"/>"# } else { "<a:buNone/>" };
         let paragraph = format!(
-            r#"<a:pPr marL="0" indent="0" algn="{align}"><a:spcAft><a:spcPts val="{gap}"/></a:spcAft><a:buNone/></a:pPr>"#
+            r#"<a:pPr marL="{margin}" indent="{indent}" algn="{align}"><a:spcAft><a:spcPts val="{gap}"/></a:spcAft>{bullet}</a:pPr>"#
         );
         let run = format!(r#"<a:rPr sz="{}">{look}</a:rPr>"#, centipoints(text.size));
         self.shape(
@@ -219,8 +222,9 @@ fn frame(room: Bounds, attributes: &str) -> String {
 
 /// `paragraph` and `run` are the properties of each paragraph and of its text.
 fn text_body(anchor: &str, paragraph: &str, run: &str, texts: &[String]) -> String {
-    let one =
-        |text: &String| format!("<a:p>{paragraph}<a:r>{run}<a:t>{}</a:t></a:r></a:p>", escape_markup(text));
+    let one = |text: &String| {
+        format!("<a:p>{paragraph}<a:r>{run}<a:t>{}</a:t></a:r></a:p>", escape_markup(&with_direction(text)))
+    };
     let paragraphs = if texts.is_empty() { "<a:p/>".to_owned() } else { texts.iter().map(one).collect() };
     let frame = format!(r#"wrap="square" lIns="0" tIns="0" rIns="0" bIns="0" anchor="{anchor}""#);
     format!("<p:txBody><a:bodyPr {frame}><a:noAutofit/></a:bodyPr><a:lstStyle/>{paragraphs}</p:txBody>")
