@@ -63,6 +63,11 @@ impl Aside {
 }
 
 impl Step {
+    /// Whether the step's text has a fold that lists how the model differs from its source.
+    pub fn lists_differences(&self) -> bool {
+        self.prose.iter().any(|block| Aside::Differences.marks(block))
+    }
+
     /// Returns the label under which the page folds away a block of this step, or `None` if the block stays open.
     pub fn aside(&self, block: &Block) -> Option<&'static str> {
         let is_command = matches!(block, Block::Code(code) if code.starts_with("lightcone "));

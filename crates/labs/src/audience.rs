@@ -59,7 +59,9 @@ impl Filter {
         }
         if let Some(task) = &mut step.task {
             self.shorten(&mut task.goal, &task.outcome.marked_texts);
-            task.hint = task.hint.as_deref().and_then(|hint| self.rest(hint, &task.outcome.marked_texts));
+            for text in [&mut task.hint, &mut task.outcome.task_question, &mut task.outcome.task_answer] {
+                *text = text.as_deref().and_then(|text| self.rest(text, &task.outcome.marked_texts));
+            }
         }
     }
 

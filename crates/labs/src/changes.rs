@@ -1,22 +1,17 @@
-//! Counts a reader's changes. One gesture in the page is one change, although it may write several script entries.
+//! A reader's changes. One gesture in the page is one change, although it may write several script entries.
 //!
 //! Links and hand-ins hold only the entries, so the gestures are recognised from those.
 
 use lightcone_sim::ids::MsgId;
-use lightcone_sim::scenario::{Action, Entry};
+use lightcone_sim::scenario::{Action, Entry, Target};
+use lightcone_sim::sorted::Set;
+use lightcone_sim::time::Ns;
 
 pub(crate) fn count<'a>(entries: impl Iterator<Item = &'a Entry>) -> usize {
-    let mut entries: Vec<&Entry> =
-        entries.filter(|entry| !matches!(entry.action, Action::Note { .. })).collect();
-    entries.sort_by_key(|entry| (entry.at, entry.rank, entry.id));
     // The first entry of each change that later entries may still join.
     let mut open: Vec<&Entry> = Vec::new();
     let mut changes = 0;
-    for entry in entries {
-        let message = retimed(entry);
-        if message.is_some() && open.iter().any(|first| retimed(first) == message) {
-            continue;
-        }
+    for entry in gestures(entries) {
         if let Some(place) = open.iter().position(|first| are_a_pair(first, entry)) {
             open.remove(place);
         } else {
@@ -25,6 +20,47 @@ pub(crate) fn count<'a>(entries: impl Iterator<Item = &'a Entry>) -> usize {
         }
     }
     changes
+}
+
+/// The time of the first entry of a solution that the reader has yet to make. `None` if they use other means.
+pub(crate) fn next_of(solution: &[Entry], own: &[&Entry]) -> Option<Ns> {
+    let means = |entry: &Entry| match entry.action.target() {
+        Target::Message(_) => None,
+        _ => Some(entry.action.name()),
+    };
+    let mut rest = gestures(solution.iter());
+    for entry in gestures(own.iter().copied()) {
+        let same = rest.iter().position(|it| it.action == entry.action);
+        rest.remove(same.or_else(|| rest.iter().position(|it| means(it) == means(entry)))?);
+    }
+    Some(rest.first()?.at)
+}
+
+/// The time at which the reader's latest gesture begins.
+pub(crate) fn latest(own: &[&Entry]) -> Option<Ns> {
+    Some(gestures(own.iter().copied()).into_iter().max_by_key(|entry| entry.id)?.at)
+}
+
+/// The focus subject that marks an entry.
+pub(crate) fn subject(entry: &Entry) -> Option<String> {
+    Some(match entry.action.target() {
+        Target::Message(id) => format!("edited {id}"),
+        Target::Client(client, _) => format!("call {client}/{}", entry.id),
+        Target::Node(node) => format!("{} {node}", entry.action.name()),
+        Target::Everything | Target::Remark(_) => return None,
+        _ => entry.action.name().to_owned(),
+    })
+}
+
+/// The entries in order, without notes. Of those that retime one message, only the first stays.
+fn gestures<'a>(entries: impl Iterator<Item = &'a Entry>) -> Vec<&'a Entry> {
+    let mut entries: Vec<&Entry> =
+        entries.filter(|entry| !matches!(entry.action, Action::Note { .. })).collect();
+    entries.sort_by_key(|entry| (entry.at, entry.rank, entry.id));
+
+    let mut messages = Set::new();
+    entries.retain(|entry| retimed(entry).is_none_or(|message| messages.insert(message)));
+    entries
 }
 
 fn retimed(entry: &Entry) -> Option<MsgId> {

@@ -7,7 +7,7 @@ use lightcone_sim::trace::{Cause, OpRecord, Trace};
 
 use crate::judge::Judge;
 use crate::place::Place;
-use crate::predicate::{Operation, Predicate};
+use crate::predicate::{Field, Operation, Predicate, Role};
 
 /// The maximum number of moments sampled before a binary search. In a short run, every event is sampled.
 const SAMPLES: usize = 128;
@@ -74,6 +74,43 @@ impl Judge<'_> {
         let id = *events.get(before + stretch.partition_point(differs))?;
         // Ignore the change from "no state" to a node's initial state at startup.
         (key(id).at > Ns::ZERO || trace.cause(id).is_some()).then(|| (id, key(id)))
+    }
+
+    /// Like `since`, but for a fact that fails, finds the event that brought the run's own value, role or answer.
+    pub(crate) fn came_about(&self, fact: Fact<'_>) -> Option<(EventId, Key)> {
+        match self.instead(fact) {
+            Some(actual) => self.since(Fact { predicate: &actual, holds: true, ..fact }),
+            None => self.since(fact),
+        }
+    }
+
+    /// The predicate that holds in the place of a fact that fails.
+    fn instead(&self, fact: Fact<'_>) -> Option<Predicate> {
+        Some(match fact.predicate {
+            _ if fact.holds => return None,
+            Predicate::Field(field) => {
+                let actual =
+                    self.view(field.node, fact.now)?.fields.into_iter().find(|it| it.name == field.name)?;
+                Predicate::Field(Field { is: Some(actual.value), contains: None, ..field.clone() })
+            }
+            Predicate::Role(role) => {
+                let status = self.session.trace().status(role.node?, fact.now)?;
+                let is = status.role.to_string();
+                Predicate::Role(Role {
+                    is,
+                    epoch: status.epoch,
+                    at_least: None,
+                    at_most: None,
+                    ..role.clone()
+                })
+            }
+            Predicate::Operation(wanted) if wanted.at_least.or(wanted.at_most).is_none() => {
+                let answered = Operation { answered: Some(true), ..wanted.whatever_the_answer() };
+                let count = Some(self.calls(&answered, fact.now).len() as u32).filter(|&count| count > 0)?;
+                Predicate::Operation(Operation { at_least: Some(count), ..answered })
+            }
+            _ => return None,
+        })
     }
 
     /// Returns the focus subjects that illustrate a fact within a time range.

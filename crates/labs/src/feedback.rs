@@ -3,6 +3,7 @@
 use lightcone_sim::ids::EventId;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Entry;
+use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Cause;
 
 use crate::choosing::continued;
@@ -76,10 +77,8 @@ impl Judge<'_> {
 
     /// Describes a fact in the past tense, with its time and cause.
     fn happened(&self, fact: Fact<'_>) -> Option<String> {
-        let since = self.since(fact);
-        let when =
-            |id: EventId| Some(format!(" at {}{}", self.session.trace().event(id)?.at(), self.cause(id)));
-        let then = since.and_then(|(id, _)| when(id)).unwrap_or_default();
+        let since = self.came_about(fact);
+        let then = since.map(|(id, key)| self.when(key.at, &self.cause(id))).unwrap_or_default();
         let by = fact.time.map_or_else(|| "in the end".to_owned(), |time| format!("at {time}"));
         let state = |whose: String, value: String| match since {
             Some(_) => format!("{whose} became {value}{then}"),
@@ -115,7 +114,7 @@ impl Judge<'_> {
             Predicate::Sent(sent) if fact.holds && sent.at_most.is_none() => {
                 let id = *self.messages(sent, fact.now).first()?;
                 let (message, label) = (self.session.trace().message(id)?, self.session.message(id)?.label);
-                Some(format!("{} sent “{label}” to {} at {}", id.node, message.to, message.sent.0))
+                Some(format!("{} sent “{label}” to {}{}", id.node, message.to, self.when(message.sent.0, "")))
             }
             Predicate::Measured(measured) => {
                 let number = measured.what.of(self.session, fact.now).filter(|number| number.is_finite())?;
@@ -139,10 +138,17 @@ impl Judge<'_> {
             call.returned.and_then(|index| self.session.trace().event(EventId { node: client, index }));
         Some(match returned.filter(|event| event.key <= fact.now).zip(answer) {
             Some((event, answer)) => {
-                format!("{client} got the answer “{answer}” to “{text}” at {}", event.at())
+                format!("{client} got the answer “{answer}” to “{text}”{}", self.when(event.at(), ""))
             }
             None => format!("{client} still waited for an answer to “{text}” at {}", fact.now.at),
         })
+    }
+
+    /// A time with its cause, as the end of a sentence. A time before the reader's first change is called so, since it
+    /// is no result of theirs.
+    fn when(&self, at: Ns, cause: &str) -> String {
+        let is_earlier = self.edit_times().is_some_and(|(first, _)| at < first);
+        format!(" at {at}{}", if is_earlier { ", before your change" } else { cause })
     }
 
     /// The message that caused an event, as the end of a sentence.
@@ -173,6 +179,9 @@ impl Judge<'_> {
                     let at = done.node.map(|node| format!(" at {node}")).unwrap_or_default();
                     let with = if part.holds { "without" } else { "with" };
                     orders.push(format!("Do it {with} “{}”{at}.", noun(&done.what)));
+                }
+                Predicate::Ever(goal) if !part.holds && part.time.is_none() => {
+                    goals.push(format!("{} at some moment", clause(self.session, goal, true)));
                 }
                 _ => {
                     let by = part.time.filter(|_| !matches!(part.predicate, Predicate::Done(_)));

@@ -56,12 +56,15 @@ pub(crate) struct LookBlock {
     #[serde(default)]
     pub focus: Vec<String>,
     pub state: Option<Vec<String>>,
+    pub board: Option<bool>,
     pub panels: Option<Vec<String>>,
     #[serde(default, deserialize_with = "maybe_written")]
     pub ask: Option<Question>,
     pub without: Option<Vec<u32>>,
     pub crowded: Option<String>,
     pub sign: Option<bool>,
+    #[serde(default)]
+    pub headings: bool,
 }
 
 pub(crate) fn check_view(view: &str) -> Result<(), String> {
@@ -141,6 +144,7 @@ pub(crate) struct PredictionBlock {
     #[serde(default)]
     pub focus: Vec<String>,
     pub state: Option<Vec<String>>,
+    pub board: Option<bool>,
     #[serde(default, deserialize_with = "maybe_written")]
     pub from: Option<Ns>,
     #[serde(default, deserialize_with = "maybe_written")]
@@ -175,6 +179,8 @@ pub(crate) struct TaskBlock {
     #[serde(default)]
     pub tools: Vec<String>,
     pub hint: Option<String>,
+    pub question: Option<String>,
+    pub because: Option<String>,
     pub solution: Vec<toml::Table>,
     #[serde(default)]
     pub miss: Vec<Miss>,
@@ -182,6 +188,7 @@ pub(crate) struct TaskBlock {
     #[serde(default)]
     pub focus: Vec<String>,
     pub state: Option<Vec<String>>,
+    pub board: Option<bool>,
     #[serde(default, deserialize_with = "maybe_written")]
     pub from: Option<Ns>,
     #[serde(default, deserialize_with = "maybe_written")]

@@ -5,8 +5,9 @@ use lightcone_diagram::focus::label_contains;
 use lightcone_sim::ids::{EntryId, EventId, MsgId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::View;
-use lightcone_sim::scenario::Entry;
+use lightcone_sim::scenario::{Action, Entry};
 use lightcone_sim::session::{Condition as Runs, Session};
+use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{FateKind, OpRecord};
 
 use crate::history::acknowledged_write_lost;
@@ -215,6 +216,14 @@ impl<'a> Judge<'a> {
     pub(crate) fn added(&self) -> impl Iterator<Item = &'a Entry> + use<'a> {
         let given = self.given;
         self.session.scenario().script.iter().filter(move |entry| !given.contains(entry))
+    }
+
+    /// The times of the first and the last entry that the reader has added or removed, apart from notes.
+    pub(crate) fn edit_times(&self) -> Option<(Ns, Ns)> {
+        let removed = self.given.iter().filter(|entry| !self.session.scenario().script.contains(entry));
+        let edits = self.added().chain(removed).filter(|entry| !matches!(entry.action, Action::Note { .. }));
+        let times: Vec<Ns> = edits.map(|entry| entry.at).collect();
+        Some((*times.iter().min()?, *times.iter().max()?))
     }
 
     pub(crate) fn changes(&self) -> usize {

@@ -150,6 +150,9 @@ pub struct AnswerView {
     pub at: Option<Ns>,
     #[serde(skip)]
     pub(crate) question: Option<Question>,
+    /// `None` follows the step's `look`.
+    #[serde(skip)]
+    pub(crate) board: Option<bool>,
     /// Whether the choices keep the author's order instead of being shuffled (the question's `ordered` key). Stored
     /// here because adding a field to [`Prediction`] would break code that constructs one.
     #[serde(skip)]
@@ -162,6 +165,10 @@ pub struct AnswerView {
     /// The tools that a task offers besides those that it needs.
     #[serde(skip)]
     pub(crate) tools: Vec<&'static Tool>,
+    #[serde(skip)]
+    pub(crate) task_question: Option<String>,
+    #[serde(skip)]
+    pub(crate) task_answer: Option<String>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -247,6 +254,18 @@ pub struct Task {
     pub misses: Vec<Miss>,
     pub late: Option<String>,
     pub outcome: AnswerView,
+}
+
+impl Task {
+    /// The goal as a question for a class, which cannot change the run.
+    pub fn question(&self) -> Option<&str> {
+        self.outcome.task_question.as_deref()
+    }
+
+    /// The solution in words, and why it works.
+    pub fn because(&self) -> Option<&str> {
+        self.outcome.task_answer.as_deref()
+    }
 }
 
 /// Feedback for a common mistake in a [`Task`]: `say` is shown if `when` holds in the reader's run.

@@ -29,6 +29,9 @@ pub struct Lesson {
     /// Never set: each stop is framed by its focus.
     #[doc(hidden)]
     pub zoom: Option<f64>,
+    /// Whether the stops are drawn on the board, and not on a time axis.
+    #[serde(default, rename = "board")]
+    pub is_board: bool,
     /// In order. The lesson opens at the first stop.
     #[serde(rename = "stop")]
     pub stops: Vec<Stop>,

@@ -15,10 +15,13 @@
 
 mod answers;
 mod asides;
+mod attempt;
 mod audience;
 mod beats;
 mod blocks;
+mod board;
 mod by_protocol;
+mod caption;
 mod catalog;
 mod causal;
 mod changes;
@@ -35,6 +38,7 @@ mod format_1;
 mod glossary;
 mod head;
 mod history;
+mod idle;
 mod judge;
 mod lab;
 mod lanes;
@@ -56,6 +60,7 @@ mod runs;
 mod scenario;
 mod scene;
 mod search;
+mod sequel;
 mod shuffle;
 mod single_faults;
 mod strict;
@@ -65,8 +70,10 @@ mod tools;
 mod world;
 
 pub use answers::{AnswerKind, GAVE_UP};
+pub use attempt::Attempt;
 pub use beats::Beat;
 pub use by_protocol::{LabRuns, labs_of, main_lab};
+pub use caption::sentences;
 pub use catalog::{CHAPTERS, SHORT_COURSE, course};
 #[cfg(feature = "texts")]
 pub use catalog::{catalog, find};

@@ -175,7 +175,8 @@ impl Step {
             }
         }
         if let Some(task) = &mut self.task {
-            for text in task.hint.iter_mut().chain([&mut task.goal]) {
+            let optional = [&mut task.hint, &mut task.outcome.task_question, &mut task.outcome.task_answer];
+            for text in optional.into_iter().flatten().chain([&mut task.goal]) {
                 visit(text, &mut task.outcome.marked_texts);
             }
         }

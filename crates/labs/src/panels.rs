@@ -5,7 +5,7 @@ use crate::scene::Room;
 
 /// A pseudo-panel for the toolbar buttons that edit the run.
 const VERBS: &str = "verbs";
-/// Stands for `sign = false` among a look's panels, because another field would break code that constructs a `Look`.
+/// The flag for `sign = false`.
 const NO_SIGN: &str = "no-sign";
 
 /// The width that panels take from the diagram on a desktop.
@@ -45,11 +45,21 @@ impl Step {
 
     /// Whether the step hides the sign that names a rule that is switched off.
     pub fn hides_sign(&self) -> bool {
-        self.look.panels.iter().flatten().any(|name| name == NO_SIGN)
+        self.has_flag(NO_SIGN)
     }
 
     pub(crate) fn hide_sign(&mut self) {
-        self.look.panels = Some(self.panels().into_iter().chain([NO_SIGN]).map(str::to_owned).collect());
+        self.set_flag(NO_SIGN);
+    }
+
+    /// Flags are stored among a look's panels, because another field would break code that constructs a `Look`.
+    pub(crate) fn has_flag(&self, flag: &str) -> bool {
+        self.look.panels.iter().flatten().any(|name| name == flag)
+    }
+
+    pub(crate) fn set_flag(&mut self, flag: &str) {
+        let usual = self.panels().into_iter().map(str::to_owned).collect();
+        self.look.panels.get_or_insert(usual).push(flag.to_owned());
     }
 
     /// The space left for the diagram on a 1280×720 screen.

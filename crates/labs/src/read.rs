@@ -261,6 +261,13 @@ impl<'a> Reader<'a> {
         }
         let view =
             block.without.as_ref().map(|ids| serde_json::json!({ "without": ids }).to_string()).or(view);
+        if block.board == Some(true)
+            && (block.without.is_some() || block.view.as_ref().is_some_and(|view| view != "space-time"))
+        {
+            return Err(
+                TextError::new("`board` goes with neither `view` nor `without`").near(source, "board =")
+            );
+        }
         if block.from.zip(block.to).is_some_and(|(from, to)| from >= to) {
             return Err(TextError::new("`from` must come before `to`").near(source, "from"));
         }
@@ -271,6 +278,7 @@ impl<'a> Reader<'a> {
         if let Some(step) = self.step() {
             let LookBlock { at, from, to, select, focus, state, panels, crowded, .. } = block;
             step.look = Look { at, from, to, select, scale, clocks, view, focus, state, panels, crowded };
+            step.set_board(block.board, block.headings);
             if block.sign == Some(false) {
                 step.hide_sign();
             }
@@ -336,6 +344,7 @@ impl<'a> Reader<'a> {
             from,
             at,
             question: block.ask,
+            board: block.board,
             keeps_choice_order,
             answers,
             ..AnswerView::default()
@@ -386,9 +395,12 @@ impl<'a> Reader<'a> {
             without,
             tools,
             hint,
+            question,
+            because,
             solution,
             miss: misses,
             late,
+            board,
             focus,
             state,
             from,
@@ -408,7 +420,17 @@ impl<'a> Reader<'a> {
         let solution = entries.map_err(|error| error.near(source, "solution"))?;
         let tools: Result<_, _> = tools.iter().map(|name| tools::named(name)).collect();
         let tools = tools.map_err(|why| TextError::new(why).near(source, "tools ="))?;
-        let outcome = AnswerView { focus, state, from, at, tools, ..AnswerView::default() };
+        let outcome = AnswerView {
+            focus,
+            state,
+            from,
+            at,
+            board,
+            tools,
+            task_question: question,
+            task_answer: because,
+            ..AnswerView::default()
+        };
         match self.step() {
             Some(Step { task: Some(_), .. }) => {
                 Err(TextError::new("a step has one action or challenge at most"))

@@ -6,7 +6,7 @@ use std::fmt;
 use std::rc::Rc;
 
 use lightcone_diagram::focus::{MOST_GROUPS, find, split_remark};
-use lightcone_diagram::{Flow, Focus, Frame, Layout, MIN_TEXT_PX, Selected, Space, View, illustrate};
+use lightcone_diagram::{Flow, Focus, Frame, Layout, MIN_TEXT_PX, Selected, View, illustrate};
 use lightcone_measure::Example;
 use lightcone_sim::ask::{Answer, Knowledge, Question, WholeRun};
 use lightcone_sim::ids::NodeId;
@@ -30,9 +30,9 @@ use crate::runs::{Runs, with};
 /// The focus subject that expands to a predicate's evidence.
 pub(crate) const SHOWS: &str = "shows";
 /// The focus subject for everything except routine traffic.
-const ALL: &str = "all";
+pub(crate) const ALL: &str = "all";
 /// The time allowed for a script entry to show its effect.
-const EFFECT: Ns = Ns::ms(300);
+pub(crate) const EFFECT: Ns = Ns::ms(300);
 
 #[derive(Clone)]
 #[non_exhaustive]
@@ -48,6 +48,10 @@ pub struct Scene {
     pub illustration: Option<String>,
     /// The question that the picture answers.
     pub question: Option<Question>,
+    /// Whether the focus is drawn on the [board](Layout::board), if it can be.
+    pub is_board: bool,
+    /// Whether the board has headings. They could give an answer away.
+    pub has_headings: bool,
     /// The time range searched for focus subjects.
     pub(crate) span: (Ns, Ns),
 }
@@ -129,18 +133,14 @@ impl Scene {
 
     /// Lays the scene out in `room`, and frames its focus.
     pub fn framed(&self, room: Room) -> (Layout, Frame) {
-        let (along_px, across_px) = match room.flow {
-            Flow::LeftToRight => (room.width, room.height),
-            Flow::TopToBottom => (room.height, room.width),
-        };
-        let space = Space { along_px, across_px, px_per_s: Layout::natural_zoom(&*self.run) };
-        let view = View { flow: room.flow, text_px: room.text_px, ..self.view.clone() };
-        let layout = Layout::framed(&*self.run, &view, space);
+        let (view, space) = self.sized(room);
+        let layout =
+            self.board(room).ok().flatten().unwrap_or_else(|| Layout::framed(&*self.run, &view, space));
         let selected = self.select.map(|select| match select {
             Selection::Event(id) => Selected::Event(id),
             Selection::Message(id) => Selected::Message(id),
         });
-        let window = layout.window().unwrap_or((0.0, along_px - layout.gutter() - layout.tail()));
+        let window = layout.window().unwrap_or((0.0, space.along_px - layout.gutter() - layout.tail()));
         let frame = Frame { selected, window: Some(window), ..Frame::at(self.playhead) };
         (layout, frame)
     }
@@ -151,6 +151,7 @@ pub struct Scenes<'a> {
     pub(crate) runs: Runs<'a>,
     /// By step, once computed.
     pub(crate) lane_orders: RefCell<Map<usize, Vec<NodeId>>>,
+    pub(crate) idle_clients: RefCell<Map<usize, Vec<NodeId>>>,
 }
 
 impl fmt::Debug for Scenes<'_> {
@@ -161,7 +162,12 @@ impl fmt::Debug for Scenes<'_> {
 
 impl<'a> Scenes<'a> {
     pub fn new(lab: &'a Lab, registry: &'a [ProtocolEntry]) -> Scenes<'a> {
-        Scenes { lab, runs: Runs::new(registry), lane_orders: RefCell::default() }
+        Scenes {
+            lab,
+            runs: Runs::new(registry),
+            lane_orders: RefCell::default(),
+            idle_clients: RefCell::default(),
+        }
     }
 
     /// Returns a step's scene at a beat. The future is hidden until the step's question is answered.
@@ -198,13 +204,15 @@ impl<'a> Scenes<'a> {
             && let Some(scene) = self.earlier_answer(step).filter(|scene| scene.run.scenario() == scenario)
         {
             let state = own.look.state.clone().or(scene.view.state);
-            return Ok(Scene {
+            let scene = Scene {
                 view: View { state, order, ..scene.view },
                 plays_from: None,
                 illustration: None,
                 question: own.look.question(),
+                is_board: own.board().unwrap_or(scene.is_board),
                 ..scene
-            });
+            };
+            return Ok(self.without_idle_clients(step, scene));
         }
         let select = look.select.filter(|select| select.is_in(run.trace()));
         let from = look.from.unwrap_or_default();
@@ -237,7 +245,7 @@ impl<'a> Scenes<'a> {
         let focus = Some(around(&*run, within(on, span), look.to.is_some(), playhead.at));
         let state = own.look.state.clone().or_else(|| look.state.clone());
         let view = View { focus, state, order, hide_future: hides_future, ..view_of(&own.look) };
-        Ok(Scene {
+        let scene = Scene {
             run,
             view,
             playhead,
@@ -245,8 +253,11 @@ impl<'a> Scenes<'a> {
             select,
             illustration: None,
             question: own.look.question(),
+            is_board: own.board().or(aimed.board()) == Some(true),
+            has_headings: !hides_future || own.opens_with_headings(),
             span,
-        })
+        };
+        Ok(self.without_idle_clients(step, scene))
     }
 
     /// Whether a subject means the same in a changed run as in the step's own. The id of an event or a message may have
@@ -275,22 +286,6 @@ impl<'a> Scenes<'a> {
         let mut scene = self.outcome(step, &choice.given, &choice.when, &outcome.unwrap_or_default())?;
         if let Predicate::ConsistentCut(cut) = &choice.when {
             scene.show_cut(cut);
-        }
-        Ok(scene)
-    }
-
-    /// The scene in which a reader's own script entries reach the goal of a step's task. It adds the subjects of the
-    /// author's solution that this run has, too.
-    pub fn solved(&self, step: usize, entries: &[Entry]) -> Result<Scene, String> {
-        let task = self.step(step)?.task.as_ref().ok_or("this step has no task")?;
-        let mut scene = self.outcome(step, entries, &task.when, &AnswerView::default())?;
-        // No single event decides a goal such as a rate, so go where the author shows it.
-        if scene.select.is_none() && task.outcome.from > Some(scene.playhead.at) {
-            let authors = AnswerView { focus: without_remarks(&task.outcome.focus), ..task.outcome.clone() };
-            return self.outcome(step, entries, &task.when, &authors);
-        }
-        if let Some(focus) = &mut scene.view.focus {
-            focus.on.extend(all_found(&*scene.run, &without_remarks(&task.outcome.focus), scene.span));
         }
         Ok(scene)
     }
@@ -334,7 +329,7 @@ impl<'a> Scenes<'a> {
         found.map(|(choice, _)| choice).ok_or_else(|| format!("no choice is right: {}", question.question))
     }
 
-    fn step(&self, step: usize) -> Result<&'a Step, String> {
+    pub(crate) fn step(&self, step: usize) -> Result<&'a Step, String> {
         self.lab.steps.get(step).ok_or_else(|| format!("there is no step {}", step + 1))
     }
 
@@ -366,9 +361,20 @@ impl<'a> Scenes<'a> {
         when: &Predicate,
         outcome: &AnswerView,
     ) -> Result<Scene, String> {
+        self.outcome_in(step, &with(self.lab.scenario_of(step), more), when, outcome)
+    }
+
+    pub(crate) fn outcome_in(
+        &self,
+        step: usize,
+        made: &Scenario,
+        when: &Predicate,
+        outcome: &AnswerView,
+    ) -> Result<Scene, String> {
         let given = self.lab.scenario_of(step);
+        let more: Vec<&Entry> = made.script.iter().filter(|entry| !given.script.contains(entry)).collect();
         let opening = self.opening(step, given, false)?;
-        let run = self.runs.of(&with(given, more))?;
+        let run = self.runs.of(made)?;
         let judge = Judge::new(&*run, &given.script);
         let facts = judge.facts(when, end(&*run), None);
         let first = more.iter().map(|entry| entry.at).min();
@@ -404,7 +410,7 @@ impl<'a> Scenes<'a> {
         let marked = decisive.filter(|&(_, key)| key <= stop).map(|(id, _)| id);
         let view = View { focus: Some(within(on, span)), state, marked, ..opening.view };
         let select = marked.map(Selection::Event);
-        Ok(Scene {
+        let scene = Scene {
             run,
             view,
             playhead: stop,
@@ -412,14 +418,17 @@ impl<'a> Scenes<'a> {
             select,
             illustration: None,
             question: outcome.question,
+            is_board: outcome.board.unwrap_or(opening.is_board),
+            has_headings: true,
             span,
-        })
+        };
+        Ok(self.without_idle_clients(step, scene))
     }
 }
 
 /// Returns the moment at which an answer's animation stops: the deciding event, a time that the predicate names, or
 /// else `to`.
-fn stop(facts: &[Fact<'_>], decisive: Option<Key>, start: Key, to: Ns) -> Key {
+pub(crate) fn stop(facts: &[Fact<'_>], decisive: Option<Key>, start: Key, to: Ns) -> Key {
     let named =
         facts.iter().filter_map(|fact| fact.time).max().map(Key::end_of).filter(|&named| named > start);
     let waits = |fact: &Fact<'_>| matches!(fact.predicate, Predicate::Operation(call) if fact.holds && call.answered == Some(false));
@@ -462,7 +471,7 @@ fn around(run: &dyn Session, mut focus: Focus, has_end: bool, playhead: Ns) -> F
 }
 
 /// A remark is about the author's run, and may be false of the reader's.
-fn without_remarks(subjects: &[String]) -> Vec<String> {
+pub(crate) fn without_remarks(subjects: &[String]) -> Vec<String> {
     subjects.iter().map(|subject| split_remark(subject).0.to_owned()).collect()
 }
 
@@ -500,7 +509,7 @@ fn with_evidence(subjects: &[String], run: &dyn Session, facts: &[Fact<'_>], spa
     subjects.iter().flat_map(resolve).collect()
 }
 
-fn evidence(run: &dyn Session, facts: &[Fact<'_>], span: (Ns, Ns)) -> Vec<String> {
+pub(crate) fn evidence(run: &dyn Session, facts: &[Fact<'_>], span: (Ns, Ns)) -> Vec<String> {
     let judge = Judge::new(run, &run.scenario().script);
     all_found(run, &facts.iter().flat_map(|&fact| judge.evidence(fact, span)).collect::<Vec<_>>(), span)
 }

@@ -1,7 +1,7 @@
 //! Checks that the subjects in a step's scenes exist, and applies the strict presentation rules.
 
 use lightcone_diagram::focus::{MOST_GROUPS, find};
-use lightcone_diagram::{Focus, IllustrationView, audit, flaws, state_names};
+use lightcone_diagram::{Focus, IllustrationView, Selected, audit, flaws, state_names};
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
@@ -22,7 +22,8 @@ impl Scenes<'_> {
     /// Returns one sentence per problem in a step's scenes.
     pub(crate) fn faults(&self, place: usize, is_strict: bool) -> Vec<String> {
         let step = &self.lab.steps[place];
-        if !is_strict && !names_something(step) {
+        let names_board = step.board().is_some() || step.outcomes().any(|it| it.board.is_some());
+        if !is_strict && !names_something(step) && !names_board {
             return Vec::new();
         }
         let scenes = self.named(place);
@@ -35,6 +36,7 @@ impl Scenes<'_> {
                 wrong.extend(crowd(scene).filter(|_| !may_be_crowded));
                 wrong.extend(flawed(step, scene));
             }
+            wrong.extend(no_board(step, scene).filter(|_| shows_diagram(step)));
             wrong.extend(unknown_state(scene));
             faults.extend(wrong.into_iter().map(|fault| format!("{block}: {fault}")));
         }
@@ -86,8 +88,10 @@ impl Scenes<'_> {
         let blocks = intro.chain(&step.prose).chain(&step.after);
         let dead = |subjects: &[String]| {
             let on = self.phrase(place, subjects);
-            let whys =
-                scenes.iter().map(|(_, scene)| why_not_found(&*scene.run, &within(on.clone(), scene.span)));
+            let whys = scenes.iter().map(|(_, scene)| {
+                let focus = within(on.clone(), scene.span);
+                why_not_found(&*scene.run, &focus).or_else(|| off_board(step, scene, &focus))
+            });
             let why = whys.collect::<Option<Vec<String>>>()?.into_iter().next()?;
             Some(format!("the link `focus:{}`: {why}", subjects.join(",").replace(' ', "+")))
         };
@@ -205,6 +209,25 @@ fn shows_diagram(step: &Step) -> bool {
 
 fn screens(step: &Step) -> [(&'static str, Room); 2] {
     [("1280×720", step.desk()), ("390×844", step.phone())]
+}
+
+/// Reports a board that gives way to the time axis on a desktop. On a phone, that is no fault.
+fn no_board(step: &Step, scene: &Scene) -> Option<String> {
+    let why = scene.board(step.desk()).err()?;
+    Some(format!("{why}, so the picture keeps its time axis. Change the step, or set `board = false`"))
+}
+
+/// Reports subjects of which a scene's board draws nothing.
+fn off_board(step: &Step, scene: &Scene, focus: &Focus) -> Option<String> {
+    let board = scene.board(step.desk()).ok()??;
+    let marks = find(&*scene.run, focus).ok().filter(|it| it.entries.is_empty() && !it.events.is_empty())?;
+    let draws = |mark| board.draws(scene.run.trace(), mark);
+    let is_drawn = if marks.messages.is_empty() {
+        marks.events.iter().copied().map(Selected::Event).any(draws)
+    } else {
+        marks.messages.iter().copied().map(Selected::Message).any(draws)
+    };
+    (!is_drawn).then(|| "the board does not draw it. Add it to `focus`".to_owned())
 }
 
 fn flawed(step: &Step, scene: &Scene) -> Vec<String> {

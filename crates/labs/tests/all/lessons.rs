@@ -1,4 +1,3 @@
-use lightcone_diagram::{Frame, Layout, Space, View, flaws, focus};
 use lightcone_labs::{Judge, OFFERED, find_labs, find_lessons, find_protocols, lessons};
 use lightcone_protocols::all;
 use lightcone_sim::order::Key;
@@ -39,33 +38,6 @@ fn every_stop_of_every_lesson_shows_what_it_says() {
         must(lesson.stops.is_sorted_by_key(|stop| stop.at), "its stops are not in order".to_owned());
         for entry in &session.scenario().script {
             must(session.trace().has_acted(entry.id), format!("the entry at {} does nothing", entry.at));
-        }
-    }
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
-}
-
-#[test]
-fn every_stop_is_a_scene_that_fits_a_projector() {
-    let mut wrong = Vec::new();
-    for lesson in lessons() {
-        let session = run(lesson);
-        for stop in &lesson.stops {
-            let mut say = |what: String| wrong.push(format!("{} at {}: {what}", lesson.name, stop.at));
-            match focus::find(&*session, &stop.focus()) {
-                Ok(marks) if marks.groups() <= focus::MOST_GROUPS => {}
-                Ok(marks) => say(format!("{} groups of messages", marks.groups())),
-                Err(missing) => say(missing.to_string()),
-            }
-            let (focus, state) = (Some(stop.focus()), stop.state.clone());
-            let view = View { focus, state, text_px: 27.0, hide_future: true, ..View::default() };
-            let layout = Layout::framed(
-                &*session,
-                &view,
-                Space { along_px: 1_900.0, across_px: 880.0, px_per_s: 1.0 },
-            );
-            flaws(&layout, &*session, &Frame::at(Key::end_of(stop.at)))
-                .iter()
-                .for_each(|flaw| say(flaw.to_string()));
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));

@@ -1,0 +1,187 @@
+//! The picture of a reader's attempt at a task: from their changes to the outcome, whether or not it is the goal.
+
+use lightcone_diagram::focus::{MOST_GROUPS, find};
+use lightcone_diagram::{NoBoard, View};
+use lightcone_sim::ids::EventId;
+use lightcone_sim::order::Key;
+use lightcone_sim::scenario::{Entry, Scenario};
+use lightcone_sim::session::Session;
+use lightcone_sim::story::Story;
+use lightcone_sim::time::Ns;
+
+use crate::changes;
+use crate::evidence::Fact;
+use crate::judge::{Judge, end};
+use crate::lab::{AnswerView, Selection, Step, Task};
+use crate::predicate::Predicate;
+use crate::runs::with;
+use crate::scene::{ALL, EFFECT, Scene, Scenes, all_found, evidence, stop, within, without_remarks};
+use crate::sequel::Sequel;
+
+/// Headings take some of the reader's attention, so a board labels fewer groups of messages than a scene.
+const MOST_ON_BOARD: usize = 8;
+
+/// A run that is too long for the board is drawn as a scene, whose many faint arrows leave little room for labels.
+const MOST_IN_CROWD: usize = 4;
+
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Attempt {
+    pub scene: Scene,
+    /// The outcomes in the picture, in the story's words. `None` if the story has nothing to tell of them.
+    pub summary: Option<String>,
+    /// The moment at which the reader can add to their changes.
+    pub resumes_at: Key,
+    /// Whether the changes begin as the solution does, and its next change precedes the outcome.
+    pub is_unfinished: bool,
+}
+
+impl Scenes<'_> {
+    /// The scene in which a reader's own script entries reach the goal of a step's task.
+    pub fn solved(&self, step: usize, entries: &[Entry]) -> Result<Scene, String> {
+        Ok(self.attempt(step, &with(self.lab.scenario_of(step), entries))?.scene)
+    }
+
+    /// Finds the outcome of `made`, the reader's copy of a step's scenario.
+    pub fn attempt(&self, step: usize, made: &Scenario) -> Result<Attempt, String> {
+        let of = self.step(step)?;
+        let task = of.task.as_ref().ok_or("this step has no task")?;
+        let given = self.lab.scenario_of(step);
+        let opening = self.opening(step, made, false)?;
+        let unedited = self.runs.of(given)?;
+        let run = opening.run.clone();
+
+        let judge = Judge::new(&*run, &given.script);
+        let is_solved = judge.holds(&task.when, end(&*run));
+        let facts = judge.facts_of_attempt(task, is_solved);
+        let (first, last) = judge.edit_times().unwrap_or((opening.playhead.at, opening.playhead.at));
+        let start = Key::end_of(first.since(Ns(1)));
+        let decisive = judge.last_decision(&facts, start, is_solved);
+
+        // No single event decides a rate, so go where the author shows it.
+        if decisive.is_none() && facts.iter().any(|fact| matches!(fact.predicate, Predicate::Measured(_))) {
+            let authors = AnswerView { focus: without_remarks(&task.outcome.focus), ..task.outcome.clone() };
+            return Ok(judge.attempt(task, self.outcome_in(step, made, &task.when, &authors)?, None));
+        }
+
+        let story = Story::of(run.trace());
+        let marked = decisive.map(|(id, _)| id);
+        let sequel = Sequel::new(&*run, &story, &*unedited, start, marked);
+        let authors_end = task.outcome.at.unwrap_or(opening.span.1);
+        let usual_end = if authors_end > last { authors_end } else { last + EFFECT };
+        let outcome = match decisive {
+            Some((_, key)) => stop(&facts, Some(key), start, usual_end).max(judge.arrival(&facts, key)),
+            None if is_solved => Key::end_of(usual_end),
+            None => sequel.turning_point(last).unwrap_or(Key::end_of(usual_end)),
+        };
+        let outcome = if outcome.at > first { outcome } else { Key::end_of(usual_end) };
+        let playhead = outcome.max(Key::end_of(last)).min(end(&*run));
+
+        let from = task.outcome.from.filter(|&from| from <= first && decisive.is_some());
+        let span = (from.unwrap_or(opening.span.0).min(start.at).min(playhead.at), playhead.at);
+        let is_crowded = || groups(&*run, &[ALL.to_owned()], span) > MOST_ON_BOARD;
+        let is_board = task.outcome.board.or(of.board()).unwrap_or_else(|| {
+            opening.is_board || !sequel.is_empty(playhead) && !needs_axis(of, &facts) && is_crowded()
+        });
+
+        let mut on: Vec<String> = judge.added().flat_map(changes::subject).collect();
+        on.extend(evidence(&*run, &facts, span));
+        let openings = opening.view.focus.iter().filter(|_| !is_board).flat_map(|focus| focus.on.clone());
+        // The author has chosen the opening's headlines for the unedited run.
+        let openings = openings.filter(|subject| {
+            !subject.starts_with("headline")
+                || find(&*run, &within(vec![subject.clone()], span))
+                    .is_ok_and(|marks| !marks.events.iter().any(|&id| sequel.is_outdated(id, playhead)))
+        });
+        let solutions = without_remarks(&task.outcome.focus).into_iter().filter(|_| is_solved);
+        let obstacles = if is_solved { Vec::new() } else { sequel.obstacles(playhead) };
+        let mut wanted = sequel.subjects(playhead, is_board);
+        wanted.extend(obstacles.into_iter().chain(solutions).chain(openings));
+        let focus_of = |most| {
+            let on = filled(&*run, &on, &wanted, span, most);
+            Some(within(all_found(&*run, &on, span), span))
+        };
+
+        let focus = focus_of(if is_board { MOST_ON_BOARD } else { MOST_GROUPS });
+        let mut scene = Scene {
+            view: View { focus, marked, ..opening.view },
+            playhead,
+            plays_from: Some(start).filter(|&start| start < playhead),
+            select: marked.filter(|_| is_solved).map(Selection::Event),
+            question: None,
+            is_board,
+            span,
+            ..opening
+        };
+        if !is_solved && matches!(scene.board(of.desk()), Err(NoBoard::TooLong)) {
+            scene.view.focus = focus_of(MOST_IN_CROWD);
+        }
+        Ok(judge.attempt(task, self.without_idle_clients(step, scene), sequel.summary(playhead)))
+    }
+}
+
+impl Judge<'_> {
+    fn attempt(&self, task: &Task, scene: Scene, summary: Option<String>) -> Attempt {
+        let own: Vec<&Entry> = self.added().collect();
+        let is_unfinished = changes::next_of(&task.solution, &own).is_some_and(|at| at < scene.playhead.at);
+        let resumes_at =
+            changes::latest(&own).map(Key::end_of).or(scene.plays_from).unwrap_or(scene.playhead);
+        Attempt { scene, summary, resumes_at, is_unfinished }
+    }
+
+    /// The facts about the run that decide the goal, and those of which the author's feedback speaks.
+    fn facts_of_attempt<'p>(&self, task: &'p Task, is_solved: bool) -> Vec<Fact<'p>> {
+        let now = end(self.session);
+        let miss = task.misses.iter().map(|miss| &miss.when).find(|when| !is_solved && self.holds(when, now));
+        let facts = miss.into_iter().chain([&task.when]).flat_map(|when| self.facts(when, now, None));
+        let restates_edit = |fact: &Fact<'_>| {
+            matches!(fact.predicate, Predicate::Done(_) | Predicate::Added(_) | Predicate::Condition(_))
+        };
+        facts.filter(|fact| !restates_edit(fact)).collect()
+    }
+
+    /// The moment at which the facts' messages that are sent at `now` arrive or get lost. `now` without any.
+    fn arrival(&self, facts: &[Fact<'_>], now: Key) -> Key {
+        let ids = facts.iter().flat_map(|fact| match fact.predicate {
+            Predicate::Sent(sent) => self.messages(sent, now),
+            _ => Vec::new(),
+        });
+        let messages = ids.filter_map(|id| self.session.trace().message(id));
+        let leaving = messages.filter(|it| it.sent == now.instant() && !it.is_held());
+        leaving.map(|it| Key::end_of(it.fate.lost.0)).fold(now, Key::max)
+    }
+
+    /// The last event after `start` that decides a fact.
+    fn last_decision(&self, facts: &[Fact<'_>], start: Key, is_solved: bool) -> Option<(EventId, Key)> {
+        let decision = |&fact| if is_solved { self.since(fact) } else { self.came_about(fact) };
+        facts.iter().filter_map(decision).filter(|&(_, key)| key > start).max_by_key(|&(_, key)| key)
+    }
+}
+
+/// Whether a step is about durations, rates or clocks, or has a view of its own.
+fn needs_axis(step: &Step, facts: &[Fact<'_>]) -> bool {
+    let is_timed = |fact: &Fact<'_>| match fact.predicate {
+        Predicate::Operation(call) => call.within.is_some(),
+        Predicate::Sent(sent) => sent.slower_than.is_some(),
+        other => matches!(other, Predicate::Measured(_)),
+    };
+    let options = [&step.look.scale, &step.look.clocks, &step.look.view];
+    options.iter().any(|option| option.is_some()) || !step.charts.is_empty() || facts.iter().any(is_timed)
+}
+
+/// Adds each of the `wanted` subjects that keeps the picture within `most` groups of messages.
+fn filled(run: &dyn Session, on: &[String], wanted: &[String], span: (Ns, Ns), most: usize) -> Vec<String> {
+    let mut on = all_found(run, on, span);
+    let most = if on.is_empty() { most } else { groups(run, &on, span).max(most) };
+    for subject in all_found(run, wanted, span) {
+        on.push(subject);
+        if groups(run, &on, span) > most {
+            on.pop();
+        }
+    }
+    on
+}
+
+fn groups(run: &dyn Session, on: &[String], span: (Ns, Ns)) -> usize {
+    find(run, &within(on.to_vec(), span)).map_or(0, |marks| marks.groups())
+}

@@ -1,0 +1,71 @@
+//! Steps that ask for the board in place of a time axis.
+
+use lightcone_diagram::{Flow, Layout, NoBoard, Space, View};
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::order::Key;
+use lightcone_sim::story::Story;
+
+use crate::lab::Step;
+use crate::scene::{Room, Scene};
+
+/// The flags for `board = true`, `board = false` and `headings = true`.
+const BOARD: &str = "board";
+const NO_BOARD: &str = "no-board";
+const HEADINGS: &str = "headings";
+
+impl Step {
+    /// The key `board` of the step's own `look`.
+    pub(crate) fn board(&self) -> Option<bool> {
+        self.has_flag(BOARD).then_some(true).or(self.has_flag(NO_BOARD).then_some(false))
+    }
+
+    /// Whether the board has its headings before the step's question is answered.
+    pub(crate) fn opens_with_headings(&self) -> bool {
+        self.prediction.is_none() || self.has_flag(HEADINGS)
+    }
+
+    pub(crate) fn set_board(&mut self, board: Option<bool>, has_headings: bool) {
+        if let Some(board) = board {
+            self.set_flag(if board { BOARD } else { NO_BOARD });
+        }
+        if has_headings {
+            self.set_flag(HEADINGS);
+        }
+    }
+}
+
+impl Scene {
+    /// The view and the space for a layout in `room`.
+    pub(crate) fn sized(&self, room: Room) -> (View, Space) {
+        let (along_px, across_px) = match room.flow {
+            Flow::LeftToRight => (room.width, room.height),
+            Flow::TopToBottom => (room.height, room.width),
+        };
+        let space = Space { along_px, across_px, px_per_s: Layout::natural_zoom(&*self.run) };
+        (View { flow: room.flow, text_px: room.text_px, ..self.view.clone() }, space)
+    }
+
+    /// The nodes at which the board's outcomes happen, and the clients of their calls.
+    pub(crate) fn nodes_of_headings(&self) -> Vec<NodeId> {
+        if !self.is_board {
+            return Vec::new();
+        }
+
+        let story = Story::of(self.run.trace());
+        let episodes = story.episodes(Key::end_of(self.span.1));
+        let headed = episodes.iter().filter(|it| it.first().at >= self.span.0);
+        headed.flat_map(|it| it.calls().map(|call| call.client).chain([it.event().node])).collect()
+    }
+
+    /// The board at the playhead. `None` unless the scene asks for it.
+    pub(crate) fn board(&self, room: Room) -> Result<Option<Layout>, NoBoard> {
+        if !self.is_board {
+            return Ok(None);
+        }
+
+        let (view, space) = self.sized(room);
+        let story = Story::of(self.run.trace());
+        let whole = Layout::board(&*self.run, &story, &view, space, self.has_headings)?;
+        Ok(whole.board_at(&*self.run, &story, self.playhead))
+    }
+}

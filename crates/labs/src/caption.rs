@@ -1,0 +1,144 @@
+//! Chooses the sentences of a step that stand below a slide's picture.
+
+use lightcone_sim::time::Ns;
+
+use crate::lab::Step;
+use crate::prose::{Block, Inline, Target, plain};
+
+/// The number of characters in two lines of a slide.
+const SHORT: usize = 200;
+/// The same for three lines. A caption takes them only to reach a sentence about the picture, or its text's end.
+const LONG: usize = 300;
+
+#[derive(Default)]
+struct Sentence {
+    text: String,
+    opens_paragraph: bool,
+    /// Whether it links into the run, and so describes the picture.
+    is_linked: bool,
+    /// The first moment to which it links.
+    moment: Option<Ns>,
+    has_command: bool,
+}
+
+impl Sentence {
+    fn names_table(&self) -> bool {
+        let text = self.text.to_lowercase();
+        text.contains("the table") || text.contains("this table")
+    }
+}
+
+impl Step {
+    /// The caption of the picture that stops at `now`, from the part of the text that ends at `pause`. It has the first
+    /// sentence that links into the run, and ends before one that links to a later moment or turns to the step's table.
+    pub fn caption(&self, pause: Option<usize>, now: Ns) -> String {
+        let earlier = pause.unwrap_or(self.pauses().len()).checked_sub(1);
+        let first = earlier.map_or(0, |pause| self.prose_until(Some(pause)).len());
+        let mut all = self.sentences(&self.prose_until(pause)[first..]);
+        if let Some(later) = all.iter().position(|sentence| sentence.moment > Some(now)) {
+            all.truncate(later.max(1));
+        }
+
+        let linked = all.iter().position(|sentence| sentence.is_linked).unwrap_or(0);
+        let is_of_table = |it: &Sentence| !self.tables.is_empty() && it.names_table() && !it.is_linked;
+        if let Some(table) = (linked + 1..all.len()).find(|&index| is_of_table(&all[index])) {
+            all.truncate(table);
+        }
+
+        let reaches = |start: &usize| all.get(*start..=linked).is_some_and(|part| length(part) <= LONG);
+        let mut starts = (0..=linked).filter(reaches);
+        let start = starts.clone().find(|&start| all[start].opens_paragraph).or_else(|| starts.next());
+        opening(&all[start.unwrap_or(linked)..], SHORT)
+    }
+
+    /// The sentences that lead to the step's table: from the first that names it, or else a last paragraph that is not
+    /// about the picture.
+    pub fn table_introduction(&self) -> String {
+        let all = self.sentences(&self.prose);
+        let last = all.iter().rposition(|sentence| sentence.opens_paragraph);
+        let last = last.filter(|&start| start > 0 && all[start..].iter().all(|it| !it.is_linked));
+        let Some(start) = all.iter().position(Sentence::names_table).or(last) else { return String::new() };
+
+        let more = all[start + 1..].iter().take_while(|it| !it.is_linked && !it.opens_paragraph).count();
+        opening(&all[start..=start + more], LONG)
+    }
+
+    /// The first sentences of the paragraph that follows the step's table, question or task.
+    pub fn conclusion(&self) -> String {
+        opening(&self.sentences(&self.after[..self.after.len().min(1)]), SHORT)
+    }
+
+    /// The sentences of the paragraphs that are not folded away.
+    fn sentences(&self, blocks: &[Block]) -> Vec<Sentence> {
+        let open = blocks.iter().filter(|block| self.aside(block).is_none());
+        open.flat_map(|block| match block {
+            Block::Paragraph(content) => of_paragraph(content),
+            Block::Quote(blocks) => self.sentences(blocks),
+            Block::List { items, .. } => self.sentences(&items.concat()),
+            Block::Code(_) | Block::Heading(_) => Vec::new(),
+        })
+        .collect()
+    }
+}
+
+fn length(sentences: &[Sentence]) -> usize {
+    sentences.iter().map(|sentence| sentence.text.chars().count() + 1).sum()
+}
+
+/// The first sentences, of about `usual` characters at most.
+fn opening(all: &[Sentence], usual: usize) -> String {
+    let fits = |&count: &usize| {
+        let last = &all[count - 1];
+        let most = if last.is_linked || count == all.len() { LONG } else { usual };
+        // A colon announces a block that the caption lacks.
+        count == 1 || (length(&all[..count]) <= most && !last.text.ends_with(':'))
+    };
+    // A class cannot run a command, and the sentences after it tell of its output.
+    let usable = all.iter().take_while(|sentence| !sentence.has_command).count();
+    let count = (1..=usable).rev().find(fits).unwrap_or(0);
+    all[..count].iter().map(|sentence| sentence.text.as_str()).collect::<Vec<_>>().join(" ")
+}
+
+fn of_paragraph(content: &[Inline]) -> Vec<Sentence> {
+    let mut all = Vec::new();
+    let mut start = 0;
+    let mut inlines = content.iter().enumerate().peekable();
+    for text in sentences(&plain(content)) {
+        let mut sentence =
+            Sentence { text: text.trim().to_owned(), opens_paragraph: start == 0, ..Sentence::default() };
+        start += text.len();
+
+        while let Some((_, inline)) = inlines.next_if(|(index, _)| plain(&content[..*index]).len() < start) {
+            match inline {
+                Inline::Code(code) => sentence.has_command |= code.starts_with("lightcone "),
+                Inline::Link { content, .. } if content.is_empty() => {}
+                Inline::Link { to: Target::Moment(at), .. } => {
+                    sentence.is_linked = true;
+                    sentence.moment.get_or_insert(*at);
+                }
+                Inline::Link { to: Target::Event(_) | Target::Focus(_), .. } => sentence.is_linked = true,
+                _ => {}
+            }
+        }
+        all.push(sentence);
+    }
+    all
+}
+
+/// Splits a paragraph after each sentence and its space. A quotation or a parenthesis stays whole.
+pub fn sentences(text: &str) -> Vec<&str> {
+    let mut all = Vec::new();
+    let mut start = 0;
+    for (space, _) in text.match_indices(' ') {
+        let part = &text[start..space];
+        let is_closed = part.matches(['“', '(']).count() <= part.matches(['”', ')']).count();
+        let is_abbreviated = [" et al.", "e.g.", "i.e."].iter().any(|short| part.ends_with(short));
+        let has_stop = part.ends_with(['?', '!']) || part.trim_end_matches(['”', ')']).ends_with('.');
+        if has_stop && is_closed && !is_abbreviated {
+            all.push(&text[start..=space]);
+            start = space + 1;
+        }
+    }
+    all.extend(Some(&text[start..]).filter(|rest| !rest.trim().is_empty()));
+    all
+}

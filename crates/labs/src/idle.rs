@@ -1,0 +1,176 @@
+//! Chooses the clients that all scenes of a step leave out. Servers stay: they count for majorities, and can be crashed.
+
+use lightcone_diagram::Focus;
+use lightcone_diagram::focus::find;
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::scenario::{Entry, Target};
+use lightcone_sim::sorted::Set;
+use lightcone_sim::trace::{EventKind, Trace};
+
+use crate::beats::Beat;
+use crate::lab::{Lab, Selection, Step};
+use crate::prose::{paragraphs, phrases};
+use crate::scene::{Scene, Scenes};
+
+impl Scenes<'_> {
+    /// Hides the step's idle clients, except those that a change of its run has given a part.
+    pub(crate) fn without_idle_clients(&self, step: usize, mut scene: Scene) -> Scene {
+        if self.idle_clients.borrow().get(&step).is_none() {
+            // The scenes that decide ask too, and hide nothing.
+            self.idle_clients.borrow_mut().insert(step, Vec::new());
+            let idle = self.find_idle_clients(step).unwrap_or_default();
+            self.idle_clients.borrow_mut().insert(step, idle);
+        }
+
+        let mut idle = self.idle_clients.borrow().get(&step).cloned().unwrap_or_default();
+        if !idle.is_empty() && scene.run.scenario() != self.lab.scenario_of(step) {
+            let busy = self.busy_nodes(step, &scene);
+            idle.retain(|client| !busy.contains(client));
+        }
+        scene.view.hidden_nodes = idle.into_iter().collect();
+        scene
+    }
+
+    fn find_idle_clients(&self, step: usize) -> Option<Vec<NodeId>> {
+        let of = self.lab.steps.get(step).filter(|_| !needs_all_lanes(self.lab, step))?;
+        let [text, later_text] = texts_of(of);
+        if text.contains(" client") || later_text.contains(" client") {
+            return None;
+        }
+
+        let opening = self.at(step, Beat::Tell).ok()?;
+        let mut busy = self.busy_nodes(step, &opening);
+        for subjects in of.prose.iter().chain(&of.after).flat_map(phrases) {
+            let focus = Focus { on: self.phrase(step, subjects), ..opening.view.focus.clone()? };
+            let anywhere = || nodes_in(&opening, &Focus { from: None, to: None, ..focus.clone() });
+            busy.extend(nodes_in(&opening, &focus).or_else(anywhere)?);
+        }
+
+        let names = &opening.run.scenario().names;
+        let is_named =
+            |node: &NodeId, text: &str| text.contains(&spaced(names.get(node).unwrap_or(&node.to_string())));
+        let clients = opening.run.trace().nodes().iter().filter(|node| node.is_client());
+        let idle: Vec<NodeId> =
+            clients.filter(|node| !busy.contains(node) && !is_named(node, &text)).collect();
+
+        // If only the answer's clients stayed, their lanes would give it away.
+        if idle.is_empty() || idle.iter().any(|node| is_named(node, &later_text)) {
+            return None;
+        }
+        let later = of.beats().into_iter().filter(|&beat| beat != Beat::Tell).map(|beat| self.at(step, beat));
+        for scene in later.chain([self.opening(step, self.lab.scenario_of(step), false)]) {
+            if self.busy_nodes(step, &scene.ok()?).iter().any(|node| idle.contains(node)) {
+                return None;
+            }
+        }
+        Some(idle)
+    }
+
+    /// The nodes that a scene's focus, selection, state or added script entries are about.
+    fn busy_nodes(&self, step: usize, scene: &Scene) -> Set<NodeId> {
+        let trace = scene.run.trace();
+        let is_diagram = scene.illustration.is_none() && scene.question.is_none();
+        let focus = scene.view.focus.as_ref().filter(|_| is_diagram);
+        let Some(mut busy) = focus.and_then(|focus| nodes_in(scene, focus)) else {
+            return trace.nodes().iter().collect();
+        };
+
+        busy.extend(scene.nodes_of_headings());
+        if let Some(Selection::Event(id)) = scene.select {
+            busy.insert(id.node);
+        }
+        let given = &self.lab.scenario_of(step).script;
+        let added = scene.run.scenario().script.iter().filter(|entry| !given.contains(entry));
+        busy.extend(added.flat_map(|entry| touched_nodes(trace, entry)));
+        busy.extend(trace.nodes().iter().filter(|&node| node.is_client() && shows_state(scene, node)));
+        busy
+    }
+}
+
+/// Whether the reader may use any client, or the picture is about all nodes.
+fn needs_all_lanes(lab: &Lab, step: usize) -> bool {
+    let of = &lab.steps[step];
+    let takes_clients = |kind: &&str| ["op", "load", "partition"].contains(kind);
+    of.task.is_some()
+        && lab.tools(step).is_none_or(|tools| tools.iter().flat_map(|it| it.kinds).any(takes_clients))
+        || of.exercise.is_some()
+        || of.look.clocks.as_deref().is_some_and(|clocks| !["none", "lamport"].contains(&clocks))
+        || of.look.view.as_deref().is_some_and(|view| view != "space-time")
+}
+
+/// The words that the step shows at once, and those that the reader sees later.
+fn texts_of(step: &Step) -> [String; 2] {
+    let mut first = paragraphs(&step.prose);
+    let mut later = paragraphs(&step.after);
+    if let Some(question) = &step.prediction {
+        first.push(question.question.clone());
+        later.extend(question.choices.iter().flat_map(|it| [it.text.clone(), it.because.clone()]));
+    }
+    if let Some(task) = &step.task {
+        first.push(task.goal.clone());
+        later.extend(task.hint.clone());
+    }
+    [first, later].map(|texts| spaced(&texts.join(" ")))
+}
+
+/// The text in lower case, with a space before and after each word.
+fn spaced(text: &str) -> String {
+    format!(
+        " {} ",
+        text.to_ascii_lowercase().replace(
+            |letter: char| letter.is_ascii_punctuation() || letter.is_whitespace() || "’“”".contains(letter),
+            " "
+        )
+    )
+}
+
+fn nodes_in(scene: &Scene, focus: &Focus) -> Option<Set<NodeId>> {
+    let trace = scene.run.trace();
+    let marks = find(&*scene.run, focus).ok()?;
+
+    // A partition has an event on every lane. A side needs its clients only if it has no server.
+    let is_own = |&id: &_| {
+        trace
+            .event(id)
+            .is_some_and(|it| !matches!(it.kind, EventKind::Boot | EventKind::Cut | EventKind::Heal))
+    };
+    let mut nodes: Set<NodeId> = marks.events.iter().copied().filter(is_own).map(|id| id.node).collect();
+    let end = focus.to.unwrap_or(marks.span.1);
+    for entry in scene.run.scenario().script.iter().filter(|entry| entry.at <= end) {
+        match entry.action.target() {
+            Target::Groups(sides, _) => nodes
+                .extend(sides.into_iter().filter(|side| side.iter().all(|node| node.is_client())).flatten()),
+            Target::Client(..) | Target::Message(_) | Target::Copy(_) => {}
+            _ => nodes.extend(touched_nodes(trace, entry)),
+        }
+    }
+
+    nodes.extend(marks.ops.iter().map(|op| op.client));
+    nodes.extend(marks.messages.iter().filter_map(|&id| Some([id.node, trace.message(id)?.to])).flatten());
+    Some(nodes)
+}
+
+fn touched_nodes(trace: &Trace, entry: &Entry) -> Vec<NodeId> {
+    match entry.action.target() {
+        Target::Node(node)
+        | Target::NodeUntil(node, _)
+        | Target::Machine(node)
+        | Target::Clock(node)
+        | Target::Client(node, _) => vec![node],
+        Target::Activation(event) => vec![event.node],
+        Target::Links(from, to) => from.into_iter().chain(to).collect(),
+        Target::Message(id) | Target::Copy(id) => {
+            vec![id.node, trace.message(id).map_or(id.node, |it| it.to)]
+        }
+        _ => Vec::new(),
+    }
+}
+
+/// Whether the node has a picture or a field that the scene names.
+fn shows_state(scene: &Scene, node: NodeId) -> bool {
+    let is_named = |name: &str| scene.view.state.iter().flatten().any(|it| it == name);
+    let view = scene.run.node(node, scene.playhead).and_then(|it| it.view).unwrap_or_default();
+    is_named("clock")
+        || scene.run.pictures(node, scene.playhead).iter().any(|it| is_named(it.name))
+        || view.fields.iter().any(|it| is_named(it.name))
+}
