@@ -136,6 +136,22 @@ impl Beat {
         }
     }
 
+    /// The question of the beat's step or lesson, if only a later beat answers it.
+    pub fn open_question(&self) -> Option<&str> {
+        match &self.content {
+            Content::Words { .. } => None,
+            Content::Lab(beat) => {
+                let question = &beat.source().prediction.as_ref()?.question;
+                matches!(beat.part, Part::Tell | Part::Table | Part::Ask).then_some(question)
+            }
+            Content::Story(story) => {
+                // A lesson's question follows its first caption, and the answer follows a later one.
+                let question = story.stops.first()?.says.get(1)?;
+                story.stops.iter().skip(self.press + 1).any(|stop| stop.says.len() > 1).then_some(question)
+            }
+        }
+    }
+
     /// Returns the presenter's notes as paragraphs, answers included.
     pub fn notes(&self, registry: &[ProtocolEntry]) -> Vec<String> {
         match &self.content {
@@ -200,6 +216,7 @@ impl LabBeat {
         if let Some(task) = &step.task {
             all.push(task.goal.clone());
             all.extend(task.hint.iter().map(|hint| format!("Hint: {hint}")));
+            all.extend(task.because().map(|because| format!("✓ {because}")));
         }
         all.extend(paragraphs(&step.after));
         if self.step + 1 == lab.steps.len() {

@@ -138,7 +138,8 @@ fn of_step(beat: &LabBeat, scenes: &Scenes<'_>, registry: &[ProtocolEntry]) -> R
         pages.push(page(" · answer", text.collect(), drawn(Beat::Answer)?));
     }
     if let Some(task) = step.task.as_ref().filter(|task| !task.solution.is_empty()) {
-        let text = [format!("Task: {}", task.goal)].into_iter().chain(task.hint.clone()).collect();
+        let answer = task.because().or(task.hint.as_deref()).map(str::to_owned);
+        let text = [format!("Task: {}", task.goal)].into_iter().chain(answer).collect();
         pages.push(page(" · solution", text, drawn(Beat::Solution)?));
     }
     if let Some(last) = pages.last_mut() {

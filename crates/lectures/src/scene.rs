@@ -19,7 +19,15 @@ pub fn scene_document(step: &Step, scene: Scene) -> Document {
         ("ask", scene.question.map(|question| Value::from(question.to_string()))),
         ("before", step.look.before()),
         ("focus", scene.view.focus.and_then(|focus| serde_json::to_value(focus).ok())),
+        ("board", scene.is_board.then_some(Value::Bool(true))),
+        ("headings", (scene.is_board && !scene.has_headings).then_some(Value::Bool(false))),
         ("order", serde_json::to_value(scene.view.order).ok()),
+        (
+            "hidden_nodes",
+            serde_json::to_value(&scene.view.hidden_nodes)
+                .ok()
+                .filter(|_| !scene.view.hidden_nodes.is_empty()),
+        ),
         ("marked", scene.view.marked.map(|event| Value::from(event.to_string()))),
         ("state", scene.view.state.map(Value::from)),
         ("sign", step.hides_sign().then_some(Value::Bool(false))),

@@ -90,6 +90,7 @@ fn of_lesson(lesson: &Lesson, registry: &[ProtocolEntry]) -> Result<Story, Strin
     if document.scenario.params.contains_key(VARIANT) {
         document.view.insert("sign".to_owned(), Value::Bool(false));
     }
+    document.view.extend(lesson.is_board.then(|| ("board".to_owned(), Value::Bool(true))));
 
     let answered = lesson.stops.iter().position(|stop| stop.answers);
     let one = |(place, of): (usize, &lightcone_labs::Stop)| {

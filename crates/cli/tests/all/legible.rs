@@ -11,13 +11,15 @@ use crate::slides::{slides, unzipped};
 pub struct Slide {
     pub title: String,
     foot: String,
+    /// The XML of the speaker's notes.
+    notes: String,
     /// The figure's texts, a line each.
     figure: Vec<String>,
     smallest_pt: f64,
 }
 
 impl Slide {
-    fn read(xml: &str) -> Slide {
+    fn read(xml: &str, notes: &str) -> Slide {
         let document = Document::parse(xml).expect("XML");
         let texts = |name: &str| -> Vec<String> {
             let identity = document.descendants().find(|node| node.attribute("name") == Some(name));
@@ -29,6 +31,7 @@ impl Slide {
         Slide {
             title: texts("Title").concat(),
             foot: texts("Footer").concat(),
+            notes: notes.to_owned(),
             figure: texts("Figure"),
             smallest_pt: sizes.reduce(f64::min).expect("a text") / 100.0,
         }
@@ -39,7 +42,7 @@ impl Slide {
     }
 
     fn is_overfull(&self) -> bool {
-        self.foot.contains("Too full") || self.foot.contains("No room")
+        self.notes.contains("Too full")
     }
 }
 
@@ -49,7 +52,8 @@ pub fn deck(name: &str, input: &str, words: &[&str]) -> (Vec<Slide>, String) {
     let said = lightcone_reading(input, &[words, &["-o", file.path()]].concat());
     assert_eq!(said.code, 0, "{}", said.err);
     let parts = unzipped(&std::fs::read(file.path()).expect("the file"));
-    (slides(&parts).into_iter().map(|xml| Slide::read(xml)).collect(), said.err)
+    let notes = (1..).map(|number| &parts[&format!("ppt/notesSlides/notesSlide{number}.xml")]);
+    (slides(&parts).into_iter().zip(notes).map(|(xml, notes)| Slide::read(xml, notes)).collect(), said.err)
 }
 
 fn legible_deck(name: &str, input: &str, words: &[&str]) -> Vec<Slide> {
@@ -167,7 +171,8 @@ fn slow_a_crowded_run_shows_the_node_that_the_title_tells_of() {
 fn slow_a_story_that_gains_too_many_lanes_goes_on_with_fewer() {
     let slides = legible_deck("gain", "", &["draw", "shards", "--until", "2s"]);
     assert!(
-        slides[0].shows("y2 and y3 promise") && slides.iter().any(|slide| slide.foot.contains("Not shown")),
+        slides[0].shows("y2 and y3 promise")
+            && slides.iter().any(|slide| slide.foot.contains("Not shown: lane")),
         "{slides:?}"
     );
 }
@@ -175,7 +180,8 @@ fn slow_a_story_that_gains_too_many_lanes_goes_on_with_fewer() {
 #[test]
 fn a_slide_that_nothing_helps_gives_the_size_of_its_type() {
     let (slides, warnings) = deck("full", &broadcast(20), &["draw", "-"]);
-    let size = slides[0].foot.split_once("Too full: type of ").and_then(|(_, rest)| rest.split_once(" pt"));
+    assert!(!slides[0].foot.contains("Too full"));
+    let size = slides[0].notes.split_once("Too full: type of ").and_then(|(_, rest)| rest.split_once(" pt"));
     let size: f64 = size.expect("a size").0.parse().expect("a number");
     assert!(size < 14.0 && (size - slides[0].smallest_pt).abs() < 0.11, "{slides:?}");
     assert!(
@@ -210,13 +216,13 @@ fn long_sweep_the_decks_of_the_course_have_type_of_14_pt_or_say_that_they_cannot
         for slide in &slides {
             assert_eq!(
                 slide.smallest_pt < 14.0,
-                slide.foot.contains("Too full"),
+                slide.notes.contains("Too full: type"),
                 "course-{number}: {slide:?}"
             );
         }
         assert_eq!(
             slides.iter().any(Slide::is_overfull),
-            !warnings.is_empty(),
+            !warnings.is_empty() && !warnings.starts_with("Left out: step "),
             "course-{number}: {warnings}"
         );
         all.extend(slides);
@@ -224,6 +230,10 @@ fn long_sweep_the_decks_of_the_course_have_type_of_14_pt_or_say_that_they_cannot
 
     let overfull: Vec<_> = all.iter().filter(|slide| slide.is_overfull()).map(|slide| &slide.title).collect();
     assert!(is_sample() || overfull.len() * 100 <= all.len(), "{overfull:?}");
-    let folded = all.iter().filter(|slide| slide.foot.contains("Not shown")).count();
+
+    // Idle clients are left out on purpose. The foot lists servers before them.
+    let intended = ["lane c", "lanes c", "the outcome of open calls"];
+    let omissions = all.iter().filter_map(|slide| Some(slide.foot.split_once("Not shown: ")?.1));
+    let folded = omissions.filter(|text| !intended.iter().any(|start| text.starts_with(start))).count();
     assert!(is_sample() || folded * 10 <= all.len(), "{folded} of {}", all.len());
 }

@@ -75,10 +75,12 @@ fn a_run_without_an_outcome_says_so_and_is_drawn_with_all_messages() {
 }
 
 #[test]
-fn a_deck_has_a_slide_for_each_heading_and_one_for_the_last_fault() {
+fn a_deck_has_a_slide_for_each_heading_and_each_fault() {
     let file = minority("deck");
     let mut lines = story(file.path());
-    lines.retain(|line| line["kind"] == "episode" || line["at_ns"] == 1_700_000_000);
+    lines[1]["text"] = json!("A partition separates C and E from A, B and D");
+    // By the time of this answer, B counts more copies than the heading says.
+    lines.insert(lines.len() - 1, json!({ "text": "c1's call “put x 1” returns: ok" }));
 
     let (slides, warnings) = deck("story", "", &["draw", file.path()]);
     let titles: Vec<&str> = slides.iter().map(|slide| slide.title.as_str()).collect();

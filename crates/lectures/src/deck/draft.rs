@@ -1,9 +1,10 @@
 //! A slide that still lacks its figure, and the parts of its scene that it can do without.
 
 use lightcone_diagram::focus::{Marks, find, split_remark};
-use lightcone_diagram::{Focus, Selected};
+use lightcone_diagram::{Focus, Selected, Stamps};
 use lightcone_formats::picture::Screen;
 use lightcone_formats::slides::Slide;
+use lightcone_labs::sentences;
 use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Action;
@@ -16,6 +17,8 @@ use super::words;
 
 /// The most events and messages of one node that stand in for a scene that is too full.
 const LATEST: usize = 4;
+/// So many lanes have ample room on a slide.
+const FEW_LANES: usize = 4;
 
 #[derive(Clone)]
 pub(super) struct Draft {
@@ -26,11 +29,22 @@ pub(super) struct Draft {
     pub tells_last_event: bool,
     /// The message that the last event handled.
     pub message: Option<MsgId>,
+    /// Whether the text may lose its last sentences, which the notes have too.
+    pub may_shorten: bool,
 }
 
 impl Draft {
     pub fn new(slide: Slide, screen: Screen, now: Key) -> Draft {
-        Draft { slide, screen, now, tells_last_event: false, message: None }
+        Draft { slide, screen, now, tells_last_event: false, message: None, may_shorten: false }
+    }
+
+    /// The same slide without its last sentence. Its last paragraph keeps at least one.
+    pub fn shortened(&self) -> Option<Draft> {
+        let mut draft = self.clone();
+        let paragraph = draft.slide.text.last_mut().filter(|_| self.may_shorten)?;
+        let rest = sentences(paragraph).split_last()?.1.concat();
+        rest.trim_end().clone_into(paragraph);
+        (!rest.is_empty()).then_some(draft)
     }
 
     /// Cuts the scene into `count` spans with equally many events. Returns `None` if it has too few.
@@ -141,6 +155,22 @@ impl IdleLanes {
         nodes.reverse();
         nodes.sort_by_key(kind);
         IdleLanes { ends: [0, 1, 2].map(|last| nodes.partition_point(|node| kind(node) <= last)), nodes }
+    }
+
+    /// The clients that an author's scene leaves out even if they fit, so that the servers get their room.
+    pub fn needless(&self, run: &dyn Session, draft: &Draft) -> &[NodeId] {
+        let clients = &self.nodes[..self.ends[0]];
+        let view = &draft.screen.picture.view;
+        let lanes = run.trace().nodes().iter().filter(|node| !view.hidden_nodes.contains(node)).count();
+
+        let is_scene =
+            !draft.tells_last_event && !draft.screen.shows_board && draft.screen.question.is_none();
+        let is_shown = |name: &str| view.state.as_ref().is_none_or(|state| state.iter().any(|it| it == name));
+        let have_state = view.stamps == Stamps::Vector
+            || clients
+                .iter()
+                .any(|&client| run.pictures(client, draft.now).iter().any(|it| is_shown(it.name)));
+        if is_scene && lanes > FEW_LANES && !have_state { clients } else { &[] }
     }
 
     /// Ever more lanes to leave out.

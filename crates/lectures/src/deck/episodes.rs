@@ -1,30 +1,33 @@
 //! The figures of a story. Each page is laid out once, and its slides reveal it an episode at a time.
 
-use lightcone_diagram::{Fold, Telling, Theme};
+use std::rc::Rc;
+
+use lightcone_diagram::{Fold, Geometry, Scene, Shape, Target, Telling, Theme, shapes};
 use lightcone_formats::drawing::Drawing;
 use lightcone_formats::picture::{PictureLayout, Screen};
 use lightcone_formats::slides::{MIN_TEXT_PX, Slide};
 use lightcone_sim::order::Key;
+use lightcone_sim::pictures::{Form, Standing};
 use lightcone_sim::session::Session;
+use lightcone_sim::sorted::Set;
 use lightcone_sim::story::Story;
+use lightcone_sim::trace::EventKind;
 
+use super::clutter::drop_repeated_calls;
 use super::draft::Draft;
 use super::fit::{for_slide, overfull};
 
-/// The end of each episode up to `end`. After the last one come the last fault, and the last event of an exchange
-/// that is still under way.
-pub(super) fn moments(run: &dyn Session, story: &Story, end: Key) -> Vec<Key> {
-    let trace = run.trace();
-    let fault = story.faults(end).last().map(|&(at, _)| at);
-    let open =
-        trace.last_event(end).filter(|&id| story.is_unfinished(trace, id, end) && !story.is_routine(run, id));
-
-    let mut moments: Vec<Key> = story.episodes(end).iter().map(|episode| episode.end()).collect();
-    for later in [fault, open.and_then(|id| Some(trace.event(id)?.key))] {
-        moments.extend(later.filter(|later| Some(later) > moments.last()));
-    }
-    moments
-}
+/// The most slides that share a page.
+const MAX_SLIDES: usize = 6;
+/// A page's first slide covers at least this share of it: without a repeated episode, and with one.
+const MIN_FILL: [f64; 2] = [0.4, 0.6];
+/// The most episodes that share a page, and their most arrows.
+const MAX_EPISODES: usize = 3;
+const MAX_ARROWS: usize = 24;
+/// More messages in flight than these would hide the outcome.
+const MAX_IN_FLIGHT: usize = 4;
+/// The class that gives a message in flight its weight.
+const IN_FLIGHT: &str = " on-its-way";
 
 pub(super) struct Pages<'a> {
     run: &'a dyn Session,
@@ -42,56 +45,155 @@ impl<'a> Pages<'a> {
 
     /// One slide for each draft.
     pub fn slides(&self, drafts: &[Draft]) -> Vec<Slide> {
-        let mut planned = self.screen.story_pages(self.run, self.story, &self.telling(drafts));
-        // The last page also takes the moments after its last episode.
-        planned.pop();
-
         let mut slides = Vec::new();
-        let mut rest = drafts;
-        while let Some(first) = rest.first() {
-            let end = planned.iter().map(|page| page.now).find(|&end| end >= first.now);
-            let most = rest.partition_point(|draft| end.is_none_or(|end| draft.now <= end));
-            let fitting = (2..=most).rev().find_map(|count| self.whole_page(&rest[..count]));
-            let page = fitting.unwrap_or_else(|| self.draw(&rest[..1], self.lay(&rest[..1])));
-
-            rest = &rest[page.len()..];
-            slides.extend(page);
+        while slides.len() < drafts.len() {
+            let rest = &drafts[slides.len()..];
+            // A page ends at a cut, whose band would otherwise be a stub before the next mark.
+            let cut = rest.iter().position(|it| self.kind_at(it.now) == Some(EventKind::Cut));
+            let most = cut.map_or(rest.len(), |cut| cut + 1).min(MAX_SLIDES);
+            slides.extend(self.page(&rest[..most]));
         }
         slides
     }
 
-    /// The drafts on one layout, if that folds none of their episodes and holds all texts.
-    fn whole_page(&self, drafts: &[Draft]) -> Option<Vec<Slide>> {
-        let layout = self.lay(drafts);
-        let is_open = layout.columns().iter().all(|it| it.fold == Fold::Open || it.end < drafts[0].now);
-        is_open.then(|| self.draw(drafts, layout)).filter(|slides| overfull(slides) == 0)
+    /// The slides of as many of the first drafts as look good on one page, and of at least one. The page repeats the
+    /// episode before them if it would otherwise begin too empty.
+    fn page(&self, drafts: &[Draft]) -> Vec<Slide> {
+        let planned = self.screen.story_pages(self.run, self.story, &self.telling(drafts, 0));
+        let most = drafts.partition_point(|draft| planned.get(1).is_none_or(|next| draft.now < next.from));
+
+        // A timeout makes sense only after the messages that came before it.
+        let least =
+            usize::from(self.is_timeout(drafts[0].now) && self.story.episodes(drafts[0].now).len() > 1);
+        let shared = (2..=most).rev().flat_map(|count| (least..=1).map(move |repeated| (count, repeated)));
+        let mut choices = shared.chain([(1, 1)]);
+        let fitting = choices.find_map(|(count, repeated)| self.shared_page(&drafts[..count], repeated));
+        fitting.unwrap_or_else(|| {
+            self.draw(&drafts[..1], self.lay(&drafts[..1], &self.telling(&drafts[..1], 0)))
+        })
     }
 
-    /// Begins with the latest episode of the first draft.
-    fn telling(&self, drafts: &[Draft]) -> Telling {
-        let latest = drafts.first().and_then(|first| self.story.episodes(first.now).pop());
-        let mut telling = Telling::at(drafts.last().map_or(Key::START, |last| last.now));
-        telling.from = latest.map_or(Key::START, |episode| episode.first());
+    /// The drafts on one layout, if that folds no episode, holds all texts, and is neither too empty nor too busy.
+    fn shared_page(&self, drafts: &[Draft], repeated: usize) -> Option<Vec<Slide>> {
+        let telling = self.telling(drafts, repeated);
+        let episodes =
+            self.story.episodes(telling.now).iter().filter(|it| it.first() >= telling.from).count();
+        let has_arrows = !self.screen.shows_states;
+        if has_arrows && episodes > MAX_EPISODES {
+            return None;
+        }
+
+        let layout = self.lay(drafts, &telling);
+        let is_open = layout.columns().iter().all(|it| it.fold == Fold::Open || it.end < telling.from);
+        if !is_open || has_arrows && layout.share_until(drafts[0].now) < MIN_FILL[repeated] {
+            return None;
+        }
+
+        let is_clear =
+            episodes < 2 || messages(shapes(&layout.shapes(self.run, telling.now).0)).len() <= MAX_ARROWS;
+        is_clear.then(|| self.draw(drafts, layout)).filter(|slides| overfull(slides) == 0)
+    }
+
+    /// Begins `repeated` episodes before the latest one of the first draft.
+    fn telling(&self, drafts: &[Draft], repeated: usize) -> Telling {
+        let first = self.story.episodes(drafts[0].now).into_iter().nth_back(repeated);
+        let mut telling = Telling::at(drafts[drafts.len() - 1].now);
+        telling.from = first.map_or(Key::START, |episode| episode.first());
         telling.fills = true;
         telling
     }
 
-    fn lay(&self, drafts: &[Draft]) -> PictureLayout {
-        self.screen.lay_story(self.run, self.story, &self.telling(drafts))
+    /// The kind of the last event, unless time has passed since.
+    fn kind_at(&self, now: Key) -> Option<EventKind> {
+        let trace = self.run.trace();
+        trace.event(trace.last_event(now)?).filter(|it| it.at() == now.at).map(|it| it.kind)
+    }
+
+    fn is_timeout(&self, now: Key) -> bool {
+        self.kind_at(now) == Some(EventKind::Timer)
+    }
+
+    /// Gives the state more room if a log would otherwise stand without the entries that a title counts.
+    fn lay(&self, drafts: &[Draft], telling: &Telling) -> PictureLayout {
+        let usual = self.screen.lay_story(self.run, self.story, telling);
+        let is_complete =
+            |layout: &PictureLayout| layout.shapes(self.run, telling.now).0.remarks().is_empty();
+        let pending = drafts.iter().find_map(|draft| self.pending_entries(draft.now));
+        let Some(pending) = pending.filter(|_| !is_complete(&usual)) else { return usual };
+
+        let mut screen = self.screen.clone();
+        screen.picture.view.state = Some(vec!["log".to_owned(), pending.to_owned()]);
+        let wide = screen.lay_story(self.run, self.story, telling);
+        let folds_alike =
+            wide.columns().iter().map(|it| it.fold).eq(usual.columns().iter().map(|it| it.fold));
+        if folds_alike && is_complete(&wide) { wide } else { usual }
+    }
+
+    /// The name of the picture in which a server has tentative entries beside its log. `None` if the author or the
+    /// protocol has chosen the columns.
+    fn pending_entries(&self, now: Key) -> Option<&'static str> {
+        let view = &self.screen.picture.view;
+        let is_chosen =
+            view.state.is_some() && !view.has_auto_state() || !self.run.legend().columns.is_empty();
+        if is_chosen || self.screen.shows_states {
+            return None;
+        }
+
+        self.run.trace().nodes().iter().find_map(|node| {
+            self.run.log(node, now, 0, 0)?;
+            let first = self.run.pictures(node, now).into_iter().next()?;
+            let Form::Set(items) = &first.form else { return None };
+            items.iter().any(|item| item.standing == Standing::Tentative).then_some(first.name)
+        })
     }
 
     fn draw(&self, drafts: &[Draft], mut layout: PictureLayout) -> Vec<Slide> {
         layout.hide_empty_rule();
         let draw = |draft: &Draft| {
-            let (scene, sheet) = layout.shapes(self.run, draft.now);
+            let folded = layout.turn_to(self.run, self.story, draft.now);
+            let (mut scene, sheet) = layout.shapes(self.run, draft.now);
+            self.calm(&mut scene, draft.now);
+            drop_repeated_calls(self.run, &mut scene, draft.now);
+
             let mut slide = widened(draft.slide.clone());
             slide.sign = draft.screen.sign(self.run);
             slide.figure = Some(Drawing::of(&scene, &sheet, self.theme));
             slide.unplaced = layout.unplaced(self.run, draft.now);
+            if folded > 0 && !self.screen.shows_states {
+                slide.omitted.push(format!("{folded} message{}", if folded == 1 { "" } else { "s" }));
+            }
             slide
         };
         drafts.iter().map(draw).collect()
     }
+
+    /// Takes the emphasis from marks that the title is not about: a crowd of messages in flight, and the last event
+    /// before a stall. The count of folded messages moves to the slide's foot.
+    fn calm(&self, scene: &mut Scene, now: Key) {
+        let is_at_event = self.kind_at(now).is_some();
+
+        let mut crowd = messages(shapes(scene).filter(|shape| shape.class.contains(IN_FLIGHT)));
+        if crowd.len() <= MAX_IN_FLIGHT || self.is_timeout(now) {
+            crowd = Set::new();
+        }
+        let is_of_crowd = |shape: &Shape| shape.target.is_some_and(|it| crowd.contains(&it));
+        let is_label = |shape: &Shape| is_of_crowd(shape) && matches!(shape.geometry, Geometry::Text { .. });
+        let leaders: Vec<String> =
+            shapes(scene).filter(|it| is_label(it)).map(|it| format!("{}~leader", it.key)).collect();
+
+        for layer in scene.layers.iter_mut().chain(&mut scene.heads) {
+            let shapes = Rc::make_mut(&mut layer.shapes);
+            shapes.retain(|it| it.class != "folded-count" && (is_at_event || !it.class.starts_with("last-")));
+            if !crowd.is_empty() {
+                shapes.retain(|it| !is_label(it) && !leaders.contains(&it.key));
+                shapes.iter_mut().for_each(|it| it.class = it.class.replace(IN_FLIGHT, ""));
+            }
+        }
+    }
+}
+
+fn messages<'a>(shapes: impl Iterator<Item = &'a Shape>) -> Set<Target> {
+    shapes.filter_map(|shape| shape.target).filter(|it| matches!(it, Target::Message(_))).collect()
 }
 
 fn widened(mut slide: Slide) -> Slide {

@@ -30,7 +30,9 @@ pub(super) fn draw(run: &dyn Session, drafts: &[Draft], theme: Theme) -> Vec<Vec
 fn next_picture(run: &dyn Session, drafts: &[Draft], theme: Theme) -> Vec<Vec<Slide>> {
     // Each screen has the focus of one more draft.
     let mut screens = vec![drafts[0].screen.clone()];
-    for pair in drafts.windows(2) {
+    // An author frames each scene. In the frame of a later one, it would fill only a corner.
+    let may_share = |pair: &&[Draft]| pair[0].tells_last_event || pair[0].now == pair[1].now;
+    for pair in drafts.windows(2).take_while(may_share) {
         let Some(mut both) = screens.last().and_then(|screen| joined(run, screen, &pair[1].screen)) else {
             break;
         };
@@ -53,14 +55,18 @@ fn next_picture(run: &dyn Session, drafts: &[Draft], theme: Theme) -> Vec<Vec<Sl
     slides.into_iter().map(|slide| vec![slide]).collect()
 }
 
-/// The scene in the fewest parts that all fit.
+/// The scene with a shorter text, or else in the fewest parts that all fit.
 fn in_parts(group: &Group<'_>, draft: &Draft) -> Option<Vec<Slide>> {
     let fitting = |part: &Draft| {
         let alone = Group { drafts: std::slice::from_ref(part), screen: &part.screen, ..*group };
         alone.slides().pop().filter(Slide::holds_figure)
     };
     let cuts = (2..=MAX_PARTS).map_while(|count| draft.parts(group.run, count));
-    cuts.chain(draft.last_event(group.run).map(|last| vec![last]))
+    let shorter = std::iter::successors(draft.shortened(), Draft::shortened);
+    shorter
+        .map(|whole| vec![whole])
+        .chain(cuts)
+        .chain(draft.last_event(group.run).map(|last| vec![last]))
         .find_map(|parts| parts.iter().map(fitting).collect())
 }
 

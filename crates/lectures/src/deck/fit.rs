@@ -1,5 +1,8 @@
 //! Fits one layout to the slides that share it. Tries arrangements from the one that shows most to the one that shows
-//! least, and takes the first that holds all texts in type of at least 14 pt.
+//! least, and takes the first that holds all texts in type of at least 14 pt. Smaller type still wins if it brings the
+//! labels much closer to their marks.
+
+use std::rc::Rc;
 
 use lightcone_diagram::{Flow, Geometry, Labels, Scene, Sheet, Target, Theme, shapes};
 use lightcone_formats::drawing::Drawing;
@@ -8,15 +11,18 @@ use lightcone_formats::slides::{MIN_TEXT_PX, Slide};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::session::Session;
 
+use super::clutter::{drop_repeated_calls, leaders_px};
 use super::draft::{Draft, IdleLanes};
 use super::words;
 
 /// The sizes of a figure's type, in px of a slide. The first is 16.5 pt in PowerPoint, and about `\scriptsize` in Beamer.
 pub(super) const TEXT_PX: [f64; 3] = [22.0, 20.0, MIN_TEXT_PX];
 /// Type is larger than it must be only if the diagram keeps this length beside names, state and rule, in px.
-const AMPLE_LENGTH_PX: f64 = 600.0;
+const AMPLE_LENGTH_PX: f64 = 720.0;
 /// A slide's text moves beside the figure only if the diagram keeps this length, in px.
 const MIN_LENGTH_PX: f64 = 450.0;
+/// Smaller type must shorten the leaders of a figure by this length, in px.
+const LEADER_GAIN_PX: f64 = 40.0;
 
 #[derive(Clone, Copy, PartialEq)]
 struct Arrangement<'a> {
@@ -24,6 +30,12 @@ struct Arrangement<'a> {
     has_text_beside: bool,
     /// The lanes to leave out, least important first.
     hidden: &'a [NodeId],
+}
+
+struct Drawn {
+    slides: Vec<Slide>,
+    /// The total length of the leaders, on the slide that has most.
+    leaders_px: f64,
 }
 
 /// Slides that share a layout.
@@ -68,12 +80,11 @@ impl Group<'_> {
             }
 
             let fewest = self.with_most_lanes(arrangement);
-            let slides =
-                self.draw(fewest, if fewest == arrangement { layout } else { self.lay(fewest, 1.0) });
-            if overfull(&slides) == 0 {
-                return slides;
+            let drawn = self.draw(fewest, if fewest == arrangement { layout } else { self.lay(fewest, 1.0) });
+            if overfull(&drawn.slides) == 0 {
+                return self.tidiest(fewest, drawn).slides;
             }
-            flawed.push(slides);
+            flawed.push(drawn.slides);
         }
 
         let flaws = |slides: &Vec<Slide>| {
@@ -82,18 +93,33 @@ impl Group<'_> {
         flawed.into_iter().min_by_key(flaws).unwrap_or_else(|| self.shrunk(&idle))
     }
 
+    /// Tries smaller type for as long as labels stand far from their marks.
+    fn tidiest(&self, fitting: Arrangement<'_>, mut best: Drawn) -> Drawn {
+        for text_px in TEXT_PX.into_iter().filter(|&text_px| text_px < fitting.text_px) {
+            if best.leaders_px < LEADER_GAIN_PX {
+                break;
+            }
+            let smaller = Arrangement { text_px, ..fitting };
+            let drawn = self.draw(smaller, self.lay(smaller, 1.0));
+            if overfull(&drawn.slides) == 0 && drawn.leaders_px + LEADER_GAIN_PX <= best.leaders_px {
+                best = drawn;
+            }
+        }
+        best
+    }
+
     /// Lays the busy lanes out in a larger room, and scales that down to the slide's whole width.
     fn shrunk(&self, idle: &IdleLanes) -> Vec<Slide> {
         let [.., hidden] = idle.choices();
         let arrangement = Arrangement { text_px: MIN_TEXT_PX, has_text_beside: false, hidden };
         let factor = MIN_TEXT_PX / self.lay(arrangement, 1.0).text_px();
-        self.draw(arrangement, self.lay(arrangement, factor))
+        self.draw(arrangement, self.lay(arrangement, factor)).slides
     }
 
     fn arrangements<'a>(&self, idle: &'a IdleLanes) -> Vec<Arrangement<'a>> {
         let has_text = self.drafts.iter().any(|draft| !draft.slide.text.is_empty());
-        let mut all =
-            TEXT_PX.map(|text_px| Arrangement { text_px, has_text_beside: false, hidden: &[] }).to_vec();
+        let hidden = self.drafts.last().map(|draft| idle.needless(self.run, draft)).unwrap_or_default();
+        let mut all = TEXT_PX.map(|text_px| Arrangement { text_px, has_text_beside: false, hidden }).to_vec();
         // Logs enlarge their type by themselves if there is room. Demanding more would cost them entries.
         all.retain(|it| self.screen.view != "logs" || it.text_px == MIN_TEXT_PX);
         for hidden in idle.choices() {
@@ -123,26 +149,41 @@ impl Group<'_> {
         let (width, height) = self.room(arrangement);
         let mut screen = for_slide(self.screen, (width * factor, height * factor), arrangement.text_px);
         screen.picture.view.hidden_nodes.extend(arrangement.hidden.iter().copied());
-        screen.lay(self.run)
+        match self.drafts.last() {
+            // An author's scene has one moment, and may be a board or both endings.
+            Some(draft) if !draft.tells_last_event => screen.still(self.run, draft.now),
+            _ => screen.lay(self.run),
+        }
     }
 
-    fn draw(&self, arrangement: Arrangement<'_>, mut layout: PictureLayout) -> Vec<Slide> {
+    fn draw(&self, arrangement: Arrangement<'_>, mut layout: PictureLayout) -> Drawn {
         let size = self.room(arrangement);
+        let hidden: Vec<NodeId> =
+            self.screen.picture.view.hidden_nodes.iter().chain(arrangement.hidden).copied().collect();
         layout.hide_empty_rule();
+
+        let mut longest = 0.0;
         let draw = |draft: &Draft| {
             layout.select(draft.screen.selected);
-            let (scene, sheet) = layout.shapes(self.run, draft.now);
+            let (mut scene, sheet) = layout.shapes(self.run, draft.now);
+            longest = leaders_px(&scene).max(longest);
+            drop_repeated_calls(self.run, &mut scene, draft.now);
+            // The slide's footer names the hidden lanes.
+            for layer in &mut scene.heads {
+                Rc::make_mut(&mut layer.shapes).retain(|shape| shape.class != "hidden-lanes");
+            }
 
             let mut slide = arrangement.slide(draft);
             slide.sign = draft.screen.sign(self.run);
             slide.figure = Some(Drawing::of(&scene, &Sheet { size, ..sheet }, self.theme));
-            slide.omitted.extend(words::lanes(self.run, arrangement.hidden));
+            slide.omitted.extend(words::lanes(self.run, &hidden));
             slide.unplaced = layout.unplaced(self.run, draft.now);
             let label = self.missing_label(draft, &scene).filter(|label| !slide.unplaced.contains(label));
             slide.unplaced.extend(label);
             slide
         };
-        self.drafts.iter().map(draw).collect()
+        let slides = self.drafts.iter().map(draw).collect();
+        Drawn { slides, leaders_px: longest }
     }
 
     /// The label of the message that the slide's title tells of, if the diagram lacks it.

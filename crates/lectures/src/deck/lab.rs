@@ -2,37 +2,48 @@
 
 use lightcone_class::Exercise;
 use lightcone_diagram::chart::{Plot, Size};
+use lightcone_diagram::focus::find;
 use lightcone_diagram::{Flow, Sheet};
 use lightcone_formats::drawing::Drawing;
+use lightcone_formats::link::Document;
 use lightcone_formats::picture::Screen;
 use lightcone_formats::slides::Slide;
-use lightcone_labs::{Beat as Part, Room, Scenes, paragraphs, summed_up};
+use lightcone_labs::{Beat as Part, Room, Scene, Scenes};
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
+use lightcone_sim::scenario::Action;
 
 use super::draft::Draft;
 use super::figures::draw;
 use super::fit::TEXT_PX;
+use super::lab_words::{self, unmarked};
 use super::{SlideMaker, words};
 use crate::handout::rows;
+use crate::scene::scene_document;
 use crate::{Beat, LabBeat};
 
-fn unmarked(text: &str) -> String {
-    text.replace(['*', '`'], "")
-}
-
 impl SlideMaker<'_> {
-    /// Begins with a slide of the lab's opening paragraphs, which set up its first run.
+    /// Begins with the lab's opening paragraphs, which set up its first run.
     pub(super) fn lab_beats(&self, beats: &[Beat]) -> Result<Vec<Slide>, String> {
         let beats: Vec<_> = beats.iter().filter_map(|beat| Some((beat, beat.in_lab()?))).collect();
         let Some((_, LabBeat { lab, .. })) = beats.first() else { return Ok(Vec::new()) };
         let scenes = Scenes::new(lab, self.registry);
-        let mut slides =
-            vec![Slide::new(&lab.title, [vec![unmarked(lab.lead())], paragraphs(&lab.intro)].concat())];
-        for step in beats.chunk_by(|one, next| one.1.step == next.1.step) {
-            slides.extend(
-                self.step(step, &scenes).map_err(|why| format!("step {}: {why}", step[0].1.step + 1))?,
-            );
+
+        let mut slides = lab_words::opening(lab);
+        for own in beats.chunk_by(|one, next| one.1.step == next.1.step) {
+            let (first, beat) = own[0];
+            let step = beat.source();
+            let name = format!("step {} of “{}”", beat.step + 1, lab.title);
+            if lab_words::is_small_print(step) && own.len() < beats.len() {
+                slides[0].skipped.push(format!("Left out: {name}, which lists how the model differs."));
+                slides[0].notes.extend(first.notes(self.registry));
+                continue;
+            }
+
+            if step.task.is_some() && lab_words::explanation(step).is_none() {
+                let advice = "It needs a `solution`, and a `because` that explains it.";
+                slides[0].skipped.push(format!("Left out: the task in {name}. {advice}"));
+            }
+            slides.extend(self.step(own, &scenes).map_err(|why| format!("step {}: {why}", beat.step + 1))?);
         }
         Ok(slides)
     }
@@ -48,89 +59,59 @@ impl SlideMaker<'_> {
                 .map(|is_solved| self.exercise(blank.clone(), &exercise, is_solved))
                 .to_vec());
         }
-        let runs = beats.iter().map(|&(beat, of)| Ok((beat, of, scenes.at(*index, of.part)?.run)));
-        let runs = runs.collect::<Result<Vec<_>, String>>()?;
+
+        let shown = beats.iter().filter(|(_, of)| lab_words::has_slide(of));
+        let shown = shown.map(|&(beat, of)| Ok((beat, of, scenes.at(*index, of.part)?)));
+        let shown = shown.collect::<Result<Vec<_>, String>>()?;
         let mut drawn = Vec::new();
-        for same in runs.chunk_by(|one, next| one.2.scenario() == next.2.scenario()) {
-            let drafts =
-                same.iter().map(|(beat, of, run)| self.draft(beat, self.worded(blank.clone(), of, &**run)));
-            drawn.extend(draw(&*same[0].2, &drafts.collect::<Result<Vec<_>, _>>()?, self.theme));
+        for same in shown.chunk_by(|one, next| one.2.run.scenario() == next.2.run.scenario()) {
+            let drafts = same.iter().map(|(beat, of, scene)| self.draft(blank.clone(), beat, of, scene));
+            drawn.extend(draw(&*same[0].2.run, &drafts.collect::<Result<Vec<_>, _>>()?, self.theme));
         }
+
         let mut slides = Vec::new();
-        for (&(_, beat), parts) in beats.iter().zip(drawn) {
+        for ((_, beat, scene), parts) in shown.iter().zip(drawn) {
             blank.link = parts.last().and_then(|slide| slide.link.clone());
-            slides.extend(if beat.part == Part::Table { self.tables(&blank, beat)? } else { parts });
-            let closes_step = step.beats().last() == Some(&beat.part) && beat.pause.is_none();
-            for chart in step
-                .charts
-                .iter()
-                .filter(|chart| if chart.is_after { closes_step } else { beat.opens_step() })
-            {
-                let job =
-                    chart.computed(lab.scenario_of(*index), self.registry).map_err(|why| why.to_string())?;
-                slides.push(self.chart(blank.clone(), &job.plot(), job.undecided())?);
+            match beat.part {
+                Part::Table => slides.extend(self.tables(&blank, beat)?),
+                Part::Goal if is_blank(scene) => slides.extend(parts.into_iter().map(in_words)),
+                _ => slides.extend(parts),
+            }
+            if beat.opens_step() {
+                slides.extend(self.charts(&blank, beat, false)?);
             }
         }
+        slides.extend(self.charts(&blank, beats[0].1, true)?);
         Ok(slides)
     }
 
     /// A scene that plays is drawn where it stops.
-    fn draft(&self, beat: &Beat, mut slide: Slide) -> Result<Draft, String> {
-        let document = beat.scene(self.registry).ok_or("the step has no scene")?;
+    fn draft(&self, mut slide: Slide, beat: &Beat, of: &LabBeat, scene: &Scene) -> Result<Draft, String> {
+        let document = match (of.part == Part::Goal).then(|| played_on(scene)).flatten() {
+            Some(scene) => Document { quiz: true, ..scene_document(of.source(), scene) },
+            None => beat.scene(self.registry).ok_or("the step has no scene")?,
+        };
         let stop = document.view.get("plays").and_then(|stop| stop.as_str()?.parse().ok());
         let now = stop.or(document.playhead).unwrap_or(Key::START);
-        slide.link = self.link(&document, now);
-        Ok(Draft::new(slide, Screen::of(&document.view, true).map_err(|bad| bad.to_string())?, now))
-    }
 
-    fn worded(&self, mut slide: Slide, beat: &LabBeat, run: &dyn Session) -> Slide {
-        let step = beat.source();
-        let (title, text) = match (beat.part, &step.prediction, &step.task) {
-            (Part::Ask, Some(question), _) => {
-                let choices = (1..).zip(question.for_audience());
-                let choices =
-                    choices.map(|(number, (_, choice)): (u32, _)| format!("{number}. {}", choice.text));
-                (
-                    question.question.clone(),
-                    question.instruction().map_or_else(|| choices.collect(), |line| vec![line]),
-                )
-            }
-            (Part::Answer, Some(question), _) => {
-                let right =
-                    question.choices.iter().zip(beat.answers(self.registry)).find(|(_, is_right)| *is_right);
-                let text = right
-                    .into_iter()
-                    .flat_map(|(choice, _)| [format!("Answer: {}", choice.text), choice.because.clone()]);
-                (question.question.clone(), text.collect())
-            }
-            (Part::Goal, _, Some(task)) => {
-                slide.notes.extend(
-                    task.solution.iter().map(|entry| format!("A solution, at {}", words::entry(run, entry))),
-                );
-                (step.title.clone(), vec![format!("Task: {}", task.goal)])
-            }
-            (Part::Solution, _, Some(task)) => {
-                let entries: Vec<String> =
-                    task.solution.iter().map(|entry| words::entry(run, entry)).collect();
-                (format!("{}: a solution", step.title), vec![entries.join(" ")])
-            }
-            _ => {
-                let earlier = beat.pause.unwrap_or(step.pauses().len()).checked_sub(1);
-                let told = earlier.map_or(0, |pause| step.prose_until(Some(pause)).len());
-                (step.title.clone(), vec![summed_up(&step.prose[told..])])
-            }
-        };
-        (slide.title, slide.text) = (unmarked(&title), text.iter().map(|text| unmarked(text)).collect());
-        slide
+        lab_words::word(&mut slide, of, scene, now.at, self.registry);
+        slide.link = self.link(&document, now);
+        let screen = Screen::of(&document.view, true).map_err(|bad| bad.to_string())?;
+        Ok(Draft {
+            may_shorten: matches!(of.part, Part::Tell | Part::Answer),
+            ..Draft::new(slide, screen, now)
+        })
     }
 
     fn exercise(&self, mut slide: Slide, exercise: &Exercise, is_solved: bool) -> Slide {
-        slide.text = vec![unmarked(&if is_solved { exercise.key() } else { exercise.question.clone() })];
+        slide.text = vec![unmarked(&exercise.question), unmarked(&format!("Answer: {}", exercise.key()))];
         slide.notes.push(exercise.key());
         // The question and its answer get the same room.
-        let [asked, solved] =
-            [exercise.question.clone(), exercise.key()].map(|text| Slide::new("", vec![text]).room());
-        let (width, height) = (asked.0, asked.1.min(solved.1));
+        let (width, height) = slide.room();
+        if !is_solved {
+            slide.text.pop();
+        }
+
         for text_px in TEXT_PX {
             let shapes = exercise.shapes(is_solved, Room { width, height, flow: Flow::LeftToRight, text_px });
             slide.figure = shapes.map(|(scene, part)| {
@@ -145,18 +126,31 @@ impl SlideMaker<'_> {
 
     fn tables(&self, blank: &Slide, beat: &LabBeat) -> Result<Vec<Slide>, String> {
         let mut slides = Vec::new();
-        for table in &beat.source().tables {
+        let step = beat.source();
+        for (number, table) in (1..).zip(&step.tables) {
             let answers: Vec<_> = table.cells().map(|(.., cell)| cell.answer(self.registry)).collect();
             let mut slide = blank.clone();
-            slide.title = format!("{} · {}", slide.title, unmarked(&table.caption));
-            slides.extend(self.table(&slide, &rows(table, &answers)?));
-            slides
-                .extend(table.plot(&answers).map(|plot| self.chart(blank.clone(), &plot, None)).transpose()?);
+            slide.title = unmarked(&table.caption);
+            // The text after a question or a task would give its answer away.
+            if number == step.tables.len() && step.beats().last() == Some(&Part::Table) {
+                slide.text.extend(Some(step.conclusion()).filter(|text| !text.is_empty()));
+            }
+
+            let rows = rows(table, &answers)?;
+            let introduction = Some(step.table_introduction()).filter(|text| number == 1 && !text.is_empty());
+            let introduced = introduction.map(|text| {
+                let mut slide = slide.clone();
+                slide.text.insert(0, text);
+                self.table(&slide, &rows)
+            });
+            let whole = introduced.filter(|parts| matches!(&parts[..], [only] if only.holds_figure()));
+            slides.extend(whole.unwrap_or_else(|| self.table(&slide, &rows)));
+            slides.extend(table.plot(&answers).map(|plot| self.chart(blank.clone(), &plot)).transpose()?);
         }
         Ok(slides)
     }
 
-    /// A long table continues on further slides, each with the headings.
+    /// A long table continues on further slides, each with the headings and an equal share of the rows.
     fn table(&self, blank: &Slide, rows: &[Vec<String>]) -> Vec<Slide> {
         let slide = |rows: &[Vec<String>]| {
             let mut slide = blank.clone();
@@ -165,17 +159,73 @@ impl SlideMaker<'_> {
         };
         let (headings, body) = rows.split_at(rows.len().min(1));
         let in_parts = |count: usize| {
-            let parts = body.chunks(body.len().div_ceil(count)).map(|part| slide(&[headings, part].concat()));
+            let cut = |index: usize| (body.len() * index).div_ceil(count);
+            let parts =
+                (0..count).map(|index| slide(&[headings, &body[cut(index)..cut(index + 1)]].concat()));
             parts.map(|part| part.holds_figure().then_some(part)).collect::<Option<Vec<_>>>()
         };
         words::numbered((1..=body.len()).find_map(in_parts).unwrap_or_else(|| vec![slide(rows)]))
     }
 
-    fn chart(&self, mut slide: Slide, plot: &Plot, note: Option<String>) -> Result<Slide, String> {
-        slide.text = Vec::from_iter(note);
+    /// The charts in the step's text, or those after its question or task.
+    fn charts(&self, blank: &Slide, beat: &LabBeat, is_after: bool) -> Result<Vec<Slide>, String> {
+        let mut slides = Vec::new();
+        for chart in beat.source().charts.iter().filter(|chart| chart.is_after == is_after) {
+            let job = chart.computed(beat.lab.scenario_of(beat.step), self.registry);
+            let job = job.map_err(|why| why.to_string())?;
+
+            let mut slide = blank.clone();
+            slide.omitted.extend(job.undecided().map(|_| "the outcome of open calls".to_owned()));
+            slide.notes.extend(job.undecided());
+            slides.push(self.chart(slide, &job.plot())?);
+        }
+        Ok(slides)
+    }
+
+    fn chart(&self, mut slide: Slide, plot: &Plot) -> Result<Slide, String> {
         let (width, height) = slide.room();
         slide.figure =
             Some(Drawing::of_chart(&plot.draw(Size { width, height, text_px: TEXT_PX[0] }), self.theme)?);
         Ok(slide)
     }
+}
+
+/// Whether the run waits for the reader's first move, and no node starts with a state that sets it apart.
+fn is_blank(scene: &Scene) -> bool {
+    let run = &*scene.run;
+    let trace = run.trace();
+    let is_held = run.scenario().script.iter().any(|entry| matches!(entry.action, Action::HoldAll { .. }));
+    let mut events = trace.order().iter().filter_map(|&id| trace.event(id));
+    if !is_held || !events.all(|event| words::is_start(run, event.key)) {
+        return false;
+    }
+
+    let has_log = |node| run.log(node, scene.playhead, 0, 0).is_some_and(|log| log.length > 0);
+    let pictures: Vec<_> = trace.nodes().iter().flat_map(|node| run.pictures(node, scene.playhead)).collect();
+    let are_alike = pictures.iter().all(|one| pictures.iter().all(|it| it.name != one.name || it == one));
+    are_alike && !trace.nodes().iter().any(has_log)
+}
+
+/// The slide without its figure, if it has a text to state the premises.
+fn in_words(mut slide: Slide) -> Slide {
+    if !slide.text.is_empty() {
+        slide.figure = None;
+        slide.omitted.clear();
+        slide.unplaced.clear();
+    }
+    slide
+}
+
+/// A task's scene at the end of its focus, if over a third of its messages lie after the playhead. The page shows a
+/// reader that future, and a class needs it too, to say what to change.
+fn played_on(scene: &Scene) -> Option<Scene> {
+    let trace = scene.run.trace();
+    let marks = find(&*scene.run, scene.view.focus.as_ref()?).ok()?;
+    let sends = marks.messages.iter().filter_map(|&id| trace.event(trace.sender(id)?));
+    let later = sends.filter(|event| event.key > scene.playhead).count();
+
+    let mut whole = scene.clone();
+    whole.playhead = Key::end_of(marks.span.1);
+    whole.view.focus.as_mut()?.to = Some(marks.span.1);
+    (3 * later > marks.messages.len()).then_some(whole)
 }

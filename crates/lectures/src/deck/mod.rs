@@ -2,11 +2,14 @@
 //! `figures.rs` decides which scenes share a picture. `fit.rs` fits each picture to its slides. `episodes.rs` draws
 //! the figures of a story.
 
+mod clutter;
 mod draft;
 mod episodes;
 mod figures;
 mod fit;
 mod lab;
+mod lab_words;
+mod outcomes;
 mod run;
 mod words;
 

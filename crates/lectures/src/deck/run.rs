@@ -5,25 +5,28 @@ use lightcone_diagram::{Focus, lane_order};
 use lightcone_formats::link::Document;
 use lightcone_formats::picture::Screen;
 use lightcone_formats::slides::Slide;
+use lightcone_sim::ids::MsgId;
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 
 use super::draft::{Draft, narrowed};
-use super::episodes::{self, Pages};
+use super::episodes::Pages;
 use super::figures::draw;
 use super::fit::{Group, overfull};
-use super::{SlideMaker, words};
+use super::{SlideMaker, outcomes, words};
 use crate::Story;
 
 /// The most slides of one run.
 pub const MAX_SLIDES: usize = 200;
+/// The same for a story that is one item of a lecture.
+const MAX_IN_LECTURE: usize = 30;
 /// A deck of all messages with fewer stops goes step by step.
 const FEW_STOPS: usize = 3;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Pace {
-    /// A slide for each episode of a story. Among all messages, one for each fault, change of role, answer and
+    /// A slide for each episode and each fault of a story. Among all messages, one for each fault, change of role, answer and
     /// violation.
     Highlights,
     Steps,
@@ -35,17 +38,20 @@ pub fn moments(run: &dyn Session, screen: &Screen, pace: Pace, end: Key) -> Vec<
     let focused = picture.view.focus.as_ref().and_then(|focus| find(run, focus).ok()).map(|marks| marks.span);
     let (from, to) = focused.unwrap_or((picture.from.unwrap_or_default(), picture.to.unwrap_or(end.at)));
     let end = end.min(Key::end_of(to));
-    let is_wanted = |now: &Key| now.at >= from && *now <= end && !words::is_start(run, *now);
     if let Some(story) = screen.story(run).filter(|_| pace == Pace::Highlights) {
-        let moments: Vec<Key> = episodes::moments(run, &story, end).into_iter().filter(is_wanted).collect();
+        let moments: Vec<Key> =
+            outcomes::moments(run, &story, end).into_iter().filter(|now| now.at >= from).collect();
         return if moments.is_empty() { vec![end] } else { moments };
     }
 
+    let is_wanted = |now: &Key| now.at >= from && *now <= end && !words::is_start(run, *now);
     let steps = std::iter::successors(trace.step(Key::START), |&now| trace.step(now));
     let steps: Vec<Key> = steps.take_while(|&now| now <= end).filter(is_wanted).collect();
     let mut moments: Vec<Key> = trace.notable().into_iter().filter(is_wanted).collect();
     if trace.is_sketch() {
-        moments = steps.iter().map(|now| Key::end_of(now.at)).collect();
+        let shown =
+            steps.iter().filter(|&&now| pace == Pace::Steps || run.has_own_times() || !only_sends(run, now));
+        moments = shown.map(|now| Key::end_of(now.at)).collect();
         moments.dedup();
         // Cuts and bars may reach past the last event.
         moments.pop();
@@ -56,6 +62,26 @@ pub fn moments(run: &dyn Session, screen: &Screen, pace: Pace, end: Key) -> Vec<
         moments.extend(steps.last().filter(|&last| Some(last) > moments.last()));
     }
     if moments.is_empty() { vec![end] } else { moments }
+}
+
+/// Whether a sketch's event shows nothing but the start of arrows, whose arrivals get a slide.
+fn only_sends(run: &dyn Session, now: Key) -> bool {
+    let trace = run.trace();
+    let Some(id) = trace.last_event(now).filter(|&id| !trace.sends(id).is_empty()) else { return false };
+    let arrives = |seq| trace.message(MsgId::new(id.node, seq)).is_some_and(|it| it.fate.event > 0);
+    let has_words = run.caption(id).is_some_and(|it| !it.is_empty()) || words::note(run, id).is_some();
+    !has_words && trace.received_at(id).next().is_none() && trace.sends(id).all(arrives)
+}
+
+/// The moments for a lecture's run. In a story, the deck's own replace all `stops` but the first.
+fn of_stops(run: &dyn Session, screen: &Screen, stops: &[Key]) -> Vec<Key> {
+    let (&[first, .., last], Some(story)) = (stops, screen.story(run)) else { return stops.to_vec() };
+    let later = outcomes::moments(run, &story, last).into_iter().filter(|&now| now > first);
+    let mut moments: Vec<Key> = later.take(MAX_IN_LECTURE).collect();
+    if moments.is_empty() || !words::is_start(run, first) {
+        moments.insert(0, first);
+    }
+    moments
 }
 
 impl SlideMaker<'_> {
@@ -74,16 +100,20 @@ impl SlideMaker<'_> {
         let screen = &screen;
 
         let story = screen.story(run);
-        let draft = |&now: &Key| {
+        let draft = |(place, &now): (usize, &Key)| {
             let mut slide = match &story {
-                Some(story) => words::episode_slide(run, story, now),
+                Some(story) => outcomes::slide(run, story, moments[..place].last().copied(), now),
                 None => words::slide(run, now),
             };
-            slide.footer = format!("{label} · {}", words::time(run, now));
+            slide.footer = if run.has_own_times() {
+                format!("{label} · {}", words::time(run, now))
+            } else {
+                label.to_owned()
+            };
             slide.link = self.link(document, now);
             Draft { tells_last_event: true, ..Draft::new(slide, screen.clone(), now) }
         };
-        let drafts: Vec<Draft> = moments.iter().take(MAX_SLIDES).map(draft).collect();
+        let drafts: Vec<Draft> = moments.iter().enumerate().take(MAX_SLIDES).map(draft).collect();
         let Some(story) = &story else { return self.all_messages(run, screen, drafts) };
 
         // A story has all lanes. If they are too many, a slide shows those that its outcome is about.
@@ -134,7 +164,13 @@ impl SlideMaker<'_> {
             let screen = Screen::of(&stop.document.view, true).map_err(|bad| bad.to_string())?;
             // Only a lesson has sentences and scenes of its own.
             let Some((title, text)) = stop.says.split_first() else {
-                return Ok(self.run(label, &*story.run, &stop.document, &screen, &moments));
+                return Ok(self.run(
+                    label,
+                    &*story.run,
+                    &stop.document,
+                    &screen,
+                    &of_stops(&*story.run, &screen, &moments),
+                ));
             };
             let mut slide = Slide::new(title, text.to_vec());
             (slide.footer, slide.notes) = (label.to_owned(), story.notes.clone());

@@ -5,8 +5,7 @@ use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Entry, Words};
 use lightcone_sim::session::Session;
-use lightcone_sim::story::Story;
-use lightcone_sim::trace::{EventKind, EventRecord};
+use lightcone_sim::trace::{Cause, EventRecord};
 use lightcone_sim::words::{Names, decision, is_blank, moment, sentence};
 
 /// The most characters in a title. A longer explanation stands only in the notes.
@@ -19,10 +18,10 @@ fn last_event(run: &dyn Session, now: Key) -> Option<(EventId, &EventRecord)> {
     Some((id, run.trace().event(id)?))
 }
 
-/// Whether the last event is a node's start that sends nothing.
+/// Whether the last event is a node's first start, and sends nothing.
 pub(super) fn is_start(run: &dyn Session, now: Key) -> bool {
     last_event(run, now)
-        .is_none_or(|(id, event)| event.kind == EventKind::Boot && run.trace().sends(id).is_empty())
+        .is_none_or(|(id, event)| event.cause == Cause::Start && run.trace().sends(id).is_empty())
 }
 
 pub(super) fn time(run: &dyn Session, now: Key) -> String {
@@ -48,25 +47,12 @@ pub(super) fn slide(run: &dyn Session, now: Key) -> Slide {
             true => note,
             false => note.chars().take(MAX_TITLE).chain(['…']).collect(),
         });
-    let title = violation(run, id).or(note).unwrap_or_else(|| event_title(run, id));
+    let title = violation(run, id)
+        .or(note)
+        .or_else(|| whole_message(run, id))
+        .unwrap_or_else(|| event_title(run, id));
     let mut slide = Slide::new(&title, Vec::new());
     slide.notes = notes(run, id, now);
-    slide
-}
-
-/// A slide whose title is the heading of the episode that reaches `now`. Its notes begin with that episode's faults.
-pub(super) fn episode_slide(run: &dyn Session, story: &Story, now: Key) -> Slide {
-    let mut episodes = story.episodes(now);
-    let mut slide = slide(run, now);
-    if let Some(episode) = episodes.pop_if(|last| last.end() == now) {
-        slide.title = episode.heading(run).to_string();
-        slide.notes = notes(run, episode.event(), now);
-        slide.notes.extend(violation(run, episode.event()));
-    }
-
-    let before = episodes.last().map(|episode| episode.end());
-    let faults = story.faults(now).iter().filter(|&&(at, _)| Some(at) > before);
-    slide.notes.splice(..0, faults.map(|&(at, id)| format!("{}: {}", time(run, at), event_title(run, id))));
     slide
 }
 
@@ -75,23 +61,30 @@ pub fn event_title(run: &dyn Session, id: EventId) -> String {
     decision(run, id, MAX_TITLE)
 }
 
+/// In a sketch without times, the slide of an arrival stands for its whole message.
+fn whole_message(run: &dyn Session, arrival: EventId) -> Option<String> {
+    let id = run.trace().received_at(arrival).next().filter(|_| !run.has_own_times())?;
+    let label = Some(run.message(id)?.label).filter(|label| !label.is_empty() && is_short(label))?;
+    Some(format!("{} → {}: {label}", Names(run).node(id.node), Names(run).node(arrival.node)))
+}
+
 fn is_short(text: &str) -> bool {
     text.chars().count() <= MAX_TITLE
 }
 
-fn note(run: &dyn Session, id: EventId) -> Option<String> {
+pub(super) fn note(run: &dyn Session, id: EventId) -> Option<String> {
     run.scenario().script.iter().find_map(|entry| match &entry.action {
         Action::Note { event, text } if *event == id => Some(text.replace('\n', " ")),
         _ => None,
     })
 }
 
-fn violation(run: &dyn Session, id: EventId) -> Option<String> {
+pub(super) fn violation(run: &dyn Session, id: EventId) -> Option<String> {
     let violation = run.trace().violations().iter().find(|violation| violation.event == id)?;
     Some(format!("Violated: {}", violation.text))
 }
 
-fn notes(run: &dyn Session, id: EventId, now: Key) -> Vec<String> {
+pub(super) fn notes(run: &dyn Session, id: EventId, now: Key) -> Vec<String> {
     [vec![sentence(run, id, now)], run.explain(id).unwrap_or_default().notes].concat()
 }
 

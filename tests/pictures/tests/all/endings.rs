@@ -90,6 +90,23 @@ fn five_raft_servers_fit_twice_when_their_leader_crashes() {
 }
 
 #[test]
+fn the_endings_go_past_suspicions_to_the_takeover() {
+    let text = lightcone_labs::find("elect/bully").unwrap();
+    let lab = lightcone_labs::read("bully", text, lightcone_protocols::all()).unwrap();
+    let before = Scenario { until: Ns::s(4), ..lab.scenario };
+    for (ms, expected) in [
+        (450, "Before: C becomes coordinator. If C crashes: B becomes coordinator."),
+        (1_555, "If C crashes: B becomes coordinator. Before, that does not happen by 4.000 s."),
+    ] {
+        let mut after = before.clone();
+        after.push(Ns::ms(ms), Action::Crash { node: NodeId::server(2) });
+        let crash = Edited::new(&before, &after);
+        assert_eq!(crash.endings.sentence, expected);
+        assert_eq!(crash.last_titles()[1], "B becomes coordinator");
+    }
+}
+
+#[test]
 fn a_link_brings_both_endings_into_an_exported_picture() {
     let link = r#"#raft?until=1s&seed=3&view.before={"seed":1}"#;
     let document = from_fragment(link, lightcone_protocols::all()).unwrap();

@@ -1,13 +1,19 @@
 //! The integration tests share one binary.
 
 mod answers;
+mod attempts;
 mod board;
 mod endings;
 mod fog;
+mod lab_slides;
 mod lecture;
+mod lessons;
+mod look;
 mod order;
 mod readable;
+mod run_decks;
 mod sign;
+mod steps;
 mod stories;
 mod truthful;
 mod why;

@@ -1,0 +1,125 @@
+//! The moments of a story that get a slide, and their titles.
+
+use lightcone_formats::slides::Slide;
+use lightcone_sim::ids::{EventId, NodeId, OpId};
+use lightcone_sim::order::Key;
+use lightcone_sim::pictures::Form;
+use lightcone_sim::protocol::Rank;
+use lightcone_sim::scenario::{Action, Words};
+use lightcone_sim::session::Session;
+use lightcone_sim::story::{Episode, Story};
+use lightcone_sim::trace::{Cause, EventKind};
+use lightcone_sim::words::Names;
+
+use super::words::{self, event_title};
+
+/// The most faults that a title names.
+const MAX_FAULTS: usize = 2;
+
+/// Each fault and each episode up to `end`, and then the last event of an exchange that is still under way. Faults
+/// share the slide of whatever follows them at the same time.
+pub(super) fn moments(run: &dyn Session, story: &Story, end: Key) -> Vec<Key> {
+    let mut moments: Vec<Key> = story.episodes(end).into_iter().flat_map(|it| of_episode(run, it)).collect();
+    for &(fault, _) in story.faults(end).iter().rev() {
+        let place = moments.partition_point(|&moment| moment < fault);
+        if moments.get(place).is_none_or(|next| next.at > fault.at) {
+            moments.insert(place, fault);
+        }
+    }
+
+    let trace = run.trace();
+    let open =
+        trace.last_event(end).filter(|&id| story.is_unfinished(trace, id, end) && !story.is_routine(run, id));
+    let open = open.and_then(|id| Some(trace.event(id)?.key));
+    moments.extend(open.filter(|open| Some(open) > moments.last()));
+    moments.dedup();
+    moments
+}
+
+/// An episode's end, if its heading still agrees with the state there. Otherwise the heading's own moment, and then the
+/// answer to a scripted call.
+fn of_episode(run: &dyn Session, episode: Episode<'_>) -> Vec<Key> {
+    let node = episode.event().node;
+    let moment = episode.moment(run);
+    let end = episode.end();
+
+    let has_moved_on = moment < end && {
+        let before = run.pictures(node, moment);
+        let mut counts =
+            run.pictures(node, end).into_iter().filter(|it| matches!(it.form, Form::Count { .. }));
+        counts.any(|count| !before.contains(&count))
+            || run.trace().status(node, moment) != run.trace().status(node, end)
+    };
+    match has_moved_on {
+        false => vec![end],
+        true if episode.rank() > Rank::Background && closing_answer(run, episode).is_some() => {
+            vec![moment, end]
+        }
+        true => vec![moment],
+    }
+}
+
+/// The call whose answer ends the episode.
+fn closing_answer(run: &dyn Session, episode: Episode<'_>) -> Option<OpId> {
+    let last = episode.events().last()?;
+    Some(run.trace().lane(last.node)?.ops.iter().rfind(|call| call.returned == Some(last.index))?.id)
+}
+
+/// A slide whose title tells the faults and the outcome at `now`. `previous` is the moment of the slide before it.
+pub(super) fn slide(run: &dyn Session, story: &Story, previous: Option<Key>, now: Key) -> Slide {
+    let mut slide = words::slide(run, now);
+    let faults = story.faults(now).iter().filter(|&&(at, _)| at.at == now.at && Some(at) > previous);
+    let faults: Vec<String> = faults.map(|&(_, id)| fault(run, id)).collect();
+    let mut sentences = match faults.len() {
+        ..=MAX_FAULTS => faults.clone(),
+        count => vec![format!("{}, and {} more changes", faults[0], count - 1)],
+    };
+
+    if let Some(episode) = story.episodes(now).pop().filter(|last| last.end() == now) {
+        let is_told = previous >= Some(episode.moment(run));
+        let call = closing_answer(run, episode).filter(|_| is_told).or(episode.bare_answer());
+        sentences.push(
+            call.and_then(|call| answer(run, call)).unwrap_or_else(|| episode.heading(run).to_string()),
+        );
+        if !is_told {
+            slide.notes = words::notes(run, episode.event(), now);
+            slide.notes.extend(words::violation(run, episode.event()));
+        }
+    }
+
+    if !sentences.is_empty() {
+        slide.title = sentences.iter().map(|it| it.trim_end_matches('.')).collect::<Vec<_>>().join(". ");
+    }
+    if faults.len() > MAX_FAULTS {
+        slide.notes.splice(..0, faults);
+    }
+    slide
+}
+
+fn answer(run: &dyn Session, call: OpId) -> Option<String> {
+    let (request, answer) = run.op(call)?;
+    Some(format!("{}'s call “{request}” returns: {}", Names(run).node(call.client), answer?))
+}
+
+/// A script writes a partition as `A B | C`, which is no sentence.
+fn fault(run: &dyn Session, id: EventId) -> String {
+    let cut = run.trace().event(id).filter(|event| event.kind == EventKind::Cut);
+    let entry = cut.and_then(|cut| run.scenario().script.iter().find(|it| cut.cause == Cause::Entry(it.id)));
+    match entry.map(|entry| &entry.action) {
+        Some(Action::Partition { groups, one_way: false, .. }) if let [one, other] = &groups[..] => {
+            format!("A partition separates {} from {}", side(run, one), side(run, other))
+        }
+        _ => event_title(run, id),
+    }
+}
+
+/// The servers of a partition's side, or else its clients. A client has no lane before its first call.
+fn side(run: &dyn Session, nodes: &[NodeId]) -> String {
+    let has_only_clients = nodes.iter().all(|node| node.is_client());
+    let named = nodes.iter().filter(|node| has_only_clients || !node.is_client());
+    let names: Vec<String> = named.map(|&node| Names(run).node(node)).collect();
+    match &names[..] {
+        [others @ .., last] if !others.is_empty() => format!("{} and {last}", others.join(", ")),
+        _ => names.concat(),
+    }
+}
