@@ -18,10 +18,10 @@ pub mod slide;
 pub mod source;
 pub mod step;
 
-use gloo::utils::document;
 use lightcone_web::routes::failure::{Apology, show_failures};
 use wasm_bindgen_futures::spawn_local;
-use web_sys::Element;
+
+use crate::base::viewport::text;
 
 pub fn begin() {
     show_failures(Apology {
@@ -40,10 +40,6 @@ pub fn begin() {
             text.set_scroll_top(scrolled);
         }
     });
-}
-
-fn text() -> Option<Element> {
-    document().query_selector(".text-scroll").ok().flatten()
 }
 
 #[cfg(test)]

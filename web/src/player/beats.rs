@@ -1,12 +1,9 @@
 //! Stops that each have their own scene: the beats of a lab or a lecture.
-//!
-//! Editing a presented scene starts a detour, during which orders move through the edited run until the presenter
-//! returns to the beat.
 
 use std::rc::Rc;
 
 use lightcone_formats::link::Document;
-use lightcone_lectures::{Beat, Content};
+use lightcone_lectures::Beat;
 use yew::Callback;
 
 use super::{Player, Stops, obey, toggle_presenting};
@@ -33,6 +30,7 @@ impl Stops for Beats {
     }
 
     fn show(&self, actions: &Actions, index: usize) {
+        actions.end_detour();
         self.position.set(index);
         if let Some(scene) = self.scene.emit(self.beats[index].clone()) {
             actions.open_scene(&scene);
@@ -53,19 +51,16 @@ impl Player<Beats> {
         &self.beats()[self.index()]
     }
 
-    pub fn is_on_detour(&self) -> bool {
-        !matches!(self.beat().content, Content::Words { .. }) && self.actions.is_scene_edited()
-    }
-
     /// Carries out an order in a presentation.
     pub fn obey(&self, order: Order) {
         let is_on_detour = self.is_on_detour();
         match order {
             Order::Step | Order::Highlight(true) if !is_on_detour => self.advance(true),
             Order::StepBack | Order::Highlight(false) if !is_on_detour => self.advance(false),
-            Order::ToStart => self.go(0),
+            Order::ToStart if !is_on_detour => self.go(0),
+            Order::Detour if self.has_tools() => self.begin_detour(&self.actions.work.get()),
             Order::Present | Order::Back if self.actions.lecture.get().black => self.obey(Order::Black),
-            Order::Back if is_on_detour => self.go(self.index()),
+            Order::Back if is_on_detour => self.actions.return_to_beat(),
             Order::Present | Order::Back => toggle_presenting(&self.actions),
             _ => obey(&self.actions, order),
         }

@@ -9,6 +9,7 @@
 mod beats;
 pub mod channel;
 mod compat;
+mod detour;
 pub mod notes;
 pub mod stage;
 
@@ -49,7 +50,7 @@ fn obey(actions: &Actions, order: Order) {
     }
 
     match order {
-        Order::ReportState => {}
+        Order::ReportState | Order::Detour => {}
         Order::Step => work.dispatch(WorkAction::Step),
         Order::StepBack => work.dispatch(WorkAction::StepBack),
         Order::Highlight(on) => work.dispatch(WorkAction::Highlight(on)),
@@ -77,6 +78,7 @@ fn obey(actions: &Actions, order: Order) {
 
 fn toggle_presenting(actions: &Actions) {
     let Lecture { on, window, .. } = *actions.lecture.get();
+    actions.end_detour();
     actions.pop.set(None);
     actions.pick.set(None);
     actions.lecture.set(Lecture { on: !on, window, ..Lecture::default() });

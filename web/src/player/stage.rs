@@ -7,17 +7,18 @@ use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, MouseEvent};
 use yew::prelude::*;
 
+use crate::base::hooks::store::use_store;
 use crate::base::icons::Sign;
 use crate::base::lazy;
 use crate::base::parts::button::Button;
 use crate::player::channel::{PresenterState, use_channel};
-use crate::sandbox::ask::AnswerLine;
+use crate::sandbox::ask::{AnswerLine, button};
 use crate::sandbox::rule;
 use crate::sandbox::top::teach;
 use crate::sandbox::transport::NEXT_HIGHLIGHT;
 use crate::sandbox::transport::verbs::PresentedVerbs;
 use crate::state::actions::use_actions;
-use crate::state::lecture::{Lecture, Order};
+use crate::state::lecture::{Caption, Lecture, Order};
 use crate::state::offer::StageProps;
 use crate::state::run::protocol;
 use crate::state::work::Work;
@@ -33,17 +34,42 @@ fn Stage(props: &StageProps) -> Html {
     let StageProps { work, lecture, caption, lesson, has_strip } = props;
     let (actions, lecture) = (&use_actions(), *lecture);
     let obey = use_callback(actions.clone(), |order, actions| actions.order(order));
-    use_channel(lecture.window, lecture.window.map(|_| presenter_state(work, lecture)), obey.clone());
+    let detour = use_store(&actions.scenes).detour.clone();
+    // On a detour, the lecture keeps the presenter window.
+    let window = lecture.window.filter(|_| detour.is_none());
+    use_channel(window, window.map(|_| presenter_state(work, lecture)), obey);
     let trouble = use_trouble(work, lecture.on);
     if !lecture.on {
         return html! { <div hidden=true /> };
     }
     let (events, _) = work.place();
     let ask = work.lesson_notes().filter(|_| !work.is_answered()).map(|[_, question, _]| question.clone());
-    let end = obey.reform(|_| Order::Present);
+    let end = if detour.is_some() {
+        Button::new(Sign::Undo, "Back to the lecture", actions.ordering(Order::Back))
+            .worded()
+            .class("way-back")
+    } else {
+        Button::new(Sign::Cross, "End the lecture", actions.ordering(Order::Present)).class("quiet")
+    };
+
+    // The sentence of the beat's own last event could answer its question.
+    let question = detour.as_ref().and_then(|detour| detour.question.clone());
+    let is_at_beat = detour.as_ref().is_some_and(|it| it.from == work.now) && !actions.is_scene_edited();
+    let caption = question
+        .clone()
+        .filter(|_| is_at_beat)
+        .map_or(caption.clone(), |text| Caption { text, is_wrong: false });
+    let explain = question.map(|_| {
+        let actions = actions.clone();
+        let onclick = Callback::from(move |_| actions.explain_detour());
+        let hint = "Show the story's headings, the rule, Why? and Both endings";
+        html! { <div class="ask-buttons">{ button("Explain (may give the answer away)", hint, onclick) }</div> }
+    });
+
     html! {
         <section class="stage-caption" aria-label="Caption" data-lecture={if lecture.black { "black" } else { "on" }}>
-            <AnswerLine />
+            <AnswerLine offers={explain.is_none()} />
+            { explain }
             <p class={classes!("caption", caption.is_wrong.then_some("wrong"))}>
                 { trouble.unwrap_or_else(|| caption.text.clone()) }
                 <strong class="caption-ask" hidden={ask.is_none()}>{ ask.clone() }</strong>
@@ -55,9 +81,9 @@ fn Stage(props: &StageProps) -> Html {
                     { Button::new(Sign::Next, NEXT_HIGHLIGHT, actions.ordering(Order::Highlight(true))).text("Next").hint("Page Down").class("strong next-key").html() }
                     { Button::new(Sign::Step, "One message", actions.ordering(Order::Step)).worded().hint("→").html() }
                 </div>
-                <p class="caption-place">{ format!("event {events}") }</p>
+                <p class="caption-place" hidden={detour.is_some()}>{ format!("event {events}") }</p>
                 <PresentedVerbs />
-                { Button::new(Sign::Cross, "End the lecture", end).hint("Esc").class("quiet").html() }
+                { end.hint("Esc").html() }
             </div>
             // Allows switching lessons without leaving the presentation.
             <div class="lessons" role="group" aria-label="Lessons" hidden={lesson.is_none()}>

@@ -5,6 +5,7 @@ use std::f64::consts::TAU;
 
 use gloo::utils::{document, window};
 use js_sys::Array;
+use lightcone_diagram::text::with_direction;
 use lightcone_diagram::{Anchor, Geometry, Layer, Shape};
 use lightcone_sim::sorted::Map;
 use wasm_bindgen::{JsCast, JsValue};
@@ -186,6 +187,7 @@ fn strokes(context: &CanvasRenderingContext2d, paint: &Paint, lines: &[[f64; 4]]
 
 fn text(context: &CanvasRenderingContext2d, paint: &Paint, geometry: &Geometry) {
     let Geometry::Text { x, y, anchor, rotate, size, content } = geometry else { return };
+    let content = &with_direction(content);
     let (weight, family) = &paint.font;
     context.set_font(&format!("{weight} {size}px {family}"));
     context.set_text_align(match anchor {

@@ -7,6 +7,7 @@ use std::cell::{LazyCell, RefCell};
 use std::rc::Rc;
 
 use gloo::utils::document;
+use lightcone_diagram::text::with_direction;
 use lightcone_diagram::{Flow, Geometry, Layer as LayerData, Shape};
 use lightcone_sim::sorted::Map;
 use wasm_bindgen::prelude::*;
@@ -139,7 +140,7 @@ type Texts<'a> = (Option<&'a str>, Option<&'a str>);
 /// Rewrites text nodes in place where it can, because replacing a node costs the browser more.
 fn patch_texts(element: &Element, old: Texts<'_>, new: Texts<'_>) {
     if (old.0.is_some(), old.1.is_some()) != (new.0.is_some(), new.1.is_some()) {
-        element.set_text_content(new.0);
+        element.set_text_content(new.0.map(with_direction).as_deref());
         if new.1.is_some() {
             let title = create("title");
             title.set_text_content(new.1);
@@ -148,7 +149,7 @@ fn patch_texts(element: &Element, old: Texts<'_>, new: Texts<'_>) {
         return;
     }
     if old.0 != new.0 {
-        element.first_child().inspect(|text| text.set_node_value(new.0));
+        element.first_child().inspect(|text| text.set_node_value(new.0.map(with_direction).as_deref()));
     }
     if old.1 != new.1 {
         element.last_child().inspect(|title| title.set_text_content(new.1));

@@ -122,7 +122,7 @@ pub(crate) fn obey(actions: &Actions, command: Command) {
             } else if work.computing().is_some_and(|computing| !computing.is_stopped) {
                 dispatch(WorkAction::Cancel);
             } else if !actions.requests.send(Request::CancelHunt) && presenting {
-                order(Order::Present);
+                order(Order::Back);
             }
         }
         Command::Why => actions.ask_why(),

@@ -156,7 +156,7 @@ impl Actions {
                 actions.pick.set(actions.pick.get().filter(is_same));
             }
             if look.opens.stop == Some(work.now) && (before.now, before.stop) != (work.now, work.stop) {
-                actions.pick.set(picked(&work, &look));
+                actions.pick.set(picked(&work, &look).or(*actions.pick.get()));
             }
         })
     }
@@ -265,7 +265,11 @@ impl Actions {
     /// edit.
     pub fn vary_scene(&self, document: &Document) {
         let scenario = Some(fitted(document.scenario.clone()));
-        self.scenes.set(Scenes { scenario, ..(*self.scenes.get()).clone() });
+        self.scenes.set(Scenes {
+            scenario,
+            document: Some(Rc::new(document.clone())),
+            ..(*self.scenes.get()).clone()
+        });
         self.show(document);
     }
 

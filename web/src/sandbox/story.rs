@@ -16,7 +16,7 @@ impl Actions {
     }
 
     /// Chooses the view of a document that names none. The choice is made once, so that no edit turns the story on.
-    pub(super) fn with_usual_view(&self, work: &Work, look: Look) -> Look {
+    pub(crate) fn with_usual_view(&self, work: &Work, look: Look) -> Look {
         let is_usual = || self.prefers_story() && work.can_be_story() && !has_only_bare_outcomes(work);
         Look { story: Some(look.story.unwrap_or_else(is_usual)), ..look }
     }

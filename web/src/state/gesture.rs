@@ -1,6 +1,6 @@
 //! The point in a run at which a user action takes effect: resolved once, and stored as an absolute time.
 
-use lightcone_sim::ids::{MsgId, NodeId};
+use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, CutRule, Entry, Scenario};
 use lightcone_sim::session::{Pending, PendingWhat, Session};
@@ -21,6 +21,14 @@ pub fn here(session: &dyn Session, script: &[Entry], now: Key) -> Instant {
     let event = event.filter(|instant| instant.0 == now.at).map(|instant| instant.1);
     let entry = script.iter().filter(|entry| entry.at == now.at).map(|entry| entry.rank).max();
     (now.at, event.max(entry).map_or(0, |rank| rank.saturating_add(1)))
+}
+
+/// Returns the instant for an action at a chosen time: before that time's events, but after the crash or pause that it
+/// ends.
+pub fn at(trace: &Trace, at: Ns, action: &Action) -> Instant {
+    let (Action::Recover { node } | Action::Resume { node }) = *action else { return (at, 0) };
+    let last = trace.event(EventId { node, index: trace.node_count_until(node, Key::end_of(at)) });
+    (at, last.filter(|event| event.at() == at).map_or(0, |event| event.key.rank.saturating_add(1)))
 }
 
 /// Returns the instant at which a held message or timer takes effect when chosen: `FLIGHT` after the playhead, but

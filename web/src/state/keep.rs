@@ -105,7 +105,7 @@ pub fn keep_history(number: u32, history: &History) {
 }
 
 /// Serialises a history. Returns an empty string if it exceeds `most` bytes.
-fn text_of(history: &History, most: usize) -> String {
+pub(crate) fn text_of(history: &History, most: usize) -> String {
     let mut text = FORM.to_owned();
     write(&mut text, '-', &history.past);
     write(&mut text, '+', &history.future);
@@ -127,7 +127,7 @@ fn write(text: &mut String, sign: char, moments: &[Moment]) {
 
 /// Returns a document's stored history, or an empty one if it is missing, damaged or of another version.
 pub fn history(number: u32) -> History {
-    get(&history_place(number)).and_then(|text| read(&text)).unwrap_or_default()
+    get(&history_place(number)).and_then(|text| history_from(&text)).unwrap_or_default()
 }
 
 fn branches_place(number: u32) -> String {
@@ -176,7 +176,7 @@ pub fn branches(number: u32) -> Branches {
             name: kept.name,
             scenario,
             now,
-            history: read(&kept.history).unwrap_or_default(),
+            history: history_from(&kept.history).unwrap_or_default(),
         })
     };
     match list.into_iter().map(read).collect::<Option<Vec<_>>>() {
@@ -187,7 +187,7 @@ pub fn branches(number: u32) -> Branches {
     }
 }
 
-fn read(text: &str) -> Option<History> {
+pub(crate) fn history_from(text: &str) -> Option<History> {
     let mut lines = text.split('\n');
     if lines.next() != Some(FORM) {
         return None;

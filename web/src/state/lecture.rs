@@ -35,6 +35,8 @@ pub enum Order {
     Notes,
     /// Starts or ends the presentation.
     Present,
+    /// Leaves a presented beat for the sandbox's tools.
+    Detour,
     /// Returns from a detour, or else ends the presentation.
     Back,
 }

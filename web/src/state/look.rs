@@ -18,7 +18,7 @@ use yew::Reducible;
 use crate::state::pick::Pick;
 use crate::state::run::is_same_run;
 use crate::state::search::{Search, SearchAction};
-use crate::state::work::Work;
+use crate::state::work::{LessonBeat, Work};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum ViewKind {
@@ -62,6 +62,8 @@ const REQUEST: &str = "request";
 const PANELS: &str = "panels";
 const CHARTS: &str = "charts";
 const RULE: &str = "rule";
+const BOARD: &str = "board";
+pub const HEADINGS: &str = "headings";
 const SIGN: &str = "sign";
 const STATES: &str = "states";
 const STORY: &str = "story";
@@ -102,6 +104,9 @@ pub struct Look {
     pub rule: Option<bool>,
     /// Whether a sign names the rule that is switched off, if one is.
     pub sign: bool,
+    /// Whether a focus is drawn on the board, and whether that has headings.
+    pub board: bool,
+    pub headings: bool,
     /// Whether the reader has toggled the panels away from the default of the document or the hosting page.
     pub other_panels: bool,
     /// The name of the open lesson, whose notes appear above the diagram.
@@ -148,6 +153,8 @@ impl Default for Look {
             charts: None,
             rule: None,
             sign: true,
+            board: false,
+            headings: true,
             other_panels: false,
             lesson: None,
             opens: Opens::default(),
@@ -204,7 +211,7 @@ pub enum LookAction {
     /// Completes `Show` with the zoom that the pane measured.
     Shown(f64),
     /// Sets the focus and state pictures of a lesson's scene. `None` clears them.
-    Scene(Option<Focus>, Option<Vec<String>>),
+    Scene(Option<LessonBeat>),
     Charts(Vec<Value>),
     Rule(Option<bool>),
     /// Sets the focus, and resets the zoom.
@@ -277,7 +284,8 @@ impl Look {
         focus.on.iter_mut().for_each(|subject| subject.truncate(split_remark(subject).0.len()));
         for entry in work.scenario.script.iter().filter(|entry| !work.origin.script.contains(entry)) {
             let subject = match entry.action.target() {
-                Target::Message(id) | Target::Copy(id) => id.to_string(),
+                Target::Message(id) => format!("edited {id}"),
+                Target::Copy(id) => id.to_string(),
                 Target::Client(client, _) => format!("call {client}/{}", entry.id),
                 _ => continue,
             };
@@ -328,6 +336,10 @@ impl Look {
         }
         if let Some(rule) = self.rule {
             map.insert(RULE.to_owned(), Value::Bool(rule));
+        }
+        if self.board {
+            map.insert(BOARD.to_owned(), Value::Bool(true));
+            map.extend((!self.headings).then(|| (HEADINGS.to_owned(), Value::Bool(false))));
         }
         if !self.sign {
             map.insert(SIGN.to_owned(), Value::Bool(false));
@@ -402,6 +414,8 @@ impl Look {
                 .map(|names| names.iter().filter_map(Value::as_str).map(str::to_owned).collect()),
             charts: map.get(CHARTS).and_then(Value::as_array).cloned(),
             rule: map.get(RULE).and_then(Value::as_bool),
+            board: map.get(BOARD) == Some(&Value::Bool(true)),
+            headings: map.get(HEADINGS) != Some(&Value::Bool(false)),
             sign: map.get(SIGN).and_then(Value::as_bool).unwrap_or(true),
             other_panels: false,
             lesson: text(LESSON).map(str::to_owned),
@@ -503,8 +517,11 @@ impl Reducible for Look {
                 look.opens.to = None;
             }
             LookAction::Picked if look.opens.pick.is_some() => look.opens.pick = None,
-            LookAction::Scene(focus, state) => {
-                (look.view.focus, look.view.state, look.zoom) = (focus, state, 1.0);
+            LookAction::Scene(beat) => {
+                look.board = beat.as_ref().is_some_and(|beat| beat.is_board);
+                look.view.state = beat.as_ref().and_then(|beat| beat.state.clone());
+                look.view.focus = beat.map(|beat| beat.focus);
+                look.zoom = 1.0;
             }
             LookAction::Charts(charts) => look.charts = Some(charts),
             LookAction::Rule(rule) => look.rule = rule,

@@ -1,7 +1,11 @@
 //! Requests to open documents.
 
+use std::rc::Rc;
+
 use lightcone_formats::link::Document;
+use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
+use yew::AttrValue;
 
 use crate::state::link;
 use crate::state::run::protocol;
@@ -13,10 +17,22 @@ pub struct Scenes {
     pub count: u32,
     /// The scenario of the last scene. Any other run on the screen is the reader's edit.
     pub scenario: Option<Scenario>,
+    /// The last scene, to which a detour returns.
+    pub document: Option<Rc<Document>>,
+    pub detour: Option<Detour>,
     /// The number of the latest request to show a document. A download for an older request is discarded.
     pub request: u32,
     /// Whether the latest request waits for its protocol's code.
     pub is_loading: bool,
+}
+
+/// A lecturer's excursion from a presented beat.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Detour {
+    /// The beat's playhead.
+    pub from: Key,
+    /// The beat's open question, until the lecturer asks for the explanations that could answer it.
+    pub question: Option<AttrValue>,
 }
 
 #[derive(Clone, Debug, PartialEq)]

@@ -74,7 +74,7 @@ impl Work {
     /// Whether the run has outcomes, or waits for the reader to cause one.
     pub fn can_be_story(&self) -> bool {
         let has_own_view =
-            self.lesson.is_some() || is_recorded(&self.scenario) || self.branches.shown().is_some();
+            self.scene().is_some() || is_recorded(&self.scenario) || self.branches.shown().is_some();
         if has_own_view || self.run.nodes().len() > MOST_NODES {
             return false;
         }

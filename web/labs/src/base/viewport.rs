@@ -1,5 +1,6 @@
 //! Tracks which elements are in the viewport.
 
+use gloo::utils::document;
 use js_sys::Array;
 use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
@@ -31,4 +32,9 @@ pub fn use_in_sight(node: &NodeRef) -> Option<bool> {
         }
     });
     *in_sight
+}
+
+/// The element in which a lab's text scrolls.
+pub fn text() -> Option<Element> {
+    document().query_selector(".text-scroll").ok().flatten()
 }

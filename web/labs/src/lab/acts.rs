@@ -17,8 +17,6 @@ use crate::step::prose::Spot;
 
 #[derive(Clone)]
 pub struct StepActions {
-    /// The number of restarts.
-    pub again: u32,
     pub onagain: Callback<()>,
     /// Plays the reader's run, or the solution that was shown, to its goal.
     pub onplay: Callback<()>,
@@ -43,15 +41,12 @@ pub fn use_acts(
     progress: &UseReducerHandle<Progress>,
     helped: &UseStateHandle<bool>,
 ) -> StepActions {
-    let again = use_state_eq(|| 0);
     let asks = known.lab.steps.get(step).is_some_and(|step| step.prediction.is_some());
     let is_asked = asks && !progress.of(&known.id).knows(step, today());
     let onagain = {
-        let (sandbox, known, helped, again) =
-            (sandbox.clone(), known.clone(), helped.setter(), again.clone());
+        let (sandbox, known, helped) = (sandbox.clone(), known.clone(), helped.setter());
         Callback::from(move |()| {
             helped.set(false);
-            again.set(*again + 1);
             sandbox.open_scene(&stage::document(&known.lab, step, None, is_asked));
         })
     };
@@ -61,7 +56,9 @@ pub fn use_acts(
             let Some(made) = sandbox.document() else { return };
             let shown = helped.then(|| stage::solution(&lab, step));
             let shown = shown.filter(|shown| shown.scenario == made.scenario);
-            sandbox.show(&shown.unwrap_or_else(|| stage::own_solution(&lab, step, &made)));
+            if let Some(document) = shown.or_else(|| Some(stage::attempt(&lab, step, &made.scenario)?.1)) {
+                sandbox.show(&document);
+            }
         })
     };
     let onsolution = {
@@ -118,7 +115,6 @@ pub fn use_acts(
         })
     };
     StepActions {
-        again: *again,
         onagain,
         onplay,
         onsolution,

@@ -6,7 +6,6 @@ use lightcone_web::state::actions::Actions;
 use yew::prelude::*;
 
 use crate::base::course::LoadedLab;
-use crate::lab::acts::StepActions;
 use crate::lab::staging::differs;
 use crate::lab::verdict::{Verdict, judge};
 use crate::reader::progress::{Progress, ProgressAction};
@@ -23,22 +22,6 @@ pub fn use_verdict(sandbox: &Actions, known: &LoadedLab, step: usize, is_own: bo
         task.map_or(Verdict::Waiting, |task| judge(&known.lab, *step, task, made))
     });
     (*verdict).clone()
-}
-
-/// Plays the run when the reader's edit solves the task, but not when they return to a run that is already solved.
-#[hook]
-pub fn use_mended(acts: &StepActions, place: (usize, u32), is_done: bool, is_known: bool) {
-    let onplay = acts.onplay.clone();
-    let before = use_mut_ref(|| None);
-    use_effect_with((place, is_done, is_known), move |&(place, is_done, is_known)| {
-        if !is_known {
-            return;
-        }
-        let was_open = before.replace(Some((place, is_done))) == Some((place, false));
-        if was_open && is_done {
-            onplay.emit(());
-        }
-    });
 }
 
 #[hook]

@@ -9,6 +9,7 @@ mod lead;
 mod mine;
 mod open_answer;
 pub mod origin;
+mod outcome;
 pub mod page;
 pub(crate) mod prediction;
 mod presenting;

@@ -45,6 +45,7 @@ pub fn OpenAnswer(props: &Props) -> Html {
     let takes_clicks = !use_store(&props.sandbox.lecture).on && wants_clicks;
     let list = use_pointer(&props.sandbox, takes_clicks.then_some(kind), &input);
     let latest = use_reveal(answers.len(), |before, now| before < now);
+    let hint = use_reveal((*slip).clone(), |_, now| now.is_some());
     let Some(question) = &of.prediction else { return Html::default() };
     let oncheck = {
         let (question, input, slip) = (question.clone(), input.clone(), slip.setter());
@@ -88,7 +89,7 @@ pub fn OpenAnswer(props: &Props) -> Html {
                     { if kind.is_pointed() { mark_list(&marks, &input, list) } else { field(question, &input, &oncheck) } }
                     <button type="button" class="button strong" onclick={oncheck.reform(|_| ())}>{ "Check" }</button>
                 </div>
-                <p class="control-refusal" role="status">{ (*slip).clone() }</p>
+                <p ref={hint} class="control-refusal" role="status">{ (*slip).clone() }</p>
                 <button type="button" class="spot give-up" onclick={onshow}>{ if answers.is_empty() { GAVE_UP } else { "Show the answer" } }</button>
             </div>
         </div>

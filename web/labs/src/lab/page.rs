@@ -2,7 +2,7 @@
 
 use gloo::utils::document;
 use lightcone_formats::link::Document;
-use lightcone_labs::{Explained, SHORT_COURSE, Summary, explained, linked};
+use lightcone_labs::{Explained, Inline, SHORT_COURSE, Summary, explained, linked};
 use lightcone_lectures::Beat;
 use lightcone_web::base::hooks::media::{NARROW, use_media};
 use lightcone_web::base::icons::{Sign, icon};
@@ -17,10 +17,11 @@ use crate::base::course::{LoadedLab, summary_of};
 use crate::lab::acts::{StepActions, use_acts};
 use crate::lab::build_up::use_build_up;
 use crate::lab::focus::use_kept_focus;
-use crate::lab::judging::{use_edits, use_mended, use_solved, use_verdict};
+use crate::lab::judging::{use_edits, use_solved, use_verdict};
 use crate::lab::lead::{Lead, use_reading, use_visit};
 use crate::lab::mine::{recall, use_remembering};
 use crate::lab::origin;
+use crate::lab::outcome::{Outcome, use_outcome};
 use crate::lab::prediction::Prediction;
 use crate::lab::presenting::use_orders;
 use crate::lab::share::Share;
@@ -84,7 +85,7 @@ pub fn Page(props: &Props) -> Html {
     let is_solved = verdict == Verdict::Done && !*helped;
     use_solved(known, step, is_solved, progress);
     use_edits(known, step, made.as_ref().filter(|_| !*helped), &verdict, progress);
-    use_mended(&acts, (step, acts.again), is_solved, made.is_some() && verdict != Verdict::Waiting);
+    let outcome = use_outcome(sandbox, known, step, &verdict, *helped);
     let solved = (verdict == Verdict::Done).then(|| sandbox.clone());
     let is_first_visit = step == 0 && progress.labs().all(|id| *id == *known.id);
     let tells_risk =
@@ -159,7 +160,7 @@ pub fn Page(props: &Props) -> Html {
                         <div>{ build_up.switch() }</div>
                         if is_whole {
                             <div class="tables">{ tables(known, step, &acts.onrun, TEXT_PX.0) }</div>
-                            <div class="asks-all">{ asks(props, sandbox, step, (&acts, *helped), (verdict, &terms)) }</div>
+                            <div class="asks-all">{ asks(props, sandbox, step, (&acts, *helped), (verdict, outcome), &terms) }</div>
                             <div class="after">{ (!is_asked && is_over).then(|| render(&of.after, &terms.after, true)) }</div>
                             <div class="recap">{ (!is_asked && step + 1 == lab.steps.len()).then(|| closing(known)) }</div>
                             <div>
@@ -195,7 +196,8 @@ fn asks(
     sandbox: &Actions,
     step: usize,
     (acts, helped): (&StepActions, bool),
-    (verdict, terms): (Verdict, &Explained),
+    (verdict, outcome): (Verdict, Option<Outcome>),
+    terms: &Explained,
 ) -> Html {
     let Props { known, progress, .. } = props;
     let done = progress.of(&known.id);
@@ -209,7 +211,7 @@ fn asks(
             </div>
             <div>
                 if let Some(task) = of.task.clone() {
-                    <Task key={format!("task {step}")} {task} tools={known.lab.tools(step)} terms={terms.goal.clone()} {verdict} shown={helped} solved={done.solved.contains(&step)} onplay={acts.onplay.clone()} onsolution={acts.onsolution.clone()} onagain={acts.onagain.clone()} />
+                    <Task key={format!("task {step}")} {task} tools={known.lab.tools(step)} terms={terms.goal.clone()} {verdict} {outcome} shown={helped} solved={done.solved.contains(&step)} onplay={acts.onplay.clone()} onsolution={acts.onsolution.clone()} onagain={acts.onagain.clone()} />
                 }
             </div>
         </>
@@ -284,7 +286,11 @@ fn closing(known: &LoadedLab) -> Html {
 fn source(source: &str) -> Html {
     let goes_nowhere = Callback::noop();
     let renderer = ProseRenderer::new(&goes_nowhere, &[]);
-    html! { <>{ "After " }{ renderer.inlines(&linked(source)) }{ "." }</> }
+    let parts = linked(source).into_iter().map(|part| match part {
+        Inline::Text(text) => marked(&text),
+        link => renderer.inlines(&[link]),
+    });
+    html! { <>{ "After " }{ for parts }{ "." }</> }
 }
 
 /// Renders a notice if the sandbox's run is not the one that the text describes.

@@ -5,6 +5,7 @@ use lightcone_web::base::hooks::reveal::use_reveal;
 use lightcone_web::base::icons::{Sign, icon};
 use yew::prelude::*;
 
+use crate::lab::outcome::Outcome;
 use crate::lab::tools::Tools;
 use crate::lab::verdict::Verdict;
 use crate::step::prose::{explained, marked};
@@ -16,6 +17,7 @@ pub struct Props {
     pub terms: Vec<&'static Term>,
     pub tools: Option<Vec<&'static Tool>>,
     pub verdict: Verdict,
+    pub outcome: Option<Outcome>,
     pub shown: bool,
     /// Whether the reader has ever solved this task.
     pub solved: bool,
@@ -38,6 +40,7 @@ pub fn Task(props: &Props) -> Html {
     let (onsolution, onagain) =
         (props.onsolution.reform(|_: MouseEvent| ()), props.onagain.reform(|_: MouseEvent| ()));
     let has_missed = matches!(&props.verdict, Verdict::NotYet(why) if !why.is_empty());
+    let summary = props.outcome.as_ref().and_then(|outcome| outcome.summary.as_deref());
     let (title, label) = match task.kind {
         TaskKind::Action => ("Do it", "Action"),
         TaskKind::Challenge => ("Challenge", "Challenge"),
@@ -51,8 +54,12 @@ pub fn Task(props: &Props) -> Html {
             }
             <div ref={feedback} class="feedback">
                 <p class={classes!("verdict", sort(&props.verdict))} role="status" data-verdict={sort(&props.verdict)}>{ sign(&props.verdict) }<span>{ words(props) }</span></p>
+                <p class="outcome" hidden={summary.is_none()}>{ summary.unwrap_or_default() }</p>
                 { missing(&props.verdict) }
-                <button type="button" class="button try-again" hidden={!has_missed} onclick={onagain.clone()}>{ icon(Sign::Reset) }<span>{ "Try again" }</span></button>
+                <div class="row try-again" hidden={!has_missed}>
+                    <button type="button" class="button" onclick={onagain.clone()}>{ icon(Sign::Reset) }<span>{ "Try again" }</span></button>
+                    { props.outcome.as_ref().map(toggle) }
+                </div>
             </div>
             <div class="row">
                 if task.hint.is_some() {
@@ -66,6 +73,14 @@ pub fn Task(props: &Props) -> Html {
             </div>
             <div ref={hint} class="hint-text" role="status">{ task.hint.as_ref().filter(|_| *hinted).map(|hint| html! { <p>{ marked(hint) }</p> }) }</div>
         </section>
+    }
+}
+
+fn toggle(outcome: &Outcome) -> Html {
+    let (sign, words) =
+        if outcome.is_shown { (Sign::Pen, "Keep editing") } else { (Sign::Play, "Show the outcome") };
+    html! {
+        <button type="button" class="button" onclick={outcome.ontoggle.reform(|_: MouseEvent| ())}>{ icon(sign) }<span>{ words }</span></button>
     }
 }
 

@@ -5,6 +5,8 @@ use std::cell::RefCell;
 use wasm_bindgen::JsCast;
 use web_sys::Element;
 
+use crate::base::viewport::text;
+
 const PIECES: &str = "h1, h2, h3, p, li:not(.choices > li), pre, summary, tr, figcaption, .lab-chart, .choice, .control-row, .answer-row, .row";
 /// Elements that have a box, but are not for reading.
 const IGNORED: &str =
@@ -33,7 +35,7 @@ pub struct Unread(RefCell<Vec<Piece>>);
 impl Unread {
     /// Records the pieces that are in sight.
     pub fn measure(&self) {
-        let Some(text) = crate::text() else { return };
+        let Some(text) = text() else { return };
         let Ok(nodes) = text.query_selector_all(PIECES) else { return };
         let window = text.get_bounding_client_rect();
         let earlier = self.0.take();
@@ -56,7 +58,7 @@ impl Unread {
     /// Scrolls to the first piece that has not been wholly in sight, but to none below the element that matches `last`.
     /// Returns `false` if scrolling can show nothing more.
     pub fn show_next(&self, last: Option<&str>) -> bool {
-        let Some(text) = crate::text() else { return false };
+        let Some(text) = text() else { return false };
         let height = f64::from(text.client_height());
         self.measure();
 
@@ -91,7 +93,7 @@ impl Piece {
 
 /// Scrolls the text's first element that matches `selector` to the top.
 pub fn show(selector: &str) {
-    if let Some(text) = crate::text()
+    if let Some(text) = text()
         && let Ok(Some(element)) = text.query_selector(selector)
     {
         scroll(&text, element.get_bounding_client_rect().top());

@@ -3,7 +3,8 @@
 use lightcone_labs::{Beat, Lab, Prediction, Step, Task, TaskKind};
 use lightcone_lectures::{LabBeat, intro};
 use lightcone_sim::order::Key;
-use lightcone_web::base::hooks::store::use_store;
+use lightcone_sim::rules::VARIANT;
+use lightcone_web::base::hooks::store::{use_store, use_store_by};
 use lightcone_web::base::icons::{Sign, icon};
 use lightcone_web::routes::lab::stage;
 use lightcone_web::state::run::Run;
@@ -11,7 +12,7 @@ use lightcone_web::state::{code, words};
 use yew::prelude::*;
 
 use super::fit::use_fit;
-use super::{SlideProps, framed, use_detour};
+use super::{SlideProps, framed};
 use crate::base::course::LoadedLab;
 use crate::step::charts::Charts;
 use crate::step::charts::TEXT_PX;
@@ -38,41 +39,37 @@ pub fn LabSlide(Props { slide, beat }: &Props) -> Html {
     let ongo = use_callback(sandbox.clone(), |at, sandbox| sandbox.go(Key::end_of(at)));
     let right = use_memo((known.clone(), step), |_| beat.answers(&code::loaded()));
     let deeds = use_memo((known.clone(), step), |(known, step)| deeds(known, *step));
-    let detour = use_detour(&slide.player);
+    use_store(&sandbox.scenes);
+    use_store_by(&sandbox.work, |work| work.number);
     use_store(&sandbox.lecture);
     let is_large = use_store(&sandbox.preferences).large;
-    let node = use_fit((known.clone(), step, part, beat.pause, slide.is_edited, detour.is_some(), is_large));
+    let node = use_fit((known.clone(), step, part, beat.pause, slide.is_edited, is_large));
     let charts = Charts {
         step: (of, step),
         controls: &controls,
         now: use_playhead(sandbox, !of.charts.is_empty()),
         ongo,
     };
-    let charts = charts.before_audience(part).filter(|_| detour.is_none());
+    let charts = charts.before_audience(part);
     let parts = of.beats();
     let notice = if slide.is_edited { " · This is the lab's own run, without your changes." } else { "" };
     let text = html! {
         <div ref={node} class="caption-told" aria-live="polite" tabindex="0">
-            if let Some(happened) = &detour {
-                <p class="caption-step"><strong class="detour-mark">{ "Detour" }</strong>{ format!(" You have changed the run of “{}”.", of.title) }</p>
-                <h1 class={classes!("detour-caption", happened.is_wrong.then_some("wrong"))}>{ happened.text.clone() }</h1>
+            <p class="caption-step">{ format!("{} · ", lab.title) }<span class="caption-count">{ format!("{} of {}", step + 1, lab.steps.len()) }</span><span>{ notice }</span></p>
+            <h1>{ &of.title }</h1>
+            { prose(lab, (step, beat.first_step), part, beat.pause) }
+            if part == Beat::Table {
+                <div class="tables">{ tables(&known, step, &onrun, TEXT_PX.1) }</div>
             } else {
-                <p class="caption-step">{ format!("{} · ", lab.title) }<span class="caption-count">{ format!("{} of {}", step + 1, lab.steps.len()) }</span><span>{ notice }</span></p>
-                <h1>{ &of.title }</h1>
-                { prose(lab, (step, beat.first_step), part, beat.pause) }
-                if part == Beat::Table {
-                    <div class="tables">{ tables(&known, step, &onrun, TEXT_PX.1) }</div>
-                } else {
-                    { content_of(of, part, &right, &deeds) }
-                }
-                <div>{ controls.html(|control| beat.pause.is_none() && (if control.is_after { parts.last() } else { parts.first() }) == Some(&part)) }</div>
+                { content_of(of, part, &right, &deeds) }
             }
+            <div>{ controls.html(|control| beat.pause.is_none() && (if control.is_after { parts.last() } else { parts.first() }) == Some(&part)) }</div>
         </div>
     };
     html! {
         <>
             <div class="lecture-charts" hidden={charts.is_none()}>{ charts }</div>
-            { framed(slide, Some(if detour.is_some() { "detour" } else { name(part) }), text) }
+            { framed(slide, Some(name(part)), text) }
         </>
     }
 }
@@ -102,7 +99,10 @@ fn prose(lab: &Lab, (place, first_step): (usize, usize), beat: Beat, pause: Opti
         let latest = &step.prose_until(pause)[step.prose_until(earlier).len()..];
         return html! { <div class="caption-prose">{ unlinked(latest) }</div> };
     }
-    let intro = intro(lab, place, first_step);
+
+    // The class has seen the opening paragraphs. It needs them again only to recall a rule that is switched off.
+    let has_intro = place == first_step || lab.scenario_of(place).params.contains_key(VARIANT);
+    let intro = if has_intro { intro(lab, place, first_step) } else { Vec::new() };
     html! {
         <div class="caption-prose">
             <p class="caption-intro" hidden={place > 0 || !opens_step}>{ marked(lab.lead()) }</p>
@@ -171,9 +171,14 @@ fn choices(question: &Prediction, right: Option<&[bool]>) -> Html {
     }
 }
 
+/// The author's words on the solution, or else its script.
 fn deeds(known: &LoadedLab, step: usize) -> Vec<String> {
     let task = known.lab.steps.get(step).and_then(|step| step.task.as_ref());
     let Some(task) = task.filter(|task| !task.solution.is_empty()) else { return Vec::new() };
+    if let Some(because) = task.because() {
+        return vec![because.replace(['*', '`'], "")];
+    }
+
     let document = stage::solved(known.lab.scenario_of(step), &task.solution);
     let Ok(run) = Run::whole(&document.scenario) else { return Vec::new() };
     let session = run.session();

@@ -3,7 +3,8 @@
 mod caption;
 mod fit;
 
-use lightcone_lectures::{Beat, Content};
+use lightcone_labs::paragraphs;
+use lightcone_lectures::{Beat, Content, intro};
 use lightcone_sim::order::Key;
 use lightcone_web::base::hooks::store::{use_store, use_store_by};
 use lightcone_web::base::icons::{Sign, icon};
@@ -29,7 +30,7 @@ pub struct SlideProps {
 
 impl SlideProps {
     fn onward(&self) -> Option<Html> {
-        self.onward.clone().filter(|_| self.player.is_at_end() && !self.player.is_on_detour())
+        self.onward.clone().filter(|_| self.player.is_at_end())
     }
 }
 
@@ -51,6 +52,8 @@ pub fn Slide(props: &SlideProps) -> Html {
     let (player, beat) = (&props.player, props.player.beat());
     use_store(&player.stops.position);
     use_store(&player.actions.lecture);
+    use_store(&player.actions.scenes);
+    use_memo(player.clone(), Player::track_edits);
     let work = use_store(&player.actions.work);
     let text = match &beat.content {
         Content::Lab(beat) => {
@@ -60,17 +63,17 @@ pub fn Slide(props: &SlideProps) -> Html {
             <><h1 hidden={heading.is_empty()}>{ heading }</h1><p>{ text }</p><p>{ props.onward() }</p></>
         },
         Content::Story(story) => {
-            let (stop, is_on_detour) = (&story.stops[beat.press], player.is_on_detour());
+            let stop = &story.stops[beat.press];
             // The keys j and l may have moved the playhead away from the stop.
-            let is_at_stop = !is_on_detour && stop.document.playhead.is_some_and(|at| at.at == work.now.at);
+            let is_at_stop = stop.document.playhead.is_some_and(|at| at.at == work.now.at);
             let (first, more) = match stop.says.split_first().filter(|_| is_at_stop) {
                 Some((first, more)) => (first.clone().into(), more.join(" ")),
                 None => (Caption::at(&*work.run.session(), work.now).text, String::new()),
             };
             html! {
                 <>
-                    <p class="caption-step"><strong class="detour-mark" hidden={!is_on_detour}>{ "Detour" }</strong>{ " " }{ place_in_item(beat) }</p>
-                    <h1 class="detour-caption">{ first }</h1>
+                    <p class="caption-step">{ place_in_item(beat) }</p>
+                    <h1 class="event-caption">{ first }</h1>
                     <p class="caption-question">{ more }</p>
                 </>
             }
@@ -83,11 +86,11 @@ pub fn place_in_item(beat: &Beat) -> String {
     format!("{} · {} of {}", beat.label, beat.press + 1, beat.presses)
 }
 
-/// Returns the caption of the event at the playhead while the presenter is on a detour (an edited run), and `None`
+/// Returns the caption of the event at the playhead while the presenter is on a detour, and `None`
 /// otherwise.
 #[hook]
 fn use_detour(player: &Player) -> Option<Caption> {
-    let is_on_detour = player.actions.lecture.get().on && player.is_on_detour();
+    let is_on_detour = player.is_on_detour();
     let work = use_store_by(&player.actions.work, move |work| {
         (work.run.clone(), is_on_detour.then(|| (work.now, work.notice.clone())))
     });
@@ -99,11 +102,13 @@ fn use_detour(player: &Player) -> Option<Caption> {
 
 /// Adds the buttons, the dark screen and the pointer dot to a slide's text. `part` names the kind of a lab's beat.
 fn framed(props: &SlideProps, part: Option<&'static str>, text: Html) -> Html {
-    let (lecture, is_on_detour) = (*props.player.actions.lecture.get(), props.player.is_on_detour());
+    let player = &props.player;
+    let lecture = *player.actions.lecture.get();
     let press = |order: Order| props.obey.reform(move |_: MouseEvent| order);
-    let (way_back, onward) =
-        if part.is_some() { ("Back to the lab", props.onward()) } else { ("Back to the lecture", None) };
-    let (back, on) = if is_on_detour { ("Step back", "Step") } else { ("Previous part", "Next part") };
+    let onward = part.and_then(|_| props.onward());
+    let has_why = player.has_tools() && player.beat().open_question().is_none();
+    let actions = player.actions.clone();
+    let onwhy = Callback::from(move |_| actions.ask_why());
     html! {
         <div class="caption-place">
             <section class="caption-lab" aria-label="Lecture" data-beat={part} data-lecture={if lecture.black { "black" } else { "on" }}>
@@ -111,15 +116,16 @@ fn framed(props: &SlideProps, part: Option<&'static str>, text: Html) -> Html {
                 <div class="caption-buttons">
                     <p class="small" role="status">{ lecture.is_blocked.then_some(NOT_OPENED) }</p>
                     <div class="row" role="group" aria-label="Lecture">
-                        <button type="button" class="button strong" title={format!("{way_back} (Esc)")} hidden={!is_on_detour} onclick={press(Order::Back)}>{ way_back }</button>
+                        <button type="button" class="button" title="Why this, or why not yet? (y)" hidden={!has_why} onclick={onwhy}>{ "Why?" }</button>
+                        <button type="button" class="button" title="Take this run to the sandbox's tools, and come back (i)" hidden={!player.has_tools()} onclick={press(Order::Detour)}>{ "What if…" }</button>
                         <span hidden={onward.is_none()}>{ onward }</span>
-                        <button type="button" class="button quiet" aria-label={back} title={format!("{back} (←, Page Up)")} onclick={press(Order::StepBack)}>{ icon(Sign::StepBack) }</button>
-                        <button type="button" class="button quiet" aria-label={on} title={format!("{on} (→, Space, Page Down)")} onclick={press(Order::Step)}>{ icon(Sign::Step) }</button>
+                        <button type="button" class="button quiet" aria-label="Previous part" title="Previous part (←, Page Up)" onclick={press(Order::StepBack)}>{ icon(Sign::StepBack) }</button>
+                        <button type="button" class="button quiet" aria-label="Next part" title="Next part (→, Space, Page Down)" onclick={press(Order::Step)}>{ icon(Sign::Step) }</button>
                         <button type="button" class="button quiet" aria-label="Notes" title="A second window with notes (n)" onclick={press(Order::Notes)}>{ icon(Sign::Screen) }</button>
                         <button type="button" class="button quiet" aria-label="End the lecture" title="End the lecture (Esc)" onclick={press(Order::Present)}>{ icon(Sign::Cross) }</button>
                     </div>
                 </div>
-                { over_all(lecture) }
+                { (!player.is_on_detour()).then(|| over_all(lecture)) }
             </section>
         </div>
     }
@@ -137,15 +143,14 @@ pub fn use_presenter_window(
     let lecture = *player.actions.lecture.get();
     let index = player.index();
     let detour = use_detour(player);
-    let notes =
-        use_memo((lecture.window, index), |(window, _)| window.map(|_| player.beat().notes(&code::loaded())));
+    let notes = use_memo((lecture.window, index), |(window, _)| window.map(|_| notes(player.beat())));
     let presenter_state = (*notes).clone().map(|prose| {
         let (place, now) = (place(player), sentence(player.beat()));
         let (place, now, next) = match (detour, player.beats().get(index + 1)) {
             (Some(detour), _) => (
                 format!("detour from {place}"),
                 detour.text.to_string(),
-                format!("The next event of the edited run. Escape returns to: {now}"),
+                format!("The next event of this run. Escape returns to: {now}"),
             ),
             (None, None) => (place, now, format!("The {whole} is over.")),
             (None, Some(next)) if next.press == 0 => (place, now, format!("Next item: {}", next.label)),
@@ -162,6 +167,15 @@ pub fn use_presenter_window(
         }
     });
     use_channel(lecture.window, presenter_state, obey);
+}
+
+/// The beat's notes. A later question about a lab's first run also gets the opening paragraphs, which set that run up.
+fn notes(beat: &Beat) -> Vec<String> {
+    let mut notes = beat.notes(&code::loaded());
+    if let Some(beat) = beat.in_lab().filter(|beat| beat.step > 0) {
+        notes.extend(paragraphs(&intro(&beat.lab, beat.step, beat.first_step)));
+    }
+    notes
 }
 
 /// Returns the beat's own sentence, or else the caption of its last event.

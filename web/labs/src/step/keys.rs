@@ -23,6 +23,7 @@ fn meaning(key: &str, presenting: bool) -> Option<Order> {
         ("PageUp", true) => Order::Highlight(false),
         ("Home", true) => Order::ToStart,
         ("b" | ".", true) => Order::Black,
+        ("i", true) => Order::Detour,
         ("o", true) => Order::Laser,
         ("n", true) => Order::Notes,
         _ => return None,
@@ -75,7 +76,10 @@ fn handle(event: &KeyboardEvent, sandbox: &Actions, obey: &Callback<Order>) -> b
     let answer = |number| sandbox.requests.send(Request::Answer(number));
     let has_answered =
         !presenting && !sandbox.preferences.get().keyless && event.key().parse().is_ok_and(answer);
-    has_answered || meaning(&event.key(), presenting).map(|order| obey.emit(order)).is_some()
+    // On a detour the sandbox has its own keys, except those that concern the whole lecture.
+    let is_ours =
+        |order: &Order| sandbox.detour().is_none() || matches!(order, Order::Present | Order::Notes);
+    has_answered || meaning(&event.key(), presenting).filter(is_ours).map(|order| obey.emit(order)).is_some()
 }
 
 /// Whether the key edits the focused field. A slider takes only the arrow keys, Home and End.

@@ -9,6 +9,7 @@ use lightcone_web::base::hooks::store::{use_store, use_store_by};
 use lightcone_web::base::store::Store;
 use lightcone_web::player::{self, Beats, Player};
 use lightcone_web::routes::restored;
+use lightcone_web::sandbox::SandboxProps;
 use lightcone_web::state::actions::Actions;
 use lightcone_web::state::code;
 use lightcone_web::state::offer::Offer;
@@ -77,9 +78,19 @@ pub fn mounted(sandbox: &Actions, exercise: Option<(Practice, usize, Option<Part
     html! {
         <section class={classes!("stage-frame", exercise.map(|_| "practising"))} aria-label="Sandbox">
             if work.number > 0 || work.trouble.is_some() {
-                { restored::sandbox(sandbox.clone()) }
+                if sandbox.detour().is_some() {
+                    <DetourSandbox actions={sandbox.clone()} />
+                } else {
+                    { restored::sandbox(sandbox.clone()) }
+                }
             }
             <div>{ exercise.map(|(practice, key, part)| class::practice(practice, key, part)) }</div>
         </section>
     }
+}
+
+#[component]
+fn DetourSandbox(props: &SandboxProps) -> Html {
+    let actions = use_memo(props.actions.clone(), Actions::for_detour);
+    restored::sandbox((*actions).clone())
 }

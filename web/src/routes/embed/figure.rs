@@ -59,6 +59,10 @@ pub fn figure(work: &Work, look: &Look, frame_size: (f64, f64), caption: Caption
     let layout = if let Some(telling) = Picture::of(work, look).telling(work.now) {
         view.state.get_or_insert_with(|| vec![AUTO_STATE.to_owned()]);
         Layout::story(None, &*session, &work.run.story(), &telling, &view, space)
+    } else if look.board
+        && let Ok(board) = Layout::board(&*session, &work.run.story(), &view, space, look.headings)
+    {
+        board.board_at(&*session, &work.run.story(), work.now)?
     } else {
         if events < SHORT_RUN {
             view.stretch = Layout::stretch(&*session, &view, space);

@@ -103,6 +103,8 @@ pub fn Frame() -> Html {
                 Ok(Request::Pause) => Ask::Play(Some(false)),
                 Ok(Request::State) => Ask::ReportState,
                 Ok(Request::Figure) => Ask::Figure,
+                Ok(Request::Save) => Ask::Save,
+                Ok(Request::Restore(saved)) => Ask::Restore(saved),
                 Err(why) => return fail(why),
             };
             let listening = handler.0.borrow().clone();

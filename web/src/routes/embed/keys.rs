@@ -31,10 +31,10 @@ fn ask(event: &KeyboardEvent) -> Option<Ask> {
 }
 
 /// Whether the frame itself handles the key for `ask`, instead of forwarding it to the host page.
-fn is_used(keys: Keys, ask: Ask) -> bool {
+fn is_used(keys: Keys, ask: &Ask) -> bool {
     match keys {
         Keys::Usual => true,
-        Keys::FullScreen => ask == Ask::FillScreen,
+        Keys::FullScreen => *ask == Ask::FillScreen,
         Keys::None => false,
     }
 }
@@ -56,7 +56,7 @@ pub fn use_frame_keys(keys: Keys, host: &HostChannel, obey: Callback<Ask>, close
             if let Some(close) = close {
                 event.prevent_default();
                 close.emit(());
-            } else if let Some(ask) = ask(event).filter(|&ask| is_used(keys, ask)) {
+            } else if let Some(ask) = ask(event).filter(|ask| is_used(keys, ask)) {
                 event.prevent_default();
                 obey.emit(ask);
             } else {

@@ -8,7 +8,7 @@ use serde_json::{Map, Value, json};
 use crate::routes::embed::options::{Keys, Theme, colour, named};
 
 pub const VERSION: u32 = 1;
-pub const FIELDS: [&str; 8] = [MARK, "type", "id", "step", "src", "use", "theme", "ground"];
+pub const FIELDS: [&str; 9] = [MARK, "type", "id", "step", "src", "use", "theme", "ground", "saved"];
 /// The longest text that a field may hold, in characters.
 pub const LONGEST: usize = 200_000;
 
@@ -33,6 +33,8 @@ pub enum Request {
     Pause,
     State,
     Figure,
+    Save,
+    Restore(String),
     Keys(Keys),
     Theme(Theme, Option<String>),
 }
@@ -82,6 +84,8 @@ fn request(fields: &Map<String, Value>) -> Result<Request, String> {
         "pause" => Request::Pause,
         "state" => Request::State,
         "figure" => Request::Figure,
+        "save" => Request::Save,
+        "restore" => Request::Restore(text("saved")?.to_owned()),
         "keys" => Request::Keys(one_of("use", &Keys::ALL, text("use")?)?),
         "theme" => {
             let ground = fields.get("ground").and_then(Value::as_str).and_then(colour);
@@ -112,6 +116,8 @@ pub enum Notice {
     State { step: usize, steps: usize, title: String, playing: bool, at: String },
     /// A static picture for printing.
     Figure { svg: String },
+    /// The text for `Request::Restore`.
+    Saved { saved: String },
     /// A key press that the frame does not handle.
     #[serde(rename_all = "camelCase")]
     Key {

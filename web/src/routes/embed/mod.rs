@@ -15,6 +15,7 @@ mod message;
 mod options;
 mod report;
 mod row;
+mod saved;
 mod view;
 
 use gloo::utils::window;

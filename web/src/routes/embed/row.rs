@@ -38,7 +38,7 @@ pub fn row(shown: Row<'_>, obey: &Callback<Ask>, whole: Callback<(), String>) ->
     let text = trouble.unwrap_or(text);
     let press = |ask: Ask| {
         let obey = obey.clone();
-        Callback::from(move |_: MouseEvent| obey.emit(ask))
+        Callback::from(move |_: MouseEvent| obey.emit(ask.clone()))
     };
     let (sign, label) = if playing { (Sign::Pause, "Pause") } else { (Sign::Play, "Play") };
     // The URL encodes the current run, so build it on click.

@@ -22,6 +22,7 @@ use crate::routes::embed::message::Notice;
 use crate::routes::embed::options::{Keys, Options};
 use crate::routes::embed::report::{Answer, Now, use_reporting};
 use crate::routes::embed::row::{Row, row, whole};
+use crate::routes::embed::saved::{restore, save};
 use crate::sandbox::{Embedding, Sandbox, chart};
 use crate::state::actions::Actions;
 use crate::state::lecture::{Lecture, Order};
@@ -30,7 +31,7 @@ use crate::state::offer::Offer;
 use crate::state::work::{Work, WorkAction};
 
 /// A command from a key, a button or the host page.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Ask {
     /// Goes to a step, counted from 1 and clamped to the last.
     GoTo(usize),
@@ -44,6 +45,8 @@ pub enum Ask {
     FillScreen,
     ReportState,
     Figure,
+    Save,
+    Restore(String),
 }
 
 #[derive(Properties, PartialEq)]
@@ -82,14 +85,27 @@ pub fn View(props: &Props) -> Html {
         let counter = Rc::new(std::cell::Cell::new(*request_count));
         let (work, look, host, words) =
             (work.clone(), look.clone(), host.clone(), caption_of(content, index, &work));
+        let player = player.clone();
         *props.handler.0.borrow_mut() = Some(Callback::from(move |(ask, id): Answer| {
-            if ask == Ask::Figure {
-                let caption = Caption { heading: &words.0, text: &words.1 };
-                let too_large = || Notice::Error { text: TOO_LARGE.to_owned(), of: "figure".to_owned() };
-                let svg = figure(&work.latest(), &look.latest(), window_size(), caption);
-                return host.send(&svg.map_or_else(too_large, |svg| Notice::Figure { svg }), id.as_ref());
+            let reply = match &ask {
+                Ask::Figure => {
+                    let caption = Caption { heading: &words.0, text: &words.1 };
+                    let svg = figure(&work.latest(), &look.latest(), window_size(), caption);
+                    Some(svg.map_or_else(|| error("figure", TOO_LARGE), |svg| Notice::Figure { svg }))
+                }
+                Ask::Save => Some(
+                    save(&player).map_or_else(|| error("save", NOT_SAVED), |saved| Notice::Saved { saved }),
+                ),
+                Ask::Restore(saved) => {
+                    restore(&player, saved).is_none().then(|| error("restore", NOT_RESTORED))
+                }
+                _ => None,
+            };
+            if let Some(reply) = reply {
+                return host.send(&reply, id.as_ref());
             }
-            obey.emit(ask);
+
+            obey.emit(ask.clone());
             answers.borrow_mut().push((ask, id));
             counter.set(counter.get().wrapping_add(1));
             count.set(counter.get());
@@ -225,8 +241,14 @@ fn use_end(work: &Handle<Work>, end: Ns, until: Ns) {
 }
 
 const TOO_LARGE: &str = "This run is too large for a figure.";
+const NOT_SAVED: &str = "This run is too large to save in a message.";
+const NOT_RESTORED: &str = "The saved text is damaged, or belongs to another diagram.";
 const NO_FULL_SCREEN: &str =
     "The page around this diagram does not allow full screen: its frame needs allow=\"fullscreen\".";
+
+fn error(of: &str, text: &str) -> Notice {
+    Notice::Error { text: text.to_owned(), of: of.to_owned() }
+}
 
 fn obey(ask: Ask, player: &Player<dyn Stops>) {
     let actions = &player.actions;
@@ -251,6 +273,6 @@ fn obey(ask: Ask, player: &Player<dyn Stops>) {
                 dispatch(WorkAction::Complain(NO_FULL_SCREEN.to_owned()));
             }
         }
-        Ask::Play(_) | Ask::ReportState | Ask::Figure => {}
+        Ask::Play(_) | Ask::ReportState | Ask::Figure | Ask::Save | Ask::Restore(_) => {}
     }
 }

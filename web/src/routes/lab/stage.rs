@@ -2,7 +2,7 @@
 
 use lightcone_diagram::IllustrationView;
 use lightcone_formats::link::Document;
-use lightcone_labs::{Beat, Choice, Lab, Scene, Scenes, Selection, Step, right};
+use lightcone_labs::{Attempt, Beat, Choice, Lab, Scene, Scenes, Selection, Step, continued, right};
 use lightcone_lectures::scene_document;
 use lightcone_protocols::find;
 use lightcone_sim::ids::EventId;
@@ -11,6 +11,7 @@ use lightcone_sim::scenario::{Entry, Scenario};
 use serde_json::{Map, Value};
 
 use crate::state::code;
+use crate::state::look::HEADINGS;
 
 const PICK: &str = "pick";
 /// The view option for autoplay: `true`, or the moment to stop at.
@@ -25,8 +26,23 @@ pub fn document(lab: &Lab, step: usize, kept: Option<&Document>, hides: bool) ->
     let scenario = kept.map_or_else(|| lab.scenario_of(step), |kept| &kept.scenario);
     let mut document = staged(lab, step, scenario, |scenes| scenes.opening(step, scenario, hides));
     let is_aim = |name: &str| {
-        [PICK, PLAYS, "ask", "before", "focus", "marked", "sign", "state", "zoom", "from", "fit"]
-            .contains(&name)
+        [
+            PICK,
+            PLAYS,
+            HEADINGS,
+            "ask",
+            "before",
+            "board",
+            "focus",
+            "hidden_nodes",
+            "marked",
+            "sign",
+            "state",
+            "zoom",
+            "from",
+            "fit",
+        ]
+        .contains(&name)
     };
     let mut kept = kept.cloned();
     kept.iter_mut().for_each(leave_illustration);
@@ -63,20 +79,25 @@ pub fn solution(lab: &Lab, step: usize) -> Document {
     at_beat(lab, step, Beat::Solution)
 }
 
-/// Builds a document that plays the reader's solution up to the goal.
-pub fn own_solution(lab: &Lab, step: usize, made: &Document) -> Document {
-    let given = &lab.scenario_of(step).script;
-    let scenario = lightcone_labs::continued(&made.scenario, given).unwrap_or_else(|| made.scenario.clone());
-    let made = &Document { scenario, ..made.clone() };
-    let script = &made.scenario.script;
+/// Finds the outcome of the reader's run, as it goes on by itself, and builds the document that plays to it.
+pub fn attempt(lab: &Lab, step: usize, made: &Scenario) -> Option<(Attempt, Document)> {
+    let scenario = continued(made, &lab.scenario_of(step).script).unwrap_or_else(|| made.clone());
+    let attempt = Scenes::new(lab, &code::loaded()).attempt(step, &scenario).ok()?;
+    let document = Document { scenario, ..scene_document(&lab.steps[step], attempt.scene.clone()) };
+    Some((attempt, document))
+}
 
-    // A scene can only add script entries, so there is none if the reader changed or removed one of the step's.
-    if !given.iter().all(|entry| script.contains(entry)) {
-        return mended(lab, step, made);
-    }
-    let added: Vec<Entry> = script.iter().filter(|entry| !given.contains(entry)).cloned().collect();
-    let scene = staged(lab, step, &made.scenario, |scenes| scenes.solved(step, &added));
-    Document { scenario: made.scenario.clone(), ..scene }
+/// Builds a document that shows the reader's run in the step's own picture, widened to hold `playhead`.
+pub fn editing(lab: &Lab, step: usize, made: &Scenario, playhead: Key) -> Document {
+    let document = staged(lab, step, made, |scenes| {
+        let mut scene = scenes.opening(step, made, false)?;
+        if let Some(focus) = &mut scene.view.focus {
+            focus.from = focus.from.map(|from| from.min(playhead.at));
+            focus.to = focus.to.map(|to| to.max(playhead.at));
+        }
+        Ok(scene)
+    });
+    Document { scenario: made.clone(), ..at(&document, playhead, None) }
 }
 
 /// Converts the subjects named by a phrase in a step's text into the form that the sandbox's `Focus` uses.
@@ -161,17 +182,6 @@ pub fn at(document: &Document, playhead: Key, pick: Option<EventId>) -> Document
     document
 }
 
-/// Returns a copy of the document that plays from the reader's earliest script entry.
-fn mended(lab: &Lab, step: usize, document: &Document) -> Document {
-    let given = &lab.scenario_of(step).script;
-    let own = document.scenario.script.iter().filter(|entry| !given.contains(entry));
-    let first = own.map(|entry| entry.at).min().unwrap_or_default();
-    let mut document = at(document, Key::end_of(first), None);
-    document.view.remove(PICK);
-    document.view.insert(PLAYS.to_owned(), Value::Bool(true));
-    document
-}
-
 /// Returns a copy of the document that starts an explorer search, such as `raft --set amnesias=1`.
 pub fn searching(document: &Document, question: &str) -> Document {
     let mut document = revealed(document);
@@ -184,6 +194,7 @@ pub fn searching(document: &Document, question: &str) -> Document {
 
 pub fn revealed(document: &Document) -> Document {
     let mut document = Document { quiz: false, sealed: None, ..document.clone() };
+    document.view.remove(HEADINGS);
     document.view.remove(PLAYS);
     document
 }

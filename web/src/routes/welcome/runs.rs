@@ -34,18 +34,18 @@ pub static HEALTHY: Trial = Trial {
 pub static FAULTS: [Trial; 3] = [
     Trial {
         label: "Crash the leader",
-        fault: Some(r#"{"at": "720ms", "do": "crash", "node": "B"}"#),
-        focus: &["crash B", "timer C", "RequestVote from C", "to C", "role C"],
-        from: Ns::ms(710),
-        to: Ns::ms(1_092),
-        opening: "The leader, B, crashes just after the write.",
-        outcome: "B is silent, so C times out and wins an election. C still has x=2.",
+        fault: Some(r#"{"at": "820ms", "do": "crash", "node": "B"}"#),
+        focus: &["\"write x=2\"", "crash B", "timer C", "RequestVote", "\"yes\"", "role C"],
+        from: Ns::ms(618),
+        to: Ns::ms(1_150),
+        opening: "The leader, B, crashes after the write.",
+        outcome: "C wins an election, and x=2 stays committed (solid). The crashed B has forgotten what is committed (dashed).",
     },
     Trial {
         label: "Cut the network",
         fault: Some(r#"{"at": "615ms", "do": "partition", "groups": [["A", "C"], ["B", "c1"]]}"#),
-        focus: &["partition", "\"write x=2\"", "\"append x=2\""],
-        from: Ns::ms(612),
+        focus: &["\"write x=2\"", "\"append x=2\""],
+        from: Ns::ms(618),
         to: Ns::ms(670),
         opening: "The leader, B, is cut off from the other two servers.",
         outcome: "Only B has x=2, so B cannot commit it. The client waits.",
@@ -61,7 +61,7 @@ pub static FAULTS: [Trial; 3] = [
 ];
 
 impl Trial {
-    /// The run as a scene that plays up to its outcome.
+    /// The run as a board that plays up to its outcome.
     pub fn document(&self) -> Result<Document, String> {
         let write = |at, op| json!({ "at": at, "do": "op", "client": "c1", "op": op, "node": "B" });
         let mut script = vec![write("420ms", "put x 1"), write("620ms", "put x 2")];
@@ -81,6 +81,7 @@ impl Trial {
         document.playhead = Some(Key::end_of(self.from));
         let view = [
             ("focus", json!({ "on": self.focus, "from": self.from, "to": self.to })),
+            ("board", json!(true)),
             ("state", json!(["log"])),
             ("plays", json!(format!("{}ns", self.to.0))),
         ];
@@ -100,7 +101,7 @@ mod tests {
     #[wasm_bindgen_test(unsupported = test)]
     fn each_run_shows_what_its_caption_says() {
         // The nodes that get an answer, lose a message, and become leader within the scene.
-        let expected = [["c1", "", ""], ["", "C", "C"], ["", "B", ""], ["c1", "B", ""]];
+        let expected = [["c1", "", ""], ["c1", "C", "C"], ["", "B", ""], ["c1", "B", ""]];
         for (trial, expected) in std::iter::once(&HEALTHY).chain(&FAULTS).zip(expected) {
             let scenario = trial.document().expect("a document").scenario;
             let work = Work::open(1, scenario, None, false).expect("a run");

@@ -6,6 +6,7 @@ use lightcone_diagram::{BothEndings, Flow, View};
 use lightcone_sim::ask::{Endings, patch_between};
 use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::scenario::Scenario;
+use lightcone_sim::time::Ns;
 use serde_json::Value;
 use yew::prelude::*;
 
@@ -23,6 +24,9 @@ use crate::state::work::{Work, WorkAction};
 /// The size of the type where horizontal lanes have room for it.
 const TEXT_PX: f64 = 14.0;
 
+/// An author's run may end right after its scene, so a detour compares at least this far beyond the playhead.
+const AHEAD: Ns = Ns::s(2);
+
 impl Actions {
     pub fn toggle_endings(&self) {
         if self.look.get().before.is_some() {
@@ -32,6 +36,9 @@ impl Actions {
         let work = self.work.get();
         if let Some(before) = before_last_edit(&work) {
             self.work.dispatch(WorkAction::Pause);
+            if self.scenes.get().detour.is_some() {
+                self.work.dispatch(WorkAction::Reach(work.now.at + AHEAD));
+            }
             self.pop.set(None);
             self.pick.set(None);
             self.look.dispatch(LookAction::Endings(patch_between(&work.scenario, before)));

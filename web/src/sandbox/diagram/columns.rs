@@ -69,7 +69,7 @@ pub fn use_columns(work: &Work, picture: Picture, question: Option<Question>) ->
 
 impl Columns {
     pub fn buttons(&self, layout: &Layout) -> Html {
-        let columns = layout.columns().iter().filter(|column| {
+        let columns = layout.columns().iter().filter(|_| self.telling.is_some()).filter(|column| {
             column.episodes > 0
                 || column.fold == Fold::Strip && column.from > 0.0
                 || !column.heading.title.is_empty()

@@ -132,7 +132,10 @@ pub fn Pane(props: &PaneProps) -> Html {
         props.steady,
         props.look.question,
     );
-    let plan = use_plan(&work.run, view.clone(), space.filter(|_| !is_story)).or(story_plan);
+    let board =
+        plan::use_board_plan(work, view.clone(), space.filter(|_| props.look.board), props.look.headings);
+    let story_plan = story_plan.or(board);
+    let plan = use_plan(&work.run, view.clone(), space.filter(|_| story_plan.is_none())).or(story_plan);
     use_inspection(props, plan.clone(), is_clicked);
     let is_offered = *use_memo(work.number, |_| is_story) || !actions.offer.arranges_views;
     let has_switch = is_offered && !props.fixed && picture != Picture::Scene && work.can_be_story();
@@ -400,6 +403,7 @@ fn view(props: &PaneProps, staged: &Staged, natural: f64) -> View {
         && staged.focus.is_none()
         && is_far(look, natural, &props.work.run);
     let mut view = View { focus: staged.focus.clone(), state: staged.state.clone(), ..look.view.clone() };
+    view.hidden_nodes = staged.hidden_nodes(&props.work, look);
     if let Some(lanes) = props.lanes.clone() {
         (view.order, view.hidden_nodes, view.groups) = (lanes.order, lanes.hidden, lanes.groups);
     }

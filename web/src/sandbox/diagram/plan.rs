@@ -59,6 +59,20 @@ pub fn use_plan(run: &Run, view: View, space: Option<Space>) -> Option<Plan> {
     (*plan).clone()
 }
 
+/// Lays the view's focus out on the board once, and reveals it up to the playhead. `None` if the board cannot show it.
+#[hook]
+pub fn use_board_plan(work: &Work, view: View, space: Option<Space>, has_headings: bool) -> Option<Plan> {
+    let space = space.filter(|_| view.focus.is_some());
+    let whole = use_memo(space.map(|space| (work.run.clone(), view, space, has_headings)), |wanted| {
+        let (run, view, space, has_headings) = wanted.as_ref()?;
+        Layout::board(&*run.session(), &run.story(), view, *space, *has_headings).ok().map(Rc::new).map(Plan)
+    });
+    let plan = use_memo(((*whole).clone(), work.now), |(whole, now)| {
+        whole.as_ref()?.0.board_at(&*work.run.session(), &work.run.story(), *now).map(Rc::new).map(Plan)
+    });
+    (*plan).clone()
+}
+
 /// Lays out the story up to the playhead. Steps and edits go on from the board that the reader has seen. If the pane
 /// `is_steady`, a step back does not, so that each step has one picture. The board from before a question
 /// about its marks comes back afterwards.

@@ -2,6 +2,9 @@
 
 use js_sys::{Function, JSON, Reflect};
 use lightcone_diagram::{Flow, Focus, Layout, Space, View};
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::scenario::Action;
+use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;
 use wasm_bindgen::JsCast;
 use web_sys::Element;
@@ -28,6 +31,20 @@ pub struct Staged {
     pub state: Option<Vec<String>>,
     /// The button that leaves the focus, or comes back to it.
     pub button: Html,
+}
+
+impl Staged {
+    /// The clients that a scene hides come back when the reader leaves it, or calls from one of them.
+    pub fn hidden_nodes(&self, work: &Work, look: &Look) -> Set<NodeId> {
+        let has_called = |node: NodeId| {
+            let mut added = work.scenario.script.iter().filter(|entry| !work.origin.script.contains(entry));
+            added.any(|entry| matches!(entry.action, Action::Op { client, .. } if client == node))
+        };
+        let is_back = |node: NodeId| {
+            look.view.focus.is_some() && node.is_client() && (self.focus.is_none() || has_called(node))
+        };
+        look.view.hidden_nodes.iter().copied().filter(|&node| !is_back(node)).collect()
+    }
 }
 
 /// Returns the scene of the lesson's current stop, or else of the document. The focus applies while the playhead is in

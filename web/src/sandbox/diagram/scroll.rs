@@ -222,10 +222,14 @@ pub fn use_in_sight(
     let (node, anchor, onmove) = (node.clone(), viewport.anchor.clone(), viewport.onmove.clone());
     use_layout_effect((plan, playing, spans), move |(plan, playing, spans)| {
         let (Some(element), Some(plan)) = (node.cast(), plan) else { return };
+        // A text outside a scene's frame must not pull the view away from it.
+        let frame = plan.0.window().unwrap_or((f64::NEG_INFINITY, f64::INFINITY));
+        let spans = || spans.iter().filter(|(from, to)| frame.0 < *to && *from < frame.1);
+
         let before = *anchor.borrow();
         let flow = plan.0.view().flow;
         let is_whole = |&(from, to): &(f64, f64)| before.offset <= from && to <= before.offset + before.room;
-        if !before.follows || spans.iter().all(is_whole) || offset(&element, flow) != before.offset {
+        if !before.follows || spans().all(is_whole) || offset(&element, flow) != before.offset {
             return;
         }
 
@@ -234,7 +238,7 @@ pub fn use_in_sight(
         let clock = plan.0.view().text_px * if flow == Flow::LeftToRight { CLOCK } else { 1.0 };
         let after = if playing.has_inboxes { waiting_room(plan, before.room) } else { clock };
         let mut wanted = (x - clock, x + after);
-        for &(from, to) in spans {
+        for &(from, to) in spans() {
             let wider = (wanted.0.min(from - AIR), wanted.1.max(to + AIR));
             if wider.1 - wider.0 <= before.room {
                 wanted = wider;

@@ -81,7 +81,7 @@ const SIGNS: &[(&[(&str, &str)], &str)] = &[
     ),
     (&[("lane thin", "M2 8H42"), ("lane-lies", "M2 4H42")], "this node is byzantine: it may say anything"),
     (&[("glow", "M10 8H34"), ("lane thin", "M2 8H42")], "turquoise: what your last change may have affected"),
-    (&[("break-edge", "M19 0l3 4l-3 4l3 4l-3 4M23 0l3 4l-3 4l3 4l-3 4")], "a quiet period that is left out"),
+    (&[("break-edge", "M4 8h16m-2 5l4 -10m4 0l-4 10m2 -5h16")], "a quiet period that is left out"),
     (
         &[("lane thin", "M2 1H42M2 15H42"), ("arrow", "M17 1l5 14l5 -14")],
         "a narrow column: an older episode, with its arrows and fewer labels",

@@ -42,7 +42,12 @@ fn prepare(lesson: &lightcone_labs::Lesson) -> Option<(Document, Lesson)> {
     let Content::Story(source) = &beats.first()?.content else { return None };
     let mut first = Document { quiz: false, ..source.stops.first()?.document.clone() };
     first.view.insert(LESSON.to_owned(), lesson.name.clone().into());
-    first.view.insert("from".to_owned(), format!("{}ns", lesson.at().0).into());
+    if lesson.is_board {
+        // The story takes over after the last stop, and after an edit.
+        first.view.insert("story".to_owned(), true.into());
+    } else {
+        first.view.insert("from".to_owned(), format!("{}ns", lesson.at().0).into());
+    }
 
     let mut scenes = Vec::new();
     for (beat, stop) in beats.iter().zip(&source.stops) {
@@ -52,6 +57,7 @@ fn prepare(lesson: &lightcone_labs::Lesson) -> Option<(Document, Lesson)> {
             caption: beat.sentence()?,
             focus: view.focus.unwrap_or_default(),
             state: view.state,
+            is_board: lesson.is_board,
         });
     }
 
@@ -112,8 +118,7 @@ pub fn use_scenes(actions: &Actions, work: &Work) {
     let look = actions.look.clone();
     use_effect_with(work.scene().cloned(), move |scene| {
         if had_scene.replace(scene.is_some()) || scene.is_some() {
-            let (focus, state) = scene.clone().map(|scene| (scene.focus, scene.state)).unzip();
-            look.dispatch(LookAction::Scene(focus, state.flatten()));
+            look.dispatch(LookAction::Scene(scene.clone()));
         }
     });
 }

@@ -114,7 +114,7 @@ impl Work {
                 None
             }
             Intervention::At(at, action) => {
-                self.add(&mut scenario, (at, 0), action);
+                self.add(&mut scenario, gesture::at(session.trace(), at, &action), action);
                 None
             }
             Intervention::Span(node, fault, from, to) => {

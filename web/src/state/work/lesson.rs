@@ -25,6 +25,7 @@ pub struct LessonBeat {
     pub focus: Focus,
     /// The names of the state pictures to show.
     pub state: Option<Vec<String>>,
+    pub is_board: bool,
 }
 
 impl Work {

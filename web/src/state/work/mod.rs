@@ -175,6 +175,8 @@ pub enum WorkAction {
     ToStart,
     ToEnd,
     Go(Key),
+    /// Extends the run to at least this time. The playhead stays.
+    Reach(Ns),
     /// Pauses, and moves the playhead with the pointer. Any other action ends the drag.
     Drag(Key),
     TogglePlay,
@@ -388,6 +390,9 @@ impl Reducible for Work {
                 let now = if work.reach(now.at) { now } else { Key::end_of(work.scenario.until) };
                 work.now = now;
                 work.gone += 1;
+            }
+            WorkAction::Reach(until) => {
+                work.reach(until);
             }
             WorkAction::TogglePlay if work.playing => work.playing = false,
             WorkAction::TogglePlay => work.play(),

@@ -40,6 +40,8 @@ impl Work {
         let run = if moment.now.at > scenario.until { run.until(moment.now.at) } else { run };
         self.take(Rc::new(scenario), run, !forth);
         self.now = moment.now;
+        // A stop belongs to the run that was left.
+        self.playing &= self.stop.is_none();
         self.say(if forth { "Done again." } else { "Undone." });
     }
 }

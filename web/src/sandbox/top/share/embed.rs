@@ -5,7 +5,9 @@ use lightcone_formats::link::Document;
 use yew::prelude::*;
 
 use super::ShareProps;
+use super::embed_archive::Download;
 use super::link::copy;
+use super::slides::published_address;
 use crate::base::dom;
 use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
@@ -36,7 +38,7 @@ impl Shown {
         Shown::Story(fragment, if passed == 0 { stops.len() } else { passed })
     }
 
-    fn fragment(&self) -> String {
+    pub(super) fn fragment(&self) -> String {
         match self {
             Shown::Run(fragment) | Shown::Story(fragment, _) => escape_markup(fragment),
             Shown::Lab(id, step, _) => format!("lab/{}/{step}", escape_markup(id)),
@@ -53,7 +55,7 @@ impl Shown {
     }
 
     /// The number of key presses that the diagram consumes before the next slide.
-    fn presses(&self) -> usize {
+    pub(super) fn presses(&self) -> usize {
         match self {
             Shown::Run(_) => 5,
             Shown::Story(_, more) | Shown::Lab(_, _, more) => *more,
@@ -150,8 +152,32 @@ pub struct CodeProps {
     pub title: String,
 }
 
+/// The code to paste, where it can work, and the download.
 #[component]
 pub fn Code(props: &CodeProps) -> Html {
+    let obstacle = match &props.shown {
+        _ if props.page.starts_with("file:") => {
+            Some("This page is a file on your machine, so pages on the web cannot embed it.")
+        }
+        Shown::Run(fragment) | Shown::Story(fragment, _) if link::is_too_long(fragment) => {
+            Some("This run is too long for a link.")
+        }
+        _ => None,
+    };
+    let loopback = "The address in this code works only on your machine, while its server runs.";
+    let warning = obstacle.or(published_address().is_none().then_some(loopback));
+
+    html! {
+        <>
+            <div>{ warning.map(|warning| html! { <p role="note"><strong>{ warning }</strong>{ " To show the diagram elsewhere, download it." }</p> }) }</div>
+            <div>{ obstacle.is_none().then(|| html! { <Snippet ..props.clone() /> }) }</div>
+            <Download ..props.clone() />
+        </>
+    }
+}
+
+#[component]
+fn Snippet(props: &CodeProps) -> Html {
     let host = use_state_eq(|| Host::Html);
     let status = use_state_eq(|| "");
     let field = use_node_ref();
@@ -193,14 +219,7 @@ pub fn Code(props: &CodeProps) -> Html {
 pub fn Embed(props: &ShareProps) -> Html {
     let document = link::document(&props.work, &props.look);
     let fragment = link::fragment(&document);
-    let (page, title) = (dom::home(), title(&document));
-    html! {
-        if page.starts_with("file:") {
-            <p>{ "This page is a file on your machine, so other pages cannot embed it. To embed a run, open Lightcone on the web." }</p>
-        } else if !link::is_too_long(&fragment) {
-            <Code {page} shown={Shown::of(&props.work, fragment)} {title} />
-        }
-    }
+    html! { <Code page={dom::home()} shown={Shown::of(&props.work, fragment)} title={title(&document)} /> }
 }
 
 #[cfg(test)]

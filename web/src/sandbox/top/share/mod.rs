@@ -3,6 +3,7 @@
 mod browser;
 mod copy;
 pub mod embed;
+mod embed_archive;
 mod file;
 mod frames;
 pub mod link;

@@ -42,16 +42,22 @@ pub fn SavePage(props: &ShareProps) -> Html {
 }
 
 async fn save(name: &str, fragment: &str) -> Result<(), String> {
-    const MISSING: &str = "A download failed. Saving the page needs the network once.";
+    let title = protocol(name).map_or(name, |entry| entry.title);
+    let page = single_file(title, fragment).await?;
+    let file = Blob::new_with_options(page.as_str(), Some("text/html"));
+    dom::hand_over(&format!("{name}.html"), file);
+    Ok(())
+}
+
+pub const MISSING: &str = "A download failed. Saving the page needs the network once.";
+
+/// The HTML of the whole page, which opens the run in `fragment`.
+pub async fn single_file(title: &str, fragment: &str) -> Result<String, String> {
     let script = match own() {
         Some(script) => script,
         None => fetched().await.ok_or(MISSING)?,
     };
-    let title = protocol(name).map_or(name, |entry| entry.title);
-    let page = html(&script, title, fragment).map_err(|bad| format!("It could not be saved: {bad}."))?;
-    let file = Blob::new_with_options(page.as_str(), Some("text/html"));
-    dom::hand_over(&format!("{name}.html"), file);
-    Ok(())
+    html(&script, title, fragment).map_err(|bad| format!("It could not be saved: {bad}."))
 }
 
 /// Returns the bundled script, if this page is itself a single-file export.

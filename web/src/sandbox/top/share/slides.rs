@@ -178,9 +178,11 @@ pub fn SaveSlides(props: &SaveProps) -> Html {
 }
 
 /// The sandbox's address, unless only this machine can open it.
-fn published_address() -> Option<String> {
+pub(super) fn published_address() -> Option<String> {
     let host = window().location().hostname().ok()?;
-    let is_local = host.ends_with("localhost") || host.starts_with("127.") || host == "[::1]";
+    let is_local = host.ends_with("localhost")
+        || host.starts_with("127.")
+        || ["[::1]", "[::]", "0.0.0.0"].contains(&host.as_str());
     Some(dom::home()).filter(|address| address.starts_with("http") && !is_local)
 }
 

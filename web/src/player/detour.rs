@@ -1,0 +1,139 @@
+//! A detour from a presented beat: the beat's run in the sandbox's own presentation, until the lecturer returns.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use lightcone_diagram::View;
+use lightcone_formats::link::Document;
+use lightcone_lectures::Content;
+use lightcone_sim::recorded::is_recorded;
+use lightcone_sim::sorted::Set;
+use yew::{AttrValue, Callback};
+
+use super::{Player, obey, presenter};
+use crate::base::store::Subscription;
+use crate::state::actions::Actions;
+use crate::state::lecture::Order;
+use crate::state::look::{Look, LookAction};
+use crate::state::offer::Offer;
+use crate::state::opening::{Detour, Scenes};
+use crate::state::run::is_same_run;
+use crate::state::work::{Work, WorkAction};
+
+impl Player {
+    /// Whether the beat shows a run that the lecturer can change.
+    pub fn has_tools(&self) -> bool {
+        let has_run = match &self.beat().content {
+            Content::Words { .. } => false,
+            Content::Lab(beat) => beat.source().exercise.is_none(),
+            Content::Story(_) => true,
+        };
+        has_run && self.actions.is_ready() && !is_recorded(&self.actions.work.get().scenario)
+    }
+
+    pub fn is_on_detour(&self) -> bool {
+        self.actions.detour().is_some()
+    }
+
+    /// Begins a detour whenever the lecturer edits the beat's run.
+    pub fn track_edits(&self) -> Subscription {
+        let player = self.clone();
+        let before = RefCell::new(self.actions.work.get());
+        self.actions.work.subscribe(move || {
+            let work = player.actions.work.get();
+            let before = before.replace(work.clone());
+            if !is_same_run(&before.scenario, &work.scenario) && player.actions.is_scene_edited() {
+                player.begin_detour(&before);
+            }
+        })
+    }
+
+    pub(super) fn begin_detour(&self, at_beat: &Work) {
+        let actions = &self.actions;
+        if self.is_on_detour() || !actions.lecture.get().on {
+            return;
+        }
+
+        let question = self.beat().open_question().map(|text| AttrValue::from(text.replace(['*', '`'], "")));
+        let is_asking = question.is_some();
+        actions.set_detour(Some(Detour { from: at_beat.stop.unwrap_or(at_beat.now), question }));
+
+        if is_asking {
+            let mut look = Look { panels: None, rule: Some(false), ..(*actions.look.get()).clone() };
+            look.view.hidden_nodes = Set::new();
+            actions.look.set(look);
+        } else {
+            actions.explain_detour();
+        }
+    }
+}
+
+impl Actions {
+    pub fn detour(&self) -> Option<Detour> {
+        self.scenes.get().detour.clone()
+    }
+
+    fn set_detour(&self, detour: Option<Detour>) {
+        self.scenes.set(Scenes { detour, ..(*self.scenes.get()).clone() });
+    }
+
+    /// The same stores, on the terms of a sandbox that no author has arranged.
+    #[must_use]
+    pub fn for_detour(&self) -> Actions {
+        let player = Callback::from(|(actions, order): (Actions, Order)| match order {
+            Order::Back => actions.return_to_beat(),
+            _ => obey(&actions, order),
+        });
+        let offer = Offer {
+            player,
+            presenter: Some(presenter()),
+            own_files: self.offer.own_files,
+            ..Offer::default()
+        };
+        Actions { offer: Rc::new(offer), ..self.clone() }
+    }
+
+    /// Replaces the author's picture with the sandbox's, whose headings, rule and reasons may answer an open question.
+    pub(super) fn explain_detour(&self) {
+        self.set_detour(self.detour().map(|detour| Detour { question: None, ..detour }));
+        self.work.dispatch(WorkAction::Reveal);
+        self.work.dispatch(WorkAction::Present(true));
+        self.pick.set(None);
+
+        let authored = self.look.get();
+        let look = Look {
+            view: View {
+                focus: None,
+                marked: None,
+                state: None,
+                hidden_nodes: Set::new(),
+                ..authored.view.clone()
+            },
+            sight: authored.sight,
+            illustration: authored.illustration.clone(),
+            turned: authored.turned,
+            ..Look::default()
+        };
+        let look = self.for_detour().with_usual_view(&self.work.get(), look);
+        self.look.dispatch(LookAction::Replace(Box::new(look)));
+    }
+
+    /// Ends the detour, if there is one. The caller then shows another document.
+    pub(super) fn end_detour(&self) {
+        if self.detour().is_some() {
+            self.set_detour(None);
+            self.pop.set(None);
+            self.work.dispatch(WorkAction::Present(false));
+        }
+    }
+
+    /// Shows the beat's scene at the moment at which the lecturer left it, without playing it again.
+    pub(super) fn return_to_beat(&self) {
+        let Some((detour, scene)) = self.detour().zip(self.scenes.get().document.clone()) else { return };
+        let mut scene = Document { playhead: Some(detour.from), ..(*scene).clone() };
+        scene.view.remove("plays");
+
+        self.end_detour();
+        self.show(&scene);
+    }
+}
