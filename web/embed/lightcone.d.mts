@@ -27,7 +27,7 @@ export default class LightconeDiagram extends HTMLElement {
   pause(): void;
   /** Shows another run or lab: a link to it, or the part after the link's `#`. */
   load(src: string): void;
-  /** Makes the diagram live at once. The promise resolves when the first picture is drawn. */
+  /** Makes the diagram live at once, and keeps it live out of sight. The promise resolves when the first picture is drawn. */
   start(): Promise<void>;
 
   addEventListener<Type extends keyof LightconeDiagramEventMap>(

@@ -5,6 +5,9 @@
 // The live diagram runs in a frame. Requests name absolute steps (`docs/frames.md`, "Messages"), so a step looks the same
 // however it was reached. A figure replaces the frame until it has drawn, and always in print. Labs have figures as files.
 // The figure of a run comes from its frame, or from a temporary frame while the diagram is not live.
+//
+// A diagram far from the viewport sleeps: it keeps its figure and the frame's saved work, and removes the frame. The page
+// around it sees no difference in its methods and events.
 
 (() => {
   const NAME = "lightcone-diagram";
@@ -24,6 +27,13 @@
   let home = PAGES.test(SCRIPT ?? "") ? new URL("..", SCRIPT).href : undefined;
   /** A diagram starts to load at this distance from the viewport. */
   const PRELOAD_MARGIN = "400px";
+  /** A live diagram sleeps beyond this distance from the viewport. */
+  const SLEEP_MARGIN = "1200px";
+  /** How often a live diagram checks whether it can sleep, in ms. */
+  const SLEEP_POLL_INTERVAL = 1_000;
+  /** The values of `still` with which reveal.js marks the diagrams of distant slides, and those of its print view. */
+  const ON_DISTANT_SLIDE = "until seen";
+  const IN_PRINT_VIEW = "printed";
   /** How often a hidden diagram checks whether it has become visible, in ms. */
   const VISIBILITY_POLL_INTERVAL = 200;
   /** How long a loaded frame may take to send its first message, in ms. */
@@ -34,7 +44,7 @@
   const PICTURE_DELAY = 500;
   /** How long a run that is not live waits before it asks for a snapshot, in ms. */
   const SNAPSHOT_DELAY = 1_500;
-  /** How long a temporary frame may take to send its picture, in ms. */
+  /** How long a temporary frame may take to send a picture, in ms. */
   const SNAPSHOT_TIMEOUT = 20_000;
   /** The longest time that a page is expected to fade between light and dark, in ms. */
   const FADE_DURATION = 600;
@@ -68,6 +78,7 @@
     .live > .figure { visibility: hidden; }
     .link { display: none; position: absolute; inset: 0; padding: 1em; border: 1px solid; color: inherit; }
     .link { font: 16px/1.4 system-ui, sans-serif; white-space: pre-line; overflow-wrap: anywhere; text-decoration: none; }
+    :host([still="${IN_PRINT_VIEW}"]) .room:not(.drawn):not(:has(> iframe)) > .link { display: block; }
     @media print {
       iframe, .room::before { display: none !important; }
       .drawn > .figure { visibility: visible; }
@@ -128,37 +139,113 @@
   /** The attributes that set a slide's background in reveal.js, which draws it outside the slide. */
   const SLIDE_BACKGROUND_ATTRIBUTES = ["", "-color", "-gradient", "-image", "-video", "-iframe"].map((kind) => `data-background${kind}`);
 
+  /** @typedef {{ type: string, [field: string]: any }} Message */
+
+  /**
+   * The next message of a frame that passes a test. Rejects when the signal aborts.
+   * @param {HTMLIFrameElement} frame
+   * @param {(message: Message) => boolean} isWanted
+   * @param {AbortSignal} signal
+   * @returns {Promise<Message>}
+   */
+  function nextMessage(frame, isWanted, signal) {
+    const listening = new AbortController();
+    return new Promise((resolve, reject) => {
+      signal.throwIfAborted();
+      signal.addEventListener("abort", () => reject(signal.reason), { signal: listening.signal });
+      addEventListener("message", ({ source, data }) => {
+        if (source === frame.contentWindow && data?.lightcone === VERSION && isWanted(data)) resolve(data);
+      }, { signal: listening.signal });
+    }).finally(() => listening.abort());
+  }
+
+  let questionCount = 0;
+
+  /**
+   * Sends a request, and resolves to the answer. The id is a text, which tells a diagram to emit no event for that answer.
+   * @param {HTMLIFrameElement} frame
+   * @param {Message} request
+   * @param {AbortSignal} signal
+   */
+  function ask(frame, request, signal) {
+    questionCount += 1;
+    const id = String(questionCount);
+    frame.contentWindow?.postMessage({ lightcone: VERSION, id, ...request }, "*");
+    return nextMessage(frame, (answer) => answer.id === id, signal);
+  }
+
+  /** @param {Error} error */
+  function ignoreAbort(error) {
+    if (error.name !== "AbortError") reportError(error);
+  }
+
+  /**
+   * @typedef {object} Snapshot A request for the picture of a diagram that is not live.
+   * @property {ShadowRoot} parent The place for a temporary frame, which takes the diagram's size.
+   * @property {string} address
+   * @property {string} [saved] The work of a sleeping diagram.
+   * @property {number} step
+   * @property {AbortSignal} signal
+   * @property {(svg?: string) => void} deliver Gets no SVG after a failure.
+   */
+
+  /** @type {Set<Snapshot>} */
+  const waitingSnapshots = new Set();
   /** The end of the queue of snapshots. They take turns, so that a page has at most one temporary frame. */
   let snapshots = Promise.resolve();
 
-  /** Loads an address in a temporary frame. Resolves to the SVG of a step, or to nothing if that fails or is aborted. */
-  function snapshot(parent, address, step, signal) {
+  /** @param {Snapshot} snapshot */
+  function queueSnapshot(snapshot) {
+    if (snapshot.signal.aborted) return;
+    waitingSnapshots.add(snapshot);
+    snapshot.signal.addEventListener("abort", () => waitingSnapshots.delete(snapshot));
+    snapshots = snapshots.then(() => takeSnapshots(snapshot)).catch(ignoreAbort);
+  }
+
+  /**
+   * Snapshots with the same key differ only in their steps.
+   * @param {Snapshot} snapshot
+   */
+  const frameKey = ({ address, saved, parent: { host } }) => [address, saved, host.clientWidth, host.clientHeight].join("\n");
+
+  /**
+   * Takes a snapshot in a temporary frame, and then all waiting ones that the same frame can draw.
+   * @param {Snapshot} first
+   */
+  async function takeSnapshots(first) {
+    if (!waitingSnapshots.has(first)) return;
+    const { parent, address, saved } = first;
     const frame = Object.assign(document.createElement("iframe"), { src: address, inert: true });
-    const listening = new AbortController();
-    const send = (message) => frame.contentWindow.postMessage({ lightcone: VERSION, id: 1, ...message }, "*");
-    let timeout;
-    let answerTimer;
+    const controller = new AbortController();
+    const { signal } = controller;
+    const abort = () => controller.abort();
+    first.signal.addEventListener("abort", abort, { signal });
+
+    let timeout = setTimeout(abort, SNAPSHOT_TIMEOUT);
     let hasAnswered = false;
-    return new Promise((resolve) => {
-      const fail = () => resolve();
-      const receive = ({ source, data }) => {
-        if (source !== frame.contentWindow || data?.lightcone !== VERSION) return;
-        hasAnswered = true;
-        if (data.type === "ready") send(data.step === step ? { type: "figure" } : { type: "goto", step });
-        else if (data.type === "stepchanged" && data.id) send({ type: "figure" });
-        else if (data.type === "figure") resolve(data.svg);
-        else if (data.type === "error") fail();
-      };
-      addEventListener("message", receive, { signal: listening.signal });
-      signal.addEventListener("abort", fail);
-      frame.addEventListener("load", () => (answerTimer = setTimeout(() => hasAnswered || fail(), answerTimeout(address))));
-      timeout = setTimeout(fail, SNAPSHOT_TIMEOUT);
-      parent.append(frame);
-    }).finally(() => {
-      [timeout, answerTimer].forEach(clearTimeout);
-      listening.abort();
+    nextMessage(frame, () => true, signal).then(() => (hasAnswered = true), ignoreAbort);
+    frame.addEventListener("load", () => setTimeout(() => hasAnswered || abort(), answerTimeout(address)));
+    parent.append(frame);
+
+    try {
+      let state = await nextMessage(frame, ({ type }) => type === "ready" || type === "error", signal);
+      if (saved) state = await ask(frame, { type: "restore", saved }, signal);
+      if (state.type === "error") return;
+
+      for (const snapshot of waitingSnapshots) {
+        if (frameKey(snapshot) !== frameKey(first)) continue;
+        clearTimeout(timeout);
+        timeout = setTimeout(abort, SNAPSHOT_TIMEOUT);
+        if (state.step !== snapshot.step) state = await ask(frame, { type: "goto", step: snapshot.step }, signal);
+        const { svg } = await ask(frame, { type: "figure" }, signal);
+        if (waitingSnapshots.delete(snapshot)) snapshot.deliver(svg);
+      }
+    } finally {
+      clearTimeout(timeout);
+      abort();
       frame.remove();
-    });
+      if (waitingSnapshots.delete(first)) first.deliver();
+    }
   }
 
   class Diagram extends HTMLElement {
@@ -172,7 +259,9 @@
     #pictureTimer;
     /** The latest request for a snapshot: its step, and the controller that aborts it. */
     #snapshot;
-    /** The title and the address, for paper, if there is no figure. */
+    /** Whether the last attempt to get a picture of the run failed. */
+    #hasPictureFailed = false;
+    /** A linked title and a note, for paper, if there is no figure. */
     #link = document.createElement("a");
     /** The address of a figure that failed to load. */
     #failedFigureSrc;
@@ -181,6 +270,19 @@
     #frame = null;
     /** Whether the frame has drawn its first picture. */
     #isLive = false;
+    /** Aborts when the frame is removed. */
+    #frameLifetime = new AbortController();
+    /**
+     * The saved work of a sleeping diagram, until its next frame has restored it.
+     * @type {{ saved: string, hasMoved: boolean } | undefined}
+     */
+    #sleep;
+    #sleepTimer;
+    #stepEventTimer;
+    /** Whether `start()` keeps the diagram live at any distance. */
+    #isKeptLive = false;
+    #isDistant = false;
+    #distanceObserver = new IntersectionObserver((entries) => (this.#isDistant = !entries.at(-1).isIntersecting), { rootMargin: SLEEP_MARGIN });
     #step = 1;
     /** The step that the author's figure shows: the diagram's step when it was added to the page. */
     #authorStep;
@@ -266,7 +368,8 @@
     /** Goes to a step, from 1. */
     goto(step) {
       if (!isCount(Number(step))) throw new RangeError(`steps are counted from 1: ${step} is not a step`);
-      this.#step = Number(step);
+      if (this.#sleep) this.#moveAsleep(Math.min(Number(step), this.#steps));
+      else this.#step = Number(step);
       this.#draw();
       if (this.#isLive) this.#send({ type: "goto", step: this.#step });
     }
@@ -282,7 +385,7 @@
     }
 
     play() {
-      this.start();
+      this.#addFrame();
       this.#send({ type: "play" });
     }
 
@@ -299,15 +402,22 @@
       this.#draw();
     }
 
-    /** Goes live now, without waiting to become visible. The promise resolves once the frame has drawn. */
+    /** Goes live now, and stays live out of sight. The promise resolves once the frame has drawn. */
     start() {
-      const ready = new Promise((resolve) => (this.#isLive ? resolve() : this.#whenReady.push(resolve)));
-      if (this.#frame || !this.isConnected || this.#isStill()) return ready;
+      this.#isKeptLive = true;
+      this.#addFrame();
+      return new Promise((resolve) => (this.#isLive ? resolve() : this.#whenReady.push(resolve)));
+    }
+
+    #addFrame() {
+      if (this.#frame || !this.isConnected || this.#isStill()) return;
       const { address, problem } = this.#source();
       if (problem) {
         this.#showProblem(problem);
-        return ready;
+        return;
       }
+      this.#frameLifetime = new AbortController();
+      this.#distanceObserver.observe(this);
       this.#viewportObserver.disconnect();
       this.#cancelSnapshot();
       // Changing a frame's address would add to the host page's history, so each address gets a new frame.
@@ -327,7 +437,64 @@
       this.#problem.before(this.#frame);
       addEventListener("message", this.#onMessage);
       document.addEventListener("securitypolicyviolation", this.#onPolicyViolation);
-      return ready;
+    }
+
+    #isVisible() {
+      return this.checkVisibility?.(VISIBILITY_OPTIONS) ?? true;
+    }
+
+    #canSleep() {
+      const isInUse = this.#isKeptLive || this.shadowRoot.activeElement || this.shadowRoot.fullscreenElement;
+      return !isInUse && (this.#isDistant || !this.#isVisible());
+    }
+
+    #scheduleSleep() {
+      this.#sleepTimer = setTimeout(() => this.#trySleep().catch(ignoreAbort), SLEEP_POLL_INTERVAL);
+    }
+
+    async #trySleep() {
+      const frame = this.#frame;
+      const { signal } = this.#frameLifetime;
+      const requestId = this.#lastRequestId;
+      if (!this.#canSleep() || (await ask(frame, { type: "state" }, signal)).playing) return this.#scheduleSleep();
+
+      // A frame that cannot save its work stays live: its run is too large, or it belongs to an earlier release.
+      const { saved } = await ask(frame, { type: "save" }, signal);
+      if (!saved) return;
+      if (!this.getAttribute("lab")) this.#setPicture(await ask(frame, { type: "figure" }, signal));
+      if (!this.#canSleep() || requestId !== this.#lastRequestId) return this.#scheduleSleep();
+
+      this.#sleep = { saved, hasMoved: false };
+      this.#removeFrame();
+      this.#watch();
+    }
+
+    /**
+     * Answers a step request in place of the frame: later, and only the last of several.
+     * @param {number} step
+     */
+    #moveAsleep(step) {
+      this.#sleep.hasMoved ||= step !== this.#step;
+      this.#step = step;
+      clearTimeout(this.#stepEventTimer);
+      this.#stepEventTimer = setTimeout(() => this.#emit("stepchanged", { step, steps: this.#steps, asked: true }));
+    }
+
+    /** Gives a new frame the saved work, and then the step that the page has asked for meanwhile. */
+    async #wake() {
+      const { signal } = this.#frameLifetime;
+      let state = await ask(this.#frame, { type: "restore", saved: this.#sleep.saved }, signal);
+      const failure = state.type === "error" && state;
+      this.#sleep.hasMoved ||= Boolean(failure);
+      while (this.#sleep.hasMoved) {
+        this.#sleep.hasMoved = false;
+        state = await ask(this.#frame, { type: "goto", step: this.#step }, signal);
+      }
+
+      this.#sleep = undefined;
+      this.#goLive(this.#step);
+      this.#onStepChanged({ step: state.step, steps: state.steps });
+      if (failure) this.#onError(failure);
     }
 
     /**
@@ -338,13 +505,18 @@
       clearTimeout(this.#visibilityTimer);
       this.#isNear = isNear;
       if (!isNear || this.#frame || this.#isStill()) return;
-      if (this.checkVisibility?.(VISIBILITY_OPTIONS) ?? true) this.start();
+      // A deck's overview shows all slides, and must not wake them.
+      if (this.#sleep && this.getAttribute("still") === ON_DISTANT_SLIDE) return;
+      if (this.#isVisible()) this.#addFrame();
       else this.#visibilityTimer = setTimeout(() => this.#startIfVisible(this.#isNear), VISIBILITY_POLL_INTERVAL);
     }
 
     /** Whether it is to remain a figure, and has one of its step. A picture of a run comes too late to count. */
     #isStill() {
-      return this.hasAttribute("still") && this.#container.classList.contains("drawn") && !this.#figure.matches("[src^='data:']:not([hidden])");
+      const still = this.getAttribute("still");
+      if (still === IN_PRINT_VIEW) return !this.#hasPictureFailed && !this.#failedFigureSrc;
+      if (still === ON_DISTANT_SLIDE && this.#sleep) return false;
+      return still !== null && this.#container.classList.contains("drawn") && !this.#figure.matches("[src^='data:']:not([hidden])");
     }
 
     connectedCallback() {
@@ -378,12 +550,13 @@
         if (this.#authorStep !== undefined) this.#restart();
       } else if (name === "theme") {
         this.#applyTheme();
-      } else if (name === "keys" && this.#frame) {
+      } else if (name === "keys" && (this.#frame || this.#sleep)) {
         this.#send({ type: "keys", use: now ?? "usual" });
       } else if (name === "title") {
         if (this.#frame && now) this.#frame.title = now;
       } else if (name === "still") {
-        if (this.#isStill()) this.#stop();
+        if (now === ON_DISTANT_SLIDE) this.#isKeptLive = false;
+        else if (this.#isStill()) this.#stop();
         this.#watch();
       } else if (this.#authorStep !== undefined) {
         this.#restart();
@@ -406,8 +579,22 @@
       this.#viewportObserver.observe(this);
     }
 
-    /** Removes the frame and shows the figure again. */
+    /** Removes the frame, and forgets the run. */
     #stop() {
+      this.#removeFrame();
+      this.#cancelSnapshot();
+      clearTimeout(this.#stepEventTimer);
+      this.#sleep = undefined;
+      this.#steps = undefined;
+      this.#picture = undefined;
+      this.#hasPictureFailed = false;
+    }
+
+    /** Shows the figure again. */
+    #removeFrame() {
+      this.#frameLifetime.abort();
+      this.#distanceObserver.disconnect();
+      clearTimeout(this.#sleepTimer);
       removeEventListener("message", this.#onMessage);
       document.removeEventListener("securitypolicyviolation", this.#onPolicyViolation);
       this.#showProblem("");
@@ -415,9 +602,6 @@
       this.#frame?.remove();
       this.#frame = null;
       this.#isLive = false;
-      this.#steps = undefined;
-      this.#picture = undefined;
-      this.#cancelSnapshot();
       this.#container.classList.remove("live");
     }
 
@@ -426,7 +610,9 @@
       clearTimeout(this.#answerTimer);
       if (text === this.#problem.textContent) return;
       this.#problem.textContent = text;
-      if (text) console.error(`${NAME}: ${text}`);
+      if (!text) return;
+      console.error(`${NAME}: ${text}`);
+      this.#replaceFigure();
     }
 
     /** The folder of the page. */
@@ -552,23 +738,24 @@
       this.#figure.style.colorScheme = this.#scheme();
     }
 
-    /** Without a figure, paper gets the title and the link. A run that is not live asks for a snapshot meanwhile. */
+    /** Without a figure, paper gets the linked title. A run that is not live asks for a snapshot meanwhile. */
     #replaceFigure() {
       if (!this.isConnected) return;
       const { link = "" } = this.#source();
       this.#link.href = link;
-      this.#link.textContent = `${this.title || UNTITLED}\n${link}`;
-      if (!link || this.#frame || this.getAttribute("lab") || this.#snapshot?.step === this.#step) return;
+      const canDraw = link && !this.getAttribute("lab");
+      const isComing = canDraw && !this.#hasPictureFailed && !this.#problem.textContent;
+      const note = isComing ? "The figure is still being drawn. Print again in a moment." : "This diagram has no figure for print.";
+      this.#link.textContent = `${this.title || UNTITLED}\n${note}`;
+      if (!canDraw || this.#frame || this.#snapshot?.step === this.#step) return;
+
       this.#cancelSnapshot();
       this.#snapshot = { step: this.#step, controller: new AbortController() };
       const { step, controller: { signal } } = this.#snapshot;
-      const take = async () => {
-        const address = !signal.aborted && this.#source().address;
-        const svg = address && (await snapshot(this.shadowRoot, address, step, signal));
-        if (svg && !signal.aborted) this.#setPicture({ svg }, step);
-      };
-      // Diagrams in sight go live first, and need no snapshot.
-      setTimeout(() => (snapshots = snapshots.then(take).catch(reportError)), SNAPSHOT_DELAY);
+      const deliver = (/** @type {string | undefined} */ svg) => this.#setPicture({ svg }, step);
+      const queue = () => queueSnapshot({ parent: this.shadowRoot, address: this.#source().address, saved: this.#sleep?.saved, step, signal, deliver });
+      // Diagrams in sight go live first, and need no snapshot. Those on the printed pages of reveal.js do not go live.
+      setTimeout(queue, this.closest(".pdf-page") ? 0 : SNAPSHOT_DELAY);
     }
 
     #cancelSnapshot() {
@@ -591,6 +778,7 @@
       if (!this.#frame || source !== this.#frame.contentWindow || data?.lightcone !== VERSION) return;
       if (!this.#hasAnswered) this.#showProblem("");
       this.#hasAnswered = true;
+      if (typeof data.id === "string") return;
       if (data.type === "ready") this.#onReady(data);
       else if (data.type === "stepchanged") this.#onStepChanged(data);
       else if (data.type === "resize") this.#resize(data);
@@ -600,14 +788,24 @@
     }
 
     #onReady({ step, steps, title }) {
-      this.#isLive = true;
-      this.#steps = steps;
-      this.#container.classList.add("live");
       if (!this.title && title) this.#frame.title = title;
+      if (this.#sleep) {
+        this.#wake().catch(ignoreAbort);
+        return;
+      }
+      this.#steps = steps;
+      this.#goLive(step);
+      this.#emit("ready", { step: this.#step, steps });
+    }
+
+    /** @param {number} step The step that the frame shows. */
+    #goLive(step) {
+      this.#isLive = true;
+      this.#container.classList.add("live");
       if (step !== this.#step) this.goto(this.#step);
       for (const message of this.#queuedRequests.splice(0)) this.#send(message);
       for (const resolve of this.#whenReady.splice(0)) resolve();
-      this.#emit("ready", { step: this.#step, steps });
+      this.#scheduleSleep();
       this.#schedulePicture();
     }
 
@@ -618,12 +816,13 @@
     }
 
     #setPicture({ svg }, step = this.#step) {
-      this.#picture = { step, src: `data:image/svg+xml,${encodeURIComponent(svg)}#caption` };
+      this.#hasPictureFailed = !svg;
+      this.#picture = svg && { step, src: `data:image/svg+xml,${encodeURIComponent(svg)}#caption` };
       this.#draw();
     }
 
     #onStepChanged({ id, step, steps }) {
-      if (!isCount(step) || (id !== undefined && id !== this.#lastStepRequestId)) return;
+      if (this.#sleep || !isCount(step) || (id !== undefined && id !== this.#lastStepRequestId)) return;
       const isNew = step !== this.#step || steps !== this.#steps || id !== undefined;
       this.#step = step;
       this.#steps = steps;
@@ -650,8 +849,7 @@
     }
 
     #onError({ text, of }) {
-      // Paper gets the title and the link instead.
-      if (of === "figure") return;
+      if (of === "figure") return this.#setPicture({});
       if (!this.#isLive) this.#showProblem(String(text));
       this.#emit("error", { text: String(text) });
     }

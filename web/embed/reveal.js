@@ -37,6 +37,11 @@ window.RevealLightcone = (() => {
 
   /** What is a figure for this value is woken by the deck; what its author wants to be one remains it. */
   const ASLEEP = "until seen";
+  /** The value of `still` in the print view, where one temporary frame draws all steps of a run. */
+  const PRINTED = "printed";
+
+  /** @param {{ isPrintView?: () => boolean, isPrintingPDF: () => boolean }} deck The second name is from before reveal.js 5. */
+  const isPrinted = (deck) => (deck.isPrintView ?? deck.isPrintingPDF)();
 
   /** Gives a diagram its fragments, unless it has them. Those of one with a `data-fragment-index` count on from it. */
   function mark(diagram) {
@@ -124,11 +129,16 @@ window.RevealLightcone = (() => {
     );
   }
 
-  /** Wakes the slide that is shown, and after it its neighbours, so that they are there when they are wanted. */
+  /** Wakes the slide that is shown, and after it its neighbours, so that they are there when they are wanted. The others may sleep. */
   async function arrive(deck) {
     const slides = [...deck.getSlidesElement().querySelectorAll("section:not(.stack)")];
     const here = slides.indexOf(deck.getCurrentSlide());
+    for (const slide of slides.filter((_, place) => Math.abs(place - here) > 1)) {
+      for (const diagram of slide.querySelectorAll(`${NAME}:not([still])`)) diagram.setAttribute("still", ASLEEP);
+    }
+
     await wake(slides[here]);
+    if (deck.getCurrentSlide() !== slides[here]) return;
     wake(slides[here + 1]);
     wake(slides[here - 1]);
   }
@@ -161,7 +171,8 @@ window.RevealLightcone = (() => {
   function adopt(deck, diagram) {
     mark(diagram);
     // The deck decides what is live: an overview of fifty slides is one of figures.
-    if (!diagram.hasAttribute("still")) diagram.setAttribute("still", ASLEEP);
+    if (isPrinted(deck)) diagram.setAttribute("still", PRINTED);
+    else if (!diagram.hasAttribute("still")) diagram.setAttribute("still", ASLEEP);
     if (!diagram.hasAttribute("keys")) diagram.setAttribute("keys", "fullscreen");
     // It is as high as its run wants, and the slide stays in the middle.
     diagram.addEventListener("ready", () => deck.layout());
@@ -183,15 +194,9 @@ window.RevealLightcone = (() => {
       // The deck does not wait: where the element's script does not come, it goes on without it.
       customElements.whenDefined(NAME).then(() => {
         const followAll = () => diagrams().forEach(follow);
-        // Its name before reveal.js 5.
-        const isPrinted = deck.isPrintView ?? deck.isPrintingPDF;
-        if (isPrinted()) {
-          // Pages are copies of slides, which nobody has seen yet. What has no figure is printed as it is.
-          const print = () => {
-            followAll();
-            diagrams().forEach((diagram) => diagram.start());
-          };
-          deck.on("pdf-ready", print);
+        if (isPrinted(deck)) {
+          // Pages are copies of slides, each with its own fragments shown.
+          deck.on("pdf-ready", followAll);
           return;
         }
         // Slides may come later, and the deck writes its own anew when it comes back from being scrolled.
