@@ -22,7 +22,9 @@ const letters = (text) => text.replace(/[^a-z]/gi, "");
  */
 function paragraphs(id) {
   const file = readFileSync(join(root, "crates", "labs", "labs", `${id}.md`), "utf8");
-  const asks = [...file.matchAll(/^(?:question|goal) = "(.+)"$/gm)].map(([, text]) => text);
+  // Only slides show a task's question.
+  const forReaders = file.replace(/^```(?:challenge|action)[^]*?^```$/gm, (task) => task.replace(/^question = .*$/m, ""));
+  const asks = [...forReaders.matchAll(/^(?:question|goal) = "(.+)"$/gm)].map(([, text]) => text);
   const prose = file.replace(/^(```|\+\+\+)[^]*?^\1$/gm, "").split(/\n\n+/);
 
   // The page shows no marks or link targets, and a button in place of a search's command.

@@ -88,3 +88,11 @@ test("a picture of the manual is a live run", async (t) => {
   const { page } = await open(t, { url: "labs/#manual/first-lecture/1-open-a-lesson" });
   await page.frameLocator("main iframe").locator("svg.body [data-target]").first().waitFor({ state: "attached" });
 });
+
+test("a phone's first screen has the welcome's caption and faults", async (t) => {
+  const { page } = await open(t, { url: "", viewport: { width: 390, height: 844 }, context: STILL });
+  await page.getByText("the leader commits it").waitFor();
+  for (const part of await page.locator(".demo-caption, .demo-buttons > button").all()) {
+    assert.ok(await part.evaluate((it) => it.getBoundingClientRect().bottom <= innerHeight));
+  }
+});

@@ -222,7 +222,8 @@ test("on paper a run is a picture with its words, or else a link", undrivable("F
   // A run that nobody has scrolled to has its picture too, and keeps no frame.
   await page.getByRole("img", { name: "Far below" }).waitFor();
   assert.equal(await page.locator("lightcone-diagram").nth(1).locator("iframe").count(), 0);
-  await page.getByRole("link", { name: /^No such run\s+http.*#raaft$/ }).waitFor();
+  const link = page.getByRole("link", { name: /^No such run\s+This diagram has no figure for print.$/ });
+  assert.match(await link.getAttribute("href"), /^http.*#raaft$/);
 });
 
 test("without scripts there is the figure that the page brings", async (t) => {

@@ -151,7 +151,7 @@ test("an edit before an audience is a detour with captions, which the keys step 
   await page.locator('[data-beat="tell"]').waitFor();
   await sandbox.locator(".presenting").waitFor();
   await toNode(sandbox, "C", "Crash");
-  const caption = page.locator('[data-beat="detour"] h1');
+  const caption = page.locator(".detour .stage-caption .caption");
   await caption.getByText(/C crashes/).waitFor();
   await shot("lab-lecture-detour");
   for (const key of ["ArrowRight", "PageDown"]) {
@@ -160,7 +160,7 @@ test("an edit before an audience is a detour with captions, which the keys step 
     await until(async () => (await caption.innerText()) !== said && (await now(sandbox)) > before, `the next caption after ${key}`);
   }
   assert.deepEqual(await violations(page), []);
-  await page.getByRole("button", { name: "Back to the lab" }).click();
+  await page.getByRole("button", { name: "Back to the lecture" }).click();
   await page.locator('[data-beat="tell"]').getByRole("heading", { name: "One asks" }).waitFor();
   await at(sandbox, 165.5);
   await page.keyboard.press("ArrowRight");

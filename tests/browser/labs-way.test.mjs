@@ -103,7 +103,7 @@ test("a challenge says why an attempt failed and is tried again with one click, 
   await toNode(sandbox, "A", "Crash");
   const tryAgain = page.getByRole("button", { name: "Try again" });
   await tryAgain.waitFor();
-  assert.match(await page.locator(".feedback").innerText(), /Not yet\.\s+Without A, D gets too few votes\./);
+  assert.match(await page.locator(".feedback").innerText(), /Not yet\.\s+In your run, E wins term 3 with B and D\.\s+Without A, D gets too few votes\./);
   await telling(sandbox, () => page.keyboard.press("End"));
   await tryAgain.click();
   await at(sandbox, 2150);

@@ -68,6 +68,7 @@ test("the notes give the answer when the run has shown it, and an edited run spe
   await toNode(page, "E", "Crash");
   await press(page, "d", "d");
   assert.doesNotMatch(await caption(page), /E's timer fired next/);
+  await page.getByRole("button", { name: "All messages" }).waitFor();
 });
 
 test("the list of protocols has a search, which finds what they teach", async (t) => {

@@ -68,7 +68,7 @@ test("a scene is drawn after the window is turned", async (t) => {
     await page.setViewportSize(size);
     await page.locator(`.scroll.${flow}`).waitFor();
     await painted(page);
-    await page.locator("svg.body .in-focus").first().waitFor({ state: "attached" });
+    await page.locator("svg.body .arrow.in-story").first().waitFor({ state: "attached" });
   }
 });
 

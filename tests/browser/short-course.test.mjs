@@ -89,6 +89,7 @@ test("a heading in a lab's picture outlasts an edit that leaves its outcome alon
   await arrow(page, "C#2").click({ force: true });
   await page.getByRole("button", { name: /^Drop/ }).first().click();
   await page.locator(".missing em", { hasText: "prepare" }).waitFor();
+  await page.getByRole("button", { name: "Keep editing" }).click();
   await page.reload();
   await sandboxOf(page);
   await page.locator("svg.body .cross").first().waitFor();

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import test, { after } from "node:test";
 
-import { stop } from "./browser.mjs";
+import { address, stop } from "./browser.mjs";
 import { firstView, LIMIT, total } from "./size.mjs";
 
 after(stop);
@@ -17,3 +17,16 @@ for (const [view, fragment] of [["welcome", ""], ["sandbox", "#raft?quiet"]]) {
     assert.ok(total(files) <= LIMIT, `${total(files)} bytes: ${list}`);
   });
 }
+
+test("the scripts in the download of Embed take at most 15 MB, even unpacked", async () => {
+  const home = await address();
+  const [program] = (await (await fetch(home)).text()).match(/lightcone-web-[\da-f]+(?=\.js)/);
+
+  let bytes = 0;
+  for (const name of [`${program}-one.js`, "embed/lightcone.js", "embed/reveal.js"]) {
+    const response = await fetch(home + name);
+    assert.ok(response.ok, name);
+    bytes += (await response.arrayBuffer()).byteLength;
+  }
+  assert.ok(bytes <= 15e6, `${bytes} bytes`);
+});

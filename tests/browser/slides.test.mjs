@@ -208,11 +208,8 @@ test("what is printed has a page for each step, with its figure", async (t) => {
   const steps = [1, 2, 3, 4].map((step) => `raft/election/${step}.svg`);
   await until(async () => (await figures(page)).slice(0, 4).join() === steps.join(), "a page for each step");
   assert.equal((await figures(page)).length, 7);
-  // The figures of a link come from its frames.
-  for (const [number, step] of [2, 3, 4].entries()) {
-    const frame = await live(page, 4 + number);
-    await frame.waitForFunction((step) => document.querySelector("[data-step]")?.dataset.step === String(step), step);
-  }
+  for (const step of [2, 3, 4]) await page.getByAltText(`A run, step ${step}`).waitFor();
+  await until(async () => new Set((await figures(page)).filter(Boolean)).size === 7, "a figure of its own for each step");
   await shot("slides-paper");
 });
 
