@@ -118,8 +118,6 @@ pub(crate) fn place(
 fn limit(text: &Text) -> usize {
     match text.need {
         Need::Required => TOO_MUCH_IF_REQUIRED,
-        // "healed" has no mark to which a leader line could point.
-        Need::Wanted if text.topic == Topic::Band => TIED,
         Need::Wanted => TOO_MUCH_IF_WANTED,
         Need::Optional if text.topic == Topic::Repeat && matches!(text.owner, Owner::Bars(_)) => 1,
         Need::Optional if matches!(text.topic, Topic::Repeat | Topic::Clock) => 3,
