@@ -82,6 +82,22 @@ pub struct Promises {
     pub workloads: Vec<&'static [&'static str]>,
     /// Operations to call now and then, such as changes of membership. `{s}` stands for any server.
     pub rare_ops: &'static [&'static str],
+    /// Operations that scaled runs and runs without time draw besides the workload's.
+    pub more_ops: Vec<String>,
+    /// Values that those runs write at most once, in place of a number that counts calls.
+    pub awkward_values: Vec<String>,
+    /// The operations of a reading. `{key}` stands for the first argument of an earlier call. If empty, the hunter takes
+    /// the workload's reads.
+    pub reads: Vec<String>,
+    /// The time after the last fault and write by which servers converge and answer reads. `None`: they have ten
+    /// seconds to converge, and a single read may get no answer.
+    pub deadline: Option<Ns>,
+    /// Answers that no read may get after the deadline.
+    pub interim_answers: Vec<String>,
+    /// Whether service and convergence are also due while up to [`faulty`](Promises::faulty) servers stay down.
+    pub binds_survivors: bool,
+    /// Whether servers that have converged stop sending.
+    pub falls_quiet: bool,
 }
 
 impl Default for Promises {
@@ -112,6 +128,13 @@ impl Promises {
             options: Vec::new(),
             workloads: Vec::new(),
             rare_ops: &[],
+            more_ops: Vec::new(),
+            awkward_values: vec!["0".to_owned()],
+            reads: Vec::new(),
+            deadline: None,
+            interim_answers: Vec::new(),
+            binds_survivors: false,
+            falls_quiet: false,
         }
     }
 
