@@ -148,7 +148,10 @@ fn picture(
     own.script.observe((&own.world, Some(server.me), "picture"), (server, disk), |machine| {
         let value = machine.call_slot(slot, &[])?;
         let reads_disk = machine.heap.has_read_disk();
-        Ok((picture_of(&mut machine.heap, lasting(name), &value, own.world.servers)?, reads_disk))
+
+        // The numbers alone do not tell who votes: among three servers, 2 is both a majority and all peers.
+        let voters = machine.slot_mentions(slot, "majority")?.then_some(usize::from(own.world.servers));
+        Ok((picture_of(&mut machine.heap, lasting(name), &value, voters)?, reads_disk))
     })
 }
 
@@ -171,10 +174,15 @@ fn brief(heap: &mut Heap, value: &Value, limit: usize) -> Result<String> {
     ))
 }
 
-/// The value's shape selects the picture.
-fn picture_of(heap: &mut Heap, name: &'static str, value: &Value, servers: u16) -> Result<Option<Picture>> {
-    let [inner, version, have, need, log, committed, timer, tentative] =
-        ["value", "version", "have", "need", "log", "committed", "timer", "tentative"]
+/// The value's shape selects the picture. `voters` stands in for a count's missing `of`.
+fn picture_of(
+    heap: &mut Heap,
+    name: &'static str,
+    value: &Value,
+    voters: Option<usize>,
+) -> Result<Option<Picture>> {
+    let [inner, version, have, need, of, log, committed, timer, tentative] =
+        ["value", "version", "have", "need", "of", "log", "committed", "timer", "tentative"]
             .map(|key| heap.field(value, key).unwrap_or_default());
     let have = match heap.kind(&have) {
         Some(Kind::Set | Kind::Array) => Some(heap.spread(&have)?.len()),
@@ -190,7 +198,8 @@ fn picture_of(heap: &mut Heap, name: &'static str, value: &Value, servers: u16) 
         (None, ..) => Picture::value(name, Item::new(heap.show_bare(value, ITEM))),
         (Some(Kind::Array), ..) => log_picture(heap, name, value, usize::MAX)?,
         (_, Some((have, need)), _) => {
-            Picture::count(name, have.min(99), need.min(99), need.max(have).max(servers.into()).min(99))
+            let of = of.as_index().or(voters).map_or(0, |voters| voters.max(need).max(have));
+            Picture::count(name, have.min(99), need.min(99), of.min(99))
         }
         (_, _, Some(timer)) => Picture::timer(name, timer.to_owned()),
         _ if heap.kind(&log) == Some(Kind::Array) => {
@@ -284,10 +293,7 @@ pub(crate) fn describe(own: &Own, msg: &Msg) -> MsgView {
     });
     MsgView {
         kind: own.script.words.get(kind).or_else(|| request.map(|_| lasting(kind))).unwrap_or("message"),
-        label: own_label.unwrap_or_else(|| match live {
-            Value::Bool(answer) if is_reply => format!("{kind} {answer}"),
-            _ => usual_label(&mut heap, kind, &live),
-        }),
+        label: own_label.unwrap_or_else(|| usual_label(&mut heap, kind, &live)),
         sentence,
         epoch: epoch(&mut heap, &live),
         routine: own
@@ -299,12 +305,16 @@ pub(crate) fn describe(own: &Own, msg: &Msg) -> MsgView {
     }
 }
 
-/// The kind, and the first two numbers or strings of the message.
+/// The kind, the first two numbers or strings of the message, and its first two booleans.
 fn usual_label(heap: &mut Heap, kind: &str, body: &Value) -> String {
-    let fields =
-        heap.entries(body).unwrap_or_default().into_iter().map(|(_, value)| value).chain([body.clone()]);
-    let shown = fields.filter(|value| matches!(value, Value::Number(_) | Value::Text(_))).take(2);
-    shown.fold(kind.to_owned(), |label, value| format!("{label} {}", heap.show_bare(&value, 12)))
+    let entries = heap.entries(body).unwrap_or_default();
+    let fields = || entries.iter().map(|(_, value)| value).chain([body]);
+
+    let words = fields().filter(|value| matches!(value, Value::Number(_) | Value::Text(_))).take(2);
+    let booleans = fields().filter(|value| matches!(value, Value::Bool(_))).take(2);
+    words
+        .chain(booleans)
+        .fold(kind.to_owned(), |label, value| format!("{label} {}", heap.show_bare(value, 12)))
 }
 
 /// The whole numbers among a message's fields.

@@ -74,7 +74,9 @@ impl Machine<'_> {
             Value::Text(name) if is_name => {
                 self.in_builtin(|machine| machine.method(&this, name, &arguments))
             }
-            _ if self.heap.is_function(&function) => self.call_on(&this, &function, &arguments),
+            _ if self.heap.is_function(&function) => self
+                .call_on(&this, &function, &arguments)
+                .inspect(|result| self.note_async_call(callee, &function, result)),
             _ => self.not_a_function(callee, &this),
         }
     }
@@ -112,10 +114,29 @@ impl Machine<'_> {
         self.call_on(&Value::Undefined, callee, arguments)
     }
 
+    /// `None` unless the value is a function that is written in JavaScript.
+    pub(super) fn function_index(&self, value: &Value) -> Option<usize> {
+        match (value, self.heap.kind(value)) {
+            (&Value::Function(index), _) | (_, Some(Kind::Closure(index))) => Some(index),
+            _ => None,
+        }
+    }
+
+    /// Whether the text of the function in a top-level slot has a variable of this name.
+    pub fn slot_mentions(&mut self, slot: usize, name: &str) -> Result<bool> {
+        let function = self.heap.thaw(self.globals[slot].clone())?;
+        let Some(index) = self.function_index(&function) else { return Ok(false) };
+
+        let body = self.program.functions[index].body.iter();
+        let mut expressions =
+            body.flat_map(|statement| &self.program.expressions[statement.expressions.clone()]);
+        Ok(expressions
+            .any(|expr| matches!(&expr.kind, ExprKind::Variable(variable) if variable.name == name)))
+    }
+
     pub(super) fn call_on(&mut self, this: &Value, callee: &Value, arguments: &[Value]) -> Result<Value> {
-        let index = match (callee, self.heap.kind(callee)) {
-            (&Value::Function(index), _) | (_, Some(Kind::Closure(index))) => index,
-            _ => return self.in_builtin(|machine| machine.call_without_frame(callee, arguments)),
+        let Some(index) = self.function_index(callee) else {
+            return self.in_builtin(|machine| machine.call_without_frame(callee, arguments));
         };
         let function = &self.program.functions[index];
         let caller = (self.frame, self.function);

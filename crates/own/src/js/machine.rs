@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use super::heap::Heap;
-use super::operators::Binary;
+use super::operators::{Binary, Logical, Unary};
 use super::promises::Jobs;
 use super::stop::{Cause, Interruption, Problem, Result, refuse};
 use super::syntax::{ExprId, ExprKind, Pattern, Place, Program, Update, Variable};
@@ -60,6 +60,8 @@ pub(crate) struct Machine<'a> {
     pub(super) awaited: Option<Result<Value>>,
     /// The values that are held on the way out from an `await`, outermost last.
     pub(super) held: Vec<Value>,
+    /// The callee of the latest call that returned a promise, if it always returns one.
+    pub(super) async_callee: Option<ExprId>,
     pub(super) is_inspected: bool,
     /// While inspected: the last comparison's expression, its text with values, and its result.
     pub(super) comparison: Option<(ExprId, String, bool)>,
@@ -90,6 +92,7 @@ impl<'a> Machine<'a> {
             resumes_at: 0,
             awaited: None,
             held: Vec::new(),
+            async_callee: None,
             is_inspected,
             comparison: None,
         }
@@ -220,17 +223,25 @@ impl<'a> Machine<'a> {
             }
             ExprKind::Chain(inner) | ExprKind::Spread(inner) => self.eval(inner).map(Value::or_undefined),
             ExprKind::New { class, ref arguments } => self.eval_new(class, arguments),
-            ExprKind::Unary(operator, operand) => {
-                self.eval(operand).and_then(|value| self.heap.unary(operator, &value))
-            }
+            ExprKind::Unary(operator, operand) => self.eval(operand).and_then(|value| {
+                if operator == Unary::Not {
+                    self.is_true(operand, &value)?;
+                }
+                self.heap.unary(operator, &value)
+            }),
             ExprKind::Delete(target) => self.eval_delete(target),
             ExprKind::Binary(operator, left, right) => self.eval_binary(id, operator, left, right),
-            ExprKind::Logical(operator, left, right) => self.eval(left).and_then(|left| {
+            ExprKind::Logical(operator, test, right) => self.eval(test).and_then(|left| {
+                // `||` and `??` pass a promise on, perhaps to an `await`.
+                if operator == Logical::And {
+                    self.is_true(test, &left)?;
+                }
                 if operator.keeps(&left) { Ok(left) } else { self.eval_after(&left, right) }
             }),
-            ExprKind::Conditional([test, then, otherwise]) => self
-                .eval(test)
-                .and_then(|test| self.eval_after(&test, if test.is_truthy() { then } else { otherwise })),
+            ExprKind::Conditional([test, then, otherwise]) => self.eval(test).and_then(|value| {
+                let branch = if self.is_true(test, &value)? { then } else { otherwise };
+                self.eval_after(&value, branch)
+            }),
             ExprKind::Sequence(first, second) => {
                 self.eval(first).and_then(|_| self.eval_after(&Value::Undefined, second))
             }

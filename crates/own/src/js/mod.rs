@@ -9,13 +9,14 @@
 //! | names to slots | `scopes` |
 //! | values within a step, and between steps | `heap`, `tables`; `freeze`, `value`, `graph` |
 //! | evaluation | `machine`, `calls`, `statements`, `operators`, `properties`, `builtins` |
-//! | classes; `async` and `await` | `classes`; `promises`, `waiting` |
+//! | classes; `async` and `await` | `classes`; `promises`, `waiting`, `conditions` |
 //! | built-in functions in JavaScript | `library` |
 //! | likely slips in a text | `warnings` |
 
 mod builtins;
 mod calls;
 mod classes;
+mod conditions;
 mod freeze;
 mod graph;
 mod heap;

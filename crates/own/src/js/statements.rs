@@ -241,7 +241,7 @@ impl<'a> Machine<'a> {
 
     fn test(&mut self, test: ExprId, line: u32) -> Result<bool> {
         self.comparison = None;
-        let holds = self.eval(test)?.is_truthy();
+        let holds = self.eval(test).and_then(|value| self.is_true(test, &value))?;
         if self.is_inspected && line > 0 {
             self.report_condition(test, line, holds);
         }
@@ -272,7 +272,7 @@ impl<'a> Machine<'a> {
         let mut is_tested = it.tests_first;
         loop {
             if let Some(test) = it.test.filter(|&test| is_tested && !self.has_run(test))
-                && !self.eval(test)?.is_truthy()
+                && !self.eval(test).and_then(|value| self.is_true(test, &value))?
             {
                 return Ok(Flow::Next);
             }

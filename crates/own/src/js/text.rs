@@ -91,6 +91,7 @@ impl Heap {
                 self.burn((name.len() + message.len()) / 8)?;
                 Ok(if message.is_empty() { name } else { eco_format!("{name}: {message}") })
             }
+            (_, Some(Kind::Promise(_))) => refuse("a promise has no useful text. Is an `await` missing?"),
             _ => refuse(format!(
                 "{} has no useful text. Use `JSON.stringify`, and `[...]` for a Set or a Map. Call an own `toString` yourself",
                 self.show(value, 40)

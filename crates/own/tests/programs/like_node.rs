@@ -645,3 +645,22 @@ fn a_message_keeps_its_shape_in_the_export_for_maelstrom() {
     let answered = node(&export, &format!("{init}\n{}\n", sent.lines().next().unwrap()));
     assert!(answered.contains("\"Same\""), "{answered}");
 }
+
+#[test]
+fn a_number_has_the_digits_of_node_in_every_radix() {
+    let source = r#"const numbers = [0, -0, 255, -0.5, 0.1, 1 / 3, 1 - 2 ** -53, 2 ** 53 + 2, 1e21, 1e-9, -Infinity];
+        for (let n = 1; n < 20; n++) numbers.push(n * 0.6180339887498949 % 1);
+        let radix = 1;
+        every("next", 100, () => {
+          for (let count = 0; count < 9 && radix < 36; count++) {
+            radix++;
+            const texts = numbers.map((number) => number.toString(radix));
+            for (let first = 0; first < 30; first += 10) console.log(JSON.stringify(texts.slice(first, first + 10)));
+            console.log(JSON.stringify([texts[5].substr(2, 9), texts[5].substr(-3), texts[5].substr(1, -1)]));
+          }
+        });"#;
+    let (lines, error) = under_lightcone(source, 1);
+    assert_eq!(error, None);
+    assert_eq!(lines.len(), 4 * 35);
+    assert_eq!(lines, under_node(&[source.to_owned()], 1)[0]);
+}

@@ -128,6 +128,14 @@ fn what_is_not_supported_is_refused_at_its_line_with_advice() {
         ("async function f() { for await (const x of []); }", "in the body"),
         ("rpc(me, \"Get\").value;", "`await` missing"),
         ("send(me, \"Hi\", { a: sleep(1) });", "`await` missing"),
+        ("JSON.stringify([sleep(1)]);", "`await` missing"),
+        ("note(`${sleep(1)}`);", "`await` missing"),
+        ("async function ok() {} note(ok() ? 1 : 0);", "`await` missing"),
+        ("const o = { async ok() {} }; if (me && o.ok()) note(1);", "`await` missing"),
+        ("const ok = async () => false; ok() && note(1);", "`await` missing"),
+        ("const ask = () => rpc(me, \"Get\"); while (!ask());", "`await` missing"),
+        ("[1, 2].filter(async (x) => x > 1);", "`filter` does not wait"),
+        ("peers.every((peer) => rpc(peer, \"Get\"));", "`every` does not wait"),
         ("rpc(peers, \"Get\");", "use `quorum`"),
         ("const t = new Date();", "`Date.now()`"),
         ("\"é\".localeCompare(\"e\");", "ASCII"),
@@ -177,4 +185,27 @@ fn a_judge_sees_a_call_whose_client_crashes_while_sending_it() {
         has_counted_twice |= answers(&story) == ["2"];
     }
     assert!(has_counted_twice);
+}
+
+#[test]
+fn a_program_may_ask_whether_it_has_a_promise() {
+    for line in [
+        "let pending = null; if (!pending) pending = work(); if (pending) note(1);",
+        "let pending; if (pending ??= work()) note(1);",
+        "const open = new Map([[1, work()]]); if (open.get(1)) [1, 2].filter((key) => open.get(key));",
+        "[work(), null].filter(Boolean).find((promise) => promise);",
+        "const start = (isIdle) => isIdle ? work() : null; if (start(true)) note(1);",
+        "const done = (me && work()) || Promise.resolve();",
+        "!async function () { if (await work()) note(1); }();",
+    ] {
+        assert_eq!(complaint(&format!("async function work() {{}} {line}")), "", "{line}");
+    }
+}
+
+#[test]
+fn a_label_tells_a_yes_from_a_no() {
+    let source = r#"if (me !== "C") send("C", "Voted", { ok: me === "A", term: 2, last: 7, more: 9 });
+        on("Voted", () => {});"#;
+    let labels = run(source).unwrap().labels_of("Voted");
+    assert_eq!(labels, [(A, "Voted 2 7 true".to_owned()), (B, "Voted 2 7 false".to_owned())]);
 }

@@ -36,7 +36,7 @@ pub enum Form {
     Countdown(Deadline),
     /// The node's wall clock, with its own correction.
     Clock,
-    /// Progress towards a quorum of `need` out of `of`.
+    /// Progress towards a quorum of `need` out of `of`. `of` is 0 if the number of voters is unknown.
     Count {
         have: u32,
         need: u32,

@@ -190,7 +190,8 @@ pub(crate) fn cell(
         &Form::Count { have, need, of } => {
             let [figure, verdict] = count(have, need, of, picture.settled.as_deref());
             let figure = piece(figure, differs);
-            let fraction = piece(Sign::Text(format!("{have}/{of}"), SAID), differs);
+            let fraction =
+                piece(Sign::Text(format!("{have}/{}", if of == 0 { need } else { of }), SAID), differs);
             (vec![figure.clone(), piece(verdict, false)], Order::Figure(vec![vec![figure], vec![fraction]]))
         }
         form => {
@@ -219,6 +220,7 @@ pub(crate) fn cell(
 fn count(have: u32, need: u32, of: u32, settled: Option<&str>) -> [Sign; 2] {
     let verdict = match need {
         _ if have < need => "too few",
+        _ if of == 0 => "enough",
         _ if have >= of => "all",
         // Three of four is also the Byzantine quorum of 2f + 1, for which "majority" names the wrong rule.
         _ if need == of / 2 + 1 && of != 4 => "a majority",
@@ -226,6 +228,8 @@ fn count(have: u32, need: u32, of: u32, settled: Option<&str>) -> [Sign; 2] {
     };
     let figure = if of.max(have).max(need) <= DOTS {
         Sign::Dots { have, need, of: of.max(have).max(need) }
+    } else if of == 0 {
+        Sign::Text(format!("{have}, needs {need}"), SAID)
     } else {
         Sign::Text(format!("{have} of {of}, needs {need}"), SAID)
     };

@@ -66,7 +66,7 @@ impl Machine<'_> {
             let (item, result) = self.visit(array, place, function)?;
             match name {
                 "map" => results.push(result),
-                "filter" if result.is_truthy() => results.push(item),
+                "filter" if self.is_match(name, function, &result)? => results.push(item),
                 "flatMap" => self.heap.flatten(result, 1, &mut results)?,
                 _ => {}
             }
@@ -79,7 +79,7 @@ impl Machine<'_> {
         for step in 0..len {
             let place = if name.starts_with("findLast") { len - 1 - step } else { step };
             let (item, result) = self.visit(array, place, function)?;
-            if result.is_truthy() != (name == "every") {
+            if self.is_match(name, function, &result)? != (name == "every") {
                 found = Some((place, item));
                 break;
             }

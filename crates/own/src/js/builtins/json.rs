@@ -53,6 +53,9 @@ fn write(heap: &mut Heap, value: &Value, indent: usize, depth: usize) -> Result<
             }
             enclose(['{', '}'], &parts, indent, depth)
         }
+        (_, Some(Kind::Promise(_))) => {
+            return refuse("JSON would show a promise as {}. Is an `await` missing?");
+        }
         _ => {
             return refuse(format!(
                 "JSON would show {} as {{}}. Make it an array with `[...]`",

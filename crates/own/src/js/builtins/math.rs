@@ -75,20 +75,11 @@ pub(super) fn method(heap: &mut Heap, number: f64, name: &str, argument: &Value)
     heap.burn(10)?;
     let sign = if number < 0.0 { "-" } else { "" };
     let text = match name {
-        "toString" if radix(argument)? == 10 => number_text(number).to_string(),
-        "toString" if number.fract() == 0.0 && number.abs() < 1e15 => {
-            let radix = radix(argument)?;
-            let rests = std::iter::successors(Some(number.abs() as u64), |rest| {
-                Some(rest / u64::from(radix)).filter(|&rest| rest > 0)
-            });
-            let digits: Vec<char> =
-                rests.filter_map(|rest| char::from_digit((rest % u64::from(radix)) as u32, radix)).collect();
-            sign.chars().chain(digits.into_iter().rev()).collect()
-        }
+        "toString" if radix(argument)? == 10 || !number.is_finite() => number_text(number).to_string(),
         "toString" => {
-            return refuse(
-                "only a whole number takes a radix here. For a unique id, join `me` and a counter",
-            );
+            let digits = super::radix::text(number.abs(), radix(argument)?);
+            heap.burn(digits.len() / 8)?;
+            format!("{sign}{digits}")
         }
         "toFixed" => match Value::Number(heap.whole(argument, 0.0)?).as_index() {
             Some(_) if number.abs() >= 1e21 => number_text(number).to_string(),

@@ -3,6 +3,7 @@
 mod array;
 mod json;
 mod math;
+mod radix;
 mod string;
 
 pub(super) use self::string::{length, substring};

@@ -48,6 +48,11 @@ pub(super) fn method(heap: &mut Heap, text: &str, name: &str, arguments: &[Value
             let (start, end) = (clamped(first, 0)?, clamped(argument(arguments, 1), len)?);
             substring(heap, text, start.min(end)..start.max(end))
         }
+        "substr" => {
+            let start = heap.relative(first, 0, len)?;
+            let count = clamped(argument(arguments, 1), len)?;
+            substring(heap, text, start..len.min(start + count))
+        }
         "at" => heap
             .place_at(first, len)?
             .map_or(Ok(Value::Undefined), |place| substring(heap, text, place..place + 1)),
