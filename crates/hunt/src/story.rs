@@ -1,5 +1,7 @@
 //! Describes a failing run in words: its faults, its leaders, the deciding events, and the clients' calls and results.
 
+use std::collections::BTreeMap;
+
 use lightcone_sim::ids::{EventId, MsgId, NodeId, TimerId};
 use lightcone_sim::program;
 use lightcone_sim::protocol::Weight;
@@ -110,9 +112,39 @@ pub fn story(session: &dyn Session, failure: &Failure) -> Vec<Line> {
         let text = format!("{} is corrupted to “{label}”", words.message(id.original()));
         lines.push(Line { at: form.sent.0, text, is_fault: true });
     }
+    if program::source(session.scenario()).is_some() {
+        lines.extend(headlines(session, failure));
+    }
     lines.extend(deciding_events(session, failure));
     lines.retain(|line| line.at <= failure.at);
     lines.sort_by_key(|line| line.at);
+    lines
+}
+
+/// Quotes the outcomes that a program's servers declare before the failure, without a server's repeats.
+fn headlines(session: &dyn Session, failure: &Failure) -> Vec<Line> {
+    let trace = session.trace();
+    let mut latest = BTreeMap::new();
+    let mut lines = Vec::new();
+
+    for &id in trace.order() {
+        let Some((lane, event)) = trace.lane(id.node).zip(trace.event(id)) else { continue };
+        let first = lane.headlines.partition_point(|headline| headline.event < id.index);
+        let declared = lane.headlines[first..].iter().take_while(|headline| headline.event == id.index);
+
+        // The texts cost a replay of the step.
+        if !id.node.is_client() && declared.clone().any(|headline| headline.rank.is_some()) {
+            for (headline, text) in declared.zip(session.headlines(id)) {
+                let is_repeat = latest.insert(id.node, text.clone()).as_ref() == Some(&text);
+                if headline.rank.is_some() && !is_repeat {
+                    lines.push(Line { at: event.at(), text, is_fault: false });
+                }
+            }
+        }
+        if Some(id) == failure.event {
+            break;
+        }
+    }
     lines
 }
 
