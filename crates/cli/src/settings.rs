@@ -1,5 +1,8 @@
 //! Applies command-line overrides to a scenario.
 
+use std::borrow::Borrow;
+
+use lightcone_sim::program;
 use lightcone_sim::registry::{ProtocolEntry, TRANSPORT};
 use lightcone_sim::scenario::named::NamedEntries;
 use lightcone_sim::scenario::{Scenario, spelling};
@@ -58,12 +61,18 @@ pub(crate) fn apply(
         };
         let is_choice = name == TRANSPORT && entry.connected.is_some();
         if !is_choice && !is_common_param(name) && !usual.contains_key(name) {
-            let hint = spelling::hint(name, &usual.keys().map(String::as_str).collect::<Vec<_>>());
-            return Failure::bad(format!(
-                "--set {setting}: unknown parameter; {} {}{hint}",
-                entry.name,
-                known(&usual)
-            ));
+            let known = match program::source(scenario) {
+                Some(_) => {
+                    // A scenario that was written by hand lists its program's parameters only once it is fitted.
+                    (entry.fit)(scenario);
+                    known_to_program(scenario)
+                }
+                None => {
+                    let names: Vec<&str> = usual.keys().map(String::as_str).collect();
+                    format!("{} {}{}", entry.name, known(&names), spelling::hint(name, &names))
+                }
+            };
+            return Failure::bad(format!("--set {setting}: unknown parameter; {known}"));
         }
         set(scenario, entry, setting, &path, value)?;
     }
@@ -135,10 +144,33 @@ fn usual_params(entry: &ProtocolEntry) -> Map<String, Value> {
     }
 }
 
-fn known(params: &Map<String, Value>) -> String {
-    if params.is_empty() {
+/// The keys by which `--set` reaches a program's calls of `param`, such as `values.quorum`.
+pub(crate) fn program_keys(scenario: &Scenario) -> Vec<String> {
+    let params = scenario.params.get(program::USUAL).and_then(|usual| usual["params"].as_object());
+    params.into_iter().flatten().map(|(name, _)| format!("{}.{name}", program::VALUES)).collect()
+}
+
+pub(crate) fn known_to_program(scenario: &Scenario) -> String {
+    format!("the program {}", known(&program_keys(scenario)))
+}
+
+/// Applies the settings that name a program's parameters, and removes them from the list.
+pub(crate) fn take_program_values(
+    scenario: &mut Scenario,
+    entry: &ProtocolEntry,
+    settings: &mut Vec<(String, String)>,
+) -> Result<(), Failure> {
+    let keys = program_keys(scenario);
+    for (key, value) in settings.iter().filter(|(key, _)| keys.contains(key)) {
+        set(scenario, entry, &format!("{key}={value}"), &path(key), lightcone_hunt::setting_value(value))?;
+    }
+    settings.retain(|(key, _)| !keys.contains(key));
+    Ok(())
+}
+
+fn known(names: &[impl Borrow<str>]) -> String {
+    if names.is_empty() {
         return "has no parameters".to_owned();
     }
-    let names: Vec<&str> = params.keys().map(String::as_str).collect();
     format!("has the parameters {}", names.join(", "))
 }

@@ -27,7 +27,7 @@ pub(crate) struct ExploreArgs {
     #[arg(long)]
     pub(crate) list: bool,
     /// Set a number of the model (`rms=3`), allow faults (`crashes=1`), or bound the delay of messages (`synchronous=1`: each
-    /// arrives before any timer fires that was set after it was sent).
+    /// arrives before any timer fires that was set after it was sent). `values.NAME=VALUE` sets a `param` of a program.
     #[arg(long = "set", value_name = "KEY=N")]
     pub(crate) settings: Vec<String>,
     /// How messages arrive [default: depends on the model]

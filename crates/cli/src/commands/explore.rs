@@ -81,7 +81,9 @@ fn query(
         Some(model) => model.ask(question),
         None if source::is_program(name) => {
             let entry = source::entry(registry, program::NAME)?;
-            let scenario = source::program_scenario(entry, &super::program::read(name.as_ref())?, err)?;
+            let mut scenario = source::program_scenario(entry, &super::program::read(name.as_ref())?, err)?;
+            settings::take_program_values(&mut scenario, entry, &mut question.set)?;
+
             let runaway = (entry.start)(scenario.clone()).ok().and_then(|mut run| {
                 run.run_until(scenario.until, TRIAL_EVENTS);
                 run.runaway()
@@ -93,7 +95,11 @@ fn query(
             if runaway == Some(Runaway::Messages) && question.limits.states == Limits::default().states {
                 question.limits.states = FLOODED_STATES;
             }
-            ask_program(&scenario, question)
+
+            let may_mean_param = !question.set.is_empty() && !settings::program_keys(&scenario).is_empty();
+            ask_program(&scenario, question).map_err(|why| {
+                if may_mean_param { format!("{why}; {}", settings::known_to_program(&scenario)) } else { why }
+            })
         }
         None => {
             let names: Vec<&str> = all().iter().map(|model| model.name).collect();

@@ -7,6 +7,16 @@ const PAXOS: &str = include_str!("../../../own/programs/paxos.js");
 const POLL: &str = r#"setTimer("poll", 0); onTimer("poll", () => setTimer("poll", 0));"#;
 const RELAY: &str =
     r#"protocol({ servers: 9 }); send(peers, "Tell", {}); on("Tell", () => send(peers, "Tell", {}));"#;
+const LOCK: &str = r#"protocol({ servers: 2, calls: ["lock"], count: 1 });
+    const careful = param("careful", true);
+    let inside = false;
+    onCall("lock", (call) => {
+      toward("lock", `${me} hesitates`);
+      inside = me === "A" || !careful;
+      if (inside) headline("lock", `${me} enters`);
+      reply(call);
+    });
+    invariant("exclusion", (nodes) => !nodes.every((node) => node.inside));"#;
 
 #[test]
 fn slow_abd_without_majorities_is_hunted_and_its_link_runs() {
@@ -164,4 +174,46 @@ fn heavy_the_broadcast_example_passes_maelstrom_under_partitions() {
     command.args(flags.split_whitespace()).arg(node.path()).current_dir(env!("CARGO_TARGET_TMPDIR"));
     let ended = command.output().unwrap();
     assert_eq!(ended.status.code(), Some(0), "{ended:?}");
+}
+
+#[test]
+fn the_explorer_takes_the_value_of_a_param() {
+    let file = TempFile::new("explored-lock.js", LOCK);
+    let code = |setting| lightcone(&["explore", file.path(), "--set", setting]).code;
+    assert_eq!(["values.careful=true", "values.careful=false", "values.carful=false"].map(code), [0, 1, 2]);
+}
+
+#[test]
+fn an_unknown_setting_lists_the_params_of_the_program() {
+    let file = TempFile::new("set-lock.js", LOCK);
+    for command in ["run", "hunt", "explore"] {
+        let said = lightcone(&[command, file.path(), "--set", "careful=false"]);
+        assert_eq!(said.code, 2);
+        assert!(said.err.contains("the program has the parameters values.careful"), "{}", said.err);
+    }
+}
+
+#[test]
+fn the_story_of_a_hunt_has_the_headlines_of_the_program() {
+    let file = TempFile::new("hunted-lock.js", LOCK);
+    let story = lightcone(&["hunt", file.path(), "--set", "values.careful=false"]).out;
+    assert!(
+        story.contains("A enters") && story.contains("B enters") && !story.contains("hesitates"),
+        "{story}"
+    );
+}
+
+#[test]
+fn a_count_is_a_majority_only_if_the_program_says_who_votes() {
+    for (rule, words) in [
+        ("need: peers.length", "2 of 2, needs 2, enough"),
+        ("need: peers.length, of: peers.length", "2 of 2, needs 2, all"),
+        ("need: majority", "2 of 3, needs 2, a majority"),
+    ] {
+        let source = format!(
+            r#"let have = 0; send(peers, "Ok"); on("Ok", () => have++); picture("oks", () => ({{ have, {rule} }}));"#
+        );
+        let file = TempFile::new("count.js", &source);
+        assert!(lightcone(&["draw", file.path(), "--state", "oks", "-o", "-"]).out.contains(words), "{rule}");
+    }
 }
