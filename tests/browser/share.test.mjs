@@ -1,27 +1,18 @@
 // What leaves the page: pictures and texts for other tools. They are the same bytes as from the command line.
 
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
-import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "node:test";
 import { inflateRawSync } from "node:zlib";
 
-import { built, download, undrivable } from "./browser.mjs";
+import { download, undrivable } from "./browser.mjs";
+import { printed, skip } from "./command.mjs";
 import { choose, copyLink, pause, press, ready, sharing, toNode, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
 
-const program = join(built, "quick", process.platform === "win32" ? "lightcone.exe" : "lightcone");
-const skip = !existsSync(program) && "there is no command line to compare with: `cargo xtask build` makes it";
 const TOOLS = ["mermaid", "plantuml", "tikz", "shiviz", "otlp", "chrome", "jsonl", "rust-test"];
-
-/** What the command line prints. It says with its exit code whether an invariant was violated. */
-function printed(...words) {
-  const { stdout, stderr, status } = spawnSync(program, words, { encoding: "utf8", maxBuffer: 1 << 28 });
-  assert.ok(status === 0 || status === 1, stderr);
-  return stdout;
-}
 
 /** @param {string[]} words */
 function drawnAsTikz(...words) {
