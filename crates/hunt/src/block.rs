@@ -9,6 +9,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use lightcone_sim::promise::Guarantee;
+use lightcone_sim::runaway::Onset;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
@@ -17,6 +18,7 @@ use crate::coverage::{Moments, Situation};
 use crate::dice::Dice;
 use crate::draw::{self, Mix};
 use crate::hunt::{Hunt, Strategy};
+use crate::script;
 use crate::trial::{Finding, Scope, Trial};
 use crate::untimed::Untimed;
 
@@ -56,6 +58,8 @@ pub struct Tally {
     pub effort: u64,
     /// The number of runs that could not be fully judged, by reason.
     pub unjudged: BTreeMap<String, u64>,
+    /// The number of unjudged runs in which a program only had too much to do, such as retries through a long fault.
+    pub overloaded_runs: u64,
     /// Whether more runs are pointless, because most runs of the program were stopped at a limit.
     pub is_given_up: bool,
 }
@@ -76,6 +80,7 @@ impl Tally {
         self.untimed_runs += other.untimed_runs;
         self.events += other.events;
         self.effort += other.effort;
+        self.overloaded_runs += other.overloaded_runs;
         self.is_given_up |= other.is_given_up;
         for (reason, count) in &other.unjudged {
             *self.unjudged.entry(reason.clone()).or_default() += count;
@@ -142,6 +147,8 @@ pub struct Block {
     first_seed: u64,
     tally: Tally,
     endless_runs: u64,
+    /// Whether the hunted scenario reaches a limit even without its faults. `None` until that matters.
+    is_endless_when_calm: Option<bool>,
     reached: BTreeMap<Situation, Reached>,
     /// The latest run of the present chain, and how many more runs the chain has.
     chain: Option<(Link, u64)>,
@@ -158,6 +165,7 @@ impl Block {
             first_seed,
             tally: Tally::default(),
             endless_runs: 0,
+            is_endless_when_calm: None,
             reached: BTreeMap::new(),
             chain: None,
         }
@@ -201,15 +209,34 @@ impl Block {
         }
         if trial.is_endless {
             // Such a run is too large to keep for later chains.
-            self.endless_runs += 1;
-            self.tally.is_given_up |=
-                self.endless_runs >= MOST_ENDLESS && self.endless_runs * 2 > self.tally.runs;
+            self.count_endless(&trial);
             return None;
         }
 
         let finding = self.try_lasting_fault(&trial, &mut Dice::new(!seed));
         self.learn(trial, plan, dice);
         finding
+    }
+
+    /// A run that reached a limit counts against the program only if it ran away, or if a calm run is endless too.
+    fn count_endless(&mut self, trial: &Trial) {
+        let hunt = &self.hunt;
+        let try_calm = || {
+            let mut calm = hunt.scenario.clone();
+            calm.faults.clear();
+            calm.script.retain(script::is_call);
+            Trial::as_written(hunt, calm, hunt.scope).is_ok_and(|(calm, _)| calm.is_endless)
+        };
+
+        if Onset::find(trial.session.trace()).is_some()
+            || *self.is_endless_when_calm.get_or_insert_with(try_calm)
+        {
+            self.endless_runs += 1;
+            self.tally.is_given_up |=
+                self.endless_runs >= MOST_ENDLESS && self.endless_runs * 2 > self.tally.runs;
+        } else {
+            self.tally.overloaded_runs += 1;
+        }
     }
 
     /// Sometimes repeats `parent` with a permanent fault, to check service during faults. No chain continues from such

@@ -71,6 +71,7 @@ pub struct Hunt {
     /// Whether to avoid storms and random loss, duplication and reordering.
     pub(crate) is_sparing: bool,
     pub(crate) sets_client_clocks: bool,
+    pub(crate) fails_runaways: bool,
 }
 
 /// Whether the first answers of a run change when the clients' clocks are a second ahead.
@@ -135,6 +136,7 @@ impl Hunt {
             scope: Scope { is_beyond: false, only: None },
             strategy: Strategy::Both,
             is_sparing: false,
+            fails_runaways: false,
             is_own,
         })
     }
@@ -142,6 +144,11 @@ impl Hunt {
     /// With `true`, the hunt uses all kinds of faults, and also checks guarantees that are not promised.
     pub fn beyond(self, is_beyond: bool) -> Hunt {
         Hunt { scope: Scope { is_beyond, ..self.scope }, ..self }
+    }
+
+    /// With `true`, a run in which a program runs away is a finding. Otherwise it stays unjudged.
+    pub fn fail_runaways(self, fails_runaways: bool) -> Hunt {
+        Hunt { fails_runaways, ..self }
     }
 
     pub fn only(self, guarantee: Guarantee) -> Hunt {
@@ -192,7 +199,7 @@ impl Hunt {
     }
 
     pub fn shrinker(&self, finding: Finding) -> Shrinker {
-        Shrinker::new(self.clone(), finding)
+        Shrinker::new(self.clone().fail_runaways(finding.failure.is_runaway()), finding)
     }
 
     pub fn shrink(&self, finding: Finding) -> Finding {

@@ -26,6 +26,7 @@ mod draw;
 mod history;
 mod hunt;
 mod quorum;
+mod runaway;
 mod script;
 mod search;
 mod service;

@@ -4,16 +4,21 @@ use lightcone_check::Model;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::program;
 use lightcone_sim::promise::{Guarantee, Hazards, Promises};
+use lightcone_sim::runaway::Onset;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::{Progress, Session};
 use lightcone_sim::time::Ns;
 use lightcone_sim::validate::{BadScenario, MAX_UNTIL};
 
 use crate::hunt::Hunt;
+use crate::runaway::NO_RUNAWAY;
 use crate::untimed::Steps;
 use crate::{convergence, history, script, service};
 
 const MOST_EVENTS: u64 = 200_000;
+
+/// The least work between two searches for the onset of a runaway.
+const PORTION: u64 = 200;
 
 /// A run is computed in slices of this length, so that it can end soon after a failure.
 const SLICE: Ns = Ns::ms(100);
@@ -194,6 +199,9 @@ pub(crate) struct Trial {
     pub scenario: Scenario,
     pub promises: Promises,
     hazards: Hazards,
+    /// The limit on events and effort. A run that reaches it stays unjudged, and need not be a runaway.
+    most_work: u64,
+    fails_runaways: bool,
     /// Whether this is a program's run that was stopped at a limit.
     pub is_endless: bool,
 }
@@ -202,7 +210,15 @@ impl Trial {
     fn start(hunt: &Hunt, scenario: Scenario) -> Result<Trial, BadScenario> {
         let session = (hunt.entry.start)(scenario.clone())?;
         let promises = session.promises().unwrap_or_default();
-        Ok(Trial { hazards: promises.hazards(&scenario), session, scenario, promises, is_endless: false })
+        Ok(Trial {
+            hazards: promises.hazards(&scenario),
+            session,
+            scenario,
+            promises,
+            most_work: MOST_EVENTS,
+            fails_runaways: hunt.fails_runaways,
+            is_endless: false,
+        })
     }
 
     fn case(&self) -> Case<'_> {
@@ -216,31 +232,64 @@ impl Trial {
 
     /// Simulates until an invariant breaks, `is_enough` returns true, or the scenario ends. Then judges the run.
     fn play(mut self, scope: Scope, is_enough: impl Fn(&Trial, Ns) -> bool) -> (Trial, Judgement) {
+        if scope.only == Some(NO_RUNAWAY) {
+            return self.play_to_onset();
+        }
+
         let mut now = Ns::ZERO;
         while now < self.scenario.until
             && self.case().broken_invariant(scope).is_none()
             && !is_enough(&self, now)
         {
             now = (now + SLICE).min(self.scenario.until);
-            let left =
-                MOST_EVENTS.saturating_sub(self.session.trace().order().len() as u64 + self.session.effort());
+            let left = self
+                .most_work
+                .saturating_sub(self.session.trace().order().len() as u64 + self.session.effort());
             if self.session.run_until(now, left) == Progress::More {
-                self.scenario.until = self.session.trace().reached();
-                self.is_endless = program::source(&self.scenario).is_some();
-                let unjudged = Some(match self.session.runaway() {
-                    Some(runaway) => runaway.to_string(),
-                    None if self.is_endless => format!(
-                        "the run has more than {MOST_EVENTS} events. Do messages or timers multiply? Slow handlers count as several events"
-                    ),
-                    None => format!("the run has more than {MOST_EVENTS} events"),
-                });
-                let failure = self.case().broken_invariant(scope);
-                return (self, Judgement { failure, unjudged });
+                return self.stop(scope);
             }
         }
         self.scenario.until = now;
         let judgement = self.case().judge(scope);
         (self, judgement)
+    }
+
+    /// Plays only until a known runaway shows again, so that the shrinker's attempts are cheap.
+    fn play_to_onset(mut self) -> (Trial, Judgement) {
+        loop {
+            let work = self.session.trace().order().len() as u64 + self.session.effort();
+            let progress = self.session.run_until(self.scenario.until, PORTION + work / 4);
+            let failure = Onset::find_early(self.session.trace())
+                .and_then(|onset| Failure::of_onset(&*self.session, onset));
+            if failure.is_some()
+                || progress == Progress::Done
+                || self.session.runaway().is_some()
+                || work >= self.most_work
+            {
+                return (self, Judgement { failure, unjudged: None });
+            }
+        }
+    }
+
+    /// Ends a run that has reached a limit.
+    fn stop(mut self, scope: Scope) -> (Trial, Judgement) {
+        self.scenario.until = self.session.trace().reached();
+        self.is_endless = program::source(&self.scenario).is_some();
+
+        let most = self.most_work;
+        let unjudged = Some(match self.session.runaway() {
+            Some(runaway) => runaway.to_string(),
+            None if self.is_endless => format!(
+                "the run has more than {most} events. Do messages or timers multiply? Slow handlers count as several events"
+            ),
+            None => format!("the run has more than {most} events"),
+        });
+
+        let mut failure = self.case().broken_invariant(scope);
+        if failure.is_none() && self.is_endless && self.fails_runaways {
+            failure = Failure::of_runaway(&*self.session);
+        }
+        (self, Judgement { failure, unjudged })
     }
 
     pub fn as_written(

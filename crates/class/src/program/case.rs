@@ -12,8 +12,12 @@ use serde::Deserialize;
 /// The most work of one named scenario.
 const CASE_WORK: u64 = 100_000;
 
-/// A sentence about a failure, and its run and time.
-type Failure = (String, (Scenario, Ns));
+pub(super) struct Failure {
+    pub sentence: String,
+    /// The run that shows the failure, and its time.
+    pub run: (Scenario, Ns),
+    pub has_run_away: bool,
+}
 
 /// A named scenario, and what its clients must see.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
@@ -117,32 +121,34 @@ impl Case {
         let session = &*session;
 
         let broken = lightcone_hunt::judge(session).failure.filter(|failure| failure.beyond.is_some());
-        let endless = is_endless.then(|| {
-            let cause = match session.runaway() {
-                Some(runaway) => format!(", and {runaway}."),
-                None => ". Do messages or timers multiply?".to_owned(),
-            };
-            let text = format!(
-                "The servers do too much: {} events in {}{cause}",
-                session.trace().order().len(),
-                session.trace().reached()
-            );
-            // The first events show the cause, and open quickly.
-            let early = session.trace().order().get(300).and_then(|&id| session.trace().event(id));
-            (early.map_or(session.trace().reached(), |event| event.at()), text)
-        });
+        let runaway = is_endless.then(|| lightcone_hunt::Failure::of_runaway(session)).flatten();
+        let has_run_away = runaway.is_some();
 
         let found = broken
+            .or(runaway)
             .map(|failure| (failure.at, failure.text))
-            .or(endless)
+            .or_else(|| is_endless.then(|| too_much_work(session)))
             .or_else(|| missing_leader(session, self))
             .or_else(|| wrong_answer(session, self))
             .or_else(|| late_message(session, self));
         Ok(found.map(|(at, sentence)| {
             let until = if is_endless { at } else { scenario.until };
-            (sentence, (Scenario { until, ..scenario }, at))
+            Failure { sentence, run: (Scenario { until, ..scenario }, at), has_run_away }
         }))
     }
+}
+
+/// Describes a run that was stopped at a limit. The time is early: the first events show the cause, and open quickly.
+fn too_much_work(session: &dyn Session) -> (Ns, String) {
+    let trace = session.trace();
+    let cause = match session.runaway() {
+        Some(runaway) => format!(", and {runaway}."),
+        None => ". Do messages or timers multiply?".to_owned(),
+    };
+    let text =
+        format!("The servers do too much: {} events in {}{cause}", trace.order().len(), trace.reached());
+    let early = trace.order().get(300).and_then(|&id| trace.event(id));
+    (early.map_or(trace.reached(), |event| event.at()), text)
 }
 
 fn missing_leader(session: &dyn Session, case: &Case) -> Option<(Ns, String)> {

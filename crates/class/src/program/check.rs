@@ -14,6 +14,9 @@ pub const GRADING_WORK: u64 = CHECK_WORK;
 
 const SHRINKING_WORK: u64 = 400_000;
 
+/// A runaway gets less, because work takes several times as long while hundreds of promises wait.
+const RUNAWAY_SHRINKING_WORK: u64 = 80_000;
+
 const IN_THE_HUNT: &str = "With random faults";
 
 #[derive(Clone, Debug, PartialEq)]
@@ -51,6 +54,8 @@ pub struct Check {
     report: Report,
     tries_all: bool,
     is_for_mark: bool,
+    /// Whether the program has run away in a named scenario.
+    has_run_away: bool,
     /// The numbers of servers in the hunt.
     sizes: Vec<u16>,
     /// `None` until the named scenarios are done.
@@ -81,13 +86,15 @@ impl Check {
             report: problem.blank_report(),
             tries_all: false,
             is_for_mark: false,
+            has_run_away: false,
             rounds: None,
             budget,
             shrinking: None,
         }
     }
 
-    /// A check for a mark. It ignores the entries that the program reports as applied, and passes an undecided program.
+    /// A check for a mark. It ignores the entries that the program reports as applied, leaves a random run that
+    /// runs away unjudged, and passes an undecided program.
     pub(crate) fn for_grading(problem: &Problem, source: &str, entry: &ProtocolEntry, seed: u64) -> Check {
         let base = Scenario { seed, ..problem.graded_scenario(entry, source) };
         Check { base, is_for_mark: true, ..Check::new(problem, source, entry, seed, GRADING_WORK) }
@@ -202,21 +209,32 @@ impl Check {
         let place = format!("In the scenario “{}”", case.name);
         let scenario = case.scenario(&self.base, &self.entry)?;
         if case.moves.is_empty() {
-            let found = case.run(scenario, &self.entry)?;
-            return Ok(Some(found.map_or(passed, |(sentence, run)| failed(place, sentence, Some(run)))));
+            let Some(found) = case.run(scenario, &self.entry)? else { return Ok(Some(passed)) };
+            self.has_run_away |= found.has_run_away;
+            return Ok(Some(failed(place, found.sentence, Some(found.run))));
         }
 
         let hunt = self.hunt_of(scenario)?;
         let finding = hunt.try_moves(&case.moves()?).map_err(|bad| format!("“{}”: {bad}", case.name))?;
-        self.shrinking = finding.map(|finding| Shrinking { place, shrinker: hunt.shrinker(finding) });
+        self.shrinking = finding.map(|finding| Shrinking {
+            place,
+            shrinker: hunt.shrinker(finding).within(SHRINKING_WORK).without_search(),
+        });
         Ok(self.shrinking.is_none().then_some(passed))
     }
 
     fn hunt_of(&self, scenario: Scenario) -> Result<Hunt, String> {
-        Hunt::new(&self.entry, scenario, FixedParts::default()).map_err(|bad| bad.to_string())
+        let hunt = Hunt::new(&self.entry, scenario, FixedParts::default()).map_err(|bad| bad.to_string())?;
+        Ok(hunt.fail_runaways(!self.is_for_mark))
     }
 
     fn hunt(&mut self) -> Result<Option<Verdict>, String> {
+        if self.has_run_away {
+            // Each random run could take seconds.
+            let sentence = "Not tried, because the program runs away in a named scenario.";
+            return Ok(Some(failed(IN_THE_HUNT.to_owned(), sentence.to_owned(), None)));
+        }
+
         let Some(rounds) = &mut self.rounds else {
             let hunts = self.sizes.iter().map(|&nodes| self.hunt_of(Scenario { nodes, ..self.base.clone() }));
             self.rounds = Some(Rounds::new(hunts.collect::<Result<_, _>>()?));
@@ -227,9 +245,10 @@ impl Check {
         }
 
         if let Some(finding) = rounds.step() {
+            let work = if finding.failure.is_runaway() { RUNAWAY_SHRINKING_WORK } else { SHRINKING_WORK };
             self.shrinking = Some(Shrinking {
                 place: "In a random run".to_owned(),
-                shrinker: rounds.hunt().shrinker(finding),
+                shrinker: rounds.hunt().shrinker(finding).within(work).among_sizes(&self.sizes),
             });
         }
         Ok(None)
@@ -237,12 +256,16 @@ impl Check {
 
     fn shrink(&mut self) -> Option<Verdict> {
         let shrinking = self.shrinking.as_mut()?;
-        if shrinking.shrinker.work() < SHRINKING_WORK && shrinking.shrinker.step() {
+        if shrinking.shrinker.step() {
             return None;
         }
 
         let Shrinking { place, shrinker } = self.shrinking.take()?;
-        let finding = shrinker.finish();
+        let mut finding = shrinker.finish();
+        if finding.failure.is_runaway() {
+            // The rest of the run would be slow to open.
+            finding.scenario.until = finding.failure.at;
+        }
         Some(failed(place, finding.failure.text, Some((finding.scenario, finding.failure.at))))
     }
 

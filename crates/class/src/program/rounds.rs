@@ -42,7 +42,8 @@ fn is_finished(block: &Block) -> bool {
 }
 
 fn is_mostly_unjudged(tally: &Tally) -> bool {
-    tally.is_given_up || tally.unjudged.values().sum::<u64>() * 2 > tally.runs
+    tally.is_given_up
+        || tally.unjudged.values().sum::<u64>().saturating_sub(tally.overloaded_runs) * 2 > tally.runs
 }
 
 impl Rounds {
@@ -73,7 +74,7 @@ impl Rounds {
         work(&tally) >= budget || tally.is_given_up
     }
 
-    /// Whether too few runs were judged. A runaway uses up a round in one run, so the totals alone would hide it.
+    /// Whether too few runs were judged. One endless run uses up a round, so the totals alone would hide it.
     pub fn is_undecided(&self) -> bool {
         self.unjudged_rounds > 1 || is_mostly_unjudged(&self.tally())
     }

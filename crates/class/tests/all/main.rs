@@ -9,4 +9,6 @@ mod lab_programs;
 mod parts;
 mod programs;
 mod released;
+mod runaways;
+mod shrinking;
 mod unearned;

@@ -214,6 +214,7 @@ impl Engine {
     fn runs_away(&mut self, last: Key) -> bool {
         let timers = self.nodes.iter().map(|node| node.timers.len()).max().unwrap_or(0);
         self.guard.check(last, self.trace.order.len() as u64, self.queue.iter().map(key_of), timers)
+            || self.guard.check_forks(&self.trace, timers)
     }
 
     /// Removes cancelled and replaced timers from the queue. Most timers are reset before they fire, and removing them

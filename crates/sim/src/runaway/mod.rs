@@ -1,13 +1,18 @@
 //! Notices when the run of a [program](crate::program) would fill the memory before it ends.
 //!
-//! The guard changes no event. It only makes `run_until` return early, and the caller decides whether to go on.
+//! The guard changes no event. It only makes `run_until` return early, and the caller decides whether to go on. A right
+//! program can reach its limits too, so a verdict needs an [`Onset`].
+
+mod onset;
 
 use std::fmt;
 
+pub use self::onset::Onset;
 use crate::order::{Key, MESSAGE, TIMER};
 use crate::program;
 use crate::scenario::Scenario;
 use crate::time::Ns;
+use crate::trace::Trace;
 
 /// The number of events between two checks.
 const CHECK_EVERY: u64 = 256;
@@ -25,14 +30,17 @@ pub enum Runaway {
     MessageLoop,
     Messages,
     Timers,
+    /// Each message leads to several more, generation after generation.
+    ForkingMessages,
+    ForkingTimers,
 }
 
 impl Runaway {
     pub fn headline(self) -> &'static str {
         match self {
             Runaway::TimerLoop | Runaway::MessageLoop => "Time does not advance",
-            Runaway::Messages => "Messages multiply",
-            Runaway::Timers => "Timers multiply",
+            Runaway::Messages | Runaway::ForkingMessages => "Messages multiply",
+            Runaway::Timers | Runaway::ForkingTimers => "Timers multiply",
         }
     }
 }
@@ -55,6 +63,12 @@ impl fmt::Display for Runaway {
                 f,
                 "a node has more than {MOST_TIMERS} timers. Do timers multiply? Each name is a timer of its own"
             ),
+            Runaway::ForkingMessages => {
+                f.write_str("messages multiply. Each leads to several more. Pass on only what is new")
+            }
+            Runaway::ForkingTimers => f.write_str(
+                "timers multiply. Each leads to several more. Does a retry start a second loop? Let each time-out start one retry at most",
+            ),
         }
     }
 }
@@ -66,13 +80,15 @@ pub(crate) struct Guard {
     pub found: Option<Runaway>,
     /// The time and the event count at which the current window began.
     window: (Ns, u64),
+    /// The number of timers at which their causes are next examined. It grows, because that reads the whole trace.
+    suspect_timers: usize,
 }
 
 impl Guard {
     /// Compiled protocols are never checked: with a thousand nodes, a right one exceeds these limits.
     pub fn new(scenario: &Scenario) -> Guard {
         let due = if scenario.protocol == program::NAME { CHECK_EVERY } else { u64::MAX };
-        Guard { due, found: None, window: (Ns::ZERO, 0) }
+        Guard { due, found: None, window: (Ns::ZERO, 0), suspect_timers: onset::MANY_TIMERS }
     }
 
     /// Returns whether the run must stop after the event `last`. `timers` counts those of the node that has most.
@@ -94,6 +110,18 @@ impl Guard {
         } else {
             is_stalled.then_some(Runaway::MessageLoop)
         };
+        self.found.is_some()
+    }
+
+    /// Returns whether the run must stop because its timers multiply. With a promise for each timer, a run would take
+    /// minutes to reach `MOST_TIMERS`.
+    pub fn check_forks(&mut self, trace: &Trace, timers: usize) -> bool {
+        if timers < self.suspect_timers {
+            return false;
+        }
+
+        self.suspect_timers = timers + timers / 8;
+        self.found = onset::of_timers(trace, onset::MANY_TIMERS).map(|onset| onset.runaway);
         self.found.is_some()
     }
 }

@@ -1,0 +1,138 @@
+//! Tells a run that runs away from one that is only large, by the shape of its causes.
+//!
+//! Each event has at most one cause, so the ancestors of a node's pending timers or messages form trees. The Strahler
+//! number of a tree is the height of the largest full binary tree within it. A retry loop adds one to that number,
+//! however long it lasts, and so does a burst, however wide. Work that multiplies adds one in every generation.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::iter;
+
+use super::{Runaway, WINDOW};
+use crate::ids::{EventId, NodeId};
+use crate::trace::{EventKind, FateKind, Trace};
+
+/// The Strahler number from which a tree multiplies. Retries for each peer, value and batch reach 5.
+const GENERATIONS: u8 = 6;
+
+/// The numbers of one node's pending timers and messages that must come from such trees. The first is low, because each
+/// waiting promise slows down every step.
+pub(super) const MANY_TIMERS: usize = 250;
+const MANY_MESSAGES: usize = 2_000;
+
+/// The length from which a chain of causes within one [`WINDOW`] is a loop.
+const LONG_CHAIN: usize = 2_000;
+
+/// The number of forks, or turns of a loop, that shows a reader the pattern.
+const REPEATS: usize = 8;
+
+/// The beginning of a runaway.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Onset {
+    pub runaway: Runaway,
+    /// An event of the loop or the multiplication, after its first few repeats.
+    pub event: EventId,
+}
+
+impl Onset {
+    /// Examines a run that was stopped at a limit. Returns `None` if the run is only large.
+    pub fn find(trace: &Trace) -> Option<Onset> {
+        of_timers(trace, MANY_TIMERS).or_else(|| of_messages(trace, MANY_MESSAGES)).or_else(|| of_loop(trace))
+    }
+
+    /// Examines a run of any size, for a program that is known to run away.
+    pub fn find_early(trace: &Trace) -> Option<Onset> {
+        let smallest_tree = 1 << (GENERATIONS - 1);
+        of_timers(trace, smallest_tree)
+            .or_else(|| of_messages(trace, smallest_tree))
+            .or_else(|| of_loop(trace))
+    }
+}
+
+pub(super) fn of_timers(trace: &Trace, many: usize) -> Option<Onset> {
+    trace.lanes().find_map(|(node, lane)| {
+        let pending = lane.timers.iter().filter(|timer| timer.over == 0);
+        let event = early_fork(trace, node, pending.map(|timer| timer.event).collect(), many)?;
+        Some(Onset { runaway: Runaway::ForkingTimers, event })
+    })
+}
+
+fn of_messages(trace: &Trace, many: usize) -> Option<Onset> {
+    trace.lanes().find_map(|(node, lane)| {
+        let pending = lane.messages.iter().filter(|message| message.fate.kind == FateKind::InFlight);
+        let event = early_fork(trace, node, pending.map(|message| message.event).collect(), many)?;
+        Some(Onset { runaway: Runaway::ForkingMessages, event })
+    })
+}
+
+fn of_loop(trace: &Trace) -> Option<Onset> {
+    let is_recent =
+        |&id: &EventId| trace.event(id).is_some_and(|event| event.at() + WINDOW > trace.reached());
+    let ancestors = iter::successors(trace.order().last().copied(), |&id| trace.cause(id));
+    let chain: Vec<EventId> = ancestors.take_while(is_recent).collect();
+    if chain.len() < LONG_CHAIN {
+        return None;
+    }
+
+    let event = chain[chain.len() - REPEATS];
+    let is_timer = trace.event(event)?.kind == EventKind::Timer;
+    Some(Onset { runaway: if is_timer { Runaway::TimerLoop } else { Runaway::MessageLoop }, event })
+}
+
+/// The descendants of one event that lead to something pending.
+#[derive(Clone, Copy, Default)]
+struct Tree {
+    leaves: usize,
+    /// The two highest Strahler numbers of the branches.
+    highest: u8,
+    second: u8,
+}
+
+impl Tree {
+    const LEAF: Tree = Tree { leaves: 1, highest: 0, second: 0 };
+
+    fn strahler(self) -> u8 {
+        self.highest.max(self.second + 1)
+    }
+
+    fn add(&mut self, branch: Tree) {
+        self.leaves += branch.leaves;
+        self.second = self.second.max(self.highest.min(branch.strahler()));
+        self.highest = self.highest.max(branch.strahler());
+    }
+}
+
+/// Takes the event of `node` that created each pending item. If `many` of the items come from trees that multiply,
+/// returns one of the first forks of those trees.
+fn early_fork(trace: &Trace, node: NodeId, creators: Vec<u32>, many: usize) -> Option<EventId> {
+    if creators.len() < many {
+        return None;
+    }
+
+    let mut trees: BTreeMap<EventId, Tree> = BTreeMap::new();
+    for index in creators {
+        trees.entry(EventId { node, index }).or_default().add(Tree::LEAF);
+    }
+
+    let mut multiplied = 0;
+    for &event in trace.order().iter().rev() {
+        let Some(&tree) = trees.get(&event) else { continue };
+        match trace.cause(event) {
+            Some(cause) => trees.entry(cause).or_default().add(tree),
+            None if tree.strahler() >= GENERATIONS => multiplied += tree.leaves,
+            None => {}
+        }
+    }
+    if multiplied < many {
+        return None;
+    }
+
+    // Descend from the first fork of that height, and count the forks below it.
+    let is_origin = |tree: &Tree| tree.second + 1 >= GENERATIONS;
+    let origin = trace.order().iter().position(|event| trees.get(event).is_some_and(is_origin))?;
+    let mut family = BTreeSet::from([trace.order()[origin]]);
+    let descendants = trace.order()[origin..].iter().copied().filter(|&event| {
+        trace.cause(event).is_some_and(|cause| family.contains(&cause)) && family.insert(event)
+    });
+    descendants.filter(|event| trees.get(event).is_some_and(|tree| tree.second > 0)).nth(REPEATS)
+}
