@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use lightcone_sim::chance::Chance;
-use lightcone_sim::ids::{EntryId, MsgId, NodeId};
+use lightcone_sim::ids::{EntryId, MsgId, NodeId, TimerId};
 use lightcone_sim::scenario::{Action, Entry, How, Scenario, Target};
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
@@ -25,6 +25,7 @@ enum Subject {
     Drift(NodeId),
     Lying(NodeId),
     Message(MsgId),
+    Timer(TimerId),
 }
 
 /// The subject of an entry, and whether the entry ends the fault.
@@ -44,6 +45,8 @@ fn subject(entry: &Entry) -> Option<(Subject, bool)> {
         Action::Deliver { message } | Action::Release { message } | Action::Drop { message } => {
             (Subject::Message(message), true)
         }
+        Action::Suppress { timer } => (Subject::Timer(timer), false),
+        Action::Fire { timer } => (Subject::Timer(timer), true),
         _ => return None,
     })
 }
@@ -84,6 +87,10 @@ pub(crate) fn faults(scenario: &Scenario) -> Vec<Fault<'_>> {
     faults
 }
 
+pub(crate) fn ids(fault: &Fault<'_>) -> Vec<EntryId> {
+    fault.iter().map(|entry| entry.id).collect()
+}
+
 /// The number of faults in a script. A fault and its end count as one, and calls do not count.
 pub fn count_faults(scenario: &Scenario) -> usize {
     faults(scenario).len()
@@ -98,16 +105,20 @@ pub(crate) fn end_of(action: &mut Action) -> Option<&mut Option<Ns>> {
     }
 }
 
-/// Returns the last time at which a scripted fault begins or ends.
-pub(crate) fn last_fault(scenario: &Scenario) -> Ns {
-    let end = |entry: &Entry| match entry.action {
+/// The end that an entry names, or else its own time.
+pub(crate) fn last_time(entry: &Entry) -> Ns {
+    match entry.action {
         Action::Cut { until, .. } | Action::Partition { until, .. } | Action::Byzantine { until, .. } => {
             until.unwrap_or(entry.at)
         }
         _ => entry.at,
-    };
+    }
+}
+
+/// Returns the last time at which a scripted fault begins or ends.
+pub(crate) fn last_fault(scenario: &Scenario) -> Ns {
     let is_fault = |entry: &&Entry| !is_call(entry) && !matches!(entry.action, Action::Note { .. });
-    scenario.script.iter().filter(is_fault).map(end).max().unwrap_or_default()
+    scenario.script.iter().filter(is_fault).map(last_time).max().unwrap_or_default()
 }
 
 /// Whether every lasting fault has an end. Ignores crashes and cuts, which callers check in the trace.
@@ -115,9 +126,12 @@ pub(crate) fn do_all_faults_end(scenario: &Scenario) -> bool {
     let ends = |last: &Entry| match subject(last) {
         Some((Subject::Down(_), _)) => true,
         Some((_, is_end)) => is_end || matches!(last.action, Action::Duplicate { .. }),
-        None => !matches!(last.action, Action::Suppress { .. } | Action::HoldAll { .. }),
+        None => true,
     };
+    let holds_timers =
+        |entry: &Entry| matches!(entry.action, Action::Suppress { .. } | Action::HoldAll { .. });
     scenario.faults.is_empty()
+        && !scenario.script.iter().any(holds_timers)
         && faults(scenario).iter().filter_map(|fault| fault.last()).all(|last| ends(last))
 }
 

@@ -10,6 +10,7 @@ use lightcone_sim::session::{PendingItem, Session};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Cause, EventKind};
 
+use super::nodes;
 use crate::script;
 use crate::trial::Trial;
 
@@ -20,6 +21,8 @@ const NEAR: usize = 24;
 pub(super) struct Aim {
     entries: Vec<EntryId>,
     was: Description,
+    /// The time from the earliest possible start of the fault to its first entry.
+    lag: Ns,
 }
 
 #[derive(PartialEq)]
@@ -30,6 +33,8 @@ enum Description {
     Timer(String),
     /// The event's kind, and the kind of the message that it handles.
     Event(EventKind, Option<&'static str>),
+    /// A message to a removed node.
+    Gone,
 }
 
 /// The node whose lane, message or timer an entry names.
@@ -82,45 +87,52 @@ fn describe(session: &dyn Session, target: Target) -> Option<Description> {
     })
 }
 
-/// Describes the original targets of the faults that remain in `edited`, in time order.
-pub(super) fn aims(before: &Trial, edited: &Scenario) -> Vec<Aim> {
+/// Describes the original targets of the faults that remain in `edited`, which lacks the nodes `gone`.
+pub(super) fn aims(before: &Trial, edited: &Scenario, gone: &[NodeId]) -> Vec<Aim> {
     let aim = |fault: script::Fault<'_>| {
         let old = before.scenario.script.iter().find(|entry| entry.id == fault[0].id)?;
-        let was = describe(&*before.session, old.action.target())?;
-        Some(Aim { entries: fault.iter().map(|entry| entry.id).collect(), was })
+        let mut was = describe(&*before.session, old.action.target())?;
+        if let Description::Message(to, _) = &mut was
+            && !nodes::rename(to, gone)
+        {
+            was = Description::Gone;
+        }
+
+        let message = script::message_of(old).and_then(|id| before.session.trace().message(id));
+        let in_flight = message.filter(|message| old.at < message.natural.0);
+        let lag = in_flight.map_or(Ns::ZERO, |message| old.at.since(message.sent.0 + Ns(1)));
+        Some(Aim { entries: script::ids(&fault), was, lag })
     };
     script::faults(edited).into_iter().filter_map(aim).collect()
 }
 
-/// Retargets the first fault that missed its target in this run. Returns false if no entry changed.
-pub(super) fn aim_again(scenario: &mut Scenario, session: &dyn Session, aims: &mut Vec<Aim>) -> bool {
-    while !aims.is_empty() {
-        let Aim { entries, was } = aims.remove(0);
+/// Retargets each fault to its nearest match in a run. A fault changes the run after it, so later ones may miss again.
+pub(super) fn aim_again(mut scenario: Scenario, session: &dyn Session, aims: &[Aim]) -> Scenario {
+    for Aim { entries, was, lag } in aims {
+        if *was == Description::Gone {
+            scenario.script.retain(|entry| !entries.contains(&entry.id));
+        }
         let Some(first) = scenario.script.iter().find(|entry| entry.id == entries[0]) else { continue };
-        let (at, target) = (first.at, first.action.target());
-        let Some((number, now)) = nearest(session, &target, at, &was) else { continue };
-        let mut has_changed = false;
+        let at = first.at;
+        let Some((number, now)) = nearest(session, &first.action, at.since(*lag), was) else { continue };
+
         for entry in scenario.script.iter_mut().filter(|entry| entries.contains(&entry.id)) {
             // The fault's start moves with its target. Its end keeps its time if possible.
-            let beginning = now + entry.at.since(at).min(Ns(2));
-            let moved = if entry.at.since(at) < Ns(2) { beginning } else { entry.at.max(beginning) };
-            has_changed |= std::mem::replace(&mut entry.at, moved) != moved;
+            let beginning = now + *lag + entry.at.since(at).min(Ns(2));
+            entry.at = if entry.at.since(at) < Ns(2) { beginning } else { entry.at.max(beginning) };
             if let Some((_, old)) = number_of(&mut entry.action) {
-                has_changed |= std::mem::replace(old, number) != number;
+                *old = number;
             }
         }
-        if has_changed {
-            return true;
-        }
     }
-    false
+    scenario
 }
 
 /// Finds the target nearest to `at` that matches `was`. Returns its number, and the time for an entry aimed at it.
-fn nearest(session: &dyn Session, target: &Target, at: Ns, was: &Description) -> Option<(u32, Ns)> {
+fn nearest(session: &dyn Session, action: &Action, at: Ns, was: &Description) -> Option<(u32, Ns)> {
     let trace = session.trace();
     let around = |place: usize| (place.saturating_sub(NEAR) + 1..=place + NEAR).map(|number| number as u32);
-    let mut candidates: Vec<(u32, Ns, Target)> = match *target {
+    let mut candidates: Vec<(u32, Ns, Target)> = match action.target() {
         Target::Message(MsgId { node, .. }) | Target::Copy(MsgId { node, .. }) => {
             let place = trace.lane(node)?.messages.partition_point(|message| message.sent.0 < at);
             let sent = |seq| {
@@ -142,6 +154,15 @@ fn nearest(session: &dyn Session, target: &Target, at: Ns, was: &Description) ->
                 ))
             };
             around(place).filter_map(event).collect()
+        }
+        Target::Timer(TimerId { node, .. }) if matches!(action, Action::Suppress { .. }) => {
+            let timers = trace.lane(node)?.timers.iter().zip(1..);
+            let ran_out = timers.filter(|(timer, _)| {
+                trace
+                    .event(EventId { node, index: timer.over })
+                    .is_none_or(|over| over.at() >= timer.natural.0)
+            });
+            ran_out.map(|(timer, seq)| (seq, timer.natural.0, Target::Timer(TimerId { node, seq }))).collect()
         }
         Target::Timer(TimerId { node, .. }) => {
             let pending = session.pending(Key::end_of(at.since(Ns(1)))).into_iter();

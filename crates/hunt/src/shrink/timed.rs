@@ -5,233 +5,309 @@
 //! only its side effect is. When no plain edit helps, the shrinker therefore removes faults and makes a random change
 //! in their place.
 
+use std::cell::OnceCell;
 use std::collections::VecDeque;
+use std::rc::Rc;
 
+use lightcone_sim::ids::NodeId;
 use lightcone_sim::promise::Guarantee;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 
-use super::aim;
-use super::edit::{self, Edit};
-use crate::block::{BLOCK, Block};
+use super::edit::{Edit, Pass};
+use super::size::Size;
+use super::{Limits, aim, is_spent, random, work_of};
+use crate::block::Block;
 use crate::coverage::Moments;
 use crate::dice::Dice;
-use crate::draw::Mix;
 use crate::hunt::Hunt;
-use crate::trial::{Failure, Finding, Judgement, Scope, Trial};
+use crate::trial::{Failure, Finding, Trial};
 use crate::{convergence, script};
 
-/// The event budget for random edits. The shrinker stops altogether at three times this number.
-const EVENTS: u64 = 2_000_000;
+/// Random edits of faults end after this much work, even under a large budget.
+const RANDOM_WORK: u64 = 2_000_000;
 
-/// Scales how many random edits may fail in a row: this many for each fault after the first two, counting at most
-/// eight.
-const PATIENCE: usize = 120;
+/// The random edits that may fail in a row, for each fault after the first and for an early timer.
+const PATIENCE: usize = 240;
 
-/// Above this many faults, the shrinker first hunts for a simpler failing run.
+/// If plain edits leave more faults than this, the shrinker hunts for a simpler failing run.
 const MANY_FAULTS: usize = 25;
 
-/// An edited run is simulated at least this long past the best run's failure, in case the edit delays the failure.
-const SLACK: Ns = Ns::ms(400);
+/// With so few faults, one less is not worth a much longer story.
+const FEW_FAULTS: usize = 4;
 
-struct SmallestFailure {
+/// An edited run is simulated this long past the present run's failure, in case the edit delays the failure.
+pub(super) const SLACK: Ns = Ns::ms(400);
+
+/// The most runs of one edit. Each aims the faults at the messages and timers of the run before.
+const MOST_AIMS: usize = 4;
+
+const MOST_SEEDS: u64 = 150;
+
+struct FailingRun {
     trial: Trial,
     failure: Failure,
     size: Size,
-    moments: Option<Moments>,
+    moments: OnceCell<Moments>,
 }
 
-/// The size of a run, compared field by field in this order.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Size {
-    /// Kinds of faults that the guarantee does not tolerate.
-    pub broken_assumptions: usize,
-    /// Scripted faults, plus messages hit by random network faults.
-    pub faults: usize,
-    /// Whether the network has random faults that script entries could replace.
-    pub has_chance: bool,
-    pub has_workload: bool,
-    pub nodes: usize,
-    pub calls: usize,
-    /// Parameters, wrong clocks, and other departures from the simplest system.
-    pub details: usize,
-    /// Tenths of a second up to the failure.
-    pub time: u64,
+/// The next thing to try when no plain edit helps.
+enum Phase {
+    Start,
+    SecondHunt(Box<Block>),
+    /// Tries the seeds up to this one without faults. Faults often only line up timers, which luck can do as well.
+    Seeds(u64),
+    /// Random edits while the network has random faults. Those become script entries only afterwards, because another
+    /// seed invalidates entries that name messages.
+    Chance,
+    Faults,
+    /// The workload becomes scripted calls, and random edits remove those.
+    Calls,
 }
 
 pub(super) struct FaultShrinker {
     hunt: Hunt,
     original: Finding,
-    best: Option<SmallestFailure>,
+    smallest: Option<Rc<FailingRun>>,
+    /// The run that is edited. Random edits may lead it away from the smallest, at the same weight.
+    present: Option<Rc<FailingRun>>,
+    phase: Phase,
+    passes: VecDeque<Pass>,
     edits: VecDeque<Edit>,
-    /// Whether the run has become smaller since the list of edits was made.
+    /// Whether the run has become smaller since the last round of passes began.
     has_shrunk: bool,
     /// Random edits that have failed in a row.
     misses: usize,
-    /// Whether the final phase has begun, which turns the workload into scripted calls and minimizes them.
-    is_finishing: bool,
-    /// Whether `Edit::PinChance` has been tried.
-    has_pinned: bool,
-    /// A second hunt, for a failure with fewer faults than edits are likely to reach.
-    block: Option<Block>,
-    events: u64,
     /// All events and slow steps, those of the second hunt too.
     pub work: u64,
     dice: Dice,
 }
 
+fn cost(trial: &Trial) -> u64 {
+    (trial.session.trace().order().len() + trial.scenario.script.len()) as u64 + trial.session.effort()
+}
+
+fn is_service(guarantee: Guarantee) -> bool {
+    matches!(guarantee, Guarantee::Service | Guarantee::ServiceDuringFaults)
+}
+
 impl FaultShrinker {
+    /// `hunt` must judge only the guarantee that the finding breaks.
     pub fn new(hunt: Hunt, original: Finding) -> FaultShrinker {
-        let (scenario, dice) = (original.scenario.clone(), Dice::new(original.scenario.seed));
-        let edits = VecDeque::new();
+        let scenario = original.scenario.clone();
         let mut shrinker = FaultShrinker {
             hunt,
             original,
-            best: None,
-            edits,
+            smallest: None,
+            present: None,
+            phase: Phase::Start,
+            passes: VecDeque::new(),
+            edits: VecDeque::new(),
             has_shrunk: false,
             misses: 0,
-            is_finishing: false,
-            has_pinned: false,
-            block: None,
-            events: 0,
             work: 0,
-            dice,
+            dice: Dice::new(scenario.seed),
         };
-        shrinker.attempt(scenario, false);
-        shrinker.block =
-            (shrinker.faults() > MANY_FAULTS).then(|| shrinker.hunt.block_like(&shrinker.original));
+        shrinker.replay(scenario);
         shrinker
     }
 
     pub fn faults(&self) -> usize {
-        self.best.as_ref().map_or(0, |best| best.size.faults)
+        self.smallest.as_ref().map_or(0, |run| run.size.weight.faults)
     }
 
-    /// Tries one edit. Returns false when shrinking is finished.
-    pub fn step(&mut self) -> bool {
-        if let Some(mut block) = self.block.take() {
-            let work = |block: &Block| block.tally().events + block.tally().effort;
-            let before = work(&block);
-            let finding = block.step();
-            self.work += work(&block) - before;
-            match finding {
-                Some(finding) => self.replay(finding.scenario),
-                None => {
-                    self.block =
-                        (block.tally().runs < BLOCK && block.tally().events < EVENTS).then_some(block)
+    /// Tries one edit. Returns false when shrinking is finished, or the work has reached `budget`.
+    pub fn step(&mut self, limits: &Limits, budget: u64) -> bool {
+        let Some(run) = self.present.clone().filter(|_| self.work < budget) else { return false };
+
+        if let Some(edit) = self.edits.pop_front() {
+            self.try_edit(&run, edit);
+        } else if let Some(pass) = self.passes.pop_front() {
+            self.edits = pass.edits(&self.hunt, &limits.sizes, &run.trial, run.failure.at).into();
+        } else if std::mem::take(&mut self.has_shrunk) {
+            self.passes.extend(matches!(self.phase, Phase::Calls).then_some(Pass::Pins));
+            self.passes.extend(Pass::ROUND);
+        } else {
+            return self.search(&run, if limits.may_search { budget } else { 0 });
+        }
+        true
+    }
+
+    /// Takes a step of the present phase, or begins the next. Each phase leaves a part of the budget to later ones.
+    fn search(&mut self, run: &FailingRun, budget: u64) -> bool {
+        let Size { weight, calls, .. } = run.size;
+        let unwanted = weight.faults.saturating_sub(1) + usize::from(weight.has_early_timer);
+        let is_patient = self.misses < PATIENCE * unwanted.min(4);
+        let random_work = (budget / 4 * 3).min(RANDOM_WORK);
+
+        match &mut self.phase {
+            Phase::Start if weight.faults > MANY_FAULTS => {
+                let finding = Finding { scenario: run.trial.scenario.clone(), ..self.original.clone() };
+                self.phase = Phase::SecondHunt(Box::new(self.hunt.block_like(&finding)));
+            }
+            Phase::SecondHunt(block) if !is_spent(block, budget / 4) => {
+                let before = work_of(block);
+                let finding = block.step();
+                self.work += work_of(block) - before;
+                if let Some(finding) = finding {
+                    self.phase = Phase::Chance;
+                    self.replay(finding.scenario);
                 }
             }
-            return true;
-        }
-        let Some(best) = self.best.as_mut().filter(|_| self.events < 3 * EVENTS) else { return false };
-        if self.edits.is_empty() && std::mem::take(&mut self.has_shrunk) {
-            self.edits = edit::all(&self.hunt, &best.trial.scenario, self.is_finishing).into();
-        }
-        let patience = PATIENCE * best.size.faults.saturating_sub(2).min(8);
-        let (edited, is_random) = if let Some(edit) = self.edits.pop_front() {
-            (edit.apply(&best.trial, best.failure.at), false)
-        } else if self.is_finishing {
-            if self.misses >= PATIENCE / 4 * best.size.calls.saturating_sub(3).min(10) {
-                return false;
+            Phase::Start if unwanted > 0 => {
+                self.phase = Phase::Seeds((budget / 8 / cost(&run.trial).max(1)).min(MOST_SEEDS))
             }
-            self.misses += 1;
-            (Some(edit::fewer_calls(&best.trial, &mut self.dice)), false)
-        } else if self.misses < patience && self.events < EVENTS {
-            self.misses += 1;
-            let moments = best.moments.get_or_insert_with(|| Moments::of(&*best.trial.session, Ns::NEVER));
-            (Some(edit::random(&best.trial, moments, &Mix::like(&best.trial), &mut self.dice)), true)
-        } else if best.size.has_chance && !std::mem::replace(&mut self.has_pinned, true) {
-            // Pin random faults only after the random edits: those change the seed, which invalidates per-message
-            // entries.
-            self.events = self.events.min(EVENTS / 2);
-            (Edit::PinChance.apply(&best.trial, best.failure.at), false)
-        } else {
-            (self.is_finishing, self.has_shrunk, self.misses) = (true, true, 0);
-            return true;
-        };
-        if let Some(mut scenario) = edited {
-            // Extend the run in case the edit delays the failure. Service and convergence need no extension, because
-            // they are always judged at the run's end.
-            let guarantee = best.failure.guarantee;
-            if !matches!(guarantee, Guarantee::Service | Guarantee::ServiceDuringFaults)
-                && convergence::field(guarantee).is_none()
+            &mut Phase::Seeds(seed @ 1..) => {
+                self.phase = Phase::Seeds(seed - 1);
+                self.try_edit(run, Edit::Calm(seed));
+            }
+            Phase::Start | Phase::SecondHunt(_) | Phase::Seeds(_) => self.phase = Phase::Chance,
+            Phase::Chance if weight.has_chance && is_patient && self.work < random_work / 2 => {
+                self.try_fewer_faults(run)
+            }
+            Phase::Chance => {
+                self.phase = Phase::Faults;
+                self.try_edit(run, Edit::PinChance);
+            }
+            Phase::Faults if is_patient && self.work < random_work => self.try_fewer_faults(run),
+            Phase::Faults => {
+                self.phase = Phase::Calls;
+                self.present = self.smallest.clone();
+                self.has_shrunk = true;
+                self.misses = 0;
+            }
+            Phase::Calls
+                if self.misses < PATIENCE / 8 * calls.saturating_sub(2).min(10) && self.work < budget =>
             {
-                scenario.until = scenario.until.max(best.failure.at + SLACK);
+                self.try_fewer_calls(run)
             }
-            self.attempt(scenario, is_random);
+            Phase::Calls => return false,
         }
         true
     }
 
     /// The smallest failing run so far. It ends soon after its failure.
-    pub fn finish(mut self) -> Finding {
-        let Some(best) = self.best.take() else { return self.original };
-        let (whole, at) = (best.trial.scenario, best.failure.at);
-        let mut short = whole.clone();
-        short.until = whole.until.min(Ns::ms(at.0 / Ns::ms(10).0 * 10 + 20));
+    pub fn finish(self) -> Finding {
+        let Some(run) = self.smallest else { return self.original };
+        let at = run.failure.at;
+        let mut short = run.trial.scenario.clone();
+        short.until = short.until.min(Ns::ms(at.0 / Ns::ms(10).0 * 10 + 20));
         short.script.retain(|entry| entry.at <= at);
         short.script.sort_by_key(|entry| (entry.at, entry.id));
         for end in short.script.iter_mut().filter_map(|entry| script::end_of(&mut entry.action)) {
             *end = end.filter(|&end| end <= at);
         }
-        match Trial::as_written(&self.hunt, short.clone(), self.scope())
+
+        match Trial::as_written(&self.hunt, short.clone(), self.hunt.scope)
             .map(|(_, judgement)| judgement.failure)
         {
             Ok(Some(failure)) => Finding { scenario: short, failure, steps: None },
-            _ => Finding { scenario: whole, failure: best.failure, steps: None },
+            _ => Finding { scenario: run.trial.scenario.clone(), failure: run.failure.clone(), steps: None },
         }
     }
 
-    fn scope(&self) -> Scope {
-        Scope { only: Some(self.original.failure.guarantee), ..self.hunt.scope }
+    fn try_edit(&mut self, run: &FailingRun, edit: Edit) {
+        let gone = edit.gone().to_vec();
+        let before = run.editable();
+        let edited = edit.apply(before.clone(), &run.trial, run.failure.at).filter(|it| *it != before);
+        if let Some(failing) = edited.and_then(|scenario| self.attempt(run, scenario, &gone)) {
+            self.keep_if_smaller(failing);
+        }
     }
 
-    /// Simulates an edited run, and keeps it if it still fails and is smaller. After a random edit, a run of equal size
-    /// is also accepted.
-    fn attempt(&mut self, mut scenario: Scenario, is_random: bool) {
-        let scope = self.scope();
-        let mut aims = self.best.as_ref().map_or_else(Vec::new, |best| aim::aims(&best.trial, &scenario));
-        for _ in 0..=aims.len().min(6) {
-            let played = match scope.only {
-                Some(Guarantee::Service | Guarantee::ServiceDuringFaults) => Trial::until_served_in(
-                    &self.hunt,
-                    Scenario { until: Ns::ZERO, ..scenario.clone() },
-                    scope,
-                ),
-                _ => Trial::as_written(&self.hunt, scenario.clone(), scope),
-            };
-            let Ok((trial, judgement)) = played else { return };
-            self.events += (trial.session.trace().order().len() + trial.scenario.script.len()) as u64;
-            self.work += trial.session.trace().order().len() as u64 + trial.session.effort();
-            if let Some(failure) = judgement.failure {
-                return self.keep(trial, failure, is_random);
-            }
-            if !aim::aim_again(&mut scenario, &*trial.session, &mut aims) {
-                return;
-            }
+    fn try_fewer_faults(&mut self, run: &FailingRun) {
+        self.misses += 1;
+        let mut scenario = run.editable();
+        let moments = run.moments.get_or_init(|| Moments::of(&*run.trial.session, Ns::NEVER));
+        random::fewer_faults(&mut scenario, &run.trial, moments, &mut self.dice);
+
+        let Some(failing) = self.attempt(run, scenario, &[]) else { return };
+        let is_short = self.smallest.as_ref().is_some_and(|it| {
+            it.size.weight.faults > FEW_FAULTS || failing.size.events <= it.size.events * 3 / 2
+        });
+        if is_short && failing.size.weight <= run.size.weight {
+            self.passes.push_back(Pass::Faults);
+            self.keep(failing);
         }
+    }
+
+    fn try_fewer_calls(&mut self, run: &FailingRun) {
+        self.misses += 1;
+        let mut scenario = run.editable();
+        random::fewer_calls(&mut scenario, &mut self.dice);
+        if let Some(failing) = self.attempt(run, scenario, &[]) {
+            self.keep_if_smaller(failing);
+        }
+    }
+
+    /// Simulates an edit of `run`, which has removed the nodes `gone`. Returns the edited run if it fails.
+    fn attempt(&mut self, run: &FailingRun, edited: Scenario, gone: &[NodeId]) -> Option<FailingRun> {
+        let aims = aim::aims(&run.trial, &edited, gone);
+        let mut scenario = edited.clone();
+        for _ in 0..MOST_AIMS {
+            let (trial, failure) = self.play(scenario.clone())?;
+            if let Some(failure) = failure {
+                return Some(FailingRun::new(trial, failure));
+            }
+            scenario =
+                Some(aim::aim_again(edited.clone(), &*trial.session, &aims)).filter(|it| *it != scenario)?;
+        }
+        None
     }
 
     fn replay(&mut self, scenario: Scenario) {
-        if let Ok((trial, Judgement { failure: Some(failure), .. })) =
-            Trial::as_written(&self.hunt, scenario, self.scope())
-        {
-            self.keep(trial, failure, false);
+        if let Some((trial, Some(failure))) = self.play(scenario) {
+            self.keep_if_smaller(FailingRun::new(trial, failure));
         }
     }
 
-    fn keep(&mut self, trial: Trial, failure: Failure, is_random: bool) {
-        let size = edit::size(&trial, &failure);
-        let before = self.best.as_ref().map(|best| best.size);
-        let is_smaller = before.is_none_or(|before| size < before);
-        let weight = |size: Size| (size.broken_assumptions, size.faults, size.has_chance, size.nodes);
-        if before.is_none_or(|before| weight(size) < weight(before)) {
-            self.misses = 0;
+    fn play(&mut self, scenario: Scenario) -> Option<(Trial, Option<Failure>)> {
+        let played = if is_service(self.original.failure.guarantee) {
+            Trial::until_served_in(&self.hunt, Scenario { until: Ns::ZERO, ..scenario }, self.hunt.scope)
+        } else {
+            Trial::as_written(&self.hunt, scenario, self.hunt.scope)
+        };
+        let (trial, judgement) = played.ok()?;
+        self.work += cost(&trial);
+        Some((trial, judgement.failure))
+    }
+
+    fn keep_if_smaller(&mut self, run: FailingRun) {
+        if self.present.as_ref().is_none_or(|present| run.size < present.size) {
+            self.has_shrunk = true;
+            self.keep(run);
         }
-        if is_smaller || is_random && before.is_some_and(|before| weight(size) == weight(before)) {
-            self.best = Some(SmallestFailure { trial, failure, size, moments: None });
+    }
+
+    fn keep(&mut self, run: FailingRun) {
+        let run = Rc::new(run);
+        let least = self.smallest.as_ref().map(|smallest| smallest.size);
+        if least.is_none_or(|least| run.size.weight < least.weight) {
+            self.misses = 0;
             self.has_shrunk = true;
         }
+        if least.is_none_or(|least| run.size < least) {
+            self.smallest = Some(run.clone());
+        }
+        self.present = Some(run);
+    }
+}
+
+impl FailingRun {
+    fn new(trial: Trial, failure: Failure) -> FailingRun {
+        FailingRun { size: Size::of(&trial, &failure), trial, failure, moments: OnceCell::new() }
+    }
+
+    /// The scenario that edits start from. Service and convergence need no slack: they are judged at the run's end.
+    fn editable(&self) -> Scenario {
+        let Failure { guarantee, at, .. } = self.failure;
+        let mut scenario = self.trial.scenario.clone();
+        if is_service(guarantee) {
+            // The trial chooses the end.
+            scenario.until = Ns::ZERO;
+        } else if convergence::field(guarantee).is_none() {
+            scenario.until = scenario.until.max(at + SLACK);
+        }
+        scenario
     }
 }

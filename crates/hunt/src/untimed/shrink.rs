@@ -1,4 +1,5 @@
-//! Shrinks a failing run without time, by removing steps: first many in a row, then single ones.
+//! Shrinks a failing run without time, by removing steps: first many in a row, then single ones. Then it removes
+//! servers.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::Scenario;
@@ -7,10 +8,8 @@ use super::faults::as_faults;
 use super::schedule::{Schedule, Step, Steps};
 use crate::hunt::Hunt;
 use crate::script;
+use crate::shrink::nodes;
 use crate::trial::{self, Finding, Trial};
-
-/// The budget of events, with slow steps counted as several.
-const WORK: u64 = 400_000;
 
 pub(crate) struct StepShrinker {
     hunt: Hunt,
@@ -25,22 +24,25 @@ pub(crate) struct StepShrinker {
     substitutes: bool,
     /// The passes in a row, the present one included, that have removed nothing.
     idle_passes: u32,
+    /// The number of sets of servers that the run could not do without.
+    needed_sets: usize,
     pub work: u64,
 }
 
 impl StepShrinker {
-    /// Returns `None` if the finding is of a timed run.
+    /// Returns `None` if the finding is of a timed run. `hunt` must judge only the guarantee that it breaks.
     pub fn new(hunt: &Hunt, finding: &Finding) -> Option<StepShrinker> {
         let steps = finding.steps.clone()?;
         let like = (hunt.entry.start)(finding.scenario.clone()).ok()?;
         let mut shrinker = StepShrinker {
-            hunt: hunt.clone().only(finding.failure.guarantee),
+            hunt: hunt.clone(),
             original: finding.clone(),
             best: Schedule::start(&*like, finding.scenario.clone())?,
             length: steps.len().div_ceil(2),
             end: steps.len(),
             substitutes: false,
             idle_passes: 1,
+            needed_sets: 0,
             work: 0,
         };
         shrinker.attempt(finding.scenario.clone(), steps).then_some(shrinker)
@@ -50,8 +52,26 @@ impl StepShrinker {
         script::count_faults(&as_faults(self.best.session(), true))
     }
 
-    /// Tries one removal. Returns false when shrinking is finished.
-    pub fn step(&mut self) -> bool {
+    /// Tries one removal. `sizes` are the allowed numbers of servers. Returns false when shrinking is finished.
+    pub fn step(&mut self, sizes: &[u16]) -> bool {
+        if self.idle_passes <= 2 {
+            self.remove_steps();
+            return true;
+        }
+
+        let sets = nodes::spare_servers(self.best.session().scenario().nodes, sizes);
+        let Some(gone) = sets.get(self.needed_sets) else { return false };
+        self.needed_sets += 1;
+        // A smaller quorum is complete sooner, so other steps send the next messages.
+        self.substitutes = true;
+        if self.remove_nodes(gone) {
+            self.needed_sets = 0;
+            self.idle_passes = 0;
+        }
+        true
+    }
+
+    fn remove_steps(&mut self) {
         let mut steps = self.best.steps().clone();
         if self.end == 0 {
             self.end = steps.len();
@@ -62,9 +82,6 @@ impl StepShrinker {
             self.substitutes = !self.substitutes;
             self.length = 8;
         }
-        if self.idle_passes > 2 || self.work > WORK {
-            return false;
-        }
 
         let end = self.end.min(steps.len());
         self.end = end.saturating_sub(self.length);
@@ -72,10 +89,10 @@ impl StepShrinker {
         if has_removed && self.attempt(self.scenario(), steps) {
             self.idle_passes = 0;
         }
-        true
     }
 
-    pub fn finish(mut self) -> Finding {
+    /// The shortest failing run so far, as a timed run.
+    pub fn finish(&mut self) -> Finding {
         self.simplify();
 
         let run = self.best.session();
@@ -85,7 +102,7 @@ impl StepShrinker {
                     Trial::as_written(&self.hunt, scenario.clone(), self.hunt.scope).ok()?.1.failure?;
                 Some(Finding { scenario, failure, steps: None })
             });
-        replayed.unwrap_or(self.original)
+        replayed.unwrap_or_else(|| Finding { steps: None, ..self.original.clone() })
     }
 
     fn scenario(&self) -> Scenario {
@@ -113,33 +130,21 @@ impl StepShrinker {
             }
         }
 
-        self.remove_idle_clients();
+        self.remove_nodes(&nodes::idle_clients(self.best.trace()));
     }
 
-    fn remove_idle_clients(&mut self) {
-        let lanes = self.best.trace().lanes();
-        let active: Vec<NodeId> = lanes
-            .filter(|(node, lane)| node.is_client() && lane.events.len() > 1)
-            .map(|(node, _)| node)
-            .collect();
-        let rename = |node: &mut NodeId| {
-            if let Some(place) = active.iter().position(|client| client == node) {
-                *node = NodeId::client(place as u16);
-            }
-        };
-
+    /// Removes nodes and their steps, if the run fails without them. Returns whether it does.
+    fn remove_nodes(&mut self, gone: &[NodeId]) -> bool {
+        let rename = |node: &mut NodeId| nodes::rename(node, gone);
         let mut steps = self.best.steps().clone();
-        for (_, step) in &mut steps {
-            match step {
-                Step::Deliver { name, .. } => [&mut name.from, &mut name.to].into_iter().for_each(rename),
-                Step::Timeout { node, .. } | Step::Call { client: node, .. } | Step::Restart(node) => {
-                    rename(node)
-                }
-            }
-        }
+        steps.retain_mut(|(_, step)| match step {
+            Step::Deliver { name, .. } => rename(&mut name.from) && rename(&mut name.to),
+            Step::Call { client, node, .. } => rename(client) && node.as_mut().is_none_or(rename),
+            Step::Timeout { node, .. } | Step::Restart(node) => rename(node),
+        });
+
         let mut scenario = self.scenario();
-        scenario.workload.clients = active.len() as u16;
-        self.attempt(scenario, steps);
+        nodes::remove(&mut scenario, gone).is_some() && self.attempt(scenario, steps)
     }
 
     /// Takes the steps in a fresh run, and keeps it if it fails. Returns whether it does.
