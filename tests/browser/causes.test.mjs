@@ -1,18 +1,22 @@
 // From a program's failure to its first sign, and from a variable to its last change.
 
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
 
 import { root } from "./browser.mjs";
-import { painted, playhead, showPanels, until } from "./hands.mjs";
+import { copyLink, marks, painted, playhead, showPanels, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
 import { setProgram } from "./program-hands.mjs";
 import { sideways, violations } from "./sight.mjs";
 
 const DESK = { viewport: { width: 1280, height: 720 } };
+const LAPTOP = { viewport: { width: 1366, height: 768 } };
 const PHONE = { viewport: { width: 390, height: 844 }, colorScheme: "dark" };
+
+const NO_WRITE_BACK = join(process.env.LIGHTCONE_TEST_DATA ?? join(root, "..", "shared", "data"), "findings/labs/abd-no-write-back.js");
+const shared = { skip: !existsSync(NO_WRITE_BACK) && "there is no ../shared/data" };
 
 const solution = (name) => readFileSync(join(root, "crates/class/programs", name, "solution.js"), "utf8");
 const TRUNCATING = solution("raft").replace("let index = m.prev;", "let index = m.prev;\n  disk.log.length = index;");
@@ -119,4 +123,56 @@ test("the panel's hunt also opens a program at its first sign", async (t) => {
   await page.locator(".hunt-verdict", { hasText: "First sign" }).waitFor({ timeout: 180_000 });
   await page.locator(".pane.story").waitFor();
   await page.locator(".health.ahead").waitFor();
+});
+
+/** Waits until the diagram labels a message with each of the texts. */
+async function labelled(page, ...texts) {
+  for (const hasText of texts) await page.locator("svg.body text.label", { hasText }).first().waitFor();
+}
+
+test("an unanswered call opens with “Why not?” and its last handler, also from its link", shared, async (t) => {
+  const { page, context, shot } = await open(t, { url: "labs/#program/abd", story: true, ...LAPTOP });
+  await fail(page, readFileSync(NO_WRITE_BACK, "utf8").replace('"Ack", { id })', '"Ack", { key })'));
+  await shot("cause-unanswered");
+
+  const explains = async (page) => {
+    await page.locator(".program-report .wrong", { hasText: "gets no answer" }).waitFor();
+    await page.locator(".answer-title", { hasText: "Why not?" }).waitFor();
+    await lit(page, "job.acks.add(from)");
+    await labelled(page, "Query", "Store", "Ack");
+  };
+  await explains(page);
+
+  const other = await context.newPage();
+  await other.goto(await copyLink(page));
+  await explains(other);
+});
+
+test("a wrong total keeps each add that has changed it", async (t) => {
+  const { page, shot } = await open(t, { url: "labs/#program/counter", story: true, ...LAPTOP });
+  await button(page, "Check").click();
+  await page.locator(".program-report .wrong", { hasText: "c1 reads 16" }).waitFor({ timeout: 180_000 });
+
+  const adds = ["c1#1", "c1#2", "c1#3", "c2#1"];
+  await until(async () => {
+    const labels = await marks(page, "text.label");
+    return adds.every((id) => labels.some(({ target }) => target?.endsWith(id)));
+  }, "a label at each add");
+  await shot("cause-total");
+});
+
+test("a stale read keeps the put and both reads open, and is marked until the program changes", shared, async (t) => {
+  const { page, shot } = await open(t, { url: "labs/#program/abd", story: true, ...LAPTOP });
+  await fail(page, readFileSync(NO_WRITE_BACK, "utf8"));
+  await labelled(page, "Store", "c2.1", "c3.1");
+
+  await button(page, "Failure").click();
+  const ring = page.locator("svg.body circle.violation");
+  await ring.waitFor();
+  await labelled(page, "Store", "c2.1", "c3.1");
+  assert.equal(await page.locator('.episodes :is([aria-expanded="false"], [aria-label$="earlier"])').count(), 0);
+  await shot("cause-stale");
+
+  await setProgram(page, solution("abd"));
+  await ring.waitFor({ state: "detached" });
 });

@@ -3,6 +3,7 @@
 use std::io::{self, Write};
 
 use lightcone_formats::checksum::SealVerdict;
+use lightcone_formats::evidence::Evidence;
 use lightcone_formats::link::Document;
 use lightcone_sim::monitor::Violation;
 use lightcone_sim::order::Key;
@@ -125,6 +126,13 @@ impl<'a> Simulation<'a> {
 
     pub(crate) fn end(&self) -> Key {
         Key::end_of(self.until())
+    }
+
+    /// The failure that the link or file names, unless a flag has changed its run.
+    pub(crate) fn evidence(&self) -> Option<Evidence> {
+        let evidence = Evidence::read(&self.document.view)?;
+        let is_reached = evidence.symptom.at <= self.until().min(self.session.trace().reached());
+        (is_reached && evidence.is_of(&self.document.scenario)).then_some(evidence)
     }
 
     pub(crate) fn is_finished(&self) -> bool {

@@ -4,6 +4,7 @@
 pub mod checksum;
 mod compat;
 pub mod drawing;
+pub mod evidence;
 pub mod export;
 mod hosts;
 pub mod import;

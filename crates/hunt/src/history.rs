@@ -6,12 +6,13 @@ use lightcone_check::runs::{self, RunHistory};
 use lightcone_check::{Budget, History, Model, Question, Verdict};
 use lightcone_sim::ids::{EventId, OpId};
 use lightcone_sim::order::Key;
+use lightcone_sim::promise::Guarantee;
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{EventKind, Trace};
 use serde_json::Value;
 
-use crate::trial::Evidence;
+use crate::trial::{Evidence, Failure};
 
 /// The checker's step budget. Exhausting it takes about as long as simulating a hundred runs.
 const STEPS: u64 = 100_000;
@@ -19,6 +20,27 @@ const STEPS: u64 = 100_000;
 /// Checks the history up to `until` against `model`. Returns evidence of a violation, if any, or an error if the
 /// checker cannot decide.
 pub(crate) fn violation(session: &dyn Session, model: &str, until: Ns) -> Result<Option<Evidence>, String> {
+    let Some((text, calls)) = verdict(session, model, until)? else { return Ok(None) };
+
+    let trace = session.trace();
+    let ends = trace.ops().filter(|op| calls.contains(&op.id)).filter_map(|op| {
+        let event = EventId { node: op.id.client, index: op.returned.unwrap_or(op.invoked) };
+        Some((trace.event(event)?.at(), event))
+    });
+    let last = ends.filter(|&(at, _)| at <= until).max();
+    Ok(Some((text, last.map_or(until, |(at, _)| at), last.map(|(_, event)| event))))
+}
+
+impl Failure {
+    /// The calls that the verdict of a consistency model names. Empty for any other failure.
+    pub fn calls(&self, session: &dyn Session) -> Vec<OpId> {
+        let Guarantee::Model(model) = self.guarantee else { return Vec::new() };
+        verdict(session, model, self.at).ok().flatten().map(|(_, calls)| calls).unwrap_or_default()
+    }
+}
+
+/// The checker's sentence about a violation, and the calls that prove it.
+fn verdict(session: &dyn Session, model: &str, until: Ns) -> Result<Option<(String, Vec<OpId>)>, String> {
     let RunHistory { mut history, ids, .. } = runs::whole_history_of(session, Key::end_of(until));
     split_at_restarts(&mut history, &ids, session.trace());
     let (name, parts) = match model.strip_suffix(" by key") {
@@ -36,19 +58,8 @@ pub(crate) fn violation(session: &dyn Session, model: &str, until: Ns) -> Result
         let report = lightcone_check::judge(history, &question).map_err(|bad| bad.text)?;
         match report.verdicts.into_iter().next() {
             Some((_, Verdict::Violated(evidence))) => {
-                let trace = session.trace();
-                let calls: Vec<_> =
-                    evidence.operations.iter().filter_map(|&place| ids.get(place as usize)).collect();
-                let ends = trace.ops().filter(|op| calls.contains(&&op.id)).filter_map(|op| {
-                    let event = EventId { node: op.id.client, index: op.returned.unwrap_or(op.invoked) };
-                    Some((trace.event(event)?.at(), event))
-                });
-                let last = ends.filter(|&(at, _)| at <= until).max();
-                return Ok(Some((
-                    evidence.text,
-                    last.map_or(until, |(at, _)| at),
-                    last.map(|(_, event)| event),
-                )));
+                let calls = evidence.operations.iter().filter_map(|&place| ids.get(place as usize));
+                return Ok(Some((evidence.text, calls.copied().collect())));
             }
             Some((_, Verdict::Unknown(why))) => return Err(why),
             _ => {}

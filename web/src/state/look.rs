@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use lightcone_diagram::focus::split_remark;
 use lightcone_diagram::{Flow, Focus, IllustrationView, Labels, Stamps, TimeScale, View};
+use lightcone_formats::evidence::Evidence;
 use lightcone_formats::link::{Document, STORY_STAMPS};
 use lightcone_sim::ask::Question;
 use lightcone_sim::ids::{EventId, NodeId};
@@ -82,6 +83,8 @@ pub struct Look {
     pub question: Option<Question>,
     /// The patch to the scenario before an edit, while the picture shows both endings. Excludes a `question`.
     pub before: Option<Value>,
+    /// The failure that a test has found. It may be of the run before an edit: see [`Look::failure_of`].
+    pub failure: Option<Rc<Evidence>>,
     /// The illustration that the document opened with, or the cut that the reader made. It outlasts a change of view.
     pub illustration: Option<IllustrationView>,
     /// The diagram's options. `view.flow` applies only if `turned` is set.
@@ -142,6 +145,7 @@ impl Default for Look {
             is_inspecting: false,
             question: None,
             before: None,
+            failure: None,
             illustration: None,
             view: View::default(),
             turned: false,
@@ -178,6 +182,7 @@ pub enum LookAction {
     Ask(Option<Question>),
     /// Shows both endings of the edit that this patch takes back. `Ask` closes them.
     Endings(Value),
+    Failure(Rc<Evidence>),
     Illustrate(IllustrationView),
     Scale(TimeScale),
     /// Sets the direction of time. `None` follows the window's shape.
@@ -270,7 +275,13 @@ impl Look {
     pub fn for_run(&self, work: &Work) -> Look {
         let mut look = self.clone();
         look.view.focus = self.focus_for(work);
+        look.failure = self.failure_of(work);
         look
+    }
+
+    /// The failure, for as long as its program and its run are unchanged.
+    pub fn failure_of(&self, work: &Work) -> Option<Rc<Evidence>> {
+        self.failure.clone().filter(|failure| failure.is_of(&work.scenario))
     }
 
     /// The focus that is both drawn and saved. After an edit it loses its remarks, which may be false of the changed
@@ -325,6 +336,9 @@ impl Look {
             map.insert(ASK.to_owned(), Value::from(question.to_string()));
         }
         map.extend(self.before.clone().map(|patch| (BEFORE.to_owned(), patch)));
+        if let Some(failure) = &self.failure {
+            failure.write(&mut map);
+        }
         if self.bare {
             map.insert(BARE.to_owned(), Value::Bool(true));
         }
@@ -403,6 +417,7 @@ impl Look {
             question: text(ASK)
                 .filter(|_| !map.contains_key(BEFORE))
                 .and_then(|question| question.parse().ok()),
+            failure: Evidence::read(map).map(Rc::new),
             illustration,
             view,
             turned: map.contains_key("flow"),
@@ -459,6 +474,7 @@ impl Reducible for Look {
             LookAction::Inspect(on) => look.is_inspecting = on,
             LookAction::Ask(question) => look = Look { question, before: None, ..look },
             LookAction::Endings(patch) => look = Look { question: None, before: Some(patch), ..look },
+            LookAction::Failure(failure) => look.failure = Some(failure),
             LookAction::Illustrate(view) => look.illustration = Some(view),
             LookAction::Scale(scale) => look.view.scale = scale,
             LookAction::Turn(flow) => {

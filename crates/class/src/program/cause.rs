@@ -14,7 +14,7 @@ use lightcone_sim::time::Ns;
 use super::WATCH;
 
 /// The most work of replaying a run, and again of reading its pictures.
-const WORK: u64 = 100_000;
+pub(super) const WORK: u64 = 100_000;
 
 /// The first event that is known to be wrong. The mistake in the program may have acted earlier still.
 #[derive(Clone, Debug, PartialEq)]
@@ -63,7 +63,7 @@ fn first_sign(judged: &dyn Session, watched: &dyn Session, at: Ns) -> Option<Cau
 }
 
 /// The event at which the failure shows: a violation, or the end of a call.
-fn symptom(session: &dyn Session, at: Ns) -> Option<EventId> {
+pub(super) fn symptom(session: &dyn Session, at: Ns) -> Option<EventId> {
     let trace = session.trace();
     let is_then = |&event: &EventId| trace.event(event).is_some_and(|event| event.at() == at);
     if let Some(event) = trace.violations().iter().map(|violation| violation.event).find(is_then) {

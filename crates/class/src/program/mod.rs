@@ -4,9 +4,11 @@ mod author;
 mod case;
 mod cause;
 mod check;
+mod evidence;
 mod parts;
 mod report;
 mod rounds;
+mod slice;
 mod students;
 
 use lightcone_hunt::{FixedParts, Hunt};
@@ -18,6 +20,7 @@ use serde::Deserialize;
 use self::case::Case;
 pub use self::cause::{Cause, find_cause};
 pub use self::check::{CHECK_WORK, Check, Failed, GRADING_WORK, Outcome};
+pub use self::evidence::find_evidence;
 use self::parts::Part;
 pub use self::report::{CaseReport, PartReport, Report, Verdict};
 

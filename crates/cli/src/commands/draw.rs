@@ -104,7 +104,10 @@ pub(super) fn has_ending(path: &Path, ending: &str) -> bool {
 }
 
 fn moment(simulation: &Simulation<'_>, picture: &Picture) -> Key {
-    picture.at.map(Key::end_of).or(simulation.document.playhead).unwrap_or(simulation.end())
+    // The reader of a picture cannot step from a failure's first sign to the failure.
+    let playhead = simulation.document.playhead;
+    let symptom = simulation.evidence().filter(|it| Some(it.first_sign) == playhead).map(|it| it.symptom);
+    picture.at.map(Key::end_of).or(symptom).or(playhead).unwrap_or(simulation.end())
 }
 
 pub(super) fn warn_of_letters(painter: &Painter, err: &mut dyn Write) -> std::io::Result<()> {

@@ -4,6 +4,7 @@ use std::io::{self, IsTerminal, Write};
 #[expect(clippy::disallowed_types, reason = "how long a hunt takes is no part of a run")]
 use std::time::{Duration, Instant};
 
+use lightcone_class::program::find_evidence;
 use lightcone_formats::checksum::Seal;
 use lightcone_formats::link::{self, Document};
 use lightcone_hunt::{FixedParts, Hunt, Strategy, Tally};
@@ -229,6 +230,9 @@ fn found(
     document.view.insert("story".to_owned(), true.into());
     let playhead = Key::end_of(failure.at);
     (document.playhead, document.sealed) = (Some(playhead), Some(Seal::of(&*session, playhead)));
+    if entry.is_program() {
+        find_evidence(&*session, &failure.text, failure.at, None).attach_to(&mut document);
+    }
     Ok(json!({
         "guarantee": failure.guarantee.to_string(),
         "text": failure.text,

@@ -2,6 +2,7 @@
 
 use std::io::{self, Write};
 
+use lightcone_formats::evidence::Evidence;
 use lightcone_hunt::judge_history;
 use lightcone_lectures::deck::event_title;
 use lightcone_sim::ask::{Answer, LaneAnswer, Question, Subject, Tone};
@@ -11,13 +12,14 @@ use lightcone_sim::promise::Guarantee;
 use lightcone_sim::protocol::Rank;
 use lightcone_sim::session::Session;
 use lightcone_sim::story::{Episode, Story};
-use lightcone_sim::words::{clock, name};
+use lightcone_sim::words::{clock, earliness, name, title};
 use serde_json::{Value, json};
 
 use crate::Streams;
 use crate::failure::{Code, Failure, unless_closed};
 use crate::simulation::Simulation;
 
+const FAULT: (&str, char) = ("fault", '*');
 const VIOLATION: (&str, char) = ("violation", '!');
 
 struct Line {
@@ -42,16 +44,18 @@ pub(super) fn run(
         writeln!(streams.err, "lightcone: this run has no outcome. `lightcone run` prints its events")?;
     }
 
-    unless_closed(print(run, &lines(run, &story, simulation.end(), why), json, streams.out))?;
+    unless_closed(print(run, &lines(simulation, &story, why), json, streams.out))?;
     Ok(simulation.conclude(streams.err)?)
 }
 
-fn lines(run: &dyn Session, story: &Story, end: Key, why: bool) -> Vec<Line> {
+fn lines(simulation: &Simulation<'_>, story: &Story, why: bool) -> Vec<Line> {
+    let run = simulation.session.as_ref();
+    let end = simulation.end();
     let ask = |subject, now| why.then(|| Question::Why(subject).answer(run, story, now)).flatten();
     let of_fault = |&(at, event): &(Key, EventId)| Line {
         at,
         event,
-        kind: ("fault", '*'),
+        kind: FAULT,
         text: event_title(run, event),
         why: None,
     };
@@ -64,8 +68,10 @@ fn lines(run: &dyn Session, story: &Story, end: Key, why: bool) -> Vec<Line> {
     };
 
     let mut lines: Vec<Line> = story.faults(end).iter().map(of_fault).collect();
+    lines.extend(early_timers(run, end));
     lines.extend(story.episodes(end).into_iter().map(of_episode));
-    lines.extend(broken_model(run, end));
+    lines.extend(broken_promise(run, end));
+    lines.extend(simulation.evidence().and_then(|evidence| verdict(run, story, evidence)));
     lines.extend(run.trace().ops().filter(|call| call.returned.is_none()).filter_map(|call| {
         let event = EventId { node: call.id.client, index: call.invoked };
         let why = Some(ask(Subject::Event(event), end)?);
@@ -76,13 +82,33 @@ fn lines(run: &dyn Session, story: &Story, end: Key, why: bool) -> Vec<Line> {
     lines
 }
 
-/// The answer with which the clients' history breaks a consistency model that the protocol claims.
-fn broken_model(run: &dyn Session, end: Key) -> Option<Line> {
-    let failure = judge_history(run, end.at, &[]).failure.filter(|it| it.is_of_clients())?;
-    let Guarantee::Model(model) = failure.guarantee else { return None };
-    let event = failure.event.or_else(|| run.trace().last_event(end))?;
-    let text = format!("the history breaks “{model}”");
-    Some(Line { at: run.trace().event(event)?.key, event, kind: VIOLATION, text, why: None })
+fn early_timers(run: &dyn Session, end: Key) -> impl Iterator<Item = Line> {
+    let trace = run.trace();
+    trace.order()[..trace.count_until(end)].iter().filter_map(move |&event| {
+        earliness(run, event)?;
+        Some(Line { at: trace.event(event)?.key, event, kind: FAULT, text: title(run, event), why: None })
+    })
+}
+
+/// The breach of a consistency model that the protocol claims, or of the service or convergence that it promises.
+fn broken_promise(run: &dyn Session, end: Key) -> Option<Line> {
+    let failure = judge_history(run, end.at, &[]).failure?;
+    let text = match failure.guarantee {
+        Guarantee::Model(model) if failure.is_of_clients() => format!("the history breaks “{model}”"),
+        guarantee if failure.is_promised() => format!("“{guarantee}” is broken"),
+        _ => return None,
+    };
+
+    let at = failure.event.and_then(|id| run.trace().event(id)).map_or(Key::end_of(failure.at), |it| it.key);
+    Some(Line { at, event: run.trace().last_event(at)?, kind: VIOLATION, text, why: None })
+}
+
+/// The sentence of the check that has made the link.
+fn verdict(run: &dyn Session, story: &Story, evidence: Evidence) -> Option<Line> {
+    let at = evidence.symptom;
+    let why = evidence.question().and_then(|question| question.answer(run, story, at));
+    let text = evidence.sentence.replace(char::is_control, " ");
+    Some(Line { at, event: run.trace().last_event(at)?, kind: VIOLATION, text, why })
 }
 
 fn print(run: &dyn Session, lines: &[Line], as_json: bool, out: &mut dyn Write) -> io::Result<()> {

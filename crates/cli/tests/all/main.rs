@@ -10,6 +10,7 @@ mod class;
 mod common;
 mod directions;
 mod draw;
+mod evidence;
 mod explore;
 mod explore_how;
 mod findings;

@@ -10,6 +10,7 @@ use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::story::{Episode, Story};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{EventKind, Trace};
+use lightcone_sim::words::earliness;
 
 use crate::content::focus::phases;
 use crate::content::state;
@@ -125,6 +126,10 @@ impl Cast {
             match entry.action.target() {
                 Target::Message(id) | Target::Copy(id) => cast.add_strong(trace, id, Reason::Kept),
                 Target::Remark(id) | Target::Activation(id) => cast.add(trace, id, Reason::Kept),
+                Target::Timer(id) => {
+                    let end = trace.timer(id).map(|timer| EventId { node: id.node, index: timer.over });
+                    cast.keep(trace, end.into_iter().filter(|&end| earliness(session, end).is_some()));
+                }
                 _ => {}
             }
         }
@@ -136,6 +141,7 @@ impl Cast {
         for &id in unfolded.iter().take(2 * MESSAGES) {
             cast.add(trace, id, Reason::Kept);
             cast.strong.extend(sent(trace, id).take(MESSAGES).filter(is_unfolded));
+            cast.strong.extend(trace.received_at(id).filter(|message| message.is_copy()));
         }
         cast
     }

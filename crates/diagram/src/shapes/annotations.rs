@@ -207,6 +207,14 @@ impl<'a> PresentLine<'a> {
                     .title(format!("{} is broken: {}", violation.monitor, violation.text));
             }
         }
+        if let Some(event) = layout.failing_event(moment.trace)
+            && moment.trace.violations().iter().all(|violation| violation.event != event)
+            && let Some(place) = here(event)
+        {
+            pen.circle("ring-failure".to_owned(), "violation", place, 10.0 * unit)
+                .target(Target::Event(event))
+                .title("The failure shows here");
+        }
         for entry in &moment.session.scenario().script {
             let Action::Note { event, text } = &entry.action else { continue };
             if let Some(place) = here(*event) {

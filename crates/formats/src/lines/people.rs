@@ -7,6 +7,7 @@ use lightcone_sim::recorded::STEP;
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Cause, EventRecord, FateKind};
+use lightcone_sim::words::earliness;
 
 use super::{Line, label};
 use crate::hosts::Hosts;
@@ -114,7 +115,10 @@ fn event_and_cause(
     }
     match record.cause {
         Cause::Message(id) => (format!("got {}", label()), format!("{id} from {}", id.node)),
-        Cause::Timer(seq) => (format!("timer: {}", label()), TimerId { node: event.node, seq }.to_string()),
+        Cause::Timer(seq) => {
+            let fault = earliness(session, event).map(|early| format!(", fired {early}")).unwrap_or_default();
+            (format!("timer: {}", label()), format!("{}{fault}", TimerId { node: event.node, seq }))
+        }
         Cause::Op(_) => (format!("asked to {}", label()), String::new()),
         Cause::Entry(entry) => (record.kind.name().to_owned(), format!("script entry {entry}")),
         Cause::Chance => (record.kind.name().to_owned(), "by chance".to_owned()),

@@ -14,6 +14,7 @@ use serde_json::{Map, Value};
 
 use super::sign::Sign;
 use super::{BadView, Picture, PictureLayout, Size, fit, views};
+use crate::evidence::Evidence;
 use crate::link::STORY_STAMPS;
 use crate::slides;
 
@@ -50,6 +51,8 @@ pub struct Screen {
     /// The [patch](lightcone_sim::ask::patch_between) to the scenario before an edit. A single picture then shows both
     /// endings.
     pub before: Option<Value>,
+    /// The failure that a single picture names, and whose evidence its story keeps.
+    pub(crate) failure: Option<Evidence>,
     /// Whether the natural size is the smaller one of TikZ.
     pub(crate) is_compact: bool,
     /// The moment for whose answer a single picture makes room.
@@ -93,6 +96,7 @@ impl From<Picture> for Screen {
             selected: None,
             question: None,
             before: None,
+            failure: None,
             is_compact: false,
             asked_at: None,
         }
@@ -130,6 +134,7 @@ impl Screen {
             selected: event.or_else(|| text("pick").parse().ok().map(Selected::Message)),
             question: text("ask").parse().ok(),
             before: options.get("before").cloned(),
+            failure: Evidence::read(options),
             is_compact: false,
             asked_at: None,
         })
@@ -144,6 +149,12 @@ impl Screen {
     /// The sign of the rule that is switched off, if this screen shows one.
     pub fn sign(&self, session: &dyn Session) -> Option<String> {
         rules::sign(session).filter(|_| self.shows_sign)
+    }
+
+    /// The failure of a single picture. A picture in fog has none.
+    pub(super) fn failure(&self, session: &dyn Session) -> Option<&Evidence> {
+        let is_single = self.asked_at.is_some() && session.trace().viewer().is_none();
+        self.failure.as_ref().filter(|failure| is_single && failure.is_of(session.scenario()))
     }
 
     /// Computes a layout of all messages, or of a focus, for any number of moments.
@@ -173,7 +184,10 @@ impl Screen {
             answer.as_ref().map_or(0.0, |it| Scene::height_of_sentence(&it.sentence, text_px, width))
         };
 
-        let sign = |text_px, width| self.sign(session).map(|text| Sign::new(&text, text_px, width));
+        let failure = self.failure(session).inspect(|failure| failure.keep_in(&mut picture.view));
+        let verdict = failure.filter(|it| Some(it.first_sign) <= self.asked_at).map(|it| it.sentence.clone());
+        let warning = verdict.or_else(|| self.sign(session));
+        let sign = |text_px, width| warning.as_ref().map(|text| Sign::new(text, text_px, width));
 
         let mut rest = room.map_or(VIEW_PX, |((width, _), _)| (width, (width * 0.6).max(336.0)));
         if let Some(((width, height), true)) = room {

@@ -1,4 +1,4 @@
-//! The sign of a rule that is switched off, below a picture.
+//! The sign below a picture: a rule that is switched off, or a failure.
 
 use lightcone_diagram::Scene;
 

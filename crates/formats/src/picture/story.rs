@@ -53,6 +53,7 @@ impl Screen {
         let Picture { size, from, to, .. } = self.picture;
         let mut telling = Telling::at(to.map_or(now, |to| now.min(Key::end_of(to))));
         telling.fills = true;
+        telling.failure = self.failure(session).filter(|_| from.or(to).is_none()).map(|it| it.symptom);
         if let Some(before) = from.and_then(|from| from.0.checked_sub(1)) {
             telling.from = Key::end_of(Ns(before));
         }
@@ -63,6 +64,7 @@ impl Screen {
         }
         if size == Size::Slide
             && self.question.is_none()
+            && telling.failure.is_none()
             && from.or(to).is_none()
             && session.trace().step(now).is_none()
         {

@@ -20,4 +20,4 @@ pub use self::full::{caption, outcome_caption, reasons, refusal, spoken};
 pub(crate) use self::full::{step, with_full_stop};
 pub use self::names::{Names, clock, list, moment, name, percent};
 pub use self::sentences::{call, decision, is_blank, sentence};
-pub use self::short::{title, tooltip};
+pub use self::short::{earliness, title, tooltip};

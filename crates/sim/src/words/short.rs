@@ -2,7 +2,10 @@
 
 use super::name;
 use crate::ids::{EventId, MsgId, TimerId};
+use crate::program;
+use crate::scenario::Action;
 use crate::session::Session;
+use crate::time::Ns;
 use crate::trace::{Cause, EventKind, EventRecord};
 
 /// The place where a trigger is shown.
@@ -26,6 +29,20 @@ pub fn tooltip(session: &dyn Session, id: EventId) -> String {
     let node =
         if session.words(id).is_some() { name(session.scenario(), id.node) } else { id.node.to_string() };
     format!("{node}:{}: {}", id.index, timed_trigger(session, id, event))
+}
+
+/// `4.973 s early`, if the script fires a program's timer before it is due. Built-in scenarios fire timers to set their
+/// scenes, and so does a reader who chooses each step: neither is a fault.
+pub fn earliness(session: &dyn Session, id: EventId) -> Option<String> {
+    let trace = session.trace();
+    let event = trace.event(id)?;
+    let Cause::Timer(seq) = event.cause else { return None };
+    program::source(session.scenario()).filter(|_| trace.held_spans().is_empty())?;
+
+    let timer = TimerId { node: id.node, seq };
+    let due = Some(trace.timer(timer)?.natural.0).filter(|&due| event.at() < due && due < Ns::NEVER)?;
+    let is_forced = session.scenario().script.iter().any(|entry| entry.action == Action::Fire { timer });
+    is_forced.then(|| format!("{} early", Ns::ms(due.since(event.at()).0.div_ceil(1_000_000))))
 }
 
 pub(super) fn timed_trigger(session: &dyn Session, id: EventId, event: &EventRecord) -> String {
@@ -58,6 +75,9 @@ pub(super) fn trigger(session: &dyn Session, id: EventId, event: &EventRecord, s
         }
         (EventKind::Timer, Cause::Timer(seq)) => {
             let timer = session.timer(TimerId { node: id.node, seq }).unwrap_or_default();
+            if let Some(early) = earliness(session, id) {
+                return format!("{node}'s timer {} fires {early}", quoted(timer));
+            }
             match style {
                 // A timer such as "no leader" names a suspicion, which must not read as a fact.
                 Style::Prose => format!("{node}'s timer {} fires", quoted(timer)),

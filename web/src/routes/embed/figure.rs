@@ -56,7 +56,11 @@ pub fn figure(work: &Work, look: &Look, frame_size: (f64, f64), caption: Caption
 
     let zoom = Layout::natural_zoom(&*session) * look.zoom.max(MIN_ZOOM);
     let space = space(picture_size(frame_size, work.is_story()), flow, zoom);
-    let layout = if let Some(telling) = Picture::of(work, look).telling(work.now) {
+    let layout = if let Some(mut telling) = Picture::of(work, look).telling(work.now) {
+        if let Some(failure) = look.failure_of(work) {
+            failure.keep_in(&mut view);
+            telling.failure = Some(failure.symptom);
+        }
         view.state.get_or_insert_with(|| vec![AUTO_STATE.to_owned()]);
         Layout::story(None, &*session, &work.run.story(), &telling, &view, space)
     } else if look.board

@@ -7,6 +7,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use lightcone_diagram::Target;
+use lightcone_formats::evidence::Evidence;
 use lightcone_sim::ask::{Answer, Question, Subject};
 use lightcone_sim::ids::EventId;
 use lightcone_sim::recorded::is_recorded;
@@ -29,6 +30,16 @@ impl Actions {
         self.pop.set(None);
         self.pick.set(None);
         self.look.dispatch(LookAction::Ask(Some(question)));
+    }
+
+    /// Keeps a failure's evidence in sight. At a call that lacks its answer, also asks why.
+    pub(super) fn show_evidence(&self, evidence: Rc<Evidence>) {
+        let work = self.work.get();
+        let is_at_failure = work.now == evidence.symptom && evidence.is_of(&work.scenario);
+        if let Some(question) = evidence.question().filter(|_| is_at_failure) {
+            self.ask(question);
+        }
+        self.look.dispatch(LookAction::Failure(evidence));
     }
 
     pub fn asking(&self, question: Question) -> Callback<MouseEvent> {

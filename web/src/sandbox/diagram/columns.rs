@@ -43,7 +43,12 @@ pub struct Columns {
 
 /// The board returns to the present when the playhead moves or the run changes.
 #[hook]
-pub fn use_columns(work: &Work, picture: Picture, question: Option<Question>) -> Columns {
+pub fn use_columns(
+    work: &Work,
+    picture: Picture,
+    question: Option<Question>,
+    failure: Option<Key>,
+) -> Columns {
     let actions = use_actions();
     let visited = use_state_eq(|| (Vec::new(), (0, Key::START)));
     let last_wheel = use_mut_ref(|| 0.0);
@@ -62,6 +67,7 @@ pub fn use_columns(work: &Work, picture: Picture, question: Option<Question>) ->
     let mut telling = picture.telling(work.now);
     if let Some(telling) = &mut telling {
         telling.unfolded = asked.or(trail.last().copied());
+        telling.failure = failure;
     }
     let ontrail = Callback::from(move |trail| visited.set((trail, here)));
     Columns { telling, asked, trail, ontrail, last_wheel, actions }
@@ -71,7 +77,7 @@ impl Columns {
     pub fn buttons(&self, layout: &Layout) -> Html {
         let columns = layout.columns().iter().filter(|_| self.telling.is_some()).filter(|column| {
             column.episodes > 0
-                || column.fold == Fold::Strip && column.from > 0.0
+                || column.fold == Fold::Strip && column.from > 0.0 && self.has_slid_back()
                 || !column.heading.title.is_empty()
         });
         let style = format!("--gutter: {}px; font-size: {}px", layout.gutter().ceil(), layout.view().text_px);
@@ -90,7 +96,11 @@ impl Columns {
             Callback::from(move |_| columns.slide(trail.clone()))
         };
         let why = |subject| self.actions.asking(Question::Why(subject));
+        let is_left_out = from > 0.0 && !self.has_slid_back();
         let (name, hint, expanded, act) = match column.fold {
+            Fold::Strip if is_left_out => {
+                (format!("{episodes} left out"), "Slide back", None, slide(self.on_to(first)))
+            }
             Fold::Strip if from > 0.0 => (format!("{episodes} later"), "Slide on", None, slide(self.back())),
             Fold::Strip => (format!("{episodes} earlier"), "Slide back", None, slide(self.on_to(first))),
             _ if self.asked == Some(first) => {
@@ -105,9 +115,14 @@ impl Columns {
             act.emit(event);
         });
         html! {
-            <button key={if column.fold == Fold::Strip { hint.to_owned() } else { first.to_string() }} type="button" title={format!("{name}\n{hint}")} aria-label={name} aria-expanded={expanded} {onclick}
+            <button key={if column.fold == Fold::Strip && !is_left_out { hint.to_owned() } else { first.to_string() }} type="button" title={format!("{name}\n{hint}")} aria-label={name} aria-expanded={expanded} {onclick}
                 ~style={format!("--from: {from}px; --length: {}px", to - from)} />
         }
+    }
+
+    /// If not, a strip between columns holds the episodes that a failure's story leaves out.
+    fn has_slid_back(&self) -> bool {
+        self.telling.is_some_and(|telling| telling.unfolded.is_some())
     }
 
     fn slide(&self, trail: Vec<Key>) {

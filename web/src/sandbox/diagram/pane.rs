@@ -104,7 +104,14 @@ pub fn Pane(props: &PaneProps) -> Html {
     let work = &props.work;
     let natural = use_memo(work.run.clone(), |run| Layout::natural_zoom(&*run.session()));
     let staged = use_scene(work, &props.look);
-    let view = use_live(props, view(props, &staged, *natural), size);
+    let mut view = use_live(props, view(props, &staged, *natural), size);
+    let failure = use_memo((work.run.clone(), props.look.failure.clone()), |_| props.look.failure_of(work));
+    let failure = (*failure).as_deref();
+    if let Some(failure) = failure {
+        failure.keep_in(&mut view);
+        // The evidence needs the room that larger type would take.
+        view.text_px = props.text_px;
+    }
     let (flow, overview) = (view.flow, view.overview);
     let space = size.map(|size| zoomed(&view, plan::space(size, flow, *natural), props.look.zoom));
     // Pack horizontal lanes more tightly, so that more fit without scrolling.
@@ -122,7 +129,7 @@ pub fn Pane(props: &PaneProps) -> Html {
     let has_inboxes = is_choosing && !matches!(props.look.question, Some(Question::Why(_)));
 
     let picture = Picture::of(work, &props.look);
-    let columns = use_columns(work, picture, props.look.question);
+    let columns = use_columns(work, picture, props.look.question, failure.map(|it| it.symptom));
     let is_story = columns.telling.is_some();
     let story_space = space.map(|space| if has_inboxes { before_inboxes(space, &view) } else { space });
     let story_plan = use_story_plan(

@@ -86,7 +86,11 @@ pub fn use_checker(actions: &Actions, work: &Work, problem: Option<Rc<Problem>>)
         job.borrow_mut().stop();
         let check = problem.as_deref().and_then(|problem| new_check(problem, &work.scenario));
         let report = check.map(|check| Rc::new(check.report().clone()));
-        RefCell::new(Results { report, ..Results::default() })
+
+        let linked = actions.look.get().failure_of(work);
+        let failure = linked.and_then(|evidence| Failure::of_link(&work.scenario, &evidence)).map(Rc::new);
+        let source = failure.as_ref().and(program::source(&work.scenario)).map(str::to_owned);
+        RefCell::new(Results { report, failure, source, ..Results::default() })
     });
 
     let checker = Checker { actions: actions.clone(), problem, job, results, render };

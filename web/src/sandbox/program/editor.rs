@@ -41,8 +41,15 @@ pub fn Editor(props: &EditorProps) -> Html {
 
     let is_current = program::source(&work.scenario) == Some(&*draft.text);
     let event = rule::use_explained_event(&actions).filter(|_| is_current && props.follows_run);
-    let step = use_memo((work.run.clone(), event), |(run, event)| {
-        event.and_then(|event| lines_of(&*run.session(), event))
+    let look = use_store_by(&actions.look, |look| look.failure.clone());
+    let step = use_memo((work.run.clone(), event, look.failure.clone()), |(run, event, _)| {
+        let session = run.session();
+        let event = (*event)?;
+
+        // No line runs when an answer fails to come, so the call's last handler stands in.
+        let failure =
+            look.failure_of(&work).filter(|it| session.trace().last_event(it.symptom) == Some(event));
+        lines_of(&*session, failure.and_then(|it| it.last_handler).unwrap_or(event))
     });
     let lit: Rc<[usize]> =
         step.iter().flat_map(|(_, marks)| marks).filter_map(|mark| mark.label.parse().ok()).collect();

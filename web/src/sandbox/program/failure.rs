@@ -2,7 +2,8 @@
 
 use std::rc::Rc;
 
-use lightcone_class::program::{Cause, Failed};
+use lightcone_class::program::{Cause, Failed, find_cause, find_evidence};
+use lightcone_formats::evidence::Evidence;
 use lightcone_sim::order::Key;
 use lightcone_sim::program;
 use lightcone_sim::scenario::Scenario;
@@ -13,7 +14,7 @@ use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
 use crate::sandbox::panels::hunt::search::first_sign;
 use crate::state::actions::{Actions, use_actions};
-use crate::state::run::{Run, is_same_run};
+use crate::state::run::{Run, is_same_run, protocol};
 use crate::state::words;
 
 #[derive(PartialEq)]
@@ -21,9 +22,8 @@ pub struct Failure {
     /// The scenario or the random run of a check.
     place: Option<String>,
     sentence: String,
-    /// The failing run, and the moment at which the failure shows.
-    run: Option<(Scenario, Key)>,
-    /// Only if it comes before that moment.
+    run: Option<(Scenario, Rc<Evidence>)>,
+    /// Only if it comes before the failure shows.
     cause: Option<Cause>,
     /// The run's faults, in words.
     faults: Vec<String>,
@@ -41,12 +41,8 @@ impl Failure {
                 format!("{}: {}", words::clock(entry.at), words::action(&entry.action, &scenario, &*session))
             }));
 
-            // Other events may follow the violating one at the same time.
-            let trace = session.trace();
-            let mut violations =
-                trace.violations().iter().filter_map(|violation| trace.event(violation.event));
-            let key = violations.find(|event| event.at() == at).map_or(Key::end_of(at), |event| event.key);
-            Some((scenario, cause.as_ref().map_or(key, |cause| cause.symptom)))
+            let evidence = find_evidence(&*session, &sentence, at, cause.as_ref());
+            Some((scenario, Rc::new(evidence)))
         });
         Failure { place: None, sentence, run, cause: cause.filter(|cause| cause.key < cause.symptom), faults }
     }
@@ -54,6 +50,13 @@ impl Failure {
     pub fn of_check(failed: &Failed) -> Failure {
         let failure = Failure::new(failed.sentence.clone(), failed.run.clone(), failed.cause.clone());
         Failure { place: Some(failed.place.clone()), ..failure }
+    }
+
+    /// The failure that a link names.
+    pub fn of_link(scenario: &Scenario, evidence: &Evidence) -> Option<Failure> {
+        let at = evidence.symptom.at;
+        let (_, cause) = find_cause(protocol(program::NAME)?, scenario.clone(), at);
+        Some(Failure::new(evidence.sentence.clone(), Some((scenario.clone(), at)), cause))
     }
 
     pub fn has_run(&self) -> bool {
@@ -75,14 +78,15 @@ impl Failure {
 
     /// Shows the failing run with the program that is on the screen: at `moment`, or else at the failure.
     fn show(&self, actions: &Actions, moment: Option<Key>) {
-        let Some((mut scenario, symptom)) = self.run.clone() else { return };
+        let Some((mut scenario, evidence)) = self.run.clone() else { return };
         let current = program::source(&actions.work.get().scenario).map(serde_json::Value::from);
         scenario.params.extend(current.map(|source| (program::SOURCE.to_owned(), source)));
         if *actions.work.get().scenario != scenario {
             actions.apply(scenario);
         }
         actions.pick.set(None);
-        actions.go(moment.unwrap_or(symptom));
+        actions.go(moment.unwrap_or(evidence.symptom));
+        actions.show_evidence(evidence);
     }
 }
 

@@ -3,18 +3,14 @@
 use std::io::{self, Write};
 
 use lightcone_class::program::{CaseReport, Failed, Outcome, PartReport, Problem, Report};
-use lightcone_formats::link::{self, Document};
-use lightcone_sim::order::Key;
+use lightcone_formats::link;
 use lightcone_sim::registry::ProtocolEntry;
 use serde_json::{Value as Json, json};
 
 /// The end of the address that opens a failure's run at its first sign, from `#` on.
 fn link_to(registry: &[ProtocolEntry], failed: &Failed) -> Option<String> {
-    let (scenario, at) = failed.run.clone()?;
-    let playhead = failed.cause.as_ref().map_or(Key::end_of(at), |cause| cause.key);
-
-    let mut document = Document { playhead: Some(playhead), ..Document::from(scenario) };
-    document.view.insert("story".to_owned(), true.into());
+    let (scenario, _) = failed.run.as_ref()?;
+    let document = failed.document(registry, scenario);
     Some(format!("#{}", link::to_fragment(&document, registry)))
 }
 

@@ -278,7 +278,7 @@ impl<'a> Writer<'a> {
             {
                 let kept = self.kept(part.after, part.end);
                 part.stops = self.stops_of(&kept);
-                last.strong.extend(kept.strong.into_iter().filter(|_| self.stage.is_board()));
+                last.strong.extend(kept.strong.into_iter().filter(|_| self.stage.is_planned_whole()));
                 last.absorb(part);
                 continue;
             }
@@ -288,7 +288,7 @@ impl<'a> Writer<'a> {
 
             board.expires = self.fill(&mut part, begun);
             board.parts.push(part);
-            if !self.stage.is_board() {
+            if !self.stage.is_planned_whole() {
                 self.fit(
                     board,
                     begun.is_some_and(|(old, drawn)| old.stops.iter().any(|stop| stop.at <= drawn)),
@@ -322,7 +322,7 @@ impl<'a> Writer<'a> {
         }
     }
 
-    fn border(&self, episode: usize) -> Key {
+    pub fn border(&self, episode: usize) -> Key {
         after_outcome(
             self.session,
             self.story,
@@ -350,6 +350,7 @@ impl<'a> Writer<'a> {
             .map_or(NEVER, |&(at, _)| at);
         let end = part.end.min(if telling.fills { telling.now } else { far_fault });
         let mut cast = self.kept(begun.map_or(part.after, |(_, drawn)| drawn), end);
+        let evidence = telling.failure.map(|_| cast.strong.clone());
 
         let near = self.episodes.iter().enumerate().take(part.episodes.end + NEIGHBOURS);
         for (place, &episode) in near.skip(part.episodes.start.saturating_sub(NEIGHBOURS)) {
@@ -376,6 +377,7 @@ impl<'a> Writer<'a> {
 
         let rank = (part.subject == Subject::Episode).then_some(part.rank);
         let mut expires = cast.add_extras(session, story, telling.now, rank).min(far_fault);
+        cast.strong = evidence.unwrap_or(cast.strong);
         part.stops.extend(self.stops_of(&cast));
         part.strong.extend(cast.strong);
 

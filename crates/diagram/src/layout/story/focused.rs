@@ -24,14 +24,14 @@ use crate::layout::story::spacing::Width;
 use crate::layout::story::{Fold, Telling, Written, extent};
 
 /// No room holds more episodes, or more events in focus.
-const MOST_EPISODES: usize = 40;
+pub(super) const MOST_EPISODES: usize = 40;
 const MOST_EVENTS: usize = 300;
 
 /// A board that is at most this much longer than its room is squeezed, and does not scroll.
 const MOST_SQUEEZE: f64 = 1.08;
 
 /// A length in em, and the change to the columns of a board that is longer.
-type Change<'a> = (f64, &'a dyn Fn(&mut Part));
+pub(super) type Change<'a> = (f64, &'a dyn Fn(&mut Part));
 
 /// The reason why a focus cannot be drawn on the board.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -168,7 +168,6 @@ impl Writer<'_> {
         Ok(board)
     }
 
-    /// Makes one change after another, in the lowest ranks first, until the board fits.
     fn shorten(&self, board: &mut Board, subjects: &Marks, most: f64) {
         let widths = |of_subjects: Width, of_others: Width| {
             move |part: &mut Part| part.width = if part.has_any(subjects) { of_subjects } else { of_others }
@@ -190,9 +189,13 @@ impl Writer<'_> {
             (most, &shed(Reason::Kept)),
             (most, &widths(Width::Least, Width::Least)),
         ];
+        self.change_until_it_fits(board, &changes);
+    }
 
+    /// Makes one change after another, in the lowest ranks first.
+    pub(super) fn change_until_it_fits(&self, board: &mut Board, changes: &[Change<'_>]) {
         self.space_out(board, 0);
-        for (length, change) in changes {
+        for &(length, change) in changes {
             let mut order: Vec<_> = board.parts.iter().map(|part| (part.rank, part.after)).collect();
             order.sort_unstable();
             for (_, after) in order {

@@ -106,7 +106,7 @@ impl Layout {
     /// The width for which a column's heading is worded. An author's subjects come before a heading's detail.
     pub(super) fn heading_width(&self, part: &Part) -> Width {
         let is_crowded = part.width == Width::Crowded && self.view.flow == Flow::LeftToRight;
-        if self.is_board() && is_crowded { Width::Least } else { part.width }
+        if self.is_planned_whole() && is_crowded { Width::Least } else { part.width }
     }
 }
 

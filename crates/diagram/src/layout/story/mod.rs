@@ -4,6 +4,7 @@
 //! more of it. So places may come from the future, but no word or mark does.
 
 mod board;
+mod failure;
 pub(crate) mod focused;
 pub(crate) mod headings;
 mod marks;
@@ -65,12 +66,22 @@ pub struct Telling {
     pub fills: bool,
     /// Whether each column shows the nodes' state pictures at its end, in place of its messages.
     pub states: bool,
+    /// The moment of a failure. Up to it, the [unfolded](View::unfolded) events stay in sight as its evidence.
+    pub failure: Option<Key>,
     has_headings: bool,
 }
 
 impl Telling {
     pub fn at(now: Key) -> Telling {
-        Telling { now, from: Key::START, unfolded: None, fills: false, states: false, has_headings: true }
+        Telling {
+            now,
+            from: Key::START,
+            unfolded: None,
+            fills: false,
+            states: false,
+            failure: None,
+            has_headings: true,
+        }
     }
 }
 
@@ -116,6 +127,8 @@ pub(crate) struct Told {
     /// The moment up to which marks and texts have places.
     pub until: Key,
     pub columns: Vec<Column>,
+    /// The moment of the failure whose story this is.
+    failure: Option<Key>,
     /// `None` in the layout of the whole board itself.
     written: Option<Rc<Written>>,
 }
@@ -163,6 +176,11 @@ impl Layout {
         view: &View,
         space: Space,
     ) -> Layout {
+        if let Some(layout) = Layout::story_of_failure(known, session, story, telling, view, space) {
+            return layout;
+        }
+
+        let telling = &Telling { failure: None, ..*telling };
         let seen = known
             .filter(|known| known.shows_states() == telling.states)
             .and_then(|known| known.told.as_ref());
@@ -223,7 +241,7 @@ impl Layout {
             .iter()
             .map(|it| self.column_of(session, (story, &episodes), it, Telling { now: until, ..telling }))
             .collect();
-        let told = Some(Told { now: until, until, columns, written: None });
+        let told = Some(Told { now: until, until, columns, failure: telling.failure, written: None });
         Layout { told, folds: Rc::new(folds), event_layout, ..self }.furnished(session, board, seen)
     }
 
@@ -366,7 +384,8 @@ impl Layout {
         let mut stage =
             Layout::bare(session, (view, space), (lanes, gutter), stales, EventLayout::bare(trace, 0.0));
         Rc::make_mut(&mut stage.folds).focus = subjects;
-        stage.told = Some(Told { now, until: now, columns: Vec::new(), written: None });
+        stage.told =
+            Some(Told { now, until: now, columns: Vec::new(), failure: telling.failure, written: None });
         if stage.view.stamps == Stamps::Vector && stage.view.flow == Flow::LeftToRight {
             let names = width(&stage.vector_names(session), em) + 1.5 * em;
             stage.gutter = gutter.max(names.min(space.along_px / 5.0).ceil());
@@ -376,6 +395,11 @@ impl Layout {
             Some(known) => Layout { tail: known.tail.clone(), ..stage },
             None => stage.with_tail(known, session),
         }
+    }
+
+    /// Whether room is made once for all columns, and not as each begins.
+    fn is_planned_whole(&self) -> bool {
+        self.is_board() || self.told.as_ref().is_some_and(|told| told.failure.is_some())
     }
 
     fn has_stage(&self, view: &View, space: Space, lanes: &Lanes) -> bool {

@@ -129,7 +129,13 @@ fn stages(sessions: [&dyn Session; 2], ends: [Key; 2], wanted: &View, space: Spa
             Rc::new(stales(session)),
             marks,
         );
-        stage.told = Some(Told { now: ends[run], until: ends[run], columns: Vec::new(), written: None });
+        stage.told = Some(Told {
+            now: ends[run],
+            until: ends[run],
+            columns: Vec::new(),
+            failure: None,
+            written: None,
+        });
         stage.with_tail(None, session)
     });
     let tail = stages[0].tail.size.max(stages[1].tail.size);

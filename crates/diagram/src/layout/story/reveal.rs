@@ -101,7 +101,13 @@ impl Written {
             .collect();
         let until = whole.told.as_ref().map_or(now, |told| told.until);
         Layout {
-            told: Some(Told { now, until, columns, written: Some(self.clone()) }),
+            told: Some(Told {
+                now,
+                until,
+                columns,
+                failure: self.telling.failure,
+                written: Some(self.clone()),
+            }),
             folds: whole.folds.clone(),
             bands,
             bars: whole.bars.filter_map(|bar| (bar.from <= marks.end).then(|| bar.clone())),
@@ -149,7 +155,7 @@ impl Layout {
         session: &dyn Session,
         (story, episodes): (&Story, &[Episode<'_>]),
         part: &Part,
-        Telling { now, has_headings, .. }: Telling,
+        Telling { now, has_headings, failure, .. }: Telling,
     ) -> Column {
         let own = episodes.get(part.episodes.clone()).unwrap_or_default();
         let is_strip = part.fold() == Fold::Strip;
@@ -167,7 +173,7 @@ impl Layout {
             .filter(|&&(at, _)| at > part.after && !is_strip && heading.title.is_empty());
         let words = match part.subject {
             _ if !has_headings => Heading::default(),
-            Subject::Later if self.is_board() => headings::of_left_out(own.len()),
+            Subject::Later if self.is_planned_whole() => headings::of_left_out(own.len()),
             // An author's faults have their words at their marks.
             _ if self.is_board() => heading.clone(),
             Subject::Earlier | Subject::Later => headings::of_strip(part),
@@ -187,7 +193,9 @@ impl Layout {
             heading,
             after: part.after,
             lines: headings::lines(&words, self.heading_width(part), self.view.flow, part.to - part.from),
-            is_violation: own.iter().any(|episode| episode.rank() == Rank::Violation),
+            is_violation: own
+                .iter()
+                .any(|episode| episode.rank() == Rank::Violation || Some(episode.end()) == failure),
             event: drawn.map(|episode| episode.event()),
             mesh: lanes.clone().reduce(f64::min).zip(lanes.reduce(f64::max)),
         }

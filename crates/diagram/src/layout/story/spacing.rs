@@ -231,7 +231,7 @@ impl Writer<'_> {
                 arrows.extend(start.map(|from| Line { from, to: (dot.x, dot.y) }));
             }
 
-            let is_short = width >= if self.stage.is_board() { Width::Tight } else { Width::Narrow };
+            let is_short = width >= if self.stage.is_planned_whole() { Width::Tight } else { Width::Narrow };
             let room = if is_short { stop.room / 2.0 } else { stop.room };
             to = to.max(stop.x + room.max(gap).max(stop.stamp / 2.0));
             board.parts[place].stops[index] = stop;

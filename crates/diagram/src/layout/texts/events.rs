@@ -10,6 +10,7 @@ use lightcone_sim::scenario::Action;
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Cause, EventKind, EventRecord};
+use lightcone_sim::words::earliness;
 
 use crate::base::palette::hue;
 use crate::base::place::at;
@@ -112,6 +113,9 @@ impl Collector<'_> {
     pub fn violations(&mut self) {
         let named = self.layout.folds.focus.as_ref().map(|focus| &focus.violations);
         let all = self.session.trace().violations().iter().enumerate();
+        // A failure's own sentence stands below its story, and leaves the room to the evidence.
+        let failing = self.layout.failing_event(self.session.trace());
+        let all = all.filter(|(_, violation)| Some(violation.event) != failing);
         let (first, rest): (Vec<_>, Vec<_>) =
             all.partition(|(number, _)| named.is_some_and(|named| named.contains(number)));
 
@@ -148,11 +152,13 @@ impl Collector<'_> {
         let mut causes = Vec::new();
         for (lane, id) in self.events() {
             let Some(event) = trace.event(id) else { continue };
+            let early = earliness(self.session, id);
             let (class, word) = match event.kind {
                 EventKind::Crash => ("fault-word", "crash".to_owned()),
                 EventKind::Amnesia => ("fault-word", "crash, disk lost".to_owned()),
                 EventKind::Pause => ("fault-word", "paused".to_owned()),
                 EventKind::SlowDisk => ("fault-word", "slow disk".to_owned()),
+                EventKind::Timer if let Some(early) = &early => ("fault-word", format!("timer {early}")),
                 EventKind::Recover
                     if self.layout.told.is_some()
                         && let Some(names) = self.forgotten(lane, id) =>
@@ -172,7 +178,7 @@ impl Collector<'_> {
             // A story names every timer that it draws, and no author has asked for that.
             let is_extra =
                 self.layout.told.is_some() && !self.layout.is_board() && event.kind == EventKind::Timer;
-            let need = if is_extra { Need::Wanted } else { Need::Required };
+            let need = if is_extra && early.is_none() { Need::Wanted } else { Need::Required };
             let text = text.map(|text| match self.pause(lane, id) {
                 Some(during) => Text { during, ..text.lasting(during.1) },
                 None => text.lasting(0.0),

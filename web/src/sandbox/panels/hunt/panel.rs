@@ -143,10 +143,14 @@ impl Hunter {
             // Do not replace a run that the reader has edited during the hunt.
             let is_unchanged = is_same_run(&hunted, &self.latest.borrow());
             if let (Stage::Found(found), true) = (&stage, is_unchanged) {
-                let moment = found.cause.as_ref().map_or(Key::end_of(found.failure.at), |cause| cause.key);
+                let evidence = found.evidence();
+                let moment = evidence.as_ref().map_or(Key::end_of(found.failure.at), |it| it.first_sign);
                 show(&self.actions, &hunted, &found.scenario, moment);
-                if found.cause.is_some() && self.actions.prefers_story() {
-                    self.actions.show_story();
+                if let Some(evidence) = evidence {
+                    self.actions.show_evidence(Rc::new(evidence));
+                    if self.actions.prefers_story() {
+                        self.actions.show_story();
+                    }
                 }
             }
             let status = search.status(stage);

@@ -2,7 +2,8 @@
 
 use std::rc::Rc;
 
-use lightcone_class::program::{Cause, find_cause};
+use lightcone_class::program::{Cause, find_cause, find_evidence};
+use lightcone_formats::evidence::Evidence;
 use lightcone_hunt::{BLOCK, Block, Failure, Finding, Hunt, Line, Tally, count_faults, story, system};
 use lightcone_sim::scenario::Scenario;
 use yew::prelude::*;
@@ -74,6 +75,13 @@ impl Found {
             cause,
             is_shrunk,
         }
+    }
+
+    /// Only a program's failure has evidence.
+    pub fn evidence(&self) -> Option<Evidence> {
+        protocol(&self.scenario.protocol).filter(|entry| entry.is_program())?;
+        let run = Run::whole(&self.scenario).ok()?;
+        Some(find_evidence(&*run.session(), &self.failure.text, self.failure.at, self.cause.as_ref()))
     }
 }
 

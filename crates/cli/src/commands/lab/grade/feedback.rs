@@ -143,7 +143,7 @@ impl Feedback<'_> {
             Mark::Missing => vec!["Not tried".to_owned()],
             Mark::Wrong(why) => {
                 let mut lines = vec![format!("Wrong: {why}")];
-                lines.extend(cell.run.map(|run| self.link(&run, Key::end_of(run.until))));
+                lines.extend(cell.run.map(|run| self.link(Document::from(Scenario::clone(&run)))));
                 lines
             }
         }
@@ -167,14 +167,13 @@ impl Feedback<'_> {
         if let Verdict::Failed(failed) = &case.verdict
             && let Some(scenario) = run.take()
         {
-            let playhead = failed.cause.as_ref().map_or(Key::end_of(scenario.until), |cause| cause.key);
-            lines.push(self.link(&scenario, playhead));
+            lines.push(self.link(failed.document(self.registry, &scenario)));
         }
         lines
     }
 
-    fn link(&self, scenario: &Scenario, playhead: Key) -> String {
-        let mut document = Document { playhead: Some(playhead), ..Document::from(scenario.clone()) };
+    fn link(&self, mut document: Document) -> String {
+        document.playhead.get_or_insert(Key::end_of(document.scenario.until));
         document.view.insert("story".to_owned(), true.into());
 
         let fragment = link::to_fragment(&document, self.registry);

@@ -1,0 +1,195 @@
+//! Chooses the events that a failure's story must draw: the calls that its verdict names, and the steps that changed
+//! the wrong value.
+
+use lightcone_formats::evidence::Evidence;
+use lightcone_formats::link::Document;
+use lightcone_hunt::{Failure, judge_history};
+use lightcone_sim::call::CallStatus;
+use lightcone_sim::ids::EventId;
+use lightcone_sim::order::Key;
+use lightcone_sim::program;
+use lightcone_sim::promise::Guarantee;
+use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::scenario::Scenario;
+use lightcone_sim::session::Session;
+use lightcone_sim::sorted::Set;
+use lightcone_sim::time::Ns;
+use lightcone_sim::trace::OpRecord;
+use lightcone_sim::words::earliness;
+
+use super::cause::{WORK, symptom};
+use super::slice::{Slicer, beginning};
+use super::{Cause, Failed};
+
+/// The number of events that fill a slide. Only those that the verdict names may exceed it.
+const MOST_EVENTS: usize = 40;
+
+/// The most changes that are drawn only to explain other changes.
+const MOST_INDIRECT: usize = 4;
+
+/// The most calls that are drawn: the latest.
+const MOST_CALLS: usize = 5;
+
+/// The number of steps that stand for a long call.
+const MOST_STEPS: usize = 12;
+
+/// An open call that is younger than this is merely under way.
+const LEAST_WAIT: Ns = Ns::ms(300);
+
+/// The time without service after which the hunter reports a client.
+const GRACE: Ns = Ns::s(10);
+
+impl Failed {
+    /// A document that opens `scenario`, the failing run, as a story at its first sign.
+    pub fn document(&self, registry: &[ProtocolEntry], scenario: &Scenario) -> Document {
+        let at = self.run.as_ref().map(|&(_, at)| at).or(self.cause.as_ref().map(|cause| cause.symptom.at));
+        let at = at.unwrap_or(scenario.until);
+        let mut document = Document { playhead: Some(Key::end_of(at)), ..Document::from(scenario.clone()) };
+        document.view.insert("story".to_owned(), true.into());
+
+        let entry = registry.iter().find(|entry| entry.name == program::NAME);
+        let Some(Ok(mut session)) = entry.map(|entry| (entry.start)(scenario.clone())) else {
+            return document;
+        };
+        session.run_until(at, WORK);
+
+        find_evidence(&*session, &self.sentence, at, self.cause.as_ref()).attach_to(&mut document);
+        document
+    }
+}
+
+/// Takes a run that fails at `at`, with the failure's sentence and its first sign.
+pub fn find_evidence(session: &dyn Session, sentence: &str, at: Ns, cause: Option<&Cause>) -> Evidence {
+    let trace = session.trace();
+    let shown = symptom(session, at);
+    let end = cause.map(|cause| cause.symptom).or_else(|| Some(trace.event(shown?)?.key));
+    let end = end.unwrap_or(Key::end_of(at));
+    let slicer = Slicer::new(session, end);
+
+    let judged = judge_history(session, at, &[]).failure.filter(|failure| failure.at == at);
+    let of_model = judged.as_ref().map(|failure| failure.calls(session)).unwrap_or_default();
+    let unanswered = unanswered_call(&slicer, judged.as_ref());
+    let is_named = |call: &OpRecord| {
+        of_model.contains(&call.id) || Some(*call) == unanswered || ends_with_failure(&slicer, call)
+    };
+    let (named, others): (Vec<_>, Vec<_>) = slicer.calls().into_iter().partition(is_named);
+
+    let mut evidence = Evidence::new(session.scenario(), sentence.to_owned(), end);
+    evidence.first_sign = cause.map_or(end, |cause| cause.key);
+    let wrong = wrong_steps(&slicer, cause, &named);
+    evidence.events.extend(wrong.iter().copied());
+    evidence.events.extend(named.iter().take(MOST_CALLS).flat_map(|call| outline(&slicer, call)));
+    evidence.events.extend(slicer.events().filter(|&event| earliness(session, event).is_some()));
+
+    if let Some(call) = unanswered {
+        evidence.unanswered = Some(beginning(&call));
+        evidence.last_handler = slicer.steps_of(&call).into_iter().rfind(|step| !step.node.is_client());
+        let change = evidence.last_handler.and_then(|step| slicer.changes_before(step).first().copied());
+        evidence
+            .events
+            .extend(evidence.last_handler.into_iter().chain(change).flat_map(|step| slicer.way_to(step)));
+    } else {
+        // Only a model lists its calls. Any other verdict on the clients may rest on each earlier call.
+        let is_of_state = shown.is_some_and(|event| !event.node.is_client());
+        let compared = if of_model.is_empty() && !is_of_state { others } else { Vec::new() };
+        add_causes(&mut evidence.events, &slicer, &wrong, &compared);
+    }
+    evidence
+}
+
+/// Adds the changes that the `wrong` steps depend on, and then `calls`, for as long as there is room.
+fn add_causes(kept: &mut Set<EventId>, slicer: &Slicer<'_>, wrong: &[EventId], calls: &[OpRecord]) {
+    let mut add = |events: &[EventId]| {
+        let fits = kept.len() + events.iter().filter(|&event| !kept.contains(event)).count() <= MOST_EVENTS;
+        kept.extend(events.iter().copied().filter(|_| fits));
+        fits
+    };
+    let ways_to_changes = |steps: &[EventId]| -> Vec<Vec<EventId>> {
+        let changes = steps.iter().flat_map(|&step| slicer.changes_before(step));
+        changes.map(|change| slicer.way_to(change)).collect()
+    };
+
+    let mut direct = ways_to_changes(wrong);
+    direct.retain(|way| add(way));
+
+    // A value may also be wrong for a change that never came.
+    let first = wrong.iter().find(|step| !step.node.is_client());
+    for sending in first.into_iter().flat_map(|&step| slicer.losses_before(step)) {
+        add(&slicer.way_to(sending));
+    }
+
+    let calls = calls.iter().take(MOST_CALLS);
+    for answer in calls.clone().filter_map(|call| slicer.end_of(call)).map(|end| slicer.way_to(end)) {
+        if add(&answer)
+            && let Some(last_change) = ways_to_changes(&answer).first()
+        {
+            add(last_change);
+        }
+    }
+
+    let indirect = ways_to_changes(&direct.concat()).into_iter().take(MOST_INDIRECT);
+    for events in indirect.chain(calls.map(|call| outline(slicer, call))) {
+        add(&events);
+    }
+}
+
+/// The first sign, the failure's own event, a violation's evidence and the named calls' answers, with the way to each.
+fn wrong_steps(slicer: &Slicer<'_>, cause: Option<&Cause>, named: &[OpRecord]) -> Vec<EventId> {
+    let trace = slicer.session.trace();
+    let last = trace.last_event(slicer.end).filter(|&event| slicer.time_of(event) == slicer.end.at);
+    let mut steps: Vec<EventId> = cause.map(|cause| cause.event).into_iter().chain(last).collect();
+
+    if let Some(violation) = trace.violations().iter().find(|violation| steps.contains(&violation.event)) {
+        steps.extend(violation.evidence.iter().filter(|event| event.index > 1));
+    }
+    steps.extend(named.iter().take(MOST_CALLS).filter_map(|call| slicer.end_of(call)));
+    steps.into_iter().flat_map(|step| slicer.way_to(step)).collect()
+}
+
+/// A call's steps. Of a long call, such as one with many retries, only the first.
+fn outline(slicer: &Slicer<'_>, call: &OpRecord) -> Vec<EventId> {
+    let mut steps = slicer.steps_of(call);
+    if steps.len() > 2 * MOST_STEPS {
+        steps.truncate(MOST_STEPS);
+    }
+    steps
+}
+
+fn ends_with_failure(slicer: &Slicer<'_>, call: &OpRecord) -> bool {
+    slicer.end_of(call).is_some_and(|end| slicer.time_of(end) == slicer.end.at)
+}
+
+fn is_unanswered(slicer: &Slicer<'_>, call: &OpRecord) -> bool {
+    let has_given_up =
+        || slicer.session.typed_call(call.id).is_some_and(|it| it.status() == CallStatus::Unknown);
+    slicer.end_of(call).is_none() || has_given_up()
+}
+
+/// The call whose missing answer is the failure. Of several, the earliest.
+fn unanswered_call(slicer: &Slicer<'_>, judged: Option<&Failure>) -> Option<OpRecord> {
+    if judged.is_some_and(|it| matches!(it.guarantee, Guarantee::Service | Guarantee::ServiceDuringFaults)) {
+        return unserved_call(slicer);
+    }
+
+    let calls = slicer.calls();
+    let mut unanswered = calls.iter().rev().copied().filter(|call| is_unanswered(slicer, call));
+    if calls.iter().any(|call| ends_with_failure(slicer, call)) {
+        return unanswered.find(|call| ends_with_failure(slicer, call));
+    }
+
+    let at = slicer.end.at;
+    let is_violation = slicer.session.trace().violations().iter().any(|it| slicer.time_of(it.event) == at);
+    let waits =
+        |call: &OpRecord| slicer.end_of(call).is_none() && slicer.time_of(beginning(call)) + LEAST_WAIT <= at;
+    unanswered.find(waits).filter(|_| judged.is_none() && !is_violation)
+}
+
+/// The first recent call of the first client that has had no recent answer.
+fn unserved_call(slicer: &Slicer<'_>) -> Option<OpRecord> {
+    let mut recent = slicer.calls();
+    recent.retain(|call| slicer.end_of(call).is_none_or(|end| slicer.time_of(end) + GRACE > slicer.end.at));
+    recent.sort_by_key(beginning);
+
+    let mut by_client = recent.chunk_by(|one, next| one.id.client == next.id.client);
+    by_client.find(|calls| calls.iter().all(|call| is_unanswered(slicer, call))).map(|calls| calls[0])
+}

@@ -1,0 +1,95 @@
+//! A failure and its evidence, as the view option `failure` of a link or a file.
+//!
+//! A run alone does not tell every failure: only its exercise knows the answers that a named scenario expects.
+
+use std::hash::Hasher;
+
+use lightcone_diagram::View;
+use lightcone_sim::ask::{Question, Subject};
+use lightcone_sim::hash::PortableHasher;
+use lightcone_sim::ids::EventId;
+use lightcone_sim::order::Key;
+use lightcone_sim::program;
+use lightcone_sim::scenario::Scenario;
+use lightcone_sim::sorted::Set;
+use lightcone_sim::time::Ns;
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value, json};
+
+use crate::link::Document;
+
+const OPTION: &str = "failure";
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Evidence {
+    pub sentence: String,
+    /// The moment at which the failure shows.
+    pub symptom: Key,
+    /// The moment at which the run opens.
+    pub first_sign: Key,
+    /// A story keeps these events, and the messages between them.
+    pub events: Set<EventId>,
+    /// The beginning of a call that lacks its answer.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub unanswered: Option<EventId>,
+    /// The last step that a server took for that call.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub last_handler: Option<EventId>,
+    fingerprint: u32,
+}
+
+impl Evidence {
+    /// A failure of this run, without any events.
+    pub fn new(scenario: &Scenario, sentence: String, symptom: Key) -> Evidence {
+        Evidence {
+            sentence,
+            symptom,
+            first_sign: symptom,
+            events: Set::new(),
+            unanswered: None,
+            last_handler: None,
+            fingerprint: fingerprint(scenario),
+        }
+    }
+
+    pub fn read(options: &Map<String, Value>) -> Option<Evidence> {
+        serde_json::from_value(options.get(OPTION)?.clone()).ok()
+    }
+
+    pub fn write(&self, options: &mut Map<String, Value>) {
+        options.insert(OPTION.to_owned(), json!(self));
+    }
+
+    /// Makes the failing run's document open at the first sign, with this evidence.
+    pub fn attach_to(&self, document: &mut Document) {
+        self.write(&mut document.view);
+        document.playhead = Some(self.first_sign);
+        if let Some(question) = self.question().filter(|_| self.first_sign == self.symptom) {
+            document.view.insert("ask".to_owned(), question.to_string().into());
+        }
+    }
+
+    /// False after an edit of the program or its run, which may have mended the failure.
+    pub fn is_of(&self, scenario: &Scenario) -> bool {
+        self.fingerprint == fingerprint(scenario)
+    }
+
+    /// The “Why not?” of an unanswered call.
+    pub fn question(&self) -> Option<Question> {
+        self.unanswered.map(|call| Question::Why(Subject::Event(call)))
+    }
+
+    pub fn keep_in(&self, view: &mut View) {
+        view.unfolded.extend(self.events.iter().copied());
+    }
+}
+
+/// Unlike a run's hash, this covers the program's text, and is known before the run is computed.
+fn fingerprint(scenario: &Scenario) -> u32 {
+    let program = [program::SOURCE, program::VALUES].map(|name| scenario.params.get(name));
+    let world = Scenario { until: Ns::ZERO, params: Map::new(), ..scenario.clone() };
+
+    let mut hasher = PortableHasher::default();
+    hasher.write(json!([program, world]).to_string().as_bytes());
+    hasher.finish() as u32
+}
