@@ -19,6 +19,7 @@ use crate::dice::Dice;
 use crate::draw::{self, Mix};
 use crate::hunt::{Hunt, Strategy};
 use crate::script;
+use crate::scaled::Scaled;
 use crate::trial::{Finding, Scope, Trial};
 use crate::untimed::Untimed;
 
@@ -32,6 +33,9 @@ const LAST_EVENT: usize = 1_200;
 /// The number of runs at the start of a block that have no fault storms, and no run without time beside them. Failures
 /// with few faults shrink better.
 const CALM_RUNS: u64 = 200;
+
+/// After the calm runs, one seed in so many also gives a scaled run.
+const SCALED_EVERY: u64 = 4;
 
 /// The percentage of runs that are repeated with a permanent fault.
 const LASTING: u64 = 8;
@@ -154,11 +158,13 @@ pub struct Block {
     chain: Option<(Link, u64)>,
     /// `None` if all runs are timed.
     untimed: Option<Untimed>,
+    scaled: Scaled,
 }
 
 impl Block {
     pub(crate) fn new(hunt: Hunt, first_seed: u64) -> Block {
-        let ignores_time = hunt.strategy != Strategy::Timed && hunt.can_ignore_time();
+        let ignores_time =
+            matches!(hunt.strategy, Strategy::Both | Strategy::Untimed) && hunt.can_ignore_time();
         Block {
             untimed: ignores_time.then(|| Untimed::new(&hunt)).flatten(),
             hunt,
@@ -168,6 +174,7 @@ impl Block {
             is_endless_when_calm: None,
             reached: BTreeMap::new(),
             chain: None,
+            scaled: Scaled::default(),
         }
     }
 
@@ -178,15 +185,31 @@ impl Block {
     /// Generates, simulates and checks the next run. Returns a finding if the run fails.
     pub fn step(&mut self) -> Option<Finding> {
         let seed = self.first_seed.wrapping_add(self.tally.runs);
-        if self.hunt.strategy == Strategy::Untimed && self.untimed.is_some() {
-            self.tally.runs += 1;
-        } else {
-            let finding = self.try_timed(seed);
-            if finding.is_some() || self.tally.runs <= CALM_RUNS {
-                return finding;
+        match (self.hunt.strategy, &self.untimed) {
+            (Strategy::Both, _) => self.try_timed(seed).or_else(|| self.try_others(seed)),
+            (Strategy::Timed, _) | (Strategy::Untimed, None) => self.try_timed(seed),
+            (Strategy::Untimed, Some(untimed)) => {
+                self.tally.runs += 1;
+                untimed.try_run(&self.hunt, seed, &mut self.tally)
+            }
+            (Strategy::Scaled, _) => {
+                self.tally.runs += 1;
+                self.scaled.try_run(&self.hunt, seed, &mut self.tally)
             }
         }
-        self.untimed.as_ref()?.try_run(&self.hunt, seed, &mut self.tally)
+    }
+
+    /// Tries the runs that a seed gives besides its timed one.
+    fn try_others(&mut self, seed: u64) -> Option<Finding> {
+        let Block { hunt, tally, untimed, scaled, .. } = self;
+        if tally.runs <= CALM_RUNS {
+            return None;
+        }
+        let finding = untimed.as_ref().and_then(|untimed| untimed.try_run(hunt, seed, tally));
+        if finding.is_some() || !tally.runs.is_multiple_of(SCALED_EVERY) {
+            return finding;
+        }
+        scaled.try_run(hunt, seed, tally)
     }
 
     fn try_timed(&mut self, seed: u64) -> Option<Finding> {
@@ -260,7 +283,7 @@ impl Block {
         let chain = self.chain.take().or_else(|| if is_storm { None } else { self.rare_situation(dice) });
         let again = chain.as_ref().map(|(link, _)| link).filter(|link| link.needs_many_tries()).cloned();
         let Some((Link { trial, moments, mix, from, situation }, left)) = chain else {
-            let (mut scenario, mix) = draw::system(&self.hunt, seed, self.tally.runs == 0, dice);
+            let (mut scenario, mix, _) = draw::system(&self.hunt, seed, self.tally.runs == 0, dice);
             if is_storm {
                 draw::storm(&mut scenario, &mix, dice);
             }

@@ -2,7 +2,7 @@
 //!
 //! A protocol promises it as the model `convergence of FIELD`, with a field of its servers' view.
 
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::promise::{Guarantee, Promises};
 use lightcone_sim::scenario::Scenario;
@@ -10,8 +10,12 @@ use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 
 use crate::coverage::servers;
-use crate::service::{GRACE, is_healed};
+use crate::deadline;
+use crate::service::{GRACE, is_working, running};
 use crate::trial::Evidence;
+
+/// The time without messages after which servers count as quiet.
+const SILENCE: Ns = Ns::ms(1_500);
 
 /// Extracts `FIELD` from the guarantee `convergence of FIELD`.
 pub(crate) fn field(guarantee: Guarantee) -> Option<&'static str> {
@@ -21,26 +25,49 @@ pub(crate) fn field(guarantee: Guarantee) -> Option<&'static str> {
     }
 }
 
-/// Returns evidence if two servers still differ in `field` at the end of a run, after [`GRACE`] without faults or
-/// calls.
+/// Returns evidence if two servers still differ in `field` at the end of a run, after the protocol's deadline or
+/// [`GRACE`] without faults or writes. Servers that promise to fall quiet always get [`GRACE`] for that.
 pub(crate) fn violation(
     session: &dyn Session,
     scenario: &Scenario,
     promises: &Promises,
     field: &str,
 ) -> Option<Evidence> {
-    let (trace, until) = (session.trace(), scenario.until);
-    let from = Ns(until.0.checked_sub(GRACE.0)?);
-    let mut calls =
-        trace.ops().filter_map(|op| trace.event(EventId { node: op.id.client, index: op.invoked }));
-    if !is_healed(trace, scenario, promises, from) || calls.any(|call| call.at() > from) {
+    let until = scenario.until;
+    let is_long_over = until.0.checked_sub(GRACE.0).map(Ns).is_some_and(|from| {
+        is_working(session.trace(), scenario, promises, from)
+            && deadline::last_write(session, promises) <= from
+    });
+    let waited = match deadline::passed(session, scenario, promises, until) {
+        Some(_) => promises.deadline?,
+        None if is_long_over => GRACE,
+        None => return None,
+    };
+
+    let text = if let Some((one, value, other)) = difference(session, field, until) {
+        format!(
+            "{one} has the {field} “{value}”, but {other} does not, although faults and writes have been over for {waited}."
+        )
+    } else {
+        let message = last_traffic(session, promises, until).filter(|_| is_long_over)?;
+        format!(
+            "The traffic does not end: {} still sends “{}”, although all servers agree, and faults and writes have been over for {GRACE}.",
+            message.node,
+            session.message(message)?.label
+        )
+    };
+    Some((scenario.named_of_all(text), until, None))
+}
+
+/// Finds a message between servers shortly before `at`, if all are up and they promise to fall quiet.
+pub(crate) fn last_traffic(session: &dyn Session, promises: &Promises, at: Ns) -> Option<MsgId> {
+    let trace = session.trace();
+    if !promises.falls_quiet || running(trace, at).len() < usize::from(trace.nodes().servers) {
         return None;
     }
-    let (one, value, other) = difference(session, field, until)?;
-    let text = format!(
-        "{one} has the {field} “{value}”, but {other} does not, although faults and calls have been over for {GRACE}."
-    );
-    Some((scenario.named_of_all(text), until, None))
+    let mut recent =
+        trace.messages().filter(|(_, message)| message.sent.0 <= at && at < message.sent.0 + SILENCE);
+    recent.find(|(id, message)| !id.node.is_client() && !message.to.is_client()).map(|(id, _)| id)
 }
 
 /// Finds two running servers that disagree on `field` at time `at`. Returns (server with a value, the value, server

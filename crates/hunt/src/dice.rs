@@ -36,6 +36,23 @@ impl Dice {
         Ns::ms(self.between(least, most))
     }
 
+    /// Draws evenly in the logarithm. Whole numbers keep the result the same on every machine.
+    pub fn scale(&mut self, least: u64, most: u64) -> u64 {
+        let most = most.max(least);
+        loop {
+            let octave = least << self.between(0, (most / least).ilog2().into());
+            let drawn = self.between(octave, 2 * octave - 1);
+            if drawn <= most && self.between(1, drawn) <= octave {
+                return drawn;
+            }
+        }
+    }
+
+    /// Draws whole milliseconds, evenly in their logarithm. `least` must be at least one.
+    pub fn time_scale(&mut self, least: Ns, most: Ns) -> Ns {
+        Ns::ms(self.scale(least.0 / Ns::ms(1).0, most.0 / Ns::ms(1).0))
+    }
+
     pub fn around_zero(&mut self, most: u64) -> i64 {
         self.between(0, 2 * most) as i64 - most as i64
     }

@@ -49,13 +49,16 @@ impl FixedParts {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Strategy {
-    /// Each seed gives a timed run and, after the first seeds of a block, also a run without time.
+    /// Each seed gives a timed run and, after the first seeds of a block, also a run without time. Some also
+    /// give a scaled run.
     #[default]
     Both,
     /// Realistic latencies and timeouts, with faults at chosen moments.
     Timed,
     /// Any order of messages and timers. See [`Hunt::can_ignore_time`].
     Untimed,
+    /// Timed runs with faults of any length and bursts of calls, which end with a reading at every server.
+    Scaled,
 }
 
 #[derive(Clone, Debug)]

@@ -6,6 +6,7 @@
 //! | configure the hunt | [`Hunt`] |
 //! | generate a system, then add faults at moments of its run | `draw` |
 //! | continue from runs that reached a rare situation | [`Block`], `coverage` |
+//! | or draw the scales of a run, and end it with a reading | `scaled` |
 //! | or ignore time, and choose each step of a run | `untimed` |
 //! | check invariants, clients' history, convergence, and service during and after faults | [`judge`] |
 //! | minimize the failing scenario | [`Shrinker`] |
@@ -21,12 +22,14 @@ mod block;
 mod compat;
 mod convergence;
 mod coverage;
+mod deadline;
 mod dice;
 mod draw;
 mod history;
 mod hunt;
 mod quorum;
 mod runaway;
+mod scaled;
 mod script;
 mod search;
 mod service;

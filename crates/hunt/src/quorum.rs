@@ -9,6 +9,11 @@ use lightcone_sim::trace::Trace;
 
 use crate::coverage::servers;
 
+/// The number of servers that may crash for good.
+pub(crate) fn most_faulty(promises: &Promises, servers: u16) -> usize {
+    promises.faulty.unwrap_or(servers.saturating_sub(1) / 2).into()
+}
+
 pub(crate) fn groups(trace: &Trace, promises: &Promises) -> (Vec<Vec<NodeId>>, usize) {
     let count = trace.nodes().servers;
     let (needed, group) = promises.quorum.unwrap_or((count / 2 + 1, count));

@@ -10,7 +10,7 @@ use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{EventKind, OpRecord, Trace};
 
 use crate::trial::Evidence;
-use crate::{quorum, script};
+use crate::{coverage, deadline, quorum, script};
 
 /// The time within which a healed system must serve each client.
 pub(crate) const GRACE: Ns = Ns::s(10);
@@ -18,14 +18,32 @@ pub(crate) const GRACE: Ns = Ns::s(10);
 /// A client counts as active if it has a call open, or began one within this time.
 const RECENT: Ns = Ns::s(2);
 
-/// Returns evidence if a client kept calling a healed system during the run's last [`GRACE`], but was never served.
+/// Returns evidence if a read misses the protocol's deadline, or if a client kept calling a healed system during the
+/// run's last [`GRACE`], but was never served.
 pub(crate) fn violation(session: &dyn Session, scenario: &Scenario, promises: &Promises) -> Option<Evidence> {
+    if let Some(evidence) = deadline::violation(session, scenario, promises) {
+        return Some(evidence);
+    }
+
     let (trace, until) = (session.trace(), scenario.until);
     let from = Ns(until.0.checked_sub(GRACE.0)?);
-    if !is_healed(trace, scenario, promises, from) {
+    if !is_working(trace, scenario, promises, from) {
         return None;
     }
-    unserved(session, scenario, from, "all servers are up and all links work", |_| true)
+    let up = running(trace, from);
+    if up.len() == usize::from(scenario.nodes) {
+        return unserved(session, scenario, from, "all servers are up and all links work", |_| true);
+    }
+
+    // A client may have spent its time on the servers that are down.
+    let has_asked = |client, server| {
+        let sent = trace.lane(client).map_or(&[][..], |lane| &lane.messages);
+        sent.iter()
+            .any(|message| message.to == server && from <= message.sent.0 && message.sent.0 + RECENT <= until)
+    };
+    unserved(session, scenario, from, "it has asked every running server and all links work", |client| {
+        up.iter().all(|&server| has_asked(client, server))
+    })
 }
 
 /// The time that a quorum has to serve each client. A client may have to wait for each missing server in turn.
@@ -99,9 +117,19 @@ pub(crate) fn are_all_served(session: &dyn Session, since: Ns) -> bool {
 
 /// Whether the system is free of faults from time `from` on.
 pub(crate) fn is_healed(trace: &Trace, scenario: &Scenario, promises: &Promises, from: Ns) -> bool {
+    is_working(trace, scenario, promises, from) && running(trace, from).len() == usize::from(scenario.nodes)
+}
+
+/// Whether the system is free of faults from time `from` on, apart from crashes that its survivors must cope with.
+pub(crate) fn is_working(trace: &Trace, scenario: &Scenario, promises: &Promises, from: Ns) -> bool {
+    let spare = if promises.binds_survivors { quorum::most_faulty(promises, scenario.nodes) } else { 0 };
     is_steady(trace, scenario, promises, from)
         && trace.cuts().iter().all(|cut| cut.to.0 <= from)
-        && (0..scenario.nodes).all(|server| trace.status(NodeId::server(server), Key::end_of(from)).is_some())
+        && running(trace, from).len() >= usize::from(scenario.nodes).saturating_sub(spare).max(1)
+}
+
+pub(crate) fn running(trace: &Trace, at: Ns) -> Vec<NodeId> {
+    coverage::servers(trace).filter(|&server| trace.status(server, Key::end_of(at)).is_some()).collect()
 }
 
 /// Whether no fault begins or ends after `from`, and the only faults still active are crashes and cuts.
@@ -136,7 +164,7 @@ fn calls(trace: &Trace, client: NodeId) -> impl DoubleEndedIterator<Item = (&OpR
 
 /// Whether one of the client's calls has succeeded after `since`. In atomic commit, an abort counts as success. An
 /// aborted transaction also counts if other writes succeed, since no protocol here promises fairness.
-fn is_served(session: &dyn Session, client: NodeId, since: Ns) -> bool {
+pub(crate) fn is_served(session: &dyn Session, client: NodeId, since: Ns) -> bool {
     let answers = |client| {
         let late = calls(session.trace(), client)
             .rev()

@@ -300,6 +300,14 @@ impl Trial {
         Ok(Trial::start(hunt, scenario)?.play(scope, |_, _| false))
     }
 
+    pub fn until(
+        hunt: &Hunt,
+        scenario: Scenario,
+        is_enough: impl Fn(&Trial, Ns) -> bool,
+    ) -> Result<(Trial, Judgement), BadScenario> {
+        Ok(Trial::start(hunt, scenario)?.play(hunt.scope, is_enough))
+    }
+
     /// Plays a scenario to its end, and further until all faults are over, all clients have been served, and servers have converged.
     pub fn until_served(hunt: &Hunt, scenario: Scenario) -> Result<(Trial, Judgement), BadScenario> {
         Trial::until_served_in(hunt, scenario, hunt.scope)

@@ -77,4 +77,11 @@ declare function protocol(settings: {
   faulty?: number;
   routine?: string[];
   converges?: string;
+  moreCalls?: string[];
+  awkward?: string[];
+  reads?: string | string[];
+  deadline?: number;
+  interim?: string | string[];
+  survivors?: boolean;
+  quiet?: boolean;
 }): void;

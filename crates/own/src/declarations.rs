@@ -1,7 +1,7 @@
 //! The things that a program declares at its top level: handlers, properties, pictures, and `protocol({…})`.
 
 use ecow::EcoString;
-use lightcone_sim::promise::{Hazard, Hazards};
+use lightcone_sim::promise::{Hazard, Hazards, Promises};
 use lightcone_sim::scenario::spelling;
 use lightcone_sim::time::Ns;
 
@@ -29,7 +29,7 @@ const FAULTS: [(&str, &[Hazard]); 9] = [
     ("amnesia", &[Hazard::Crash, Hazard::ManyCrashes, Hazard::Restart, Hazard::Amnesia]),
 ];
 
-const SETTINGS: [&str; 13] = [
+const SETTINGS: [&str; 20] = [
     "title",
     "servers",
     "clients",
@@ -43,6 +43,13 @@ const SETTINGS: [&str; 13] = [
     "timeout",
     "routine",
     "converges",
+    "moreCalls",
+    "awkward",
+    "reads",
+    "deadline",
+    "interim",
+    "survivors",
+    "quiet",
 ];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -91,6 +98,8 @@ pub(crate) struct Settings {
     pub routine: Vec<String>,
     /// A call that all servers must answer alike in the end.
     pub converges: Option<String>,
+    /// The settings that only the hunter reads. The list of promises is not used.
+    pub hunted: Promises,
     /// Each parameter's usual value.
     pub params: serde_json::Map<String, serde_json::Value>,
 }
@@ -111,6 +120,7 @@ impl Default for Settings {
             timeout: None,
             routine: Vec::new(),
             converges: None,
+            hunted: Promises::default(),
             params: serde_json::Map::new(),
         }
     }
@@ -175,6 +185,13 @@ impl Settings {
                 "timeout" => self.timeout = Some(time(heap, &value, "`timeout`")?.max(Ns::ms(1))),
                 "routine" => self.routine = texts(heap, &value, key)?,
                 "converges" => self.converges = texts(heap, &value, key)?.pop(),
+                "moreCalls" => self.hunted.more_ops = texts(heap, &value, key)?,
+                "awkward" => self.hunted.awkward_values = texts(heap, &value, key)?,
+                "reads" => self.hunted.reads = texts(heap, &value, key)?,
+                "deadline" => self.hunted.deadline = Some(Ns::ms(whole(1, 10_000)?.into())),
+                "interim" => self.hunted.interim_answers = texts(heap, &value, key)?,
+                "survivors" => self.hunted.binds_survivors = value.is_truthy(),
+                "quiet" => self.hunted.falls_quiet = value.is_truthy(),
                 "promises" => {
                     let promise =
                         |name: &String| choose("promise", name, &PROMISES).map(|place| PROMISES[place]);

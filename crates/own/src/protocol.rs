@@ -342,7 +342,9 @@ impl Protocol for Own {
 
     fn promises(&self) -> Promises {
         let settings = &self.rules().settings;
-        let mut promises = Promises::invariants(settings.faults);
+        let mut promises = settings.hunted.clone();
+        promises.list = Promises::invariants(settings.faults).list;
+        promises.reads.extend(settings.converges.clone());
         promises.faulty = settings.faulty;
         for &name in &settings.promises {
             promises = match name {

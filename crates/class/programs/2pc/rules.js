@@ -11,6 +11,10 @@ protocol({
   ],
   count: 4,
   promises: "service",
+  moreCalls: ["commit t{c}.{n} A", "commit t{c}.{n} B"],
+  reads: "status {key}",
+  deadline: 2000,
+  interim: "prepared",
 });
 
 const OUTCOMES = ["committed", "aborted"];

@@ -6,4 +6,8 @@ protocol({
   promises: ["linearizable", "service"],
   faults: ["crashes"],
   faulty: 1,
+  moreCalls: ["put y {c}00{n}", "get y"],
+  reads: "get {key}",
+  deadline: 2000,
+  survivors: true,
 });

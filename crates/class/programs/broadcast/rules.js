@@ -5,6 +5,9 @@ protocol({
   clients: 3,
   calls: ["broadcast {c}00{n}", "read"],
   converges: "read",
+  deadline: 2000,
+  survivors: true,
+  quiet: true,
 });
 
 // A reply as text. JSON.stringify refuses a Set or a Map.

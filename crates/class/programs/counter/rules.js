@@ -4,6 +4,8 @@ protocol({
   calls: ["add 1", "read"],
   retries: true,
   promises: "service",
+  moreCalls: ["add 5", "add 0"],
+  reads: "read",
 });
 
 // A reply as text. JSON.stringify refuses a Set or a Map.

@@ -5,6 +5,8 @@ protocol({
   clients: 3,
   calls: ["add x", "add y", "remove x", "remove y", "read"],
   converges: "read",
+  moreCalls: ["add z{uniform:3}", "remove z{uniform:3}", "add v{c}.{n}"],
+  deadline: 2000,
 });
 
 // A reply as text. JSON.stringify refuses a Set or a Map.

@@ -5,6 +5,7 @@ protocol({
   count: 1,
   timeout: 3000,
   promises: "service",
+  survivors: true,
 });
 
 const shown = (value) => JSON.stringify(value ?? null);

@@ -89,7 +89,7 @@ pub(crate) struct HuntArgs {
     /// Also use faults that the protocol does not promise to tolerate, and say which assumption the found run broke.
     #[arg(long)]
     pub(crate) beyond: bool,
-    /// Draw timed runs, runs that put messages and timers in any order, or both.
+    /// Draw timed runs, runs that put messages and timers in any order, or runs with long faults and bursts. `both` draws all.
     #[arg(long, value_name = "KIND", default_value = "both", value_parser = choice(STRATEGIES), conflicts_with = "replay")]
     pub(crate) strategy: Strategy,
     /// Judge this one run, and hunt no others.

@@ -23,8 +23,12 @@ pub(super) const HISTORIES: Choices<HistoryFormat> = &[
 ];
 pub(super) const SCALES: Choices<TimeScale> =
     &[("true", TimeScale::True), ("warped", TimeScale::Warped), ("logical", TimeScale::Logical)];
-pub(super) const STRATEGIES: Choices<Strategy> =
-    &[("both", Strategy::Both), ("timed", Strategy::Timed), ("untimed", Strategy::Untimed)];
+pub(super) const STRATEGIES: Choices<Strategy> = &[
+    ("both", Strategy::Both),
+    ("timed", Strategy::Timed),
+    ("untimed", Strategy::Untimed),
+    ("scaled", Strategy::Scaled),
+];
 pub(super) const FLOWS: Choices<Flow> = &[("lr", Flow::LeftToRight), ("tb", Flow::TopToBottom)];
 pub(super) const THEMES: Choices<Theme> =
     &[("light", Theme::Light), ("dark", Theme::Dark), ("auto", Theme::Auto)];

@@ -181,7 +181,7 @@ impl<'a> Aim<'a> {
     /// Picks a start time: right after the moment, or up to 60 ms later, so that its messages can arrive first.
     fn start(&mut self) -> Ns {
         let next = self.next_millisecond();
-        if self.dice.percent(65) { next } else { next + self.dice.ms(1, 60) }
+        if self.mix.is_clustered || self.dice.percent(65) { next } else { next + self.dice.ms(1, 60) }
     }
 
     pub fn duration(&mut self) -> Ns {
@@ -207,7 +207,7 @@ impl<'a> Aim<'a> {
         let (trace, now) = (self.trace(), Key::end_of(self.moment.0));
         let leaders: Vec<NodeId> =
             coverage::servers(trace).filter(|&node| coverage::leads(trace.status(node, now))).collect();
-        let chosen = match self.dice.between(0, 9) {
+        let chosen = match self.dice.between(0, if self.mix.is_clustered { 3 } else { 9 }) {
             0..=3 => Some(self.moment.1.node).filter(|node| !node.is_client()),
             4..=7 => self.dice.pick(&leaders).copied(),
             _ => None,
@@ -269,11 +269,14 @@ impl<'a> Aim<'a> {
     fn fire(&mut self, at: Ns) -> Option<Action> {
         let timers = self.parent.session.pending(Key::end_of(at)).into_iter().filter_map(|pending| {
             match pending.what {
-                PendingItem::Timer(timer) => Some(timer),
+                PendingItem::Timer(timer) => {
+                    Some(timer).filter(|timer| !self.mix.is_clustered || timer.node == self.moment.1.node)
+                }
                 PendingItem::Message { .. } => None,
             }
         });
-        self.dice.pick(&timers.collect::<Vec<_>>()).map(|&timer| Action::Fire { timer })
+        let timers: Vec<_> = timers.collect();
+        self.dice.pick(&timers).map(|&timer| Action::Fire { timer })
     }
 
     /// Makes a server Byzantine. A lie alters a numeric field of some message kind seen in the run.

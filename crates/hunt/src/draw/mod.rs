@@ -1,8 +1,10 @@
 //! Generates random runs: an initial system, and faults to add to an existing run.
 
+mod calls;
 mod faults;
 mod lasting;
 mod messages;
+mod scales;
 mod storm;
 mod system;
 
@@ -10,8 +12,10 @@ use lightcone_sim::promise::Hazards;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 
+pub(crate) use self::calls::{Calls, LARGEST_BURST};
 use self::faults::{Aim, Kind};
 pub(crate) use self::lasting::lasting_fault;
+pub(crate) use self::scales::Draft;
 pub(crate) use self::storm::storm;
 pub use self::system::setting_value;
 pub(crate) use self::system::{clients, clocks, configuration, system};
@@ -62,6 +66,8 @@ pub(crate) struct Mix {
     /// Script entries with smaller ids belong to the original scenario, and are never removed.
     first_entry: u32,
     sets_client_clocks: bool,
+    /// Whether each fault strikes the server of its moment, and at once.
+    is_clustered: bool,
 }
 
 impl Mix {
@@ -97,6 +103,7 @@ impl Mix {
             ops: [ops, Vec::new()],
             first_entry: 0,
             sets_client_clocks: false,
+            is_clustered: false,
         }
     }
 }

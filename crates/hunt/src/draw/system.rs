@@ -16,9 +16,9 @@ use crate::script;
 const SHORT_RUN: Ns = Ns::s(5);
 const LONG_RUN: Ns = Ns::s(20);
 
-/// Returns a variation of the hunted scenario, and its fault mix. A block's first run does not vary a user's own
-/// scenario, apart from the seed.
-pub(crate) fn system(hunt: &Hunt, seed: u64, is_first: bool, dice: &mut Dice) -> (Scenario, Mix) {
+/// Returns a variation of the hunted scenario, its fault mix and its promises. A block's first run does not vary a
+/// user's own scenario, apart from the seed.
+pub(crate) fn system(hunt: &Hunt, seed: u64, is_first: bool, dice: &mut Dice) -> (Scenario, Mix, Promises) {
     let is_first = is_first && hunt.is_own;
     let (mut scenario, promises) =
         if is_first { (hunt.scenario.clone(), hunt.promises.clone()) } else { configuration(hunt, dice) };
@@ -63,9 +63,10 @@ pub(crate) fn system(hunt: &Hunt, seed: u64, is_first: bool, dice: &mut Dice) ->
         ops: [ops, rare_ops],
         first_entry: scenario.next_entry().0,
         sets_client_clocks: hunt.sets_client_clocks,
+        is_clustered: false,
     };
     mix.draw_kinds(dice);
-    (scenario, mix)
+    (scenario, mix, promises)
 }
 
 /// Returns the hunted scenario with a random size and random options, and its promises.

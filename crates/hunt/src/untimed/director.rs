@@ -24,6 +24,10 @@ pub(super) struct Noise {
     pub old: u64,
     /// The receiver restarts, within its step or after it.
     pub restart: u64,
+    /// The receiver times out.
+    pub time_out: u64,
+    /// After a step that changes its role or epoch, the receiver times out, restarts, or gets a late message.
+    pub cluster: u64,
 }
 
 pub(super) struct Director {
@@ -134,7 +138,7 @@ impl Director {
 
     /// Takes the next message in flight, with the noise. Returns false if there is none.
     pub fn deliver_next(&mut self) -> bool {
-        let Noise { reorder, set_aside, copy, old, restart } = self.noise;
+        let Noise { reorder, set_aside, copy, old, restart, time_out, cluster } = self.noise;
         let place = if self.dice.percent(reorder) { self.dice.place(self.in_flight.len()) } else { 0 };
         let Some(name) = self.in_flight.remove(place) else { return false };
         if self.dice.percent(set_aside) {
@@ -144,9 +148,16 @@ impl Director {
         let restarts =
             self.dice.percent(restart) && !name.to.is_client() && self.may_restart.contains(&name.to);
         let crash_after = (restarts && self.dice.percent(50)).then(|| self.dice.between(1, 3) as u32);
+        let status = self.schedule.status(name.to);
         self.take(Step::Deliver { name, crash_after });
         if restarts && crash_after.is_none() {
             self.restart(name.to);
+        }
+
+        if self.schedule.status(name.to) != status && self.dice.percent(cluster) {
+            self.disturb(name.to);
+        } else if !name.to.is_client() && self.dice.percent(time_out) {
+            self.time_out(name.to, false);
         }
 
         if self.may_copy && self.dice.percent(copy) {
@@ -162,6 +173,20 @@ impl Director {
             }
         }
         true
+    }
+
+    /// Gives a server a time-out, a restart or a late message.
+    pub fn disturb(&mut self, node: NodeId) {
+        match self.dice.between(0, 2) {
+            0 => self.time_out(node, false),
+            1 => self.restart(node),
+            _ => {
+                let late = self.old_messages(|it| !it.has_arrived && it.name.to == node);
+                if let Some(&name) = self.dice.pick(&late) {
+                    self.deliver(name);
+                }
+            }
+        }
     }
 
     /// Takes as many messages as are in flight, so that their answers are in flight next.

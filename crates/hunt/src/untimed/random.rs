@@ -6,17 +6,17 @@
 
 use std::collections::VecDeque;
 
-use lightcone_sim::chance::Chance;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::scenario::{Action, Latency, Scenario, fill_op};
+use lightcone_sim::scenario::{Action, Latency, Scenario};
 
 use super::Untimed;
 use super::director::{Director, Noise};
 use super::schedule::{Schedule, TICK};
 use crate::dice::Dice;
+use crate::draw::{self, Calls, LARGEST_BURST};
 use crate::hunt::Hunt;
-use crate::{coverage, draw};
+use crate::{coverage, quorum};
 
 /// A client whose server is cut off waits, so a run needs more clients than a timed one.
 const CLIENTS: u16 = 8;
@@ -34,6 +34,10 @@ struct Habits {
     switch: u64,
     /// A server gets old messages.
     old: u64,
+    /// A rival begins at the same time as the turn's server.
+    rival: u64,
+    /// The turn ends with a read at each leader that is cut off.
+    read: u64,
 }
 
 struct Draw {
@@ -45,8 +49,9 @@ struct Draw {
     habits: Habits,
     /// The scenario's own calls that have not been made yet.
     scripted: VecDeque<Action>,
-    /// Templates of calls. One that is listed twice is twice as likely.
-    ops: Vec<String>,
+    calls: Calls,
+    /// The calls of the run's one burst, until it has been made.
+    burst: u64,
     /// The most calls of a client.
     most_calls: u32,
 }
@@ -60,10 +65,12 @@ pub(super) fn run(untimed: &Untimed, hunt: &Hunt, seed: u64, mut dice: Dice) -> 
 
     scenario.seed = seed;
     scenario.network.latency = Latency::Constant(TICK);
+    let mut burst = 0;
     if !hunt.fixed.workload {
         draw::clients(&mut scenario, &promises, true, &mut dice);
         if !scenario.workload.ops.is_empty() {
-            scenario.workload.clients = CLIENTS;
+            burst = if dice.percent(25) { dice.scale(3, LARGEST_BURST) } else { 0 };
+            scenario.workload.clients = CLIENTS + burst as u16;
         }
     }
     draw::clocks(&mut scenario, &promises, hazards, &mut dice);
@@ -73,11 +80,12 @@ pub(super) fn run(untimed: &Untimed, hunt: &Hunt, seed: u64, mut dice: Dice) -> 
     let other = other.transpose().ok()?;
     let schedule = Schedule::start(other.as_deref().unwrap_or(&*untimed.sample), scenario.clone())?;
 
-    let mut draw = Draw::new(Director::new(schedule, dice), &scenario, &promises, untimed.has_leaders);
+    let mut calls = Calls::new(&scenario, &promises, !hunt.fixed.workload, &mut dice);
     if !hunt.fixed.workload {
-        let rare = draw.dice().pick(promises.rare_ops);
-        draw.ops.extend(rare.map(|&op| op.to_owned()));
+        calls.templates.extend(dice.pick(promises.rare_ops).map(|&op| op.to_owned()));
     }
+    let draw = Draw::new(Director::new(schedule, dice), &scenario, &promises, calls);
+    let mut draw = Draw { burst, has_leaders: untimed.has_leaders, ..draw };
     draw.allow(hazards, &promises);
     if draw.dice().percent(80) {
         draw.take_turns();
@@ -89,7 +97,7 @@ pub(super) fn run(untimed: &Untimed, hunt: &Hunt, seed: u64, mut dice: Dice) -> 
 }
 
 impl Draw {
-    fn new(mut director: Director, scenario: &Scenario, promises: &Promises, has_leaders: bool) -> Draw {
+    fn new(director: Director, scenario: &Scenario, promises: &Promises, calls: Calls) -> Draw {
         let servers: Vec<NodeId> = coverage::servers(director.schedule.trace()).collect();
         let quorum = promises.quorum.map_or(scenario.nodes / 2 + 1, |(needed, group)| {
             scenario.nodes.saturating_sub(group.saturating_sub(needed))
@@ -98,18 +106,17 @@ impl Draw {
         let mut scripted: Vec<_> =
             scenario.script.iter().filter(|entry| crate::script::is_call(entry)).collect();
         scripted.sort_by_key(|entry| entry.at);
-        let weighted = |op: &String| vec![op.clone(); director.dice.one_of([1, 2, 4])];
-        let ops = scenario.workload.ops.iter().map(|op| &op.op).flat_map(weighted).collect();
 
         Draw {
             director,
             servers,
             clients: (0..scenario.workload.clients).map(NodeId::client).collect(),
             quorum: quorum.into(),
-            has_leaders,
+            has_leaders: false,
             habits: Habits::default(),
             scripted: scripted.into_iter().map(|entry| entry.action.clone()).collect(),
-            ops,
+            calls,
+            burst: 0,
             most_calls: scenario.workload.count.unwrap_or(u32::MAX),
         }
     }
@@ -121,7 +128,7 @@ impl Draw {
         } else if hazards.has(Hazard::ManyCrashes) {
             self.servers.len()
         } else {
-            promises.faulty.map_or((self.servers.len() - 1) / 2, usize::from)
+            quorum::most_faulty(promises, self.servers.len() as u16)
         };
         self.director.may_restart = self.fill_up(Vec::new(), self.servers.clone(), count);
         self.director.may_copy = hazards.has(Hazard::Duplicate);
@@ -163,7 +170,7 @@ impl Draw {
     }
 
     /// Lets an idle client call `server`. If all clients wait, one of them times out.
-    fn call(&mut self, server: NodeId, prefers_read: bool) {
+    fn call(&mut self, server: NodeId, pick: fn(&Calls, &mut Dice) -> Option<String>) {
         if let Some(Action::Op { client, op, node }) = self.scripted.pop_front() {
             return self.director.call(client, op, node.unwrap_or(server));
         }
@@ -173,20 +180,10 @@ impl Draw {
         let idle =
             self.clients.iter().find(|&&client| schedule.is_idle(client) && calls(client) < self.most_calls);
         let Some(&client) = idle else { return self.time_out_client() };
-        let number = calls(client) + 1;
-        let chance = Chance::new(schedule.session().scenario().seed);
 
-        // A call without a value of its own is usually a read. It shows a damage that a write would cover.
-        let mut templates: Vec<&String> =
-            self.ops.iter().filter(|op| prefers_read && !op.contains("{n}")).collect();
-        if templates.is_empty() {
-            templates.extend(&self.ops);
-        }
-        let Some(template) = self.director.dice.pick(&templates) else { return };
-        let mut op = fill_op(template, chance, client, number);
-        while op.contains("{s}") {
-            op = op.replacen("{s}", &self.one_of(&[]).to_string(), 1);
-        }
+        let dice = &mut self.director.dice;
+        let Some(template) = pick(&self.calls, dice) else { return };
+        let op = self.calls.fill(&template, client, dice);
         self.director.call(client, op, server);
     }
 
@@ -223,6 +220,8 @@ impl Draw {
             copy: dice.one_of([0, 0, 0, 0, 15, 60]),
             old: dice.one_of([0, 0, 3, 15]),
             restart: dice.one_of([0, 0, 0, 4]),
+            time_out: 0,
+            cluster: dice.one_of([0, 0, 0, 10, 40]),
         };
         self.habits = Habits {
             restart: dice.one_of([0, 0, 20, 60]),
@@ -230,15 +229,58 @@ impl Draw {
             interrupt: dice.one_of(if self.has_leaders { [25, 40, 60] } else { [40, 70, 95] }),
             switch: dice.one_of([0, 15, 50]),
             old: dice.one_of([0, 20, 50]),
+            rival: dice.one_of([0, 0, 0, 15, 50]),
+            read: dice.one_of([0, 0, 50]),
         };
         let turns = if self.has_leaders { dice.between(3, 10) } else { dice.one_of([2, 3, 3, 4, 5, 8]) };
 
         let mut actor = self.one_of(&[]);
         for _ in 0..turns {
-            self.take_turn(actor);
+            if self.director.dice.percent(self.habits.rival) {
+                self.start_together(actor);
+            } else {
+                self.take_turn(actor);
+            }
+            if self.director.dice.percent(self.habits.read) {
+                self.read_at_deposed_leaders();
+            }
             let next = if self.dice().percent(70) { self.outsiders() } else { Vec::new() };
             actor = self.one_of(&next);
         }
+    }
+
+    /// Lets two servers stand for election, or take a call, at the same time. All servers hear both.
+    fn start_together(&mut self, actor: NodeId) {
+        self.director.connect(self.servers.clone());
+        for rival in self.fill_up(vec![actor], self.servers.clone(), 2) {
+            if self.has_leaders {
+                self.director.time_out(rival, true);
+            } else {
+                self.call(rival, Calls::write);
+            }
+        }
+
+        let usual = self.director.noise;
+        self.director.noise.cluster = self.dice().one_of([0, 30, 60]);
+        for _ in 0..self.dice().between(2, 6) {
+            self.director.hop();
+        }
+        self.director.noise = usual;
+    }
+
+    /// Reads at each leader that is cut off. Its oldest late messages then arrive, and may seem to confirm it.
+    fn read_at_deposed_leaders(&mut self) {
+        let group = self.director.group.clone();
+        for leader in self.leaders().into_iter().filter(|leader| !group.contains(leader)) {
+            self.director.connect(vec![leader]);
+            self.call(leader, Calls::read);
+
+            let late = self.director.old_messages(|it| !it.has_arrived && it.name.to == leader);
+            let count = self.dice().one_of([0, 1, 4, 16]);
+            late.into_iter().take(count).for_each(|name| self.director.deliver(name));
+            self.director.serve(leader, 0);
+        }
+        self.director.connect(group);
     }
 
     fn take_turn(&mut self, mut actor: NodeId) {
@@ -273,7 +315,15 @@ impl Draw {
             let calls = self.dice().one_of([0, 1, 1, 1, 2]);
             for _ in 0..calls {
                 let prefers_read = round == 0 && self.dice().percent(30);
-                self.call(actor, prefers_read);
+                self.call(actor, if prefers_read { Calls::read } else { Calls::any });
+            }
+            if self.burst > 0 && self.dice().percent(50) {
+                for _ in 0..std::mem::take(&mut self.burst) {
+                    self.call(actor, Calls::write);
+                }
+            }
+            if calls > 0 && self.director.dice.percent(self.director.noise.cluster) {
+                self.director.disturb(actor);
             }
             if self.dice().percent(10) {
                 self.time_out_client();
@@ -341,6 +391,8 @@ impl Draw {
             copy: dice.one_of([0, 0, 20]),
             old: dice.one_of([0, 3, 10, 30]),
             restart: dice.one_of([0, 1, 4]),
+            time_out: dice.one_of([0, 0, 5]),
+            cluster: dice.one_of([0, 30]),
         };
         let timeouts = dice.one_of([1, 3, 6]);
         let calls = dice.one_of([3, 8, 20]);
@@ -350,7 +402,7 @@ impl Draw {
             let is_quiet = self.director.is_quiet();
             if self.dice().percent(if is_quiet { 40 } else { calls }) {
                 let server = self.one_of(&self.leaders());
-                self.call(server, false);
+                self.call(server, Calls::any);
             } else if self.dice().percent(partitions) {
                 let actor = self.one_of(&[]);
                 let size = self.director.dice.one_of([self.quorum, self.servers.len()]);
@@ -370,6 +422,7 @@ impl Draw {
     /// Reads at a quorum without faults, so that clients see what the run has damaged.
     fn read_back(&mut self) {
         self.director.noise = Noise::default();
+        self.read_at_deposed_leaders();
         for _ in 0..2 {
             let mut actor = self.one_of(&self.outsiders());
             self.regroup(actor, self.quorum);
@@ -377,7 +430,7 @@ impl Draw {
                 let Some(leader) = self.director.elect(actor, 3) else { continue };
                 actor = leader;
             }
-            self.call(actor, true);
+            self.call(actor, Calls::read);
             self.director.serve(actor, 2);
             self.director.settle();
         }

@@ -1,0 +1,123 @@
+//! Draws the calls that a run scripts one by one: ordinary ones, those with an awkward value, and reads.
+
+use lightcone_sim::call::Request;
+use lightcone_sim::chance::Chance;
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::promise::Promises;
+use lightcone_sim::scenario::{Scenario, fill_op};
+
+use crate::deadline::is_read;
+use crate::dice::Dice;
+
+/// The most calls of a burst.
+pub(crate) const LARGEST_BURST: u64 = 32;
+
+/// The most calls of a reading, at each server.
+const MOST_READS: usize = 3;
+
+#[derive(Clone)]
+pub(crate) struct Calls {
+    /// A template that is listed twice is twice as likely.
+    pub templates: Vec<String>,
+    reads: Vec<String>,
+    /// The awkward values that this run has yet to write.
+    awkward: Vec<String>,
+    made: Vec<(NodeId, String)>,
+    /// The first argument of each call so far that is no read.
+    keys: Vec<String>,
+    seed: u64,
+    servers: u16,
+}
+
+impl Calls {
+    /// Draws a mix of the workload's calls. With `may_vary`, it can also have others that the protocol allows.
+    pub fn new(scenario: &Scenario, promises: &Promises, may_vary: bool, dice: &mut Dice) -> Calls {
+        let mut kinds: Vec<String> = scenario.workload.ops.iter().map(|op| op.op.clone()).collect();
+        if may_vary && dice.percent(50) {
+            kinds.extend(promises.more_ops.iter().filter(|_| dice.percent(60)).cloned());
+        }
+        let is_awkward = may_vary && dice.percent(30);
+
+        Calls {
+            templates: kinds.iter().flat_map(|op| vec![op.clone(); dice.one_of([1, 2, 4])]).collect(),
+            reads: if may_vary && !promises.reads.is_empty() {
+                promises.reads.clone()
+            } else {
+                reads(&kinds)
+            },
+            awkward: if is_awkward { promises.awkward_values.clone() } else { Vec::new() },
+            made: Vec::new(),
+            keys: Vec::new(),
+            seed: scenario.seed,
+            servers: scenario.nodes,
+        }
+    }
+
+    pub fn any(&self, dice: &mut Dice) -> Option<String> {
+        dice.pick(&self.templates).cloned()
+    }
+
+    /// Picks a template that is no read, if there is one.
+    pub fn write(&self, dice: &mut Dice) -> Option<String> {
+        let writes: Vec<&String> = self.templates.iter().filter(|op| !is_read(op, &self.reads)).collect();
+        dice.pick(&writes).map(|&op| op.clone()).or_else(|| self.any(dice))
+    }
+
+    pub fn read(&self, dice: &mut Dice) -> Option<String> {
+        let read = match dice.pick(&self.reads) {
+            Some(read) if read.contains("{key}") => {
+                dice.pick(&self.keys).map(|key| read.replace("{key}", key))
+            }
+            read => read.cloned(),
+        };
+        read.or_else(|| self.any(dice))
+    }
+
+    /// Picks a few different templates that read what the run has written.
+    pub fn reading(&self, dice: &mut Dice) -> Vec<String> {
+        let mut reading = Vec::new();
+        for read in (0..2 * MOST_READS).filter_map(|_| self.read(dice)) {
+            if reading.len() < MOST_READS && !reading.contains(&read) {
+                reading.push(read);
+            }
+        }
+        reading
+    }
+
+    /// Makes a client's next call from a template.
+    pub fn fill(&mut self, template: &str, client: NodeId, dice: &mut Dice) -> String {
+        let template = self.with_awkward_value(template, dice).unwrap_or_else(|| template.to_owned());
+        let filled = |number| fill_op(&template, Chance::new(self.seed), client, number);
+
+        // Among many clients, `{c}{n}` would give c1's 11th call the value of c11's first.
+        let mut number = self.made.iter().filter(|(caller, _)| *caller == client).count() as u32 + 1;
+        let mut op = filled(number);
+        let is_unique = template.contains("{c}") && template.contains("{n}");
+        while is_unique && self.made.iter().any(|(_, earlier)| *earlier == op) {
+            number += 1;
+            op = filled(number);
+        }
+        while op.contains("{s}") {
+            op = op.replacen("{s}", &NodeId::server(dice.place(self.servers.into()) as u16).to_string(), 1);
+        }
+
+        self.keys.extend(op.split(' ').nth(1).filter(|_| !is_read(&op, &self.reads)).map(str::to_owned));
+        self.made.push((client, op.clone()));
+        op
+    }
+
+    /// Sometimes replaces a last word such as `{c}00{n}`.
+    fn with_awkward_value(&mut self, template: &str, dice: &mut Dice) -> Option<String> {
+        let (start, value) = template.rsplit_once(' ').filter(|(_, value)| value.contains("{n}"))?;
+        let is_number = value.replace("{n}", "").replace("{c}", "").bytes().all(|byte| byte.is_ascii_digit());
+        (is_number && !self.awkward.is_empty() && dice.percent(50))
+            .then(|| format!("{start} {}", self.awkward.swap_remove(dice.place(self.awkward.len()))))
+    }
+}
+
+/// Returns the gets among some templates, or else those without a value of their own, which are usually reads.
+fn reads(templates: &[String]) -> Vec<String> {
+    let is_get = |op: &String| matches!(Request::of_words(op), Request::Get { .. });
+    let has_gets = templates.iter().any(is_get);
+    templates.iter().filter(|op| if has_gets { is_get(op) } else { !op.contains("{n}") }).cloned().collect()
+}

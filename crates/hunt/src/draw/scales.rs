@@ -1,0 +1,303 @@
+//! Scripts a run that has scales of its own: the length of its faults, the size of its bursts, and its pace.
+//!
+//! Programs have thresholds, such as 20 retries or batches of 8. No fixed scale crosses them all.
+
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::promise::{Hazard, Promises};
+use lightcone_sim::scenario::{Action, Latency, LinkSpec, Scenario, Timing};
+use lightcone_sim::time::Ns;
+use lightcone_sim::validate::MAX_CLIENTS;
+
+use super::calls::{Calls, LARGEST_BURST};
+use super::faults::{Aim, Kind};
+use super::{Mix, add_fault, forget_after, moment};
+use crate::coverage::Moments;
+use crate::dice::Dice;
+use crate::hunt::Hunt;
+use crate::quorum;
+use crate::script::{self, Writer};
+use crate::trial::Trial;
+
+const LONGEST_FAULT: Ns = Ns::s(60);
+
+/// The longest fault after the run has waited for one to end.
+const LATER_FAULT: Ns = Ns::ms(1_500);
+
+/// The time between the first calls of a reading at two servers.
+const READ_GAP: Ns = Ns::ms(50);
+
+#[derive(Clone, Copy)]
+enum Step {
+    Call,
+    Burst,
+    Read,
+    /// Waits until all faults so far have ended.
+    Wait,
+    Partition,
+    Cut,
+    Restart,
+    CrashForGood,
+    Pause,
+    Jump,
+}
+
+/// Each step, and the percentage of runs that can take it.
+const STEPS: [(Step, u64); 10] = [
+    (Step::Call, 100),
+    (Step::Burst, 45),
+    (Step::Read, 35),
+    (Step::Wait, 40),
+    (Step::Partition, 75),
+    (Step::Cut, 35),
+    (Step::Restart, 60),
+    (Step::CrashForGood, 35),
+    (Step::Pause, 20),
+    (Step::Jump, 12),
+];
+
+/// The faults of a cluster. A kind that is listed twice is twice as likely.
+const CLUSTER: [Kind; 11] = {
+    use Kind::{Crash, CrashInside, Delay, Fire, Lose, Partition, Repeat};
+    [Fire, Crash, Crash, CrashInside, CrashInside, Delay, Delay, Repeat, Repeat, Lose, Partition]
+};
+
+/// A scaled run without its last reading.
+#[derive(Clone)]
+pub(crate) struct Draft {
+    pub scenario: Scenario,
+    pub promises: Promises,
+    mix: Mix,
+    calls: Calls,
+    /// The clients that make single calls. Bursts and readings add others.
+    callers: u16,
+    longest_fault: Ns,
+    /// The calls that bursts may still make.
+    burst: u64,
+}
+
+impl Draft {
+    pub fn new(hunt: &Hunt, seed: u64, dice: &mut Dice) -> Draft {
+        let (mut scenario, mix, promises) = super::system(hunt, seed, false, dice);
+        let mut calls = Calls::new(&scenario, &promises, true, dice);
+        if hunt.fixed.workload {
+            calls.templates.clear();
+        } else if !scenario.workload.ops.is_empty() {
+            scenario.workload.ops.clear();
+            scenario.until = Ns::ZERO;
+        }
+
+        let longest_fault = dice.time_scale(Ns::ms(30), LONGEST_FAULT);
+        // Each waiting call is retried throughout a fault, so a long fault gets a small burst.
+        let burst = dice.scale(3, LARGEST_BURST).min(2 + LONGEST_FAULT.0 / longest_fault.0);
+        let callers = scenario.workload.clients;
+        let mut draft = Draft { scenario, promises, mix, calls, callers, longest_fault, burst };
+
+        draft.slow_down_links(dice);
+        draft.take_steps(dice);
+        draft.longest_fault = longest_fault;
+        draft.mix.first_entry = draft.scenario.next_entry().0;
+        draft
+    }
+
+    /// The time of the last call, or of the end of the last fault.
+    pub fn end(&self) -> Ns {
+        self.scenario.script.iter().map(|entry| entry.at).fold(script::last_fault(&self.scenario), Ns::max)
+    }
+
+    /// Whether the hunter chooses the calls, and the protocol has any.
+    fn has_calls(&self) -> bool {
+        !self.calls.templates.is_empty()
+    }
+
+    fn server(&self, dice: &mut Dice) -> NodeId {
+        NodeId::server(dice.place(self.scenario.nodes.into()) as u16)
+    }
+
+    fn slow_down_links(&mut self, dice: &mut Dice) {
+        let [from, to] = [(); 2].map(|()| self.server(dice));
+        let network = &mut self.scenario.network;
+        if network.timing != Timing::Asynchronous || !network.places.is_empty() {
+            return;
+        }
+
+        if let Some(reorder) = &mut network.reorder {
+            reorder.by = self.longest_fault;
+        }
+        if from != to && dice.percent(25) {
+            let is_late = self.mix.hazards.has(Hazard::Delay) && dice.percent(60);
+            let latency = if is_late { dice.time_scale(Ns::ms(40), Ns::s(2)) } else { self.promises.latency };
+            network
+                .links
+                .push(LinkSpec { latency: Some(Latency::Constant(latency)), ..LinkSpec::usual(from, to) });
+        }
+    }
+
+    fn take_steps(&mut self, dice: &mut Dice) {
+        let mut steps = vec![Step::Call; 2];
+        for (step, share) in STEPS {
+            if dice.percent(share) {
+                steps.extend(vec![step; dice.one_of([1, 1, 2])]);
+            }
+        }
+
+        let pace = Ns::ms(dice.one_of([40, 200, 500, 500, 1_000]));
+        let mut at = Ns::ms(dice.one_of([1, 1, 400, 1_000]));
+        let mut node = self.server(dice);
+        for _ in 0..dice.between(4, 16) {
+            match steps[dice.place(steps.len())] {
+                Step::Call => self.call(at, node, dice),
+                Step::Burst => self.call_in_burst(at, node, dice),
+                Step::Read => at = self.read(at, self.callers, dice),
+                Step::Wait => {
+                    at = at.max(self.end());
+                    self.longest_fault = self.longest_fault.min(LATER_FAULT);
+                }
+                fault => self.add_fault(fault, at, node, dice),
+            }
+
+            at = at + dice.time_scale(Ns(pace.0 / 20), pace);
+            if dice.percent(65) {
+                node = self.server(dice);
+            }
+        }
+    }
+
+    fn length(&self, dice: &mut Dice) -> Ns {
+        if dice.percent(50) { self.longest_fault } else { dice.time_scale(Ns::ms(1), self.longest_fault) }
+    }
+
+    /// Adds a fault, unless the run's promise does not tolerate it.
+    fn add_fault(&mut self, step: Step, at: Ns, node: NodeId, dice: &mut Dice) {
+        let length = self.length(dice);
+        let until = Some(at + length);
+        let other = self.server(dice);
+        let (begin, end) = match step {
+            _ if !self.is_up(node, at) => return,
+            Step::Partition if self.scenario.nodes > 1 => {
+                let is_inside =
+                    |&server: &NodeId| server == node || server == other && self.scenario.nodes > 3;
+                let (inside, outside) = (0..self.scenario.nodes).map(NodeId::server).partition(is_inside);
+                (Action::Partition { groups: vec![inside, outside], until, one_way: false }, None)
+            }
+            Step::Cut if other != node => (Action::Cut { from: node, to: other, until }, None),
+            Step::Cut | Step::Partition if self.callers > 0 => {
+                (Action::Cut { from: node, to: self.caller(dice), until }, None)
+            }
+            Step::Restart if self.mix.hazards.has(Hazard::Restart) => {
+                (Action::Crash { node }, Some(Action::Recover { node }))
+            }
+            Step::Restart | Step::CrashForGood if self.can_spare_a_server() => (Action::Crash { node }, None),
+            Step::Pause => (Action::Pause { node, vm: false }, Some(Action::Resume { node })),
+            Step::Jump => (Action::clock(node, Some(dice.one_of([-1, 1]) * length.0 as i64), None), None),
+            _ => return,
+        };
+
+        let before = self.scenario.script.len();
+        let mut writer = Writer::new(&mut self.scenario);
+        writer.push(at, begin);
+        end.map(|end| writer.push(at + length, end));
+        if !self.promises.hazards(&self.scenario).is_within(self.mix.hazards) {
+            self.scenario.script.truncate(before);
+        }
+    }
+
+    fn is_up(&self, server: NodeId, at: Ns) -> bool {
+        let changes = self.scenario.script.iter().filter(|entry| entry.at <= at).filter_map(|entry| {
+            match entry.action {
+                Action::Crash { node } | Action::Amnesia { node } if node == server => {
+                    Some((entry.at, false))
+                }
+                Action::CrashInside { event, .. } if event.node == server => Some((entry.at, false)),
+                Action::Recover { node } if node == server => Some((entry.at, true)),
+                _ => None,
+            }
+        });
+        changes.max().is_none_or(|(_, is_up)| is_up)
+    }
+
+    fn can_spare_a_server(&self) -> bool {
+        let lost = (0..self.scenario.nodes).filter(|&number| !self.is_up(NodeId::server(number), Ns::NEVER));
+        lost.count() < quorum::most_faulty(&self.promises, self.scenario.nodes)
+    }
+
+    fn caller(&self, dice: &mut Dice) -> NodeId {
+        NodeId::client(dice.place(self.callers.into()) as u16)
+    }
+
+    fn push_call(&mut self, at: Ns, client: NodeId, template: &str, node: Option<NodeId>, dice: &mut Dice) {
+        let op = self.calls.fill(template, client, dice);
+        self.scenario.workload.clients = self.scenario.workload.clients.max(client.number() + 1);
+        Writer::new(&mut self.scenario).push(at, Action::Op { client, op, node });
+    }
+
+    fn call(&mut self, at: Ns, node: NodeId, dice: &mut Dice) {
+        let template = if dice.percent(50) { self.calls.write(dice) } else { self.calls.any(dice) };
+        if let Some(template) = template {
+            self.push_call(at, self.caller(dice), &template, Some(node), dice);
+        }
+    }
+
+    /// Lets many clients call at once, or one client many times in a row.
+    fn call_in_burst(&mut self, at: Ns, node: NodeId, dice: &mut Dice) {
+        let is_series = dice.percent(35);
+        let is_spread = dice.percent(25);
+        let is_mixed = dice.percent(35);
+        for number in 0..std::mem::replace(&mut self.burst, 2) {
+            let Some(template) = (if is_mixed { self.calls.any(dice) } else { self.calls.write(dice) })
+            else {
+                return;
+            };
+            let client = NodeId::client(if is_series { 0 } else { number as u16 });
+            let node = if is_spread { self.server(dice) } else { node };
+            // The later calls of a series go where the client has learned to go.
+            let node = (number == 0 || !is_series).then_some(node);
+            self.push_call(at + Ns::ms(number), client, &template, node, dice);
+        }
+    }
+
+    /// Reads at every server that is up, with a client for each from number `first` on. Returns the time after that.
+    pub fn read(&mut self, mut at: Ns, first: u16, dice: &mut Dice) -> Ns {
+        let reads = if self.has_calls() { self.calls.reading(dice) } else { Vec::new() };
+        let mut servers: Vec<NodeId> =
+            (0..self.scenario.nodes).map(NodeId::server).filter(|&server| self.is_up(server, at)).collect();
+        for client in (first..MAX_CLIENTS).take(servers.len()).map(NodeId::client) {
+            let server = servers.swap_remove(dice.place(servers.len()));
+            for read in &reads {
+                self.push_call(at, client, read, Some(server), dice);
+            }
+            at = at + READ_GAP;
+        }
+        at
+    }
+
+    /// Lets a client go on calling at these times, at the server of its own choice.
+    pub fn keep_calling(&mut self, client: NodeId, times: impl Iterator<Item = Ns>, dice: &mut Dice) {
+        for at in times {
+            if let Some(read) = self.calls.read(dice) {
+                self.push_call(at, client, &read, None, dice);
+            }
+        }
+    }
+
+    /// Picks a step of `parent`, which is this draft's run, and gives its server a few faults and calls right after it.
+    pub fn add_cluster(&mut self, parent: &Trial, dice: &mut Dice) {
+        let moments = &Moments::of(&*parent.session, Ns::NEVER);
+        let from = dice.pick(&self.scenario.script).map_or(Ns::ZERO, |entry| entry.at);
+        let Some(moment) = moment(moments, from, Ns::ms(200), self.mix.favourite, dice) else { return };
+        forget_after(&mut self.scenario, moment.0, self.mix.first_entry);
+
+        let kinds = CLUSTER.into_iter().filter(|kind| kind.needs().is_within(self.mix.hazards));
+        self.mix.kinds = kinds.collect();
+        self.mix.is_clustered = true;
+        for _ in 0..dice.between(1, 3) {
+            // A fault lasts up to two spans.
+            self.mix.span = Ns(self.length(dice).0 / 2).max(Ns::ms(4));
+            add_fault(&mut self.scenario, Aim { parent, moments, moment, mix: &self.mix, dice });
+        }
+
+        let server = moment.1.node;
+        if !server.is_client() && dice.percent(40) {
+            self.call(moment.0 + dice.ms(1, 40), server, dice);
+        }
+    }
+}

@@ -1,0 +1,158 @@
+//! Plays scaled runs. Each ends with a reading: the writes stop, the deadline passes, and clients read at every server
+//! that is up. So no later write can cover a damage.
+
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::promise::{Guarantee, Hazards, Promises};
+use lightcone_sim::scenario::Scenario;
+use lightcone_sim::time::Ns;
+
+use crate::block::Tally;
+use crate::dice::Dice;
+use crate::draw::Draft;
+use crate::hunt::Hunt;
+use crate::service::{self, GRACE};
+use crate::trial::{Finding, Judgement, Trial};
+use crate::{convergence, coverage, deadline, script};
+
+/// A run is cut short after this work, and judged as far as it got.
+const MOST_WORK: u64 = 25_000;
+
+/// A draft gets another cluster of faults while its runs so far took less work than this.
+const DRAFT_WORK: u64 = 1_200;
+
+/// The time before a reading, if the protocol names no deadline.
+const USUAL_WAIT: Ns = Ns::ms(600);
+
+/// The time for the last write to end, before the deadline begins.
+const LAST_WRITE: Ns = Ns::ms(200);
+
+#[derive(Default)]
+pub(crate) struct Scaled {
+    /// The draft to go on with, its latest run, and the work of its runs.
+    parent: Option<(Draft, Trial, u64)>,
+}
+
+fn work(trial: &Trial) -> u64 {
+    trial.session.trace().order().len() as u64 + trial.session.effort()
+}
+
+impl Scaled {
+    pub fn try_run(&mut self, hunt: &Hunt, seed: u64, tally: &mut Tally) -> Option<Finding> {
+        // The other runs of the same seed must not get the same system.
+        let dice = &mut Dice::new(seed.rotate_left(16) ^ 2);
+        let (draft, spent) = match self.parent.take().filter(|_| dice.percent(75)) {
+            Some((mut draft, parent, spent)) => {
+                draft.add_cluster(&parent, dice);
+                (draft, spent)
+            }
+            None => (Draft::new(hunt, seed, dice), 0),
+        };
+
+        let (mut trial, judgement) = play(hunt, draft.clone(), dice, tally)?;
+        if let Some(reason) = judgement.unjudged {
+            *tally.unjudged.entry(reason).or_default() += 1;
+        }
+        if let Some(failure) = judgement.failure {
+            let until = trial.scenario.until;
+            trial.scenario.script.retain(|entry| entry.at <= until || !script::is_call(entry));
+            return Some(Finding { scenario: trial.scenario, failure, steps: None });
+        }
+
+        let spent = spent + work(&trial);
+        self.parent = (spent < DRAFT_WORK).then_some((draft, trial, spent));
+        None
+    }
+}
+
+/// Returns `None` if the protocol refuses the scenario, as one may that has room for few clients.
+fn play(hunt: &Hunt, mut draft: Draft, dice: &mut Dice, tally: &mut Tally) -> Option<(Trial, Judgement)> {
+    let (scenario, reading) = Reading::after(draft.clone(), dice);
+    let (trial, judgement) = Trial::until(hunt, scenario, |trial, now| {
+        work(trial) > MOST_WORK || now >= reading.sent && !reading.is_worth_waiting(trial, now)
+    })
+    .ok()?;
+    tally.add_work(&*trial.session);
+
+    // Random losses never end, so nothing is ever due. If that hides something, let them end with the other faults.
+    let is_lossy =
+        |scenario: &Scenario| trial.promises.hazards_of_network(&scenario.network) != Hazards::NONE;
+    if judgement.failure.is_none()
+        && is_lossy(&draft.scenario)
+        && work(&trial) < MOST_WORK
+        && !reading.is_settled(&trial)
+    {
+        draft.scenario = script::pin_chance(&*trial.session, &draft.scenario, draft.end() + LAST_WRITE);
+        if !is_lossy(&draft.scenario) {
+            return play(hunt, draft, dice, tally);
+        }
+    }
+    Some((trial, judgement))
+}
+
+struct Reading {
+    clients: Vec<NodeId>,
+    begins: Ns,
+    /// The time by which each of the clients has called.
+    sent: Ns,
+}
+
+impl Reading {
+    /// Completes a draft with a reading. The scenario is long enough to judge service, but most runs stop much sooner.
+    fn after(mut draft: Draft, dice: &mut Dice) -> (Scenario, Reading) {
+        let begins =
+            draft.end() + draft.promises.deadline.map_or(USUAL_WAIT, |deadline| LAST_WRITE + deadline);
+        let first = draft.scenario.workload.clients;
+        let sent = draft.read(begins, first, dice).max(draft.scenario.until);
+        let clients: Vec<NodeId> = (first..draft.scenario.workload.clients).map(NodeId::client).collect();
+
+        let until = sent + GRACE;
+        if let Some(&client) = clients.first().filter(|_| promises_service(&draft.promises)) {
+            let times = (1..).map(|second| sent + Ns::s(second));
+            draft.keep_calling(client, times.take_while(|&at| at < until), dice);
+        }
+        (Scenario { until, ..draft.scenario }, Reading { clients, begins, sent })
+    }
+
+    fn is_open(&self, trial: &Trial) -> bool {
+        let trace = trial.session.trace();
+        let idle = coverage::idle_clients(trace, trace.reached());
+        self.clients.iter().any(|client| !idle.contains(client))
+    }
+
+    fn is_settled(&self, trial: &Trial) -> bool {
+        let session = &*trial.session;
+        let is_served = || match self.clients[..] {
+            [] => service::are_all_served(session, self.begins),
+            _ => {
+                !self.is_open(trial)
+                    && self.clients.iter().any(|&client| service::is_served(session, client, self.begins))
+            }
+        };
+        (!promises_service(&trial.promises) || is_served())
+            && !differs(trial)
+            && convergence::last_traffic(session, &trial.promises, session.trace().reached()).is_none()
+            && deadline::unanswered_read(session, &trial.scenario, &trial.promises, self.begins).is_none()
+    }
+
+    /// Whether a longer run could show a failure that this one does not.
+    fn is_worth_waiting(&self, trial: &Trial, now: Ns) -> bool {
+        let Trial { session, scenario, promises, .. } = trial;
+        if self.is_open(trial) && now < self.sent + USUAL_WAIT {
+            return true;
+        }
+
+        let is_overdue = || deadline::passed(&**session, scenario, promises, now).is_some() && differs(trial);
+        service::is_working(session.trace(), scenario, promises, now)
+            && !self.is_settled(trial)
+            && !is_overdue()
+    }
+}
+
+fn promises_service(promises: &Promises) -> bool {
+    promises.list.iter().any(|promise| promise.guarantee == Guarantee::Service && promise.under.is_some())
+}
+
+fn differs(Trial { session, promises, .. }: &Trial) -> bool {
+    let mut fields = promises.list.iter().filter_map(|promise| convergence::field(promise.guarantee));
+    fields.any(|field| convergence::difference(&**session, field, session.trace().reached()).is_some())
+}
