@@ -18,8 +18,8 @@ use crate::coverage::{Moments, Situation};
 use crate::dice::Dice;
 use crate::draw::{self, Mix};
 use crate::hunt::{Hunt, Strategy};
-use crate::script;
 use crate::scaled::Scaled;
+use crate::script;
 use crate::trial::{Finding, Scope, Trial};
 use crate::untimed::Untimed;
 
@@ -251,7 +251,8 @@ impl Block {
             Trial::as_written(hunt, calm, hunt.scope).is_ok_and(|(calm, _)| calm.is_endless)
         };
 
-        if Onset::find(trial.session.trace()).is_some()
+        if trial.session.runaway().is_some()
+            || Onset::find(trial.session.trace()).is_some()
             || *self.is_endless_when_calm.get_or_insert_with(try_calm)
         {
             self.endless_runs += 1;

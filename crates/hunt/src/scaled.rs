@@ -11,7 +11,7 @@ use crate::dice::Dice;
 use crate::draw::Draft;
 use crate::hunt::Hunt;
 use crate::service::{self, GRACE};
-use crate::trial::{Finding, Judgement, Trial};
+use crate::trial::{Failure, Finding, Judgement, Trial};
 use crate::{convergence, coverage, deadline, script};
 
 /// A run is cut short after this work, and judged as far as it got.
@@ -32,10 +32,6 @@ pub(crate) struct Scaled {
     parent: Option<(Draft, Trial, u64)>,
 }
 
-fn work(trial: &Trial) -> u64 {
-    trial.session.trace().order().len() as u64 + trial.session.effort()
-}
-
 impl Scaled {
     pub fn try_run(&mut self, hunt: &Hunt, seed: u64, tally: &mut Tally) -> Option<Finding> {
         // The other runs of the same seed must not get the same system.
@@ -50,15 +46,18 @@ impl Scaled {
 
         let (mut trial, judgement) = play(hunt, draft.clone(), dice, tally)?;
         if let Some(reason) = judgement.unjudged {
+            tally.overloaded_runs += u64::from(trial.is_endless);
             *tally.unjudged.entry(reason).or_default() += 1;
         }
-        if let Some(failure) = judgement.failure {
+        let may_run_away = hunt.fails_runaways && trial.work() > MOST_WORK;
+        let runaway = || may_run_away.then(|| Failure::of_runaway(&*trial.session)).flatten();
+        if let Some(failure) = judgement.failure.or_else(runaway) {
             let until = trial.scenario.until;
             trial.scenario.script.retain(|entry| entry.at <= until || !script::is_call(entry));
             return Some(Finding { scenario: trial.scenario, failure, steps: None });
         }
 
-        let spent = spent + work(&trial);
+        let spent = spent + trial.work();
         self.parent = (spent < DRAFT_WORK).then_some((draft, trial, spent));
         None
     }
@@ -68,7 +67,7 @@ impl Scaled {
 fn play(hunt: &Hunt, mut draft: Draft, dice: &mut Dice, tally: &mut Tally) -> Option<(Trial, Judgement)> {
     let (scenario, reading) = Reading::after(draft.clone(), dice);
     let (trial, judgement) = Trial::until(hunt, scenario, |trial, now| {
-        work(trial) > MOST_WORK || now >= reading.sent && !reading.is_worth_waiting(trial, now)
+        trial.work() > MOST_WORK || now >= reading.sent && !reading.is_worth_waiting(trial, now)
     })
     .ok()?;
     tally.add_work(&*trial.session);
@@ -78,7 +77,7 @@ fn play(hunt: &Hunt, mut draft: Draft, dice: &mut Dice, tally: &mut Tally) -> Op
         |scenario: &Scenario| trial.promises.hazards_of_network(&scenario.network) != Hazards::NONE;
     if judgement.failure.is_none()
         && is_lossy(&draft.scenario)
-        && work(&trial) < MOST_WORK
+        && trial.work() < MOST_WORK
         && !reading.is_settled(&trial)
     {
         draft.scenario = script::pin_chance(&*trial.session, &draft.scenario, draft.end() + LAST_WRITE);

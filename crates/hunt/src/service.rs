@@ -16,7 +16,7 @@ use crate::{coverage, deadline, quorum, script};
 pub(crate) const GRACE: Ns = Ns::s(10);
 
 /// A client counts as active if it has a call open, or began one within this time.
-const RECENT: Ns = Ns::s(2);
+pub(crate) const RECENT: Ns = Ns::s(2);
 
 /// Returns evidence if a read misses the protocol's deadline, or if a client kept calling a healed system during the
 /// run's last [`GRACE`], but was never served.

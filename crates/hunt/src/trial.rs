@@ -199,8 +199,6 @@ pub(crate) struct Trial {
     pub scenario: Scenario,
     pub promises: Promises,
     hazards: Hazards,
-    /// The limit on events and effort. A run that reaches it stays unjudged, and need not be a runaway.
-    most_work: u64,
     fails_runaways: bool,
     /// Whether this is a program's run that was stopped at a limit.
     pub is_endless: bool,
@@ -215,10 +213,14 @@ impl Trial {
             session,
             scenario,
             promises,
-            most_work: MOST_EVENTS,
             fails_runaways: hunt.fails_runaways,
             is_endless: false,
         })
+    }
+
+    /// The events so far, with slow steps counted as several.
+    pub fn work(&self) -> u64 {
+        self.session.trace().order().len() as u64 + self.session.effort()
     }
 
     fn case(&self) -> Case<'_> {
@@ -242,9 +244,7 @@ impl Trial {
             && !is_enough(&self, now)
         {
             now = (now + SLICE).min(self.scenario.until);
-            let left = self
-                .most_work
-                .saturating_sub(self.session.trace().order().len() as u64 + self.session.effort());
+            let left = MOST_EVENTS.saturating_sub(self.work());
             if self.session.run_until(now, left) == Progress::More {
                 return self.stop(scope);
             }
@@ -257,14 +257,14 @@ impl Trial {
     /// Plays only until a known runaway shows again, so that the shrinker's attempts are cheap.
     fn play_to_onset(mut self) -> (Trial, Judgement) {
         loop {
-            let work = self.session.trace().order().len() as u64 + self.session.effort();
+            let work = self.work();
             let progress = self.session.run_until(self.scenario.until, PORTION + work / 4);
             let failure = Onset::find_early(self.session.trace())
                 .and_then(|onset| Failure::of_onset(&*self.session, onset));
             if failure.is_some()
                 || progress == Progress::Done
                 || self.session.runaway().is_some()
-                || work >= self.most_work
+                || work >= MOST_EVENTS
             {
                 return (self, Judgement { failure, unjudged: None });
             }
@@ -276,13 +276,12 @@ impl Trial {
         self.scenario.until = self.session.trace().reached();
         self.is_endless = program::source(&self.scenario).is_some();
 
-        let most = self.most_work;
         let unjudged = Some(match self.session.runaway() {
             Some(runaway) => runaway.to_string(),
             None if self.is_endless => format!(
-                "the run has more than {most} events. Do messages or timers multiply? Slow handlers count as several events"
+                "the run has more than {MOST_EVENTS} events. Do messages or timers multiply? Slow handlers count as several events"
             ),
-            None => format!("the run has more than {most} events"),
+            None => format!("the run has more than {MOST_EVENTS} events"),
         });
 
         let mut failure = self.case().broken_invariant(scope);

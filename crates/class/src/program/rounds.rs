@@ -12,8 +12,11 @@ const ROUND_WORK: u64 = 100_000;
 /// The work of starting and judging a run, beside its events.
 const RUN_WORK: u64 = 100;
 
-/// Only timed runs judge service and convergence. Runs without time find the deeper mistakes.
-const STRATEGIES: [Strategy; 3] = [Strategy::Timed, Strategy::Untimed, Strategy::Untimed];
+/// Runs without time find the deeper mistakes of quorums. Only the others judge service and convergence.
+const STRATEGIES: [Strategy; 6] = {
+    use Strategy::{Scaled, Timed, Untimed};
+    [Timed, Untimed, Scaled, Untimed, Scaled, Untimed]
+};
 
 pub(super) fn work(tally: &Tally) -> u64 {
     tally.events + tally.effort + tally.runs * RUN_WORK
@@ -34,7 +37,11 @@ pub(super) struct Rounds {
 fn hunt_of(hunts: &[Hunt], number: u64) -> Hunt {
     let cycle = number as usize / STRATEGIES.len();
     let place = number as usize % STRATEGIES.len();
-    hunts[(cycle + place) % hunts.len()].clone().strategy(STRATEGIES[place])
+    let hunt = hunts[(cycle + place) % hunts.len()].clone();
+    match STRATEGIES[place] {
+        Strategy::Untimed if !hunt.can_ignore_time() => hunt.strategy(Strategy::Scaled),
+        strategy => hunt.strategy(strategy),
+    }
 }
 
 fn is_finished(block: &Block) -> bool {

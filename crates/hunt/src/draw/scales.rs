@@ -140,7 +140,9 @@ impl Draft {
             }
         }
 
-        let pace = Ns::ms(dice.one_of([40, 200, 500, 500, 1_000]));
+        // Most runs take several steps within one fault.
+        let pace = if dice.percent(70) { Ns(self.longest_fault.0 / 2) } else { Ns::s(1) }
+            .clamp(Ns::ms(40), Ns::s(1));
         let mut at = Ns::ms(dice.one_of([1, 1, 400, 1_000]));
         let mut node = self.server(dice);
         for _ in 0..dice.between(4, 16) {
@@ -158,6 +160,26 @@ impl Draft {
             at = at + dice.time_scale(Ns(pace.0 / 20), pace);
             if dice.percent(65) {
                 node = self.server(dice);
+            }
+        }
+
+        if dice.percent(50) {
+            self.test_durability(at + dice.ms(50, 400), dice);
+        }
+    }
+
+    /// Reads after the last write, and then lets a server crash for good, or all restart, or both.
+    fn test_durability(&mut self, mut at: Ns, dice: &mut Dice) {
+        if dice.percent(50) {
+            at = self.read(at, self.callers, dice) + READ_GAP;
+        }
+        if dice.percent(65) {
+            self.add_fault(Step::CrashForGood, at, self.server(dice), dice);
+        }
+        if dice.percent(65) {
+            self.longest_fault = Ns::ms(30);
+            for server in (0..self.scenario.nodes).map(NodeId::server) {
+                self.add_fault(Step::Restart, at, server, dice);
             }
         }
     }

@@ -22,7 +22,7 @@ use crate::coverage::Moments;
 use crate::dice::Dice;
 use crate::hunt::Hunt;
 use crate::trial::{Failure, Finding, Trial};
-use crate::{convergence, script};
+use crate::{convergence, script, service};
 
 /// Random edits of faults end after this much work, even under a large budget.
 const RANDOM_WORK: u64 = 2_000_000;
@@ -84,7 +84,7 @@ pub(super) struct FaultShrinker {
 }
 
 fn cost(trial: &Trial) -> u64 {
-    (trial.session.trace().order().len() + trial.scenario.script.len()) as u64 + trial.session.effort()
+    trial.work() + trial.scenario.script.len() as u64
 }
 
 fn is_service(guarantee: Guarantee) -> bool {
@@ -263,7 +263,10 @@ impl FaultShrinker {
 
     fn play(&mut self, scenario: Scenario) -> Option<(Trial, Option<Failure>)> {
         let played = if is_service(self.original.failure.guarantee) {
-            Trial::until_served_in(&self.hunt, Scenario { until: Ns::ZERO, ..scenario }, self.hunt.scope)
+            // Clients are idle before a reading, and the run must not end there.
+            let calls = scenario.script.iter().filter(|entry| script::is_call(entry));
+            let until = calls.map(|call| call.at + service::RECENT).max().unwrap_or_default();
+            Trial::until_served_in(&self.hunt, Scenario { until, ..scenario }, self.hunt.scope)
         } else {
             Trial::as_written(&self.hunt, scenario, self.hunt.scope)
         };
