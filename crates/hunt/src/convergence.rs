@@ -36,12 +36,12 @@ pub(crate) fn violation(
     let until = scenario.until;
     let is_long_over = until.0.checked_sub(GRACE.0).map(Ns).is_some_and(|from| {
         is_working(session.trace(), scenario, promises, from)
-            && deadline::last_write(session, promises) <= from
+            && deadline::last_write(session, promises, session.trace().ops()) <= from
     });
-    let waited = match deadline::passed(session, scenario, promises, until) {
-        Some(_) => promises.deadline?,
-        None if is_long_over => GRACE,
-        None => return None,
+    let waited = match promises.deadline {
+        Some(deadline) if deadline::has_passed(session, scenario, promises, until) => deadline,
+        _ if is_long_over => GRACE,
+        _ => return None,
     };
 
     let text = if let Some((one, value, other)) = difference(session, field, until) {

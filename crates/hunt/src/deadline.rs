@@ -7,6 +7,7 @@ use lightcone_sim::promise::{Hazard, Promises};
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
+use lightcone_sim::trace::OpRecord;
 
 use crate::trial::Evidence;
 use crate::{script, service};
@@ -14,46 +15,68 @@ use crate::{script, service};
 /// A server that has had one of these faults cannot keep a time, even after the fault.
 const EXCUSES: [Hazard; 3] = [Hazard::Jump, Hazard::Drift, Hazard::SlowDisk];
 
+/// A call is judged only if at most one write begins within this time.
+const ALONE: Ns = Ns::s(1);
+
 /// Whether a call has the verb of one of `reads`.
 pub(crate) fn is_read(op: &str, reads: &[String]) -> bool {
     reads.iter().any(|read| read.split(' ').next() == op.split(' ').next())
 }
 
-/// The last time at which a call began or ended, apart from the protocol's reads.
-pub(crate) fn last_write(session: &dyn Session, promises: &Promises) -> Ns {
-    let trace = session.trace();
+/// The last time at which one of these calls began or ended, apart from the protocol's reads.
+pub(crate) fn last_write<'a>(
+    session: &dyn Session,
+    promises: &Promises,
+    calls: impl Iterator<Item = &'a OpRecord>,
+) -> Ns {
     let writes =
-        trace.ops().filter(|call| session.op(call.id).is_none_or(|(op, _)| !is_read(&op, &promises.reads)));
-    let events =
-        writes.map(|call| EventId { node: call.id.client, index: call.returned.unwrap_or(call.invoked) });
-    events.filter_map(|event| Some(trace.event(event)?.at())).max().unwrap_or_default()
+        calls.filter(|call| session.op(call.id).is_none_or(|(op, _)| !is_read(&op, &promises.reads)));
+    writes.map(|call| time_of(session, call, call.returned.unwrap_or(call.invoked))).max().unwrap_or_default()
 }
 
-/// The time at which the protocol's deadline passed, if it applies to this run and has passed by `now`.
-pub(crate) fn passed(session: &dyn Session, scenario: &Scenario, promises: &Promises, now: Ns) -> Option<Ns> {
-    let deadline = promises.deadline?;
-    let calm = script::last_fault(scenario).max(last_write(session, promises));
+fn time_of(session: &dyn Session, call: &OpRecord, index: u32) -> Ns {
+    session.trace().event(EventId { node: call.id.client, index }).map_or(Ns::ZERO, |event| event.at())
+}
+
+/// Whether the protocol has a deadline that applies to this run, and that has passed by `now`.
+pub(crate) fn has_passed(session: &dyn Session, scenario: &Scenario, promises: &Promises, now: Ns) -> bool {
+    let Some(deadline) = promises.deadline else { return false };
+    let earlier = session.trace().ops().filter(|call| time_of(session, call, call.invoked) < now);
+    let calm = script::last_fault(scenario).max(last_write(session, promises, earlier));
     let hazards = promises.hazards(scenario);
-    let applies = hazards == hazards.without(&EXCUSES)
-        && service::is_working(session.trace(), scenario, promises, calm);
-    Some(calm + deadline).filter(|&due| applies && due <= now)
+    calm + deadline <= now
+        && hazards == hazards.without(&EXCUSES)
+        && service::is_working(session.trace(), scenario, promises, calm)
 }
 
-/// Returns evidence if a read after the deadline gets no final answer from a running server.
+/// Returns evidence if a call after the deadline gets no final answer from a running server.
 pub(crate) fn violation(session: &dyn Session, scenario: &Scenario, promises: &Promises) -> Option<Evidence> {
-    unanswered_read(session, scenario, promises, passed(session, scenario, promises, scenario.until)?)
+    // The first call of a burst may have to wait for the others.
+    let is_alone = |at: Ns| {
+        let soon = session
+            .trace()
+            .ops()
+            .filter(|call| (at..at + ALONE).contains(&time_of(session, call, call.invoked)));
+        soon.filter_map(|call| session.op(call.id)).filter(|(op, _)| !is_read(op, &promises.reads)).count()
+            <= 1
+    };
+    let mut calls =
+        unanswered(session, scenario, promises, script::last_fault(scenario) + promises.deadline?);
+    let (_, evidence) = calls.find(|&(at, _)| has_passed(session, scenario, promises, at) && is_alone(at))?;
+    Some(evidence)
 }
 
-/// Finds a read from the time `due` on that goes to a running server, and ends with no answer or with an interim one.
-pub(crate) fn unanswered_read(
+/// Lists the calls since `from` that go to a running server, and end with no answer or with an interim one. Each comes
+/// with the time at which it began.
+pub(crate) fn unanswered(
     session: &dyn Session,
     scenario: &Scenario,
     promises: &Promises,
-    due: Ns,
-) -> Option<Evidence> {
+    from: Ns,
+) -> impl Iterator<Item = (Ns, Evidence)> {
     let trace = session.trace();
-    let deadline = promises.deadline?;
-    scenario.script.iter().filter(|entry| entry.at >= due).find_map(|entry| {
+    scenario.script.iter().filter(move |entry| entry.at >= from).filter_map(move |entry| {
+        let deadline = promises.deadline?;
         let Action::Op { client, node: Some(server), .. } = entry.action else { return None };
         trace.status(server, Key::end_of(entry.at))?;
         let call = trace.ops().find(|call| call.id.source == OpSource::Entry(entry.id))?;
@@ -61,16 +84,23 @@ pub(crate) fn unanswered_read(
         let at = trace.event(end).map(|event| event.at()).filter(|&at| at <= scenario.until)?;
 
         let (op, answer) = session.op(call.id)?;
+        let is_interim = |answer: &String| {
+            let earlier = trace
+                .ops()
+                .filter(|other| other.id != call.id && time_of(session, other, other.invoked) < at);
+            promises.interim_answers.contains(answer) && last_write(session, promises, earlier) < entry.at
+        };
         let fate = match answer? {
             _ if session.typed_call(call.id)?.status() == CallStatus::Unknown => {
                 format!("does not answer “{op}”")
             }
-            answer if promises.interim_answers.contains(&answer) => {
+            answer if is_interim(&answer) => {
                 format!("still answers “{op}” with “{answer}”")
             }
             _ => return None,
         };
-        let text = format!("{server} {fate}, although faults and writes have been over for {deadline}.");
-        Some((scenario.named_of_all(text), at, Some(end)))
+        let text =
+            format!("{server} {fate}, although faults and earlier writes have been over for {deadline}.");
+        Some((entry.at, (scenario.named_of_all(text), at, Some(end))))
     })
 }

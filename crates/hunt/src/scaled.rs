@@ -91,7 +91,7 @@ fn play(hunt: &Hunt, mut draft: Draft, dice: &mut Dice, tally: &mut Tally) -> Op
 struct Reading {
     clients: Vec<NodeId>,
     begins: Ns,
-    /// The time by which each of the clients has called.
+    /// The time by which all its calls have begun.
     sent: Ns,
 }
 
@@ -101,21 +101,17 @@ impl Reading {
         let begins =
             draft.end() + draft.promises.deadline.map_or(USUAL_WAIT, |deadline| LAST_WRITE + deadline);
         let first = draft.scenario.workload.clients;
-        let sent = draft.read(begins, first, dice).max(draft.scenario.until);
+        let mut sent = draft.read(begins, first, dice).max(draft.scenario.until);
         let clients: Vec<NodeId> = (first..draft.scenario.workload.clients).map(NodeId::client).collect();
 
-        let until = sent + GRACE;
         if let Some(&client) = clients.first().filter(|_| promises_service(&draft.promises)) {
+            // A system can answer reads, and yet be stuck for writes.
+            sent = sent + LAST_WRITE;
+            draft.write(sent, dice);
             let times = (1..).map(|second| sent + Ns::s(second));
-            draft.keep_calling(client, times.take_while(|&at| at < until), dice);
+            draft.keep_calling(client, times.take_while(|&at| at < sent + GRACE), dice);
         }
-        (Scenario { until, ..draft.scenario }, Reading { clients, begins, sent })
-    }
-
-    fn is_open(&self, trial: &Trial) -> bool {
-        let trace = trial.session.trace();
-        let idle = coverage::idle_clients(trace, trace.reached());
-        self.clients.iter().any(|client| !idle.contains(client))
+        (Scenario { until: sent + GRACE, ..draft.scenario }, Reading { clients, begins, sent })
     }
 
     fn is_settled(&self, trial: &Trial) -> bool {
@@ -123,28 +119,33 @@ impl Reading {
         let is_served = || match self.clients[..] {
             [] => service::are_all_served(session, self.begins),
             _ => {
-                !self.is_open(trial)
+                !has_open_call(trial)
                     && self.clients.iter().any(|&client| service::is_served(session, client, self.begins))
             }
         };
         (!promises_service(&trial.promises) || is_served())
             && !differs(trial)
             && convergence::last_traffic(session, &trial.promises, session.trace().reached()).is_none()
-            && deadline::unanswered_read(session, &trial.scenario, &trial.promises, self.begins).is_none()
+            && deadline::unanswered(session, &trial.scenario, &trial.promises, self.begins).next().is_none()
     }
 
     /// Whether a longer run could show a failure that this one does not.
     fn is_worth_waiting(&self, trial: &Trial, now: Ns) -> bool {
         let Trial { session, scenario, promises, .. } = trial;
-        if self.is_open(trial) && now < self.sent + USUAL_WAIT {
+        if has_open_call(trial) && now < self.sent + USUAL_WAIT {
             return true;
         }
 
-        let is_overdue = || deadline::passed(&**session, scenario, promises, now).is_some() && differs(trial);
+        let is_overdue = || deadline::has_passed(&**session, scenario, promises, now) && differs(trial);
         service::is_working(session.trace(), scenario, promises, now)
             && !self.is_settled(trial)
             && !is_overdue()
     }
+}
+
+fn has_open_call(trial: &Trial) -> bool {
+    let trace = trial.session.trace();
+    coverage::idle_clients(trace, trace.reached()).len() < trace.nodes().clients.into()
 }
 
 fn promises_service(promises: &Promises) -> bool {

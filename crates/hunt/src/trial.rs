@@ -41,6 +41,11 @@ pub struct Failure {
     pub beyond: Option<Hazards>,
 }
 
+pub(crate) fn is_liveness(guarantee: Guarantee) -> bool {
+    matches!(guarantee, Guarantee::Service | Guarantee::ServiceDuringFaults)
+        || convergence::field(guarantee).is_some()
+}
+
 impl Failure {
     /// Whether the protocol promises that this cannot happen.
     pub fn is_promised(&self) -> bool {
@@ -51,6 +56,11 @@ impl Failure {
     pub fn is_of_clients(&self) -> bool {
         matches!(self.guarantee, Guarantee::Model(_) | Guarantee::Service | Guarantee::ServiceDuringFaults)
             && convergence::field(self.guarantee).is_none()
+    }
+
+    /// Whether the failure is that something did not happen in time.
+    pub fn is_of_liveness(&self) -> bool {
+        is_liveness(self.guarantee)
     }
 
     /// Describes the protocol's assumption that the run broke. `None` means that it broke none, so the failure is a

@@ -120,17 +120,20 @@ impl Case {
         let is_endless = session.run_until(scenario.until, CASE_WORK) == Progress::More;
         let session = &*session;
 
-        let broken = lightcone_hunt::judge(session).failure.filter(|failure| failure.beyond.is_some());
+        let mut broken = lightcone_hunt::judge(session).failure.filter(|failure| failure.beyond.is_some());
         let runaway = is_endless.then(|| lightcone_hunt::Failure::of_runaway(session)).flatten();
         let has_run_away = runaway.is_some();
 
+        // A wrong answer has the author's explanation, so it goes before a missed deadline.
+        let missed = broken.take_if(|failure| failure.is_of_liveness());
         let found = broken
             .or(runaway)
             .map(|failure| (failure.at, failure.text))
             .or_else(|| is_endless.then(|| too_much_work(session)))
             .or_else(|| missing_leader(session, self))
             .or_else(|| wrong_answer(session, self))
-            .or_else(|| late_message(session, self));
+            .or_else(|| late_message(session, self))
+            .or(missed.map(|failure| (failure.at, failure.text)));
         Ok(found.map(|(at, sentence)| {
             let until = if is_endless { at } else { scenario.until };
             Failure { sentence, run: (Scenario { until, ..scenario }, at), has_run_away }

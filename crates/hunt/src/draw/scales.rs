@@ -29,6 +29,8 @@ const READ_GAP: Ns = Ns::ms(50);
 #[derive(Clone, Copy)]
 enum Step {
     Call,
+    /// A few clients call at nearly the same time.
+    Race,
     Burst,
     Read,
     /// Waits until all faults so far have ended.
@@ -42,8 +44,9 @@ enum Step {
 }
 
 /// Each step, and the percentage of runs that can take it.
-const STEPS: [(Step, u64); 10] = [
+const STEPS: [(Step, u64); 11] = [
     (Step::Call, 100),
+    (Step::Race, 50),
     (Step::Burst, 45),
     (Step::Read, 35),
     (Step::Wait, 40),
@@ -92,7 +95,7 @@ impl Draft {
         let callers = scenario.workload.clients;
         let mut draft = Draft { scenario, promises, mix, calls, callers, longest_fault, burst };
 
-        draft.slow_down_links(dice);
+        draft.draw_latencies(dice);
         draft.take_steps(dice);
         draft.longest_fault = longest_fault;
         draft.mix.first_entry = draft.scenario.next_entry().0;
@@ -113,13 +116,17 @@ impl Draft {
         NodeId::server(dice.place(self.scenario.nodes.into()) as u16)
     }
 
-    fn slow_down_links(&mut self, dice: &mut Dice) {
+    fn draw_latencies(&mut self, dice: &mut Dice) {
         let [from, to] = [(); 2].map(|()| self.server(dice));
         let network = &mut self.scenario.network;
         if network.timing != Timing::Asynchronous || !network.places.is_empty() {
             return;
         }
 
+        if !self.promises.is_in_order && self.promises.latency > Ns::ms(1) && dice.percent(45) {
+            // Messages overtake each other most often if each is either very fast or as slow as allowed.
+            network.latency = Latency::Empirical(vec![Ns::ms(1), self.promises.latency]);
+        }
         if let Some(reorder) = &mut network.reorder {
             reorder.by = self.longest_fault;
         }
@@ -148,6 +155,7 @@ impl Draft {
         for _ in 0..dice.between(4, 16) {
             match steps[dice.place(steps.len())] {
                 Step::Call => self.call(at, node, dice),
+                Step::Race => self.race(at, node, dice),
                 Step::Burst => self.call_in_burst(at, node, dice),
                 Step::Read => at = self.read(at, self.callers, dice),
                 Step::Wait => {
@@ -164,6 +172,9 @@ impl Draft {
         }
 
         if dice.percent(50) {
+            if dice.percent(40) {
+                self.race(at, node, dice);
+            }
             self.test_durability(at + dice.ms(50, 400), dice);
         }
     }
@@ -208,7 +219,7 @@ impl Draft {
             Step::Restart if self.mix.hazards.has(Hazard::Restart) => {
                 (Action::Crash { node }, Some(Action::Recover { node }))
             }
-            Step::Restart | Step::CrashForGood if self.can_spare_a_server() => (Action::Crash { node }, None),
+            Step::CrashForGood if self.can_spare_a_server() => (Action::Crash { node }, None),
             Step::Pause => (Action::Pause { node, vm: false }, Some(Action::Resume { node })),
             Step::Jump => (Action::clock(node, Some(dice.one_of([-1, 1]) * length.0 as i64), None), None),
             _ => return,
@@ -237,9 +248,13 @@ impl Draft {
         changes.max().is_none_or(|(_, is_up)| is_up)
     }
 
+    fn running(&self, at: Ns) -> Vec<NodeId> {
+        (0..self.scenario.nodes).map(NodeId::server).filter(|&server| self.is_up(server, at)).collect()
+    }
+
     fn can_spare_a_server(&self) -> bool {
-        let lost = (0..self.scenario.nodes).filter(|&number| !self.is_up(NodeId::server(number), Ns::NEVER));
-        lost.count() < quorum::most_faulty(&self.promises, self.scenario.nodes)
+        let lost = usize::from(self.scenario.nodes) - self.running(Ns::NEVER).len();
+        lost < quorum::most_faulty(&self.promises, self.scenario.nodes)
     }
 
     fn caller(&self, dice: &mut Dice) -> NodeId {
@@ -256,6 +271,23 @@ impl Draft {
         let template = if dice.percent(50) { self.calls.write(dice) } else { self.calls.any(dice) };
         if let Some(template) = template {
             self.push_call(at, self.caller(dice), &template, Some(node), dice);
+        }
+    }
+
+    fn race(&mut self, at: Ns, node: NodeId, dice: &mut Dice) {
+        let spread = dice.one_of([5, 40, 100]);
+        let pick = if dice.percent(50) { Calls::write } else { Calls::any };
+        let reads_back = dice.percent(50);
+        for client in (0..self.callers).map(NodeId::client) {
+            let Some(template) = pick(&self.calls, dice) else { return };
+            let at = at + dice.ms(0, spread);
+            let node = if dice.percent(30) { self.server(dice) } else { node };
+            self.push_call(at, client, &template, Some(node), dice);
+
+            // The client makes this call as soon as the first has ended.
+            if let Some(read) = self.calls.read(dice).filter(|_| reads_back) {
+                self.push_call(at + Ns::ms(1), client, &read, Some(self.server(dice)), dice);
+            }
         }
     }
 
@@ -280,8 +312,7 @@ impl Draft {
     /// Reads at every server that is up, with a client for each from number `first` on. Returns the time after that.
     pub fn read(&mut self, mut at: Ns, first: u16, dice: &mut Dice) -> Ns {
         let reads = if self.has_calls() { self.calls.reading(dice) } else { Vec::new() };
-        let mut servers: Vec<NodeId> =
-            (0..self.scenario.nodes).map(NodeId::server).filter(|&server| self.is_up(server, at)).collect();
+        let mut servers = self.running(at);
         for client in (first..MAX_CLIENTS).take(servers.len()).map(NodeId::client) {
             let server = servers.swap_remove(dice.place(servers.len()));
             for read in &reads {
@@ -290,6 +321,15 @@ impl Draft {
             at = at + READ_GAP;
         }
         at
+    }
+
+    /// Lets one more client write at a server that is up.
+    pub fn write(&mut self, at: Ns, dice: &mut Dice) {
+        let server = dice.pick(&self.running(at)).copied();
+        let number = self.scenario.workload.clients;
+        if let Some(write) = self.calls.write(dice).filter(|_| number < MAX_CLIENTS) {
+            self.push_call(at, NodeId::client(number), &write, server, dice);
+        }
     }
 
     /// Lets a client go on calling at these times, at the server of its own choice.
@@ -307,6 +347,12 @@ impl Draft {
         let from = dice.pick(&self.scenario.script).map_or(Ns::ZERO, |entry| entry.at);
         let Some(moment) = moment(moments, from, Ns::ms(200), self.mix.favourite, dice) else { return };
         forget_after(&mut self.scenario, moment.0, self.mix.first_entry);
+        if self.has_calls() && dice.percent(50) {
+            // Later writes could cover the damage.
+            forget_after(&mut self.scenario, moment.0, 0);
+            self.scenario.script.retain(|entry| entry.at <= moment.0 || !script::is_call(entry));
+            self.mix.first_entry = self.mix.first_entry.min(self.scenario.next_entry().0);
+        }
 
         let kinds = CLUSTER.into_iter().filter(|kind| kind.needs().is_within(self.mix.hazards));
         self.mix.kinds = kinds.collect();

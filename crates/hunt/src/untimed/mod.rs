@@ -30,10 +30,10 @@ use self::schedule::Schedule;
 pub(crate) use self::schedule::Steps;
 pub(crate) use self::shrink::StepShrinker;
 use crate::block::Tally;
+use crate::coverage;
 use crate::dice::Dice;
 use crate::hunt::Hunt;
 use crate::trial::{self, Finding, Trial};
-use crate::{convergence, coverage};
 
 /// The faults that every run without time has.
 const NEEDED: Hazards = Hazards::of(&[Hazard::Delay, Hazard::Timer]);
@@ -41,12 +41,10 @@ const NEEDED: Hazards = Hazards::of(&[Hazard::Delay, Hazard::Timer]);
 /// The faults under which a promise can be hunted without time; `None` if it depends on time.
 fn tolerated(hunt: &Hunt, promise: &Promise) -> Option<Hazards> {
     let guarantee = promise.guarantee;
-    let is_liveness = matches!(guarantee, Guarantee::Service | Guarantee::ServiceDuringFaults)
-        || convergence::field(guarantee).is_some();
     let is_wanted = hunt.scope.only.is_none_or(|only| {
         only == guarantee || guarantee == Guarantee::Invariants && matches!(only, Guarantee::Invariant(_))
     });
-    promise.under.filter(|&under| is_wanted && !is_liveness && NEEDED.is_within(under))
+    promise.under.filter(|&under| is_wanted && !trial::is_liveness(guarantee) && NEEDED.is_within(under))
 }
 
 pub(crate) fn applies(hunt: &Hunt) -> bool {

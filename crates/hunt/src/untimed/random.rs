@@ -38,6 +38,8 @@ struct Habits {
     rival: u64,
     /// The turn ends with a read at each leader that is cut off.
     read: u64,
+    /// Whether each turn ends at its first answer or interruption, and the next one leaves its server out.
+    is_brief: bool,
 }
 
 struct Draw {
@@ -69,7 +71,7 @@ pub(super) fn run(untimed: &Untimed, hunt: &Hunt, seed: u64, mut dice: Dice) -> 
     if !hunt.fixed.workload {
         draw::clients(&mut scenario, &promises, true, &mut dice);
         if !scenario.workload.ops.is_empty() {
-            burst = if dice.percent(25) { dice.scale(3, LARGEST_BURST) } else { 0 };
+            burst = if dice.percent(30) { dice.scale(4, LARGEST_BURST) } else { 0 };
             scenario.workload.clients = CLIENTS + burst as u16;
         }
     }
@@ -165,6 +167,10 @@ impl Draw {
     fn regroup(&mut self, actor: NodeId, size: usize) {
         let favoured = if self.dice().percent(60) { self.outsiders() } else { Vec::new() };
         let group = self.fill_up(vec![actor], favoured, size);
+        // The first of the present group has had the last turn.
+        let last = self.director.group.first().filter(|_| self.habits.is_brief);
+        let others = self.servers.iter().filter(|&server| Some(server) != last).copied().collect();
+        let group = self.fill_up(group, others, size);
         let group = self.fill_up(group, self.servers.clone(), size);
         self.director.connect(group);
     }
@@ -229,12 +235,19 @@ impl Draw {
             interrupt: dice.one_of(if self.has_leaders { [25, 40, 60] } else { [40, 70, 95] }),
             switch: dice.one_of([0, 15, 50]),
             old: dice.one_of([0, 20, 50]),
-            rival: dice.one_of([0, 0, 0, 15, 50]),
+            rival: dice.one_of([0, 0, 15, 50]),
             read: dice.one_of([0, 0, 50]),
+            is_brief: dice.percent(if self.burst > 0 { 60 } else { 25 }),
         };
+        if self.habits.is_brief && dice.percent(60) {
+            // A failure that takes four exact turns has little chance among other faults.
+            self.director.noise = Noise::default();
+            self.habits = Habits { is_brief: true, interrupt: 50, ..Habits::default() };
+        }
         let turns = if self.has_leaders { dice.between(3, 10) } else { dice.one_of([2, 3, 3, 4, 5, 8]) };
 
         let mut actor = self.one_of(&[]);
+        let mut earlier = actor;
         for _ in 0..turns {
             if self.director.dice.percent(self.habits.rival) {
                 self.start_together(actor);
@@ -245,7 +258,9 @@ impl Draw {
                 self.read_at_deposed_leaders();
             }
             let next = if self.dice().percent(70) { self.outsiders() } else { Vec::new() };
-            actor = self.one_of(&next);
+            let previous = std::mem::replace(&mut earlier, actor);
+            let alternates = self.habits.is_brief && previous != actor && self.dice().percent(60);
+            actor = if alternates { previous } else { self.one_of(&next) };
         }
     }
 
@@ -311,16 +326,30 @@ impl Draw {
             actor = leader;
         }
 
-        for round in 0..self.dice().one_of([1, 1, 2, 2, 3]) {
+        if self.burst > 0 && self.dice().percent(70) {
+            let is_cut_off = self.dice().percent(70);
+            if is_cut_off {
+                self.director.settle();
+                self.director.connect(vec![actor]);
+            }
+            for _ in 0..std::mem::take(&mut self.burst) {
+                self.call(actor, Calls::write);
+            }
+            if is_cut_off {
+                return;
+            }
+        }
+        self.work(actor);
+    }
+
+    /// Lets a server take calls and work on them, up to three times.
+    fn work(&mut self, actor: NodeId) {
+        let rounds = if self.habits.is_brief { 1 } else { self.dice().one_of([1, 1, 2, 2, 3]) };
+        for round in 0..rounds {
             let calls = self.dice().one_of([0, 1, 1, 1, 2]);
             for _ in 0..calls {
                 let prefers_read = round == 0 && self.dice().percent(30);
                 self.call(actor, if prefers_read { Calls::read } else { Calls::any });
-            }
-            if self.burst > 0 && self.dice().percent(50) {
-                for _ in 0..std::mem::take(&mut self.burst) {
-                    self.call(actor, Calls::write);
-                }
             }
             if calls > 0 && self.director.dice.percent(self.director.noise.cluster) {
                 self.director.disturb(actor);
@@ -340,7 +369,7 @@ impl Draw {
                 }
             } else {
                 self.director.serve(actor, 1);
-                if self.dice().percent(50) {
+                if !self.habits.is_brief && self.dice().percent(50) {
                     self.director.settle();
                 }
             }
