@@ -17,8 +17,8 @@ use crate::{convergence, coverage, deadline, script};
 /// A run is cut short after this work, and judged as far as it got.
 const MOST_WORK: u64 = 25_000;
 
-/// A draft gets another cluster of faults while its runs so far took less work than this.
-const DRAFT_WORK: u64 = 1_200;
+/// A draft gets another cluster of faults while its runs so far had fewer events than this.
+const DRAFT_EVENTS: usize = 800;
 
 /// The time before a reading, if the protocol names no deadline.
 const USUAL_WAIT: Ns = Ns::ms(600);
@@ -28,8 +28,8 @@ const LAST_WRITE: Ns = Ns::ms(200);
 
 #[derive(Default)]
 pub(crate) struct Scaled {
-    /// The draft to go on with, its latest run, and the work of its runs.
-    parent: Option<(Draft, Trial, u64)>,
+    /// The draft to go on with, its latest run, and the number of events of its runs.
+    parent: Option<(Draft, Trial, usize)>,
 }
 
 impl Scaled {
@@ -57,8 +57,8 @@ impl Scaled {
             return Some(Finding { scenario: trial.scenario, failure, steps: None });
         }
 
-        let spent = spent + trial.work();
-        self.parent = (spent < DRAFT_WORK).then_some((draft, trial, spent));
+        let spent = spent + trial.session.trace().order().len();
+        self.parent = (spent < DRAFT_EVENTS).then_some((draft, trial, spent));
         None
     }
 }

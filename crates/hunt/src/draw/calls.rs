@@ -1,5 +1,7 @@
 //! Draws the calls that a run scripts one by one: ordinary ones, those with an awkward value, and reads.
 
+use std::collections::BTreeSet;
+
 use lightcone_sim::call::Request;
 use lightcone_sim::chance::Chance;
 use lightcone_sim::ids::NodeId;
@@ -22,7 +24,8 @@ pub(crate) struct Calls {
     reads: Vec<String>,
     /// The awkward values that this run has yet to write.
     awkward: Vec<String>,
-    made: Vec<(NodeId, String)>,
+    /// The client's number and the call's number of each call so far, written as `{c}{n}` writes them.
+    numbers: BTreeSet<String>,
     /// The first argument of each call so far that is no read.
     keys: Vec<String>,
     seed: u64,
@@ -46,7 +49,7 @@ impl Calls {
                 reads(&kinds)
             },
             awkward: if is_awkward { promises.awkward_values.clone() } else { Vec::new() },
-            made: Vec::new(),
+            numbers: BTreeSet::new(),
             keys: Vec::new(),
             seed: scenario.seed,
             servers: scenario.nodes,
@@ -66,7 +69,10 @@ impl Calls {
     pub fn read(&self, dice: &mut Dice) -> Option<String> {
         let read = match dice.pick(&self.reads) {
             Some(read) if read.contains("{key}") => {
-                dice.pick(&self.keys).map(|key| read.replace("{key}", key))
+                // The latest calls are nearest to the last fault.
+                let among = dice.one_of([3, usize::MAX]);
+                dice.pick(&self.keys[self.keys.len().saturating_sub(among)..])
+                    .map(|key| read.replace("{key}", key))
             }
             read => read.cloned(),
         };
@@ -87,22 +93,16 @@ impl Calls {
     /// Makes a client's next call from a template.
     pub fn fill(&mut self, template: &str, client: NodeId, dice: &mut Dice) -> String {
         let template = self.with_awkward_value(template, dice).unwrap_or_else(|| template.to_owned());
-        let filled = |number| fill_op(&template, Chance::new(self.seed), client, number);
 
         // Among many clients, `{c}{n}` would give c1's 11th call the value of c11's first.
-        let mut number = self.made.iter().filter(|(caller, _)| *caller == client).count() as u32 + 1;
-        let mut op = filled(number);
-        let is_unique = template.contains("{c}") && template.contains("{n}");
-        while is_unique && self.made.iter().any(|(_, earlier)| *earlier == op) {
-            number += 1;
-            op = filled(number);
-        }
+        let number =
+            (1..u32::MAX).find(|number| self.numbers.insert(format!("{}{number}", client.number() + 1)));
+        let mut op = fill_op(&template, Chance::new(self.seed), client, number.unwrap_or_default());
         while op.contains("{s}") {
             op = op.replacen("{s}", &NodeId::server(dice.place(self.servers.into()) as u16).to_string(), 1);
         }
 
         self.keys.extend(op.split(' ').nth(1).filter(|_| !is_read(&op, &self.reads)).map(str::to_owned));
-        self.made.push((client, op.clone()));
         op
     }
 

@@ -11,7 +11,7 @@ use lightcone_sim::validate::MAX_CLIENTS;
 use super::calls::{Calls, LARGEST_BURST};
 use super::faults::{Aim, Kind};
 use super::{Mix, add_fault, forget_after, moment};
-use crate::coverage::Moments;
+use crate::coverage::{Moment, Moments};
 use crate::dice::Dice;
 use crate::hunt::Hunt;
 use crate::quorum;
@@ -59,9 +59,9 @@ const STEPS: [(Step, u64); 11] = [
 ];
 
 /// The faults of a cluster. A kind that is listed twice is twice as likely.
-const CLUSTER: [Kind; 11] = {
+const CLUSTER: [Kind; 10] = {
     use Kind::{Crash, CrashInside, Delay, Fire, Lose, Partition, Repeat};
-    [Fire, Crash, Crash, CrashInside, CrashInside, Delay, Delay, Repeat, Repeat, Lose, Partition]
+    [Fire, Crash, Crash, CrashInside, Delay, Delay, Repeat, Repeat, Lose, Partition]
 };
 
 /// A scaled run without its last reading.
@@ -95,7 +95,7 @@ impl Draft {
         let callers = scenario.workload.clients;
         let mut draft = Draft { scenario, promises, mix, calls, callers, longest_fault, burst };
 
-        draft.draw_latencies(dice);
+        draft.draw_network(dice);
         draft.take_steps(dice);
         draft.longest_fault = longest_fault;
         draft.mix.first_entry = draft.scenario.next_entry().0;
@@ -116,7 +116,7 @@ impl Draft {
         NodeId::server(dice.place(self.scenario.nodes.into()) as u16)
     }
 
-    fn draw_latencies(&mut self, dice: &mut Dice) {
+    fn draw_network(&mut self, dice: &mut Dice) {
         let [from, to] = [(); 2].map(|()| self.server(dice));
         let network = &mut self.scenario.network;
         if network.timing != Timing::Asynchronous || !network.places.is_empty() {
@@ -126,6 +126,12 @@ impl Draft {
         if !self.promises.is_in_order && self.promises.latency > Ns::ms(1) && dice.percent(45) {
             // Messages overtake each other most often if each is either very fast or as slow as allowed.
             network.latency = Latency::Empirical(vec![Ns::ms(1), self.promises.latency]);
+        }
+        if dice.percent(15) {
+            let mut rate =
+                |hazard| if self.mix.hazards.has(hazard) { dice.between(10, 40) as u32 * 10_000 } else { 0 };
+            network.loss_ppm = rate(Hazard::Loss);
+            network.duplicate_ppm = rate(Hazard::Duplicate);
         }
         if let Some(reorder) = &mut network.reorder {
             reorder.by = self.longest_fault;
@@ -293,6 +299,11 @@ impl Draft {
 
     /// Lets many clients call at once, or one client many times in a row.
     fn call_in_burst(&mut self, at: Ns, node: NodeId, dice: &mut Dice) {
+        if dice.percent(40) {
+            // A server that misses a burst has much to catch up on.
+            self.add_fault(Step::Partition, at, self.server(dice), dice);
+        }
+
         let is_series = dice.percent(35);
         let is_spread = dice.percent(25);
         let is_mixed = dice.percent(35);
@@ -344,8 +355,16 @@ impl Draft {
     /// Picks a step of `parent`, which is this draft's run, and gives its server a few faults and calls right after it.
     pub fn add_cluster(&mut self, parent: &Trial, dice: &mut Dice) {
         let moments = &Moments::of(&*parent.session, Ns::NEVER);
-        let from = dice.pick(&self.scenario.script).map_or(Ns::ZERO, |entry| entry.at);
-        let Some(moment) = moment(moments, from, Ns::ms(200), self.mix.favourite, dice) else { return };
+        let is_torn = self.mix.hazards.has(Hazard::Crash) && dice.percent(35);
+        let candidates = (0..if is_torn { 5 } else { 2 }).filter_map(|_| {
+            let from = dice.pick(&self.scenario.script).map_or(Ns::ZERO, |entry| entry.at);
+            moment(moments, from, Ns::ms(200), self.mix.favourite, dice)
+        });
+        // A step that sends much has many places for a crash, and many messages to lose.
+        let rank =
+            |&(_, event): &Moment| (!event.node.is_client(), parent.session.trace().sends(event).len());
+        let Some(moment) = candidates.max_by_key(rank) else { return };
+
         forget_after(&mut self.scenario, moment.0, self.mix.first_entry);
         if self.has_calls() && dice.percent(50) {
             // Later writes could cover the damage.
@@ -355,9 +374,9 @@ impl Draft {
         }
 
         let kinds = CLUSTER.into_iter().filter(|kind| kind.needs().is_within(self.mix.hazards));
-        self.mix.kinds = kinds.collect();
+        self.mix.kinds = if is_torn { vec![Kind::CrashInside] } else { kinds.collect() };
         self.mix.is_clustered = true;
-        for _ in 0..dice.between(1, 3) {
+        for _ in 0..if is_torn { 1 } else { dice.between(1, 3) } {
             // A fault lasts up to two spans.
             self.mix.span = Ns(self.length(dice).0 / 2).max(Ns::ms(4));
             add_fault(&mut self.scenario, Aim { parent, moments, moment, mix: &self.mix, dice });

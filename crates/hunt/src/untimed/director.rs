@@ -128,10 +128,13 @@ impl Director {
         possible.map(|message| message.name).filter(|name| !self.in_flight.contains(name)).collect()
     }
 
-    /// Delivers the last message that was set aside on a link.
+    /// The last message that was set aside on a link.
+    pub fn latest(&self, from: NodeId, to: NodeId) -> Option<Name> {
+        self.old_messages(|it| !it.has_arrived && it.name.from == from && it.name.to == to).pop()
+    }
+
     pub fn deliver_latest(&mut self, from: NodeId, to: NodeId) {
-        let late = self.old_messages(|it| !it.has_arrived && it.name.from == from && it.name.to == to);
-        if let Some(&name) = late.last() {
+        if let Some(name) = self.latest(from, to) {
             self.deliver(name);
         }
     }
