@@ -10,5 +10,6 @@ mod parts;
 mod programs;
 mod released;
 mod runaways;
+mod scales;
 mod shrinking;
 mod unearned;

@@ -1,7 +1,7 @@
 //! A seeded sample of `lightcone hunt`: each protocol keeps its promises, and the hunt finds the bugs of broken
 //! variants.
 
-use lightcone_hunt::Hunt;
+use lightcone_hunt::{Hunt, Strategy};
 use lightcone_protocols::{all, find};
 use lightcone_sim::promise::Guarantee::{self, Invariant, Model};
 use lightcone_story::hunted::{breaking, hunt_of, keeps_its_promises};
@@ -23,6 +23,13 @@ fn sweep_every_protocol_keeps_its_promises() {
     // The usual program of `own` is wrong on purpose. That crate hunts its other examples.
     for entry in sample(all().iter().filter(|entry| !["raft", "crdt", "own"].contains(&entry.name))) {
         keeps_its_promises(entry, hunt(entry.name, ""), 120);
+    }
+}
+
+#[test]
+fn sweep_every_protocol_keeps_its_promises_in_scaled_runs() {
+    for entry in sample(all().iter().filter(|entry| entry.name != "own")) {
+        keeps_its_promises(entry, hunt(entry.name, "").strategy(Strategy::Scaled), 20);
     }
 }
 
