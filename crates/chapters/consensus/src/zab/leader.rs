@@ -18,6 +18,9 @@ use crate::named;
 /// The maximum number of proposals to resend to a follower per ping.
 const MOST_AT_ONCE: u32 = 16;
 
+/// The most pending syncs that get a no-op each. Without a limit, clients that retry add no-ops faster than they commit.
+const MOST_SYNCS: usize = 8;
+
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct LeaderState {
     /// The new epoch e′, or 0 until it is chosen.
@@ -375,15 +378,25 @@ impl Step<'_, '_> {
     /// Handles a `sync` at the leader. Proposes a no-op and answers once that commits, which proves that this server
     /// still led when the request arrived.
     pub(super) fn sync(&mut self, from: NodeId, syncing: Syncing) {
-        if !matches!(&self.server.role, Role::Leading(leading) if leading.is_serving(false)) {
-            return self.ignore(|| "it is not a leader that broadcasts".to_owned());
+        let me = self.ctx.me();
+        let next = self.last().next();
+        let leading = match &mut self.server.role {
+            Role::Leading(leading) if leading.is_serving(false) => leading,
+            _ => return self.ignore(|| "it is not a leader that broadcasts".to_owned()),
+        };
+
+        // Any entry that is proposed after the request gives the same proof.
+        if leading.syncs.len() >= MOST_SYNCS || leading.syncs.iter().any(|(.., upto)| *upto == next) {
+            leading.syncs.push((from, syncing, next));
+            return self
+                .ctx
+                .note(|| format!("{me} has a backlog, so this sync waits for its next proposal."));
         }
 
         let confirms = !self.zab.is(Variant::SyncUnconfirmed);
         if confirms {
             self.propose(Command::NoOp);
         } else {
-            let me = self.ctx.me();
             self.ctx
                 .note(|| format!("{me} answers at once, without asking a quorum whether it still leads."));
         }
@@ -401,12 +414,18 @@ impl Step<'_, '_> {
         let (ready, open) =
             std::mem::take(&mut leading.syncs).into_iter().partition(|(.., upto)| *upto <= delivered);
         leading.syncs = open;
+        let has_open_syncs = !leading.syncs.is_empty();
         let ready: Vec<(NodeId, Syncing, Index)> = ready;
         for (from, syncing, _) in ready {
             match from == me {
                 true => self.synced(syncing, delivered),
                 false => self.ctx.send(from, Msg::Synced { syncing, upto: delivered }),
             }
+        }
+
+        // The backlog is committed, so the remaining syncs share one no-op.
+        if has_open_syncs && delivered == self.last() {
+            self.propose(Command::NoOp);
         }
     }
 

@@ -36,7 +36,7 @@
 //! - Zab assumes reliable FIFO channels. Here followers drop out-of-order proposals, and the leader resends
 //!   unacknowledged ones.
 //! - On `sync`, the leader commits a no-op to confirm that it still leads. ZooKeeper skips this and relies on timeouts:
-//!   see the variant `sync-unconfirmed`.
+//!   see the variant `sync-unconfirmed`. If many syncs are pending, further ones share a no-op.
 //!
 //! Files: `leader.rs` has the leader's side of the phases, `server.rs` the follower's side, and `client.rs` the client.
 
