@@ -2,9 +2,9 @@ mod flaws;
 
 use lightcone_consensus::zab::Zab;
 use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::Action;
+use lightcone_sim::scenario::{Action, Latency};
 use lightcone_sim::time::Ns;
-use lightcone_story::{A, B, C, Played, play, quiet, with_script};
+use lightcone_story::{A, B, C, Played, play, quiet, with, with_script};
 
 fn op(client: u16, text: &str, node: NodeId) -> Action {
     Action::Op { client: NodeId::client(client), op: text.to_owned(), node: Some(node) }
@@ -31,6 +31,19 @@ fn a_read_from_a_follower_is_old_until_the_client_says_sync() {
     let story = play::<Zab>(with_script(quiet::<Zab>(), script));
     assert_eq!(story.broken(), Vec::<&str>::new());
     assert_eq!(story.answers(), ["ok", "nil", "ok", "1"].map(|answer| Some(answer.to_owned())));
+}
+
+/// Reordered proposals commit slowly, so the clients time out and repeat their syncs.
+#[test]
+fn a_burst_of_impatient_readers_is_served() {
+    let mut scenario = with(with(quiet::<Zab>(), "sync_reads", true), "client_timeout", Ns::ms(150).0);
+    scenario.network.latency = Latency::Uniform { min: Ns::ms(10), max: Ns::ms(30) };
+    scenario.workload.clients = 12;
+    scenario.until = Ns::s(4);
+
+    let reads = (0..12).map(|client| (Ns::s(1), op(client, "get x", A)));
+    let story = play::<Zab>(with_script(scenario, reads));
+    assert_eq!(story.answers(), vec![Some("nil".to_owned()); 12]);
 }
 
 #[test]
