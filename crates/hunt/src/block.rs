@@ -8,7 +8,7 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use lightcone_sim::promise::Guarantee;
+use lightcone_sim::promise::{Guarantee, Hazard};
 use lightcone_sim::runaway::Onset;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::Session;
@@ -251,7 +251,9 @@ impl Block {
             Trial::as_written(hunt, calm, hunt.scope).is_ok_and(|(calm, _)| calm.is_endless)
         };
 
-        if trial.session.runaway().is_some()
+        // Messages to a paused server pile up in a right program too.
+        let has_pause = trial.promises.hazards(&trial.scenario).has(Hazard::Pause);
+        if trial.session.runaway().is_some() && !has_pause
             || Onset::find(trial.session.trace()).is_some()
             || *self.is_endless_when_calm.get_or_insert_with(try_calm)
         {

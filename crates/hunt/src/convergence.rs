@@ -45,8 +45,12 @@ pub(crate) fn violation(
     };
 
     let text = if let Some((one, value, other)) = difference(session, field, until) {
+        let instead = match &values(session, other, field, until)?[..] {
+            [theirs] if values(session, one, field, until)?.len() == 1 => format!("has “{theirs}”"),
+            _ => "does not".to_owned(),
+        };
         format!(
-            "{one} has the {field} “{value}”, but {other} does not, although faults and writes have been over for {waited}."
+            "{one} has the {field} “{value}”, but {other} {instead}, although faults and writes have been over for {waited}."
         )
     } else {
         let message = last_traffic(session, promises, until).filter(|_| is_long_over)?;
@@ -70,14 +74,17 @@ pub(crate) fn last_traffic(session: &dyn Session, promises: &Promises, at: Ns) -
     recent.find(|(id, message)| !id.node.is_client() && !message.to.is_client()).map(|(id, _)| id)
 }
 
+/// Returns `None` if the server is down.
+fn values(session: &dyn Session, server: NodeId, field: &str, at: Ns) -> Option<Vec<String>> {
+    let fields = session.node(server, Key::end_of(at))?.view?.fields.into_iter();
+    Some(fields.filter(|one| one.name == field).map(|one| one.value).collect())
+}
+
 /// Finds two running servers that disagree on `field` at time `at`. Returns (server with a value, the value, server
 /// without it).
 pub(crate) fn difference(session: &dyn Session, field: &str, at: Ns) -> Option<(NodeId, String, NodeId)> {
-    let values = |node| {
-        let fields = session.node(node, Key::end_of(at))?.view?.fields.into_iter();
-        Some((node, fields.filter(|one| one.name == field).map(|one| one.value).collect()))
-    };
-    let all: Vec<(NodeId, Vec<String>)> = servers(session.trace()).filter_map(values).collect();
+    let all: Vec<(NodeId, Vec<String>)> =
+        servers(session.trace()).filter_map(|node| Some((node, values(session, node, field, at)?))).collect();
     all.iter().find_map(|(one, values)| {
         values.iter().find_map(|value| {
             let (other, _) = all.iter().find(|(_, theirs)| !theirs.contains(value))?;

@@ -105,9 +105,11 @@ impl Reading {
         let clients: Vec<NodeId> = (first..draft.scenario.workload.clients).map(NodeId::client).collect();
 
         if let Some(&client) = clients.first().filter(|_| promises_service(&draft.promises)) {
-            // A system can answer reads, and yet be stuck for writes.
-            sent = sent + LAST_WRITE;
-            draft.write(sent, dice);
+            // A system can answer reads, and yet be stuck for writes. But after a write, convergence would not be due.
+            if draft.promises.list.iter().all(|promise| convergence::field(promise.guarantee).is_none()) {
+                sent = sent + LAST_WRITE;
+                draft.write(sent, dice);
+            }
             let times = (1..).map(|second| sent + Ns::s(second));
             draft.keep_calling(client, times.take_while(|&at| at < sent + GRACE), dice);
         }

@@ -190,6 +190,9 @@ impl Settings {
                 "reads" => self.hunted.reads = texts(heap, &value, key)?,
                 "deadline" => self.hunted.deadline = Some(Ns::ms(whole(1, 10_000)?.into())),
                 "interim" => self.hunted.interim_answers = texts(heap, &value, key)?,
+                "survivors" | "quiet" if !matches!(value, Value::Bool(_)) => {
+                    return refuse(format!("`{key}` must be true or false"));
+                }
                 "survivors" => self.hunted.binds_survivors = value.is_truthy(),
                 "quiet" => self.hunted.falls_quiet = value.is_truthy(),
                 "promises" => {
@@ -205,6 +208,13 @@ impl Settings {
                     }
                 }
             }
+        }
+
+        if self.hunted.awkward_values.iter().any(|value| value.split_whitespace().count() != 1) {
+            return refuse("each value of `awkward` must be one word");
+        }
+        if !self.hunted.interim_answers.is_empty() && self.hunted.deadline.is_none() {
+            return refuse("`interim` needs a `deadline`");
         }
         Ok(())
     }

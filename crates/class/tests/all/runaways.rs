@@ -61,7 +61,7 @@ fn heavy_a_rare_storm_fails_the_check_but_keeps_its_mark() {
     let Some(source) = collected("counter-storm") else { return };
     assert_runs_away("counter", &source, "messages multiply");
 
-    let assignment = Assignment::read("assignment 2\ntitle T\nprogram counter\n").unwrap();
+    let assignment = Assignment::read("assignment 1\ntitle T\nprogram counter\n").unwrap();
     let grader = Grader::new(assignment, Default::default(), all()).unwrap();
     let work = grader.read_work("counter.js", source.as_bytes()).unwrap();
     assert_eq!(grader.mark(&grader.items[0], &work).mark, Mark::Right);

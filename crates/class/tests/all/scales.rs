@@ -60,7 +60,7 @@ fn slow_a_long_fault_outlasts_a_server_that_gives_up() {
     let timer = "every(\"send\", 200, () => {";
     assert_found(
         changed("broadcast", timer, &format!("let tries = 0;\n{timer} if (++tries > 150) return;")),
-        "does not",
+        "]”, although",
     );
 }
 
@@ -85,7 +85,7 @@ fn slow_survivors_must_converge_only_if_the_rules_say_so() {
     let problem = Problem::named("broadcast").unwrap();
     let mistake = problem.mistakes.iter().find(|mistake| mistake.name == "no relaying").unwrap();
     let selfish = problem.scenario(find("own").unwrap(), &problem.with_mistake(mistake).unwrap());
-    let runs = assert_found(selfish.clone(), "does not");
+    let runs = assert_found(selfish.clone(), "]”, although");
     assert_eq!(search(with_rule(selfish, "survivors: true,", ""), runs + 50), None);
 }
 
@@ -104,7 +104,24 @@ fn slow_the_last_write_finds_a_primary_that_waits_for_a_dead_backup() {
 fn slow_traffic_that_never_ends_is_found() {
     let handler = "on(\"Value\", ({ value }, from) => {";
     let silent = changed("broadcast", handler, &format!("{handler} if (disk.values.has(value)) return;"));
-    assert_found(silent, "The traffic does not end");
+    assert_found(silent.clone(), "The traffic does not end");
+    assert_found(
+        with_rule(silent, "quiet: true,", "quiet: true, promises: 'service',"),
+        "The traffic does not end",
+    );
+}
+
+#[test]
+fn a_wrong_setting_for_the_hunter_is_refused() {
+    for (setting, words) in [
+        ("quiet: '2s'", "`quiet` must be true or false"),
+        ("awkward: ['a b']", "one word"),
+        ("interim: 'busy'", "`interim` needs a `deadline`"),
+    ] {
+        let scenario = with_rule(changed("counter", "", ""), "servers: 1", setting);
+        let error = (find("own").unwrap().start)(scenario).err().unwrap().to_string();
+        assert!(error.contains(words), "{error}");
+    }
 }
 
 #[test]

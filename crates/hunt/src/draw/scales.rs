@@ -132,6 +132,10 @@ impl Draft {
                 |hazard| if self.mix.hazards.has(hazard) { dice.between(10, 40) as u32 * 10_000 } else { 0 };
             network.loss_ppm = rate(Hazard::Loss);
             network.duplicate_ppm = rate(Hazard::Duplicate);
+            // A burst would have hundreds of faults, and no short story.
+            if network.loss_ppm + network.duplicate_ppm > 0 {
+                self.burst = 2;
+            }
         }
         if let Some(reorder) = &mut network.reorder {
             reorder.by = self.longest_fault;

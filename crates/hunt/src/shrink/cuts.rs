@@ -118,7 +118,10 @@ pub(super) fn edits(trial: &Trial) -> Vec<Edit> {
             .map(|(_, message)| message.fate.at.0)
             .collect();
         let stretches = covered.chunk_by(|one, next| crossings.range(one.from..next.from).next().is_none());
-        for outages in stretches.chain([&covered[..]]).filter(|outages| outages.len() > 1) {
+        // It may also need a late message, which has a second entry for its arrival.
+        let of_losses =
+            stretches.clone().flat_map(|stretch| stretch.split(|outage| outage.entries.len() > 1));
+        for outages in stretches.chain(of_losses).chain([&covered[..]]).filter(|outages| outages.len() > 1) {
             edits.push((Reverse(outages.len()), border.replacing(outages)));
         }
     }

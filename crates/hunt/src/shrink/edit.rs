@@ -72,7 +72,8 @@ pub(super) enum Pass {
     Gaps(Ns),
     Network,
     Faults,
-    Cuts,
+    /// Merges faults into cuts, if the run has more faults than this.
+    Cuts(usize),
     Calls,
     Params,
     Clients,
@@ -82,17 +83,19 @@ pub(super) enum Pass {
 }
 
 impl Pass {
-    /// Long gaps go early, because they make every later attempt slow.
-    pub const ROUND: [Pass; 10] = [
+    /// Long gaps go early, because they make every later attempt slow. Many faults are merged before each is tried alone.
+    pub const ROUND: [Pass; 12] = [
         Pass::Future,
         Pass::Gaps(Ns::s(3)),
         Pass::Network,
+        Pass::Cuts(16),
+        Pass::Cuts(16),
         Pass::Faults,
         Pass::Calls,
         Pass::Params,
         Pass::Clients,
         Pass::Servers,
-        Pass::Cuts,
+        Pass::Cuts(1),
         Pass::Gaps(Ns::ms(200)),
     ];
 
@@ -110,7 +113,8 @@ impl Pass {
             Pass::Faults => chunks(script::faults(scenario).iter().map(script::ids))
                 .map(|ids| Edit::Remove(ids.concat()))
                 .collect(),
-            Pass::Cuts => cuts::edits(trial),
+            Pass::Cuts(few) if script::count_faults(scenario) <= few => Vec::new(),
+            Pass::Cuts(_) => cuts::edits(trial),
             Pass::Calls => {
                 chunks(entries.filter(|it| script::is_call(it)).map(|it| it.id)).map(Edit::Remove).collect()
             }
