@@ -7,7 +7,7 @@ use std::hash::Hasher;
 use lightcone_diagram::View;
 use lightcone_sim::ask::{Question, Subject};
 use lightcone_sim::hash::PortableHasher;
-use lightcone_sim::ids::EventId;
+use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::program;
 use lightcone_sim::scenario::Scenario;
@@ -35,6 +35,9 @@ pub struct Evidence {
     /// The last step that a server took for that call.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_handler: Option<EventId>,
+    /// The clients whose lanes the story leaves out.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub bystanders: Vec<NodeId>,
     fingerprint: u32,
 }
 
@@ -48,6 +51,7 @@ impl Evidence {
             events: Set::new(),
             unanswered: None,
             last_handler: None,
+            bystanders: Vec::new(),
             fingerprint: fingerprint(scenario),
         }
     }
@@ -81,6 +85,7 @@ impl Evidence {
 
     pub fn keep_in(&self, view: &mut View) {
         view.unfolded.extend(self.events.iter().copied());
+        view.hidden_nodes.extend(self.bystanders.iter().copied());
     }
 }
 

@@ -5,7 +5,7 @@ use lightcone_formats::evidence::Evidence;
 use lightcone_formats::link::Document;
 use lightcone_hunt::{Failure, judge_history};
 use lightcone_sim::call::CallStatus;
-use lightcone_sim::ids::EventId;
+use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::program;
 use lightcone_sim::promise::Guarantee;
@@ -29,6 +29,9 @@ const MOST_INDIRECT: usize = 4;
 
 /// The most calls that are drawn: the latest.
 const MOST_CALLS: usize = 5;
+
+/// If a run has more clients than these, only those with evidence get a lane.
+const MOST_CLIENTS: u16 = 6;
 
 /// The number of steps that stand for a long call.
 const MOST_STEPS: usize = 12;
@@ -93,6 +96,12 @@ pub fn find_evidence(session: &dyn Session, sentence: &str, at: Ns, cause: Optio
         let is_of_state = shown.is_some_and(|event| !event.node.is_client());
         let compared = if of_model.is_empty() && !is_of_state { others } else { Vec::new() };
         add_causes(&mut evidence.events, &slicer, &wrong, &compared);
+    }
+
+    if trace.nodes().clients > MOST_CLIENTS {
+        let clients = (0..trace.nodes().clients).map(NodeId::client);
+        evidence.bystanders =
+            clients.filter(|&client| evidence.events.iter().all(|event| event.node != client)).collect();
     }
     evidence
 }

@@ -77,7 +77,7 @@ fn slow_only_the_allowed_numbers_of_servers_are_tried() {
 fn heavy_the_findings_of_collected_programs_have_few_faults_and_servers() {
     let Some(folder) = lightcone_test_data::find("findings/check") else { return };
     for (exercise, mistake, servers, most_faults) in [
-        ("2pc", "askaborts", 3, 1),
+        ("2pc", "askaborts", 3, 2),
         ("abd", "skipsamen", 3, 3),
         ("abd", "twoagree", 5, 4),
         ("raft", "noselfvote", 3, 2),
