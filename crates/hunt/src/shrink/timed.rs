@@ -16,7 +16,7 @@ use lightcone_sim::time::Ns;
 
 use super::edit::{Edit, Pass};
 use super::size::Size;
-use super::{Limits, aim, is_spent, random, work_of};
+use super::{Limits, aim, gaps, is_spent, random, work_of};
 use crate::block::Block;
 use crate::coverage::Moments;
 use crate::dice::Dice;
@@ -41,6 +41,9 @@ pub(super) const SLACK: Ns = Ns::ms(400);
 
 /// The most runs of one edit. Each aims the faults at the messages and timers of the run before.
 const MOST_AIMS: usize = 4;
+
+/// A run with more events than these also gets random edits that take out time.
+const LONG_STORY: usize = 60;
 
 const MOST_SEEDS: u64 = 150;
 
@@ -181,6 +184,11 @@ impl FaultShrinker {
             {
                 self.try_fewer_calls(run)
             }
+            Phase::Calls
+                if run.size.events > LONG_STORY && self.misses < 3 * PATIENCE && self.work < budget =>
+            {
+                self.try_less_time(run)
+            }
             Phase::Calls => return false,
         }
         true
@@ -236,6 +244,19 @@ impl FaultShrinker {
         let mut scenario = run.editable();
         random::fewer_calls(&mut scenario, &mut self.dice);
         if let Some(failing) = self.attempt(run, scenario, &[]) {
+            self.keep_if_smaller(failing);
+        }
+    }
+
+    /// Shortens the gaps and takes another seed, because the old time-outs seldom fit the shorter run.
+    fn try_less_time(&mut self, run: &FailingRun) {
+        self.misses += 1;
+        let mut scenario = run.editable();
+        scenario.seed = self.dice.between(1, 9_999);
+        gaps::limit(&mut scenario, run.failure.at, self.dice.time_scale(Ns::ms(20), Ns::s(1)));
+
+        let failing = self.attempt(run, scenario, &[]);
+        if let Some(failing) = failing.filter(|failing| failing.size.events < run.size.events) {
             self.keep_if_smaller(failing);
         }
     }
