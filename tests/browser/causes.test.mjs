@@ -131,7 +131,8 @@ async function labelled(page, ...texts) {
 }
 
 test("an unanswered call opens with “Why not?” and its last handler, also from its link", shared, async (t) => {
-  const { page, context, shot } = await open(t, { url: "labs/#program/abd", story: true, ...LAPTOP });
+  const clipboard = { permissions: ["clipboard-read", "clipboard-write"] };
+  const { page, context, shot } = await open(t, { url: "labs/#program/abd", story: true, context: clipboard, ...LAPTOP });
   await fail(page, readFileSync(NO_WRITE_BACK, "utf8").replace('"Ack", { id })', '"Ack", { key })'));
   await shot("cause-unanswered");
 
