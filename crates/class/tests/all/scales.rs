@@ -36,7 +36,7 @@ fn search(scenario: Scenario, runs: u64) -> Option<Finding> {
 fn assert_found(scenario: Scenario, words: &str) -> u64 {
     let hunt = hunt(scenario);
     let result = hunt.search(2_000, 1, &mut |_| true);
-    let mut shrinker = hunt.shrinker(result.finding.expect(words)).within(100_000);
+    let mut shrinker = hunt.shrinker(result.finding.expect(words)).within(400_000);
     while shrinker.step() {}
     let Finding { scenario, failure, .. } = shrinker.finish();
     assert!(failure.text.contains(words), "{}", failure.text);
