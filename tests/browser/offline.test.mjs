@@ -152,7 +152,7 @@ test("the next visit gets a new build as a whole, and a page of the old one stay
   await old.close();
   // A page in the worker's folder would keep the old build alive. One outside it sees the same caches.
   const outside = new URL("/outside", site.url).href;
-  await page.route(outside, (route) => route.fulfill({ contentType: "text/html", body: "<title>Outside</title>" }));
+  await page.route(outside, (route) => route.fulfill({ contentType: "text/html", body: '<link rel="icon" href="data:,"><title>Outside</title>' }));
   await page.goto(outside);
   await page.unroute(outside);
   await until(() => page.evaluate(async () => (await caches.keys()).length === 1), "the end of the old build");
