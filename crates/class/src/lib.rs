@@ -1,5 +1,5 @@
 //! Exercises and homework: generates exercises, parses assignments and grades hand-ins. Start with `exercise.rs`.
-//! `docs/homework.md` describes the file formats.
+//! `docs/reference/homework.md` describes the file formats.
 //!
 //! - An [`Exercise`] is a random sketch with questions. Its run decides the answers. [`sheet`] lays it out for paper.
 //! - A [`program::Problem`] asks for a protocol in JavaScript, and a [`program::Check`] tests one.

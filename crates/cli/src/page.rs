@@ -54,7 +54,7 @@ fn missing<T>(folder: Option<&Path>) -> Result<T, Failure> {
         Some(folder) => {
             format!("there is no built page in {}. `cargo xtask build` in a checkout writes one to dist/", folder.display())
         }
-        None => "this lightcone was built without its page, and there is none here. Install it with its page (docs/installing.md), \
+        None => "this lightcone was built without its page, and there is none here. Install it with its page (docs/reference/installing.md), \
                  run `cargo xtask build` in a checkout, or name the page's folder with --page"
             .to_owned(),
     })

@@ -1,4 +1,4 @@
-//! The serde types for a lab's front matter and blocks. `docs/lab-reference.md` describes each key.
+//! The serde types for a lab's front matter and blocks. `docs/reference/lab-reference.md` describes each key.
 
 use lightcone_diagram::IllustrationView;
 use lightcone_sim::ask::Question;
@@ -195,7 +195,7 @@ pub(crate) struct TaskBlock {
     pub at: Option<Ns>,
 }
 
-/// See `docs/lab-reference.md`, *control*.
+/// See `docs/reference/lab-reference.md`, *control*.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct ControlBlock {
@@ -233,7 +233,7 @@ pub(crate) struct ReportBlock {
     pub text: Option<String>,
 }
 
-/// See `docs/lab-reference.md`, *Tables*.
+/// See `docs/reference/lab-reference.md`, *Tables*.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct TableBlock {

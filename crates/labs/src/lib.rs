@@ -1,7 +1,7 @@
 //! Labs: interactive lessons that explain a run, ask for predictions and check the reader's changes. Start with
 //! `lab.rs` for the data model, then `read.rs`.
 //!
-//! A lab is Markdown with TOML front matter and fenced TOML blocks. `docs/labs.md` describes the format, and
+//! A lab is Markdown with TOML front matter and fenced TOML blocks. `docs/reference/labs.md` describes the format, and
 //! [`TEMPLATE`] is a commented example.
 //!
 //! - `read` parses a file into a [`Lab`]. Input is untrusted: HTML is treated as plain text, and a [`BadLab`] names the

@@ -1,4 +1,4 @@
-//! Metrics and charts of runs, for every protocol. Read `query.rs` first, and then `recorder.rs`. `docs/measuring.md`
+//! Metrics and charts of runs, for every protocol. Read `query.rs` first, and then `recorder.rs`. `docs/reference/measuring.md`
 //! describes the syntax of queries and charts.
 //!
 //! - A [`Query`] names a quantity: a percentile, a rate, a share or a gauge, with optional filters.

@@ -1,4 +1,4 @@
-// The API of a protocol in JavaScript. docs/programs.md describes it.
+// The API of a protocol in JavaScript. docs/reference/programs.md describes it.
 
 /** A client's call. */
 type Call = { id: string; client: string; number: number };

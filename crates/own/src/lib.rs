@@ -1,4 +1,4 @@
-//! The protocol `own`: a program in JavaScript, which a scenario carries in its parameter `source`. `docs/programs.md`
+//! The protocol `own`: a program in JavaScript, which a scenario carries in its parameter `source`. `docs/reference/programs.md`
 //! describes the language and its API. Read `server.rs` first, then `api.rs`.
 //!
 //! The engine copies, compares and hashes a node's state after every step. A foreign interpreter would have to serialise

@@ -1,4 +1,4 @@
-//! Sketches: small space-time diagrams, typed or drawn by hand. Start with `model.rs`. `docs/sketches.md` describes the
+//! Sketches: small space-time diagrams, typed or drawn by hand. Start with `model.rs`. `docs/reference/sketches.md` describes the
 //! text format:
 //!
 //! ```text

@@ -8,7 +8,7 @@ use lightcone_sim::time::Ns;
 use super::rounds::{self, Rounds};
 use super::{Case, Cause, Problem, Report, Verdict, find_cause};
 
-/// The work of a hunt, in events and their equivalent in fuel. `docs/performance.md` has its time.
+/// The work of a hunt, in events and their equivalent in fuel. `docs/contributing/performance.md` has its time.
 pub const CHECK_WORK: u64 = 1_800_000;
 pub const GRADING_WORK: u64 = CHECK_WORK;
 

@@ -1,4 +1,4 @@
-//! Programming exercises. Each is a folder of `crates/class/programs`, which `docs/own-exercises.md` describes.
+//! Programming exercises. Each is a folder of `crates/class/programs`, which `docs/reference/own-exercises.md` describes.
 
 mod author;
 mod case;

@@ -1,4 +1,4 @@
-//! Checks that the node in docs/maelstrom.md has the bug described there, and that the documented fix works.
+//! Checks that the node in docs/reference/maelstrom.md has the bug described there, and that the documented fix works.
 
 #![cfg(unix)]
 
@@ -8,7 +8,7 @@ use std::process::Command;
 
 use crate::common::{lightcone, printed};
 
-const PAGE: &str = include_str!("../../../../docs/maelstrom.md");
+const PAGE: &str = include_str!("../../../../docs/reference/maelstrom.md");
 
 /// Runs the first `blocks` JavaScript blocks of the tutorial as one program, under a partition that lasts for the whole
 /// workload.

@@ -182,12 +182,12 @@ fn the_schema_has_every_kind_of_event_as_it_is_declared() {
 
 #[test]
 fn the_docs_list_every_kind_of_entry() {
-    let page = include_str!("../../../../docs/command-line.md");
+    let page = include_str!("../../../../docs/reference/command-line.md");
     let (_, table) = page.split_once("| `do` | with | effect |").expect("the table of actions");
     let rows = table.lines().skip(1).take_while(|row| row.starts_with('|'));
     let first_column: String = rows.filter_map(|row| row.split('|').nth(1)).collect();
     for kind in KINDS {
-        assert!(first_column.contains(&format!("`{kind}`")), "docs/command-line.md has no row for `{kind}`");
+        assert!(first_column.contains(&format!("`{kind}`")), "docs/reference/command-line.md has no row for `{kind}`");
     }
 }
 

@@ -1,4 +1,4 @@
-//! Scenarios that are written as moves. `docs/exercises.md` lists them.
+//! Scenarios that are written as moves. `docs/reference/exercises.md` lists them.
 
 use std::str::FromStr;
 

@@ -88,7 +88,7 @@ fn write_files(
         let _ = fs::remove_file(store.join(name));
     }
     let mut files = Vec::new();
-    let no_page = || "this lightcone was built without its page (docs/installing.md)".to_owned();
+    let no_page = || "this lightcone was built without its page (docs/reference/installing.md)".to_owned();
     match page.ok_or_else(no_page).and_then(|page| pictures::html(record, judgement, story, page)) {
         Ok((html, part)) => {
             put(HTML, &html)?;

@@ -1,6 +1,6 @@
 //! Symmetry and partial-order reduction: the same verdicts as without, and fewer states.
 //!
-//! `cargo test -p lightcone-models --test all reductions -- --nocapture` prints the table that docs/exploring.md shows.
+//! `cargo test -p lightcone-models --test all reductions -- --nocapture` prints the table that docs/reference/exploring.md shows.
 
 use lightcone_explore::{Limits, Network, Order, Progress, Report, Strategy};
 use lightcone_models::{Query, Question, find};

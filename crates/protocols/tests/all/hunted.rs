@@ -141,7 +141,7 @@ fn the_docs_list_what_each_protocol_promises() {
     let row = |name: &str| format!("| `{name}` | {} |\n", hunt(name, "").promises().sentences().join("<br>"));
     let table: String =
         all().iter().filter(|entry| entry.name != "own").map(|entry| row(entry.name)).collect();
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/protocols.md");
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/reference/protocols.md");
     let page = std::fs::read_to_string(path).unwrap().replace("\r\n", "\n");
     let (before, rest) = page.split_once(HEAD).unwrap();
     let (listed, after) = rest.split_at(rest.find("\n\n").unwrap() + 1);

@@ -1,4 +1,4 @@
-//! Reads the text of a sketch, line by line. `docs/sketches.md` has the grammar.
+//! Reads the text of a sketch, line by line. `docs/reference/sketches.md` has the grammar.
 
 mod annotations;
 mod operation;

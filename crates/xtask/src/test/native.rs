@@ -1,4 +1,4 @@
-//! The native tests. A test's name decides which stages run it: see docs/testing.md.
+//! The native tests. A test's name decides which stages run it: see docs/contributing/testing.md.
 
 use std::env;
 use std::path::PathBuf;

@@ -1,4 +1,4 @@
-//! Messages between the embedding window and the frame, as documented in docs/frames.md. Uses no browser APIs.
+//! Messages between the embedding window and the frame, as documented in docs/reference/frames.md. Uses no browser APIs.
 //!
 //! An incoming message is an object. Only its `FIELDS` are read, each as a string, number or boolean.
 

@@ -1,5 +1,5 @@
 //! The embedded view for slides, books and notebooks: the diagram and a few buttons, in an iframe whose URL has
-//! `?embed`. docs/frames.md describes its options and its messages to and from the host page.
+//! `?embed`. docs/reference/frames.md describes its options and its messages to and from the host page.
 //!
 //! `content` loads the run or lab, and `view` mounts the sandbox with a player of its steps. An embed never
 //! writes to its URL or to browser storage, and never takes the focus by itself. The module is a lazily loaded chunk.

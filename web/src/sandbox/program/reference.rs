@@ -1,4 +1,4 @@
-//! A short reference of the API. `docs/programs.md` has the whole.
+//! A short reference of the API. `docs/reference/programs.md` has the whole.
 
 use yew::prelude::*;
 

@@ -74,7 +74,7 @@ pub struct Answer {
     pub(super) is_degraded: bool,
 }
 
-/// The reasons for a failed request; see `docs/services.md`.
+/// The reasons for a failed request; see `docs/reference/services.md`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Error {
     Timeout,

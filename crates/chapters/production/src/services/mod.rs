@@ -6,7 +6,7 @@
 //! report, and an operator's changes travel like requests.
 //!
 //! A request to a single server takes four events (call, request, work done, reply) and allocates nothing here.
-//! `docs/services.md` is the manual.
+//! `docs/reference/services.md` is the manual.
 
 mod caller;
 pub mod description;

@@ -71,7 +71,7 @@ fn every_choice_of_a_form_can_be_read() {
 
 #[test]
 fn the_manual_has_every_field() {
-    let manual = include_str!("../../../../../docs/services.md");
+    let manual = include_str!("../../../../../docs/reference/services.md");
     for field in TIER.iter().chain(CALL) {
         let default = if field.default == "null" { String::new() } else { format!("`{}`", field.default) };
         let (start, end) = (format!("| `{}` |", field.name), format!("| {default} | {} |", field.help));

@@ -1,6 +1,6 @@
 //! Reads calls that exist only as text: the requests in scripts, and the answers of programs, sketches and logs.
 //!
-//! `docs/rust-protocols.md` lists the words.
+//! `docs/reference/rust-protocols.md` lists the words.
 
 use serde_json::Value;
 
