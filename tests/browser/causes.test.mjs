@@ -1,7 +1,7 @@
 // From a program's failure to its first sign, and from a variable to its last change.
 
 import assert from "node:assert/strict";
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
 
@@ -15,8 +15,7 @@ const DESK = { viewport: { width: 1280, height: 720 } };
 const LAPTOP = { viewport: { width: 1366, height: 768 } };
 const PHONE = { viewport: { width: 390, height: 844 }, colorScheme: "dark" };
 
-const NO_WRITE_BACK = join(process.env.LIGHTCONE_TEST_DATA ?? join(root, "..", "shared", "data"), "findings/labs/abd-no-write-back.js");
-const shared = { skip: !existsSync(NO_WRITE_BACK) && "there is no ../shared/data" };
+const NO_WRITE_BACK = join(root, "tests/inputs/mistakes/abd-no-write-back.js");
 
 const solution = (name) => readFileSync(join(root, "crates/class/programs", name, "solution.js"), "utf8");
 const TRUNCATING = solution("raft").replace("let index = m.prev;", "let index = m.prev;\n  disk.log.length = index;");
@@ -130,7 +129,7 @@ async function labelled(page, ...texts) {
   for (const hasText of texts) await page.locator("svg.body text.label", { hasText }).first().waitFor();
 }
 
-test("an unanswered call opens with “Why not?” and its last handler, also from its link", shared, async (t) => {
+test("an unanswered call opens with “Why not?” and its last handler, also from its link", async (t) => {
   const clipboard = { permissions: ["clipboard-read", "clipboard-write"] };
   const { page, context, shot } = await open(t, { url: "labs/#program/abd", story: true, context: clipboard, ...LAPTOP });
   await fail(page, readFileSync(NO_WRITE_BACK, "utf8").replace('"Ack", { id })', '"Ack", { key })'));
@@ -162,7 +161,7 @@ test("a wrong total keeps each add that has changed it", async (t) => {
   await shot("cause-total");
 });
 
-test("a stale read keeps the put and both reads open, and is marked until the program changes", shared, async (t) => {
+test("a stale read keeps the put and both reads open, and is marked until the program changes", async (t) => {
   const { page, shot } = await open(t, { url: "labs/#program/abd", story: true, ...LAPTOP });
   await fail(page, readFileSync(NO_WRITE_BACK, "utf8"));
   await labelled(page, "Store", "c2.1", "c3.1");

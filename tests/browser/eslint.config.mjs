@@ -4,7 +4,7 @@ import js from "@eslint/js";
 import globals from "globals";
 
 export default [
-  { ignores: ["target/", "dist/"] },
+  { ignores: ["target/", "dist/", "tests/inputs/"] },
   js.configs.recommended,
   { linterOptions: { reportUnusedDisableDirectives: "error" } },
   // What is taken out of an object may be meant to be missing from the rest.

@@ -1,12 +1,14 @@
-//! Chooses the inputs of tests. `sample` shortens a sweep, and `find` locates third-party test data: histories, logs and
-//! etcd's scripts. That data is not in the repository, but in `../shared/data`, or in the folder named by `LIGHTCONE_TEST_DATA`.
+//! Chooses the inputs of tests. `sample` shortens a sweep, and `input` locates the project's own files.
+//!
+//! `find` locates third-party test data: histories, logs and etcd's scripts. That data is not in the repository, but
+//! in `../shared/data`, or in the folder named by `LIGHTCONE_TEST_DATA`.
 
 mod sample;
 
 use std::cell::Cell;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
-use std::{env, thread};
+use std::{env, fs, thread};
 
 pub use sample::{is_sample, sample, sample_step};
 
@@ -15,7 +17,21 @@ thread_local! {
     static IS_SKIPPED: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Returns the path of a data file or folder. If it is missing, reports the test as skipped, and the caller should
+/// Returns the path of a file or folder in `tests/inputs`.
+pub fn input(name: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).with_file_name("inputs").join(name)
+}
+
+/// Reads a file in `tests/inputs`.
+///
+/// # Panics
+///
+/// If the file is missing, or is not UTF-8.
+pub fn input_text(name: &str) -> String {
+    fs::read_to_string(input(name)).unwrap_or_else(|error| panic!("tests/inputs/{name}: {error}"))
+}
+
+/// Returns the path of a third-party file or folder. If it is missing, reports the test as skipped, and the caller should
 /// return.
 ///
 /// Rust's test harness cannot skip a running test, and counts it as passed. `cargo xtask test` reads the report and

@@ -370,10 +370,9 @@ fn a_log_of_two_tests_is_not_taken_for_one_history() {
     assert!(refused.starts_with("line 4: a second test begins here"), "{refused}");
 }
 
-fn shared(name: &str) -> Option<Source> {
-    let path = lightcone_test_data::find(&format!("inputs/{name}"))?;
-    let bytes = std::fs::read(path).expect("a file");
-    Some(read::open(&bytes, None).unwrap_or_else(|error| panic!("{name}: {error}")))
+fn open_input(name: &str) -> Source {
+    let bytes = std::fs::read(lightcone_test_data::input("imports").join(name)).expect("a file");
+    read::open(&bytes, None).unwrap_or_else(|error| panic!("{name}: {error}"))
 }
 
 #[test]
@@ -388,7 +387,7 @@ fn files_like_those_that_were_refused_or_misread_are_judged() {
         ("jepsen-nemesis.edn", 2, Model::Linearizable, true),
         ("maelstrom-g-counter.edn", 3, Model::Valid, true),
     ] {
-        let Some(source) = shared(name) else { continue };
+        let source = open_input(name);
         let history = source.file.history;
         assert_eq!(history.operations.len(), operations, "{name}");
         let data =

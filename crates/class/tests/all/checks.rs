@@ -30,7 +30,7 @@ fn raft_with(cases: &str) -> Result<Problem, String> {
 
 #[test]
 fn heavy_the_collected_wrong_programs_fail_and_the_right_ones_pass() {
-    let Some(folder) = lightcone_test_data::find("more-trials/check") else { return };
+    let folder = lightcone_test_data::input("submissions");
     let mut count = 0;
     for file in fs::read_dir(folder).unwrap().map(Result::unwrap) {
         let name = file.file_name().into_string().unwrap();

@@ -1,7 +1,5 @@
 //! Programs that run away, and right programs that only have much to do.
 
-use std::fs;
-
 use lightcone_class::program::{CHECK_WORK, Check, Outcome, Problem};
 use lightcone_class::{Assignment, Grader, Mark};
 use lightcone_formats::link::from_json;
@@ -11,6 +9,7 @@ use lightcone_sim::runaway::Runaway;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::Progress;
 use lightcone_sim::time::Ns;
+use lightcone_test_data::input_text;
 use serde_json::json;
 
 /// A broadcast that relays each value once. It lacks `push`, which repeats a value until a peer has it.
@@ -41,10 +40,6 @@ function push(peer, value) { owed.get(peer).add(value); }
 every("retry", 20, () => owed.forEach((all, peer) => all.forEach((value) => send(peer, "Value", { value }))));
 on("Ack", ({ value }, from) => owed.get(from).delete(value));"#;
 
-fn collected(name: &str) -> Option<String> {
-    Some(fs::read_to_string(lightcone_test_data::find(&format!("findings/check/{name}.js"))?).unwrap())
-}
-
 fn assert_runs_away(exercise: &str, source: &str, cause: &str) {
     let entry = find("own").unwrap();
     let check = Check::new(&Problem::named(exercise).unwrap(), source, entry, 1, CHECK_WORK);
@@ -58,7 +53,7 @@ fn assert_runs_away(exercise: &str, source: &str, cause: &str) {
 
 #[test]
 fn heavy_a_rare_storm_fails_the_check_but_keeps_its_mark() {
-    let Some(source) = collected("counter-storm") else { return };
+    let source = input_text("mistakes/counter-storm.js");
     assert_runs_away("counter", &source, "messages multiply");
 
     let assignment = Assignment::read("assignment 1\ntitle T\nprogram counter\n").unwrap();
@@ -69,7 +64,7 @@ fn heavy_a_rare_storm_fails_the_check_but_keeps_its_mark() {
 
 #[test]
 fn slow_retries_that_double_fail_the_check() {
-    let Some(source) = collected("broadcast-doubling") else { return };
+    let source = input_text("mistakes/broadcast-doubling.js");
     assert_runs_away("broadcast", &source, "timers multiply");
 }
 
@@ -84,7 +79,7 @@ fn heavy_a_rare_timer_loop_fails_the_check() {
 
 #[test]
 fn promises_that_fork_stop_a_run_early() {
-    let Some(source) = collected("fork") else { return };
+    let source = input_text("mistakes/fork.js");
     let entry = find("own").unwrap();
     let scenario = json!({ "version": 1, "protocol": "own", "params": { "source": source }, "nodes": 1, "seed": 1, "until": "1s" });
     let mut run = (entry.start)(from_json(&scenario.to_string()).unwrap().scenario).unwrap();

@@ -132,14 +132,18 @@ fn sweep_each_solution_passes_scaled_runs() {
 }
 
 #[test]
-fn heavy_check_finds_each_collected_mistake_that_has_a_proof() {
-    let Some(folder) = lightcone_test_data::find("findings/check") else { return };
-    let names = fs::read_dir(&folder).unwrap().map(|file| file.unwrap().file_name().into_string().unwrap());
-    let stems: Vec<String> =
-        names.filter_map(|name| Some(name.strip_suffix(".proof.json")?.to_owned())).collect();
-    assert!(stems.len() >= 8);
-
-    for stem in stems {
+fn heavy_check_finds_each_rare_mistake() {
+    let folder = lightcone_test_data::input("mistakes");
+    for stem in [
+        "backup-falsy",
+        "backup-noqueue",
+        "broadcast-giveup",
+        "broadcast-resumeown",
+        "counter-storm",
+        "raft-oldterm",
+        "raft-prevotereset",
+        "raft-readoldack",
+    ] {
         let problem = Problem::named(stem.split('-').next().unwrap()).unwrap();
         let source = fs::read_to_string(folder.join(format!("{stem}.js"))).unwrap();
         let outcome = Check::new(&problem, &source, find("own").unwrap(), 1, CHECK_WORK).finish();

@@ -75,7 +75,7 @@ fn slow_only_the_allowed_numbers_of_servers_are_tried() {
 
 #[test]
 fn heavy_the_findings_of_collected_programs_have_few_faults_and_servers() {
-    let Some(folder) = lightcone_test_data::find("findings/check") else { return };
+    let folder = lightcone_test_data::input("mistakes");
     for (exercise, mistake, servers, most_faults) in [
         ("2pc", "askaborts", 3, 2),
         ("abd", "skipsamen", 3, 3),

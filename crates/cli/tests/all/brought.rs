@@ -96,13 +96,13 @@ fn contradictions_are_left_out_if_that_is_wanted_and_their_lines_named() {
 
 #[test]
 fn every_file_that_was_refused_or_misread_gets_its_result() {
-    let Some(folder) = lightcone_test_data::find("inputs") else { return };
+    let folder = lightcone_test_data::input("imports");
     for file in std::fs::read_dir(folder).expect("a folder") {
         let file = file.expect("an entry").path();
         let (path, name) =
             (file.to_str().expect("UTF-8"), file.file_name().expect("a name").to_string_lossy());
         let said = lightcone(&["run", path]);
-        let expected = if matches!(&*name, "hash-in-text.log" | "README.md") { 2 } else { 0 };
+        let expected = if name == "hash-in-text.log" { 2 } else { 0 };
         assert_eq!(said.code, expected, "{name}: {}", said.err);
         assert!(!said.err.contains("link"), "{name}: {}", said.err);
         if ["jepsen-", "elle-", "txn-", "maelstrom-"].iter().any(|kind| name.starts_with(kind)) {

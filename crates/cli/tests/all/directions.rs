@@ -24,8 +24,7 @@ fn export(lab: &str) -> (String, String) {
 
 #[test]
 fn format_1_names_the_dropped_sentences_and_format_2_drops_only_marked_ones() {
-    let Some(folder) = lightcone_test_data::find("findings/values") else { return };
-    let lab = fs::read_to_string(folder.join("lab.md")).unwrap();
+    let lab = lightcone_test_data::input_text("labs/directions.md");
 
     let (shown, warnings) = export(&lab);
     for fact in FACTS {

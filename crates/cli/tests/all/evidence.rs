@@ -1,6 +1,6 @@
 //! The link that `program check` prints names its failure, and keeps the evidence.
 
-use std::fs;
+use lightcone_test_data::input_text;
 
 use crate::common::{TempFile, lightcone};
 
@@ -14,10 +14,6 @@ fn link(exercise: &str, name: &str, source: &str) -> String {
     let checked = lightcone(&["program", "check", exercise, file.path()]);
     assert_eq!(checked.code, 1, "{}", checked.err);
     checked.out.lines().last().unwrap().to_owned()
-}
-
-fn finding(path: &str) -> Option<String> {
-    Some(fs::read_to_string(lightcone_test_data::find("findings")?.join(path)).unwrap())
 }
 
 /// The visible texts of a run's slide.
@@ -54,7 +50,7 @@ fn slow_a_wrong_answer_is_named_only_in_its_own_run() {
 
 #[test]
 fn slow_an_unanswered_call_asks_why_not() {
-    let Some(source) = finding("labs/abd-no-write-back.js") else { return };
+    let source = input_text("mistakes/abd-no-write-back.js");
     let link = link("abd", "silent", &source.replace(r#""Ack", { id })"#, r#""Ack", { key })"#));
     assert_tells(&slide(&link).join(" "), &["Why not?", "Query c1.2", "Store c1.2", "gets no answer"]);
     assert_tells(&lightcone(&["story", &link]).out, &["! c1 calls “put x 2”", "Why not?"]);
@@ -62,14 +58,14 @@ fn slow_an_unanswered_call_asks_why_not() {
 
 #[test]
 fn slow_a_stale_read_keeps_the_put_and_both_reads() {
-    let Some(source) = finding("labs/abd-no-write-back.js") else { return };
+    let source = input_text("mistakes/abd-no-write-back.js");
     let texts = slide(&link("abd", "stale", &source)).join(" ");
     assert_tells(&texts, &["Store c1.1", "Query c2.1", "Query c3.1", "c3 read nothing in x"]);
 }
 
 #[test]
 fn slow_two_outcomes_keep_the_messages_that_abort() {
-    let Some(source) = finding("check/2pc-askaborts.js") else { return };
+    let source = input_text("mistakes/2pc-askaborts.js");
     let texts = slide(&link("2pc", "aborts", &source)).join(" ");
     assert_tells(&texts, &["Ask t", "has two outcomes"]);
 

@@ -7,7 +7,7 @@ use crate::common::{TempFile, lightcone, printed};
 
 #[test]
 fn the_values_ok_and_failed_are_values() {
-    let Some(folder) = lightcone_test_data::find("findings/values") else { return };
+    let folder = lightcone_test_data::input("values");
     let path = |name: &str| folder.join(name).display().to_string();
 
     assert_eq!(lightcone(&["hunt", "--replay", &path("raft-ok.json")]).code, 0);
@@ -17,7 +17,7 @@ fn the_values_ok_and_failed_are_values() {
 
 #[test]
 fn cards_say_what_their_handlers_do() {
-    let Some(folder) = lightcone_test_data::find("findings/headings") else { return };
+    let folder = lightcone_test_data::input("headings");
     for (file, at, words) in [
         ("bank-initiator.json", "130ms", "if I have not recorded"),
         ("dynamo-tie.json", "110ms", "with the request's id"),
@@ -30,23 +30,23 @@ fn cards_say_what_their_handlers_do() {
 
 #[test]
 fn slow_each_archive_gives_its_marks_to_the_right_students() {
-    let Some(folder) = lightcone_test_data::find("findings/grading") else { return };
+    let folder = lightcone_test_data::input("grading");
     let path = |name: &str| folder.join(name).display().to_string();
     let marks = Path::new(env!("CARGO_TARGET_TMPDIR")).join("findings-marks.csv").display().to_string();
 
     for (archive, roster, expected) in [
-        ("01-other-endings", "canvas", "Ada 5, Bo 5"),
-        ("02-other-archive", "canvas", ""),
-        ("04-start-beside-work", "canvas", "Ada 4, Bo 5"),
-        ("05-many-files", "canvas", "Ada 1, Bo 1, Cy 1"),
-        ("06-submissions_2026_03_02", "canvas", "Ada 1, Bo 1"),
-        ("07-canvas-group", "canvas", "Ada 1"),
-        ("08-canvas-quiz", "canvas", "Ada 1"),
-        ("09-moodle-name-order", "moodle", "Ada 1, Bo 1"),
-        ("10-moodle-groups", "10-groups", "Ada 1, Bo 0, Cy 1, Di 1"),
-        ("11-other-group", "11-one-group", ""),
-        ("12-group", "12-german-marker", "Ada 1"),
-        ("13-one", "13-three-decimals", "Ada 1"),
+        ("other-endings", "canvas", "Ada 5, Bo 5"),
+        ("other-archive", "canvas", ""),
+        ("start-beside-work", "canvas", "Ada 4, Bo 5"),
+        ("many-files", "canvas", "Ada 1, Bo 1, Cy 1"),
+        ("submissions_2026_03_02", "canvas", "Ada 1, Bo 1"),
+        ("canvas-group", "canvas", "Ada 1"),
+        ("canvas-quiz", "canvas", "Ada 1"),
+        ("moodle-name-order", "moodle", "Ada 1, Bo 1"),
+        ("moodle-groups", "groups", "Ada 1, Bo 0, Cy 1, Di 1"),
+        ("other-group", "one-group", ""),
+        ("group", "german-marker", "Ada 1"),
+        ("one", "three-decimals", "Ada 1"),
     ] {
         let service = if roster == "canvas" { "--canvas" } else { "--moodle" };
         let files = [path("week.txt"), path(&format!("{archive}.zip")), path(&format!("{roster}.csv"))];
@@ -86,7 +86,7 @@ fn assert_tells(input: &str, parts: &str) {
 
 #[test]
 fn stories_say_what_happened_and_who_knows_it() {
-    let Some(folder) = lightcone_test_data::find("findings/headings") else { return };
+    let folder = lightcone_test_data::input("headings");
     let path = |name: &str| folder.join(format!("{name}.json")).display().to_string();
     for (name, parts) in [
         ("raft-lost-acks", "A cannot commit x=1: it counts 2 of 5"),
@@ -117,7 +117,7 @@ fn stories_say_what_happened_and_who_knows_it() {
 
 #[test]
 fn improvised_runs_get_the_words_of_their_lessons() {
-    let Some(folder) = lightcone_test_data::find("findings/board") else { return };
+    let folder = lightcone_test_data::input("boards");
     for (name, parts) in [
         ("paxos-adopt", "tea is chosen, and no server knows it yet … adopts tea"),
         ("raft-split", "split vote: A 2, E 2"),

@@ -65,7 +65,7 @@ fn details(trace: &ExternalTrace, label: &str) -> (Option<u64>, bool, String) {
 
 #[test]
 fn files_like_those_that_were_refused_or_misread_open() {
-    let Some(folder) = lightcone_test_data::find("inputs") else { return };
+    let folder = lightcone_test_data::input("imports");
     for (name, expected) in [
         ("p-monitor.json", (2, 2, 1)),
         ("p-assertion.json", (1, 1, 0)),

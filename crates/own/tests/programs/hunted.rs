@@ -21,7 +21,7 @@ fn slow_the_examples_keep_their_promises() {
 
 #[test]
 fn the_collected_programs_run_unchanged() {
-    let Some(folder) = lightcone_test_data::find("programs") else { return };
+    let folder = lightcone_test_data::input("programs");
     for name in ["abd.js", "broadcast.js", "paxos.js"] {
         let story = crate::run(&fs::read_to_string(folder.join(name)).unwrap()).unwrap();
         assert_eq!(story.findings(), [""; 0], "{name}");

@@ -83,7 +83,7 @@ fn slow_endless_jobs_and_methods_are_stopped_within_a_small_stack() {
 
 #[test]
 fn the_collected_runaways_are_stopped() {
-    let Some(folder) = lightcone_test_data::find("programs") else { return };
+    let folder = lightcone_test_data::input("programs");
     let files = fs::read_dir(folder).unwrap().map(|file| file.unwrap().path());
     let runaways: Vec<_> =
         files.filter(|path| path.file_name().unwrap().to_string_lossy().starts_with("runaway-")).collect();

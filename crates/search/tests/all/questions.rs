@@ -29,8 +29,8 @@ fn learners_questions_find_their_labs() {
 }
 
 #[test]
-fn the_test_datas_questions_find_their_labs() {
-    let Some(folder) = lightcone_test_data::find("more-trials/labs") else { return };
+fn a_second_set_of_questions_find_their_labs() {
+    let folder = lightcone_test_data::input("search");
     assert_answered(&fs::read_to_string(folder.join("questions.tsv")).unwrap(), 85);
     for words in fs::read_to_string(folder.join("searches.txt")).unwrap().lines() {
         assert!(!INDEX.search(words).is_empty(), "{words}");

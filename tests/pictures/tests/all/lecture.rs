@@ -28,9 +28,8 @@ impl Opened {
         Opened { scene: layout.scene(&*session, &Frame::at(now)), session, now, layout }
     }
 
-    fn finding(name: &str, text_px: f64) -> Option<Opened> {
-        let file = lightcone_test_data::find("findings/board")?.join(format!("{name}.link"));
-        Some(Opened::link(&std::fs::read_to_string(file).expect("a saved link"), text_px))
+    fn saved(name: &str, text_px: f64) -> Opened {
+        Opened::link(&lightcone_test_data::input_text(&format!("boards/{name}.link")), text_px)
     }
 
     /// Asserts that a column has these words in its heading, and that all messages of its episode have arrows.
@@ -54,7 +53,7 @@ impl Opened {
 #[test]
 fn both_writes_and_the_deletion_stay_also_in_large_type() {
     for text_px in [14.0, 18.0] {
-        let Some(board) = Opened::finding("raft-minority", text_px) else { return };
+        let board = Opened::saved("raft-minority", text_px);
         for words in ["C cannot commit x=1", "x=2 is committed", "deletes x=1"] {
             board.shows(words);
         }
@@ -66,7 +65,7 @@ fn failed_elections_are_named_and_counted() {
     for (name, words) in
         [("raft-elections", "split vote: B 1, D 1, E 1"), ("raft-fast-clock", "A times out 41 times")]
     {
-        let Some(board) = Opened::finding(name, 14.0) else { return };
+        let board = Opened::saved(name, 14.0);
         board.shows(words);
     }
 }
@@ -74,7 +73,7 @@ fn failed_elections_are_named_and_counted() {
 #[test]
 fn a_short_run_folds_no_message_and_no_node_seems_to_forward_one() {
     for name in ["2pc-commit", "2pc-no", "floodmin", "lww"] {
-        let Some(Opened { session, now, layout, scene }) = Opened::finding(name, 14.0) else { return };
+        let Opened { session, now, layout, scene } = Opened::saved(name, 14.0);
         assert_eq!(layout.folded_messages(session.trace(), now), 0, "{name}");
         assert_eq!(illusions(&scene), [], "{name}");
     }

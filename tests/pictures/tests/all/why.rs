@@ -157,18 +157,17 @@ fn each_lane_agrees_with_the_fates_of_the_messages() {
     }
 }
 
-fn finding(name: &str) -> Option<(Box<dyn Session>, Story, Key)> {
-    let file = lightcone_test_data::find("findings/board")?.join(format!("{name}.link"));
-    let document =
-        from_fragment(std::fs::read_to_string(file).expect("a saved link").trim(), all()).expect("a link");
+fn saved_board(name: &str) -> (Box<dyn Session>, Story, Key) {
+    let link = lightcone_test_data::input_text(&format!("boards/{name}.link"));
+    let document = from_fragment(link.trim(), all()).expect("a link");
     let session = run(&document.scenario);
     let story = Story::of(session.trace());
-    Some((session, story, document.playhead.unwrap_or(Key::end_of(document.scenario.until))))
+    (session, story, document.playhead.unwrap_or(Key::end_of(document.scenario.until)))
 }
 
 #[test]
 fn a_refusal_has_one_reason_on_its_event_its_arrow_and_in_the_caption() {
-    let Some((session, story, now)) = finding("raft-stale-log") else { return };
+    let (session, story, now) = saved_board("raft-stale-log");
     let arrow: MsgId = "C#1".parse().unwrap();
     let event = session.trace().sender(arrow).unwrap();
     let reason = words::refusal(&*session, arrow).unwrap();
@@ -188,7 +187,7 @@ fn a_refusal_lights_the_message_that_set_the_deciding_field() {
     for (name, reason, label) in
         [("paxos-duel", "rejects tea", "prepare 1.C"), ("raft-one-follower", "log is behind", "x=1")]
     {
-        let Some((session, story, _)) = finding(name) else { return };
+        let (session, story, _) = saved_board(name);
         let is_refusal = |&id: &MsgId| words::refusal(&*session, id).is_some_and(|it| it.contains(reason));
         let arrow = session.trace().messages().map(|(id, _)| id).find(is_refusal).unwrap();
         let answer = why(&*session, &story, Subject::Message(arrow), Key::end_of(session.scenario().until));
@@ -201,7 +200,7 @@ fn a_refusal_lights_the_message_that_set_the_deciding_field() {
 
 #[test]
 fn a_call_without_a_majority_says_how_many_are_up() {
-    let Some((session, story, now)) = finding("raft-no-majority") else { return };
+    let (session, story, now) = saved_board("raft-no-majority");
     let call = session.trace().ops().next().unwrap();
     let answer =
         why(&*session, &story, Subject::Event(EventId { node: call.id.client, index: call.invoked }), now);
