@@ -42,16 +42,16 @@ const hasFocus = (page) => field(page).evaluate((field) => field.matches(":focus
 
 test("brackets close, lines indent, comments toggle, and undo takes it back", async (t) => {
   const { page, keyboard } = await editing(t, "// old");
-  await keyboard.press("Control+a");
+  await keyboard.press("ControlOrMeta+a");
   await keyboard.type('if (true) {\nnote("a");');
   const typed = 'if (true) {\n  note("a");\n}';
   await hasProgram(page, typed);
 
   for (const [key, text] of [
-    ["Control+/", typed.replace("note", "// note")],
+    ["ControlOrMeta+/", typed.replace("note", "// note")],
     ["Tab", typed.replace("note", "  // note")],
-    ["Control+z", typed.replace("note", "// note")],
-    ["Control+/", typed],
+    ["ControlOrMeta+z", typed.replace("note", "// note")],
+    ["ControlOrMeta+/", typed],
     ["Shift+Tab", typed.replace("  note", "note")],
   ]) {
     await keyboard.press(key);
@@ -79,7 +79,7 @@ for (const colorScheme of ["light", "dark"]) {
     await keyboard.press("Tab");
     await keyboard.type("({ term });");
 
-    await keyboard.press("Control+f");
+    await keyboard.press("ControlOrMeta+f");
     await keyboard.type("term");
     await page.getByRole("textbox", { name: "Replace" }).pressSequentially("epoch");
     await shot(`editor-search-${colorScheme}`);
@@ -105,9 +105,10 @@ test("the page's keys rest while one types, but it hears Ctrl+Enter and Ctrl+S",
     globalThis.heard = [];
     document.querySelector(".code").addEventListener("keydown", (event) => globalThis.heard.push(event.key));
   });
-  await keyboard.press("Control+s");
-  await keyboard.press("Control+Enter");
-  assert.deepEqual(await page.evaluate(() => globalThis.heard), ["Control", "s", "Control", "Enter"]);
+  await keyboard.press("ControlOrMeta+s");
+  await keyboard.press("ControlOrMeta+Enter");
+  const modifier = process.platform === "darwin" ? "Meta" : "Control";
+  assert.deepEqual(await page.evaluate(() => globalThis.heard), [modifier, "s", modifier, "Enter"]);
   assert.equal(await program(page), "// k l v ? s / 2 u c");
 });
 
@@ -121,12 +122,12 @@ test("errors and warnings stand at their place, and go when they are mended", as
   await keyboard.type("prevTerm");
   await page.locator(".code-warnings", { hasText: /^Warning, line 3: "Vote" is sent/ }).waitFor();
 
-  await keyboard.press("Control+End");
+  await keyboard.press("ControlOrMeta+End");
   await keyboard.type("\nsned();");
   await wrongLine(page, "sned").waitFor();
   await page.locator(".cm-lintRange-error", { hasText: "sned();" }).hover();
   await page.locator(".cm-tooltip-lint", { hasText: "did you mean send" }).waitFor();
-  await keyboard.press("Control+/");
+  await keyboard.press("ControlOrMeta+/");
   await page.locator(".cm-lintRange-error").waitFor({ state: "detached" });
 });
 
@@ -162,14 +163,14 @@ test("undo does not lead back into another program", async (t) => {
   const { page } = await editing(t, "// mine");
   await drop(page, "other.js", "// other\r\nlet a;\r\n");
   await hasProgram(page, "// other\nlet a;\n");
-  await field(page).press("Control+z");
+  await field(page).press("ControlOrMeta+z");
   assert.equal(await program(page), "// other\nlet a;\n");
 });
 
 test("an editor that comes late takes over the text, the caret and the focus", async (t) => {
   let request;
   const page = await withScript(t, (route) => (request = route));
-  await page.locator(".code textarea").press("Control+a");
+  await page.locator(".code textarea").press("ControlOrMeta+a");
   await page.keyboard.type("// early!");
   await page.keyboard.press("ArrowLeft");
 

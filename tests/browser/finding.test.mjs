@@ -39,7 +39,7 @@ for (const [place, viewport] of [["desk", SIZE], ["phone", PHONE]]) {
     await press(page, "u");
     await until(async () => (await glow.count()) === 0, "the end of the glow");
     assert.equal(await chip.count(), 0, "what was taken back is gone");
-    await press(page, "Control+Shift+z");
+    await press(page, "ControlOrMeta+Shift+z");
     assert.equal(await chip.getAttribute("aria-pressed"), "false");
   });
 }

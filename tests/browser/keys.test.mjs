@@ -64,7 +64,7 @@ test("what was looked into and is undone is looked into no longer; what is still
 
   await page.keyboard.press("e");
   const before = await look(page).getAttribute("data-pick");
-  await press(page, "Control+Shift+z");
+  await press(page, "ControlOrMeta+Shift+z");
   await press(page, "u");
   assert.equal(await look(page).getAttribute("data-pick"), before);
 });

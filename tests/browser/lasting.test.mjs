@@ -36,7 +36,7 @@ test("undo and redo lead as far after a reload as before", async (t) => {
     assert.deepEqual(await playhead(page), left);
     assert.deepEqual(await script(page), ["B crashes", "D stands still"]);
   }
-  await press(page, "Control+Shift+z");
+  await press(page, "ControlOrMeta+Shift+z");
   assert.deepEqual(await script(page), ["B crashes", "D stands still", "E crashes"]);
   assert.ok(await redo(page).isDisabled());
   await press(page, "u", "u", "u");
@@ -46,7 +46,7 @@ test("undo and redo lead as far after a reload as before", async (t) => {
 
   // No entry's number is given twice, not even to what was done after a reload.
   await toNode(page, "C", "Crash");
-  await press(page, "ArrowRight", "Control+z");
+  await press(page, "ArrowRight", "ControlOrMeta+z");
   assert.deepEqual(await script(page), []);
 });
 

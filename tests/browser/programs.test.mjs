@@ -41,7 +41,7 @@ test("a wrong text keeps the last run, names its line, and survives a reload", a
   const { page } = await open(t, { url: "#own", viewport: DESK });
   await drawn(page, "Copy");
   const start = await program(page);
-  await field(page).press("Control+End");
+  await field(page).press("ControlOrMeta+End");
   // The editor closes the brace.
   await page.keyboard.type("if (true) {\nnote(new Date());");
   const typed = `${start}if (true) {\n  note(new Date());\n}`;
@@ -102,7 +102,7 @@ const saying = (word) => `// ${word}\nsend(servers, "${word}", {});\non("${word}
 const stored = (page, name) => page.evaluate((key) => localStorage.getItem(key), `lightcone.program.${name}`);
 
 async function append(page, text) {
-  await field(page).press("Control+End");
+  await field(page).press("ControlOrMeta+End");
   await page.keyboard.insertText(text);
 }
 

@@ -139,9 +139,9 @@ test("a rate in the set-up makes servers crash by chance: the diagram shows and 
   await page.keyboard.press("Escape");
 
   // Two rates were written: each is a step of undo.
-  await press(page, "Control+z");
+  await press(page, "ControlOrMeta+z");
   assert.equal(await field("a crash lasts up to").inputValue(), "500 ms");
-  await press(page, "Control+z");
+  await press(page, "ControlOrMeta+z");
   assert.equal(await field("a crash every").inputValue(), "never");
   await toEnd(page);
   assert.deepEqual(await byChance(page, "crashes; its disk stays"), []);

@@ -149,11 +149,11 @@ test("an edit is undone and done again, with the playhead where it was", async (
   assert.equal((await card(page, "B")).condition, "down");
   assert.deepEqual(await script(page), ["B crashes"]);
 
-  await press(page, "Control+z");
+  await press(page, "ControlOrMeta+z");
   assert.deepEqual(await script(page), []);
   assert.equal((await card(page, "B")).condition, "up");
   assert.deepEqual(await playhead(page), before);
-  await press(page, "Control+Shift+z");
+  await press(page, "ControlOrMeta+Shift+z");
   assert.deepEqual(await script(page), ["B crashes"]);
   assert.equal((await card(page, "B")).condition, "down");
   await press(page, "u");

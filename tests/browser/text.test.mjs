@@ -10,7 +10,7 @@ const texts = (page) => page.locator(".editor textarea").evaluateAll((areas) => 
 
 async function typeAtEnd(page, node, text) {
   await page.locator(`[data-editor=${node}] textarea`).click();
-  await page.keyboard.press("Control+End");
+  await page.keyboard.press(process.platform === "darwin" ? "Meta+ArrowDown" : "Control+End");
   await page.keyboard.type(text, { delay: 30 });
 }
 

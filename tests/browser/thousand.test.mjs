@@ -30,7 +30,7 @@ test("a rumour among a thousand nodes is drawn, stepped, scrolled and edited", a
   // An edit is another run, and undo takes it back.
   await toNode(page, "ALL", "Crash");
   await until(async () => (await card(page, "ALL")).condition === "down", "a node that is down");
-  await telling(page, () => page.keyboard.press("Control+z"));
+  await telling(page, () => page.keyboard.press("ControlOrMeta+z"));
   await until(async () => (await card(page, "ALL")).condition === "up", "the node that is up again");
 });
 

@@ -75,8 +75,8 @@ test("Check lists every scenario, and each failure opens beside 28 lines", async
 test("after Ctrl+Enter, a long program scrolls to the lines of the failure", async (t) => {
   const { page } = await open(t, { url: "labs/#program/counter", ...DESK });
   await setProgram(page, read("counter/start.js") + "// more\n".repeat(200));
-  await field(page).press("Control+End");
-  await page.keyboard.press("Control+Enter");
+  await field(page).press("ControlOrMeta+End");
+  await page.keyboard.press("ControlOrMeta+Enter");
   await report(page, "An answer is lost").waitFor();
   await until(async () => (await page.locator(".code-lit").last().boundingBox())?.y > 0, "the lit lines");
 });
@@ -84,18 +84,18 @@ test("after Ctrl+Enter, a long program scrolls to the lines of the failure", asy
 test("the keys check and save the text as just typed, and Cancel keeps the results", async (t) => {
   const { page } = await open(t, { url: "labs/#program/counter", ...DESK });
   await setProgram(page, `${read("counter/solution.js")}(`);
-  await page.keyboard.press("Control+Enter");
+  await page.keyboard.press("ControlOrMeta+Enter");
   await page.getByText(/^Not run/).waitFor();
   assert.equal(await tab(page, "Task").getAttribute("aria-selected"), "true");
 
   await page.keyboard.press("Backspace");
-  await page.keyboard.press("Control+Enter");
+  await page.keyboard.press("ControlOrMeta+Enter");
   await row(page, "passed", /Restarts.*2 of 2/).waitFor();
   await button(page, "Cancel").click();
   await report(page, "stopped before its end").waitFor();
   await row(page, "not tried", "Random faults").waitFor();
 
-  await field(page).press("Control+End");
+  await field(page).press("ControlOrMeta+End");
   await page.keyboard.type("// end");
   const file = await download(page, () => page.keyboard.press("Meta+s"));
   assert.equal(file.text, `${read("counter/solution.js")}// end\n// Lightcone exercise: counter\n`);
@@ -127,7 +127,7 @@ test("a lecturer's exercise comes back after a reload, from the list and from a 
 
   const typed = `${start}// mine`;
   await setProgram(page, typed);
-  const file = await download(page, () => page.keyboard.press("Control+s"));
+  const file = await download(page, () => page.keyboard.press("ControlOrMeta+s"));
   await page.reload();
   await hasProgram(page, typed);
   assert.equal(await page.evaluate(() => localStorage.getItem("lightcone.program.till")), typed);
