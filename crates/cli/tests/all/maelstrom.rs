@@ -36,7 +36,7 @@ fn bad_arguments_have_maelstroms_exit_code() {
 fn the_reference_names_every_flag() {
     let (help, docs) = (
         lightcone(&["maelstrom", "test", "--help"]).out,
-        include_str!("../../../../docs/reference/maelstrom-reference.md"),
+        include_str!("../../../../docs/reference/maelstrom.md"),
     );
     let flags: Vec<&str> =
         help.split_whitespace().filter(|word| word.starts_with("--") && *word != "--help").collect();

@@ -1,4 +1,4 @@
-//! Limits on memory and disk use, in bytes. `docs/reference/maelstrom-reference.md` lists them.
+//! Limits on memory and disk use, in bytes. `docs/reference/maelstrom.md` lists them.
 
 pub(super) const MIB: usize = 1 << 20;
 
