@@ -17,6 +17,11 @@ const IS_NAMED: bool = option_env!("CARGO_PRIMARY_PACKAGE").is_some();
 fn main() {
     println!("cargo::rerun-if-changed=build.rs");
     println!("cargo::rerun-if-env-changed={VARIABLE}");
+    if env::var("CARGO_CFG_TARGET_ENV").is_ok_and(|name| name == "msvc") {
+        // Windows gives the main thread 1 MB of stack. The program is tested with the 8 MB of Linux.
+        println!("cargo::rustc-link-arg-bins=/STACK:{}", 8 << 20);
+    }
+
     let out = PathBuf::from(env::var_os("OUT_DIR").expect("cargo names a folder"));
     let root = env::current_dir().expect("a folder").join("../..");
     // Cargo creates this file in the checkouts that it downloads.
