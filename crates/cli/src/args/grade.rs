@@ -35,8 +35,8 @@ pub(crate) struct GradeArgs {
     /// Grade all files as one student's work, and write Gradescope's results.json.
     #[arg(long, value_name = "FILE", conflicts_with = "roster", requires = "files")]
     pub gradescope: Option<PathBuf>,
-    /// Write a text file for each student into this folder.
-    #[arg(long, value_name = "FOLDER", requires = "files")]
+    /// Write a text file for each student into this folder, or into an archive if the name ends in `.zip`.
+    #[arg(long, value_name = "PATH", requires = "files")]
     pub feedback: Option<PathBuf>,
     /// The address of your page, for the links in feedback.
     #[arg(long, value_name = "URL")]

@@ -9,6 +9,7 @@ use lightcone_class::{Assignment, Grader, HandIn};
 use serde_json::Value;
 
 use crate::common::{Printed, lightcone, printed};
+use crate::slides::unzipped;
 
 const CUTS: &str = "assignment 1\ntitle Cuts\nexercise cut\nexercise cut\n";
 const PROGRAMS: &str = "assignment 1\ntitle Cuts\nexercise cut\nprogram abd\nprogram paxos\n";
@@ -301,6 +302,28 @@ fn feedback_files_have_safe_and_distinct_names() {
     assert_eq!(fs::read_dir(course.0.join("in/out")).unwrap().count(), 7);
     for file in ["for-ada.txt", "for-ada.2.txt", "for-ada.3.txt", "for-nul.txt", "for.txt"] {
         assert_has(&course.read(&format!("in/out/{file}")), &["Points: 1 of 2"]);
+    }
+}
+
+#[test]
+fn a_feedback_archive_has_the_files_of_a_feedback_folder() {
+    let course = Course::new("feedback-archive", CUTS, "");
+    course.write("in/1.json", hand_in("Ada", 1));
+    course.write("in/2.json", hand_in("Émile", 2));
+    course.write("folder.zip/old.txt", "");
+
+    // The last grading must not take the earlier archive for a hand-in.
+    for output in ["folder.zip", "in/feedback.zip", "in/feedback.zip"] {
+        let graded = course.grade(&format!("--feedback ./{output}"));
+        assert_eq!(graded.code, 0, "{}", graded.err);
+    }
+    let refused = course.grade("./in/feedback.zip --feedback ./in/feedback.zip");
+    assert_has(&refused.err, &["uses that path twice"]);
+
+    let files = unzipped(&fs::read(course.0.join("in/feedback.zip")).unwrap());
+    assert_eq!(Vec::from_iter(files.keys()), ["for-ada.txt", "for-émile.txt"]);
+    for (name, text) in files {
+        assert_eq!(text, course.read(&format!("folder.zip/{name}")));
     }
 }
 

@@ -72,8 +72,8 @@ pub(super) fn run(
     if let Some(path) = &args.gradescope {
         put(path, feedback.gradescope(&class.submissions[0]))?;
     }
-    if let Some(folder) = &args.feedback {
-        feedback.write_files(folder, &mut class)?;
+    if let Some(path) = &args.feedback {
+        feedback.write_files(path, &mut class)?;
     }
     match &args.csv {
         Some(path) if path.as_os_str() == "-" => {

@@ -3,6 +3,7 @@
 //! A [`Score`](lightcone_class::Score) holds only the name and result of a hidden case, so all of it can be shown.
 
 use std::collections::BTreeSet;
+use std::error::Error;
 use std::fs;
 use std::path::Path;
 use std::rc::Rc;
@@ -10,6 +11,7 @@ use std::rc::Rc;
 use lightcone_class::program::{CaseReport, Verdict};
 use lightcone_class::{Grader, HandIn, Item, Mark, Points};
 use lightcone_formats::link::{self, Document};
+use lightcone_formats::zip::Archive;
 use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
@@ -37,18 +39,28 @@ struct Section {
 }
 
 impl Feedback<'_> {
-    pub fn write_files(&self, folder: &Path, class: &mut Class) -> Result<(), Failure> {
+    /// Writes each student's file into the folder or archive at `path`.
+    pub fn write_files(&self, path: &Path, class: &mut Class) -> Result<(), Failure> {
+        let mut files = Vec::new();
         let mut taken = BTreeSet::new();
         let mut routes = BTreeSet::new();
         for submission in &class.submissions {
             // A group's members share one file.
             if submission.student.is_none() || routes.insert((&submission.name, &submission.feedback_suffix))
             {
-                put(&folder.join(file_name(submission, &mut taken)), self.text(submission))?;
+                files.push((file_name(submission, &mut taken), self.text(submission)));
             }
         }
 
-        for entry in fs::read_dir(folder)? {
+        if is_zip(path) {
+            let cannot_write = |error| Failure::BadInput(format!("cannot write {}: {error}", path.display()));
+            return put(path, zip(&files).map_err(cannot_write)?);
+        }
+
+        for (name, text) in files {
+            put(&path.join(name), text)?;
+        }
+        for entry in fs::read_dir(path)? {
             let entry = entry?;
             if !taken.contains(&entry.file_name().to_string_lossy().to_uppercase()) {
                 class.notes.push(format!("Warning: {} is not from this grading", entry.path().display()));
@@ -182,6 +194,18 @@ impl Feedback<'_> {
             None => format!("  To see the run, put this after the page's address: #{fragment}"),
         }
     }
+}
+
+pub(super) fn is_zip(path: &Path) -> bool {
+    path.extension().is_some_and(|ending| ending.eq_ignore_ascii_case("zip")) && !path.is_dir()
+}
+
+fn zip(files: &[(String, String)]) -> Result<Vec<u8>, Box<dyn Error>> {
+    let mut archive = Archive::default();
+    for (name, text) in files {
+        archive.add(name, text)?;
+    }
+    archive.finish()
 }
 
 /// Joins lines. A student's text cannot add lines or terminal codes.

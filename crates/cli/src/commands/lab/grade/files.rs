@@ -86,7 +86,7 @@ pub(super) fn check_outputs(args: &GradeArgs) -> Result<(), Failure> {
             return Err(cannot_write("the command uses that path twice. Choose another".to_owned()));
         }
 
-        let is_folder = args.feedback.as_ref() == Some(output);
+        let is_folder = args.feedback.as_ref() == Some(output) && !super::feedback::is_zip(output);
         let file = if is_folder { output.join("feedback.txt") } else { output.clone() };
         try_writing(&file).map_err(|error| cannot_write(error.to_string()))?;
     }
