@@ -14,15 +14,16 @@ jobs:
   page:
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       - run: cargo xtask build
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: page
           path: dist
   packages:
     needs: page
     strategy:
+      fail-fast: false
       matrix:
         include:
           # Linux gives all packages, the others only their program.
@@ -32,32 +33,46 @@ jobs:
           - { os: windows-latest, files: "*-windows-*.tar.gz" }
     runs-on: ${{ matrix.os }}
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/download-artifact@v4
+      - uses: actions/checkout@v6
+      - uses: actions/download-artifact@v7
         with:
           name: page
           path: dist
       - run: cargo xtask package --no-build
       - name: Try the program
-        run: target/release/lightcone save raft --until 1s -o target/run.html
+        run: |
+          mkdir unpacked
+          tar -xzf target/packages/lightcone-[0-9]*.tar.gz --strip-components=1 -C unpacked
+          unpacked/lightcone save raft --until 1s -o target/run.html
         shell: bash
-      - uses: actions/upload-artifact@v4
+      - name: Try the program on Gradescope's default system
+        if: runner.os == 'Linux'
+        run: docker run --rm --volume "$PWD/unpacked:/unpacked:ro" ubuntu:22.04 /unpacked/lightcone save raft --until 1s -o /tmp/run.html
+      - uses: actions/upload-artifact@v7
         with:
           name: packages-${{ matrix.os }}
           path: target/packages/${{ matrix.files }}
           if-no-files-found: error
   release:
     needs: [test, packages]
+    # If one system fails, publish the others' archives. "Re-run failed jobs" then adds the missing ones.
+    if: ${{ !cancelled() && needs.test.result == 'success' }}
     runs-on: ubuntu-latest
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
           pattern: packages-*
           merge-multiple: true
+      # This fails if there is no package at all.
       - run: sha256sum lightcone-* > SHA256SUMS
-      - run: gh release create "$GITHUB_REF_NAME" --generate-notes lightcone-* SHA256SUMS
+      - run: |
+          if gh release view "$GITHUB_REF_NAME" > /dev/null; then
+            gh release upload "$GITHUB_REF_NAME" --clobber lightcone-* SHA256SUMS
+          else
+            gh release create "$GITHUB_REF_NAME" --generate-notes lightcone-* SHA256SUMS
+          fi
         env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
