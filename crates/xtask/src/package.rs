@@ -1,6 +1,7 @@
 //! Builds the release packages in `target/packages`: archives and their checksums. The same sources and tools give the same
 //! bytes.
 
+use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -13,12 +14,21 @@ use sha2::{Digest, Sha256};
 use crate::command;
 use crate::editor;
 use crate::failure::Failure;
+use crate::licences;
 use crate::pack;
 use crate::page;
 use crate::project::Project;
 use crate::system::{self, Program};
 
 const LICENCES: [&str; 3] = ["LICENSE-APACHE", "LICENSE-MIT", "LICENSE-OFL"];
+
+/// Links the C runtime into the program. Otherwise it needs a glibc as recent as the build machine's on Linux, and
+/// `VCRUNTIME140.dll` on Windows. macOS has no static runtime.
+const STATIC_RUNTIME: &[&str] =
+    if cfg!(any(target_os = "linux", windows)) { &["-Ctarget-feature=+crt-static"] } else { &[] };
+
+/// The source of each file of an archive, by its path there.
+type Contents = BTreeMap<String, PathBuf>;
 
 pub fn folder(project: &Project) -> PathBuf {
     project.target().join("packages")
@@ -34,41 +44,52 @@ pub fn packed_page(project: &Project) -> Result<PathBuf, Failure> {
 /// Compiles the program with the built page inside.
 pub fn program(project: &Project) -> Result<PathBuf, Failure> {
     println!("Compiling the program with its page (some 5 minutes the first time).");
+    let machine = machine()?;
     let mut cargo = command::cargo();
     cargo.args(["build", "--locked", "--release", "-p", "lightcone-cli"]).current_dir(project.root());
-    cargo.env("CARGO_ENCODED_RUSTFLAGS", page::flags(project.root(), &page::sources(), &[]));
+    // Without `--target`, the flags would also reach procedural macros, which cannot be linked statically.
+    cargo.args(["--target", &machine]);
+    cargo.env("CARGO_ENCODED_RUSTFLAGS", page::flags(project.root(), &page::sources(), STATIC_RUNTIME));
     command::run(cargo.env("LIGHTCONE_PAGE", packed_page(project)?))?;
-    Ok(project.target().join("release/lightcone").with_extension(env::consts::EXE_EXTENSION))
+    Ok(project.target().join(machine).join("release/lightcone").with_extension(env::consts::EXE_EXTENSION))
 }
 
 /// Writes all packages. `program` is the `lightcone` binary to ship.
 pub fn write(project: &Project, program: &Path) -> Result<(), Failure> {
-    let (folder, version) = (folder(project), version(project)?);
+    let folder = folder(project);
+    let version = version(project)?;
     if folder.exists() {
         fs::remove_dir_all(&folder).map_err(failed("clear", &folder))?;
     }
     fs::create_dir_all(&folder).map_err(failed("create", &folder))?;
 
-    let mut files =
-        vec![(program.file_name().unwrap_or_default().to_string_lossy().into_owned(), program.to_owned())];
-    let licences = LICENCES.map(|name| (name.to_owned(), project.root().join(name)));
-    files.extend_from_slice(&licences);
-    files.push((editor::LICENCES.to_owned(), project.dist().join(editor::LICENCES)));
+    let mut files = licence_files(project, "");
+    files.insert(program.file_name().unwrap_or_default().to_string_lossy().into_owned(), program.to_owned());
+    if cfg!(all(target_os = "linux", target_env = "gnu")) {
+        files.insert("LICENSE-GLIBC".to_owned(), project.root().join("packages/LICENSE-GLIBC"));
+    }
     archive(&folder, &format!("lightcone-{version}-{}", machine()?), &files)?;
-    for (name, source) in
-        [("page", project.built_page()?), ("quarto", project.root().join("packages/quarto"))]
-    {
-        let mut files: Vec<_> =
-            pack::files(&source)?.into_iter().map(|name| (name.clone(), source.join(name))).collect();
-        if name == "page" {
-            files.extend_from_slice(&licences);
-        }
+
+    for (name, source, licence_prefix) in [
+        ("page", project.built_page()?, ""),
+        // `quarto add` copies only the extension's own folder.
+        ("quarto", project.root().join("packages/quarto"), "_extensions/lightcone/"),
+    ] {
+        let mut files = licence_files(project, licence_prefix);
+        files.extend(pack::files(&source)?.into_iter().map(|name| (name.clone(), source.join(name))));
         archive(&folder, &format!("lightcone-{name}-{version}"), &files)?;
     }
+
     npm(project, &folder)?;
     checksums(&folder)?;
     println!("The packages are in {}.", folder.display());
     Ok(())
+}
+
+fn licence_files(project: &Project, prefix: &str) -> Contents {
+    let own = LICENCES.map(|name| (name, project.root().join(name)));
+    let collected = [licences::FILE, editor::LICENCES].map(|name| (name, project.dist().join(name)));
+    own.into_iter().chain(collected).map(|(name, source)| (format!("{prefix}{name}"), source)).collect()
 }
 
 /// Returns the crate version, after checking that package.json has the same one.
@@ -96,7 +117,7 @@ fn machine() -> Result<String, Failure> {
 }
 
 /// Writes a reproducible `.tar.gz`, without timestamps or owners, that unpacks into the folder `name`.
-fn archive(folder: &Path, name: &str, files: &[(String, PathBuf)]) -> Result<(), Failure> {
+fn archive(folder: &Path, name: &str, files: &Contents) -> Result<(), Failure> {
     let mut archive = tar::Builder::new(Vec::new());
     for (path, file) in files {
         let bytes = fs::read(file).map_err(failed("read", file))?;
@@ -151,7 +172,7 @@ mod tests {
         let file = folder.join("lightcone");
         let made = |name: &str, text: &str| {
             fs::write(&file, text).unwrap();
-            archive(&folder, name, &[("lightcone".to_owned(), file.clone())]).unwrap();
+            archive(&folder, name, &[("lightcone".to_owned(), file.clone())].into()).unwrap();
             fs::read(folder.join(format!("{name}.tar.gz"))).unwrap()
         };
         let first = made("one", "program");

@@ -14,6 +14,7 @@ use crate::course;
 use crate::failure::Failure;
 use crate::hosts::{self, FigureTool};
 use crate::html;
+use crate::licences;
 use crate::offline::{self, Keep};
 use crate::packed;
 use crate::program::{self, Kind, Program};
@@ -56,6 +57,7 @@ pub fn write_without_assets(project: &Project, quality: Quality) -> Result<(), F
     write_pages(project, quality)?;
     course::write_names(project)?;
     offline::write(project, Keep::All)?;
+    licences::write(project)?;
     hosts::scripts(project)
 }
 

@@ -22,8 +22,15 @@ export function packed(pattern) {
   return join(packages, names[0]);
 }
 
+export const PROGRAM = /^lightcone-[\d.]+-.*\.tar\.gz$/;
+
+/** Unpacks the package whose name matches, without its outer folder. */
+export function unpack(pattern, folder) {
+  execFileSync("tar", ["-xzf", packed(pattern), "--strip-components=1"], { cwd: folder });
+}
+
 /** Unpacks a release's program, and returns its path. */
 export function program(folder) {
-  execFileSync("tar", ["-xzf", packed(/^lightcone-[\d.]+-.*\.tar\.gz$/), "--strip-components=1"], { cwd: folder });
+  unpack(PROGRAM, folder);
   return join(folder, "lightcone");
 }

@@ -10,7 +10,7 @@ import { pathToFileURL } from "node:url";
 import { live } from "../elsewhere.mjs";
 import { ready } from "../hands.mjs";
 import { open } from "../harness.mjs";
-import { empty, packed } from "./installing.mjs";
+import { empty, packed, unpack } from "./installing.mjs";
 
 /** How Quarto is called: a program and its first words. */
 const called = process.env.LIGHTCONE_QUARTO?.split("\n");
@@ -40,7 +40,7 @@ function begun(t) {
   const folder = empty(t);
   quarto(folder, "add", "--no-prompt", packed(/^lightcone-quarto-.*\.tar\.gz$/));
   mkdirSync(join(folder, "lightcone"));
-  execFileSync("tar", ["-xzf", packed(/^lightcone-page-/), "--strip-components=1"], { cwd: join(folder, "lightcone") });
+  unpack(/^lightcone-page-/, join(folder, "lightcone"));
   return folder;
 }
 
