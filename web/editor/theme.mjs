@@ -4,6 +4,8 @@ import { HighlightStyle, syntaxHighlighting } from "@codemirror/language";
 import { EditorView } from "@codemirror/view";
 import { tags } from "@lezer/highlight";
 
+const WAVY = { background: "none", textDecoration: "underline", textDecorationStyle: "wavy", textDecorationSkipInk: "none" };
+
 const BORDER = "1px solid var(--edge-strong)";
 const CONTROL = { minHeight: "24px", border: BORDER, borderRadius: "5px", background: "var(--surface)", color: "var(--ink)", font: "inherit" };
 
@@ -28,8 +30,8 @@ const parts = EditorView.theme({
   ".code-lit": { background: "var(--gold-wash)" },
   ".code-marked": { background: "var(--accent-wash)", outline: "2px solid var(--accent)", outlineOffset: "-2px" },
   ".code-wrong": { background: "var(--bad-wash)", boxShadow: "inset 3px 0 var(--bad)" },
-  ".cm-lintRange-error": { background: "none", textDecoration: "underline wavy var(--bad)", textDecorationSkipInk: "none" },
-  ".cm-lintRange-warning": { background: "none", textDecoration: "underline wavy var(--warning)", textDecorationSkipInk: "none" },
+  ".cm-lintRange-error": { ...WAVY, textDecorationColor: "var(--bad)" },
+  ".cm-lintRange-warning": { ...WAVY, textDecorationColor: "var(--warning)" },
 
   ".cm-tooltip": { border: BORDER, borderRadius: "5px", background: "var(--surface)" },
   ".cm-tooltip.cm-tooltip-autocomplete > ul": { width: "min(26em, 80vw)", fontFamily: "var(--code-font)" },
