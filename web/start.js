@@ -2,9 +2,10 @@
 // Mounting the app replaces what index.html shows meanwhile; if that fails, the reader is told what happened. Once there
 // is nothing more to do, the page is kept for times without a network.
 //
-// A page on a disk, or in a frame that is sandboxed, has an origin of its own and may fetch neither modules nor WebAssembly.
-// It is given both by one classic script (crates/xtask/src/one.rs), which ends with this one.
+// The page in one script (crates/xtask/src/one.rs) ends with a copy of this script.
 (async () => {
+  if (globalThis.LIGHTCONE_FAILED) return;
+
   // A lab inside another page is shown by the sandbox.
   const embedded = /[?&]embed/.test(location.search);
   const { keeper } = document.documentElement.dataset;
@@ -16,13 +17,11 @@
   // The element around a frame (web/embed/lightcone.js) hears at once that the page is there.
   if (embedded && parent !== self) parent.postMessage({ lightcone: 1, type: "starting" }, "*");
 
+  // web/early.js has requested the page in one script, whose copy of this script is not deferred.
+  if (self.origin === "null" && document.currentScript.defer) return;
+
   const one = globalThis.LIGHTCONE_PAGE;
   const script = document.getElementById("page-script");
-  if (!one && self.origin === "null") {
-    const src = script.href.replace(/\.js$/, `-one.js?${document.documentElement.dataset.build}`);
-    document.head.append(Object.assign(document.createElement("script"), { src, onerror: apologise }));
-    return;
-  }
 
   // The app may have stopped by the time its reader wants this, so it cannot be left to the app.
   document.addEventListener("click", ({ target }) => {
@@ -35,14 +34,17 @@
   // Asked for before the chunks, which cannot start without it.
   const program = one || Promise.all([import(script.href), fetch(document.getElementById("page-wasm").href)]);
 
-  // The labs, the welcome and each protocol but the first are chunks. The one that the address needs is fetched along with
+  // The labs, the welcome and each protocol but the first are chunks. Those that the address needs are fetched along with
   // the rest.
   const isLabs = "labs" in document.documentElement.dataset;
   const run = location.hash || parent !== self ? `run_${location.hash.slice(1).split("?")[0]}` : "welcome";
-  const asked = isLabs ? "labs" : run;
+  const { lab, protocol } = document.getElementById("starting")?.dataset ?? {};
+  const asked = isLabs ? ["labs", `run_${protocol}`] : [run];
   const chunks = one ? [] : script.dataset.chunks?.split(" ").map((names) => names.split("+"));
-  for (const name of chunks?.find(([name]) => name === asked) ?? []) {
-    const href = script.href.replace(/\.js$/, `-${name}.wasm`);
+  const parts = new Set(chunks?.filter(([name]) => asked.includes(name)).flat());
+  const files = [...parts].map((name) => script.href.replace(/\.js$/, `-${name}.wasm`));
+  if (lab) files.unshift(`${document.documentElement.dataset.course}/${lab}.txt`);
+  for (const href of files) {
     document.head.append(Object.assign(document.createElement("link"), { rel: "preload", as: "fetch", crossOrigin: "", href }));
   }
 
@@ -51,21 +53,10 @@
     const [{ default: init }, wasm] = await program;
     await init({ module_or_path: wasm });
     // A run that plays may leave a slow machine no moment without work.
+    // eslint-disable-next-line baseline/use-baseline -- Safari gets the timer.
     if (!embedded) (globalThis.requestIdleCallback ?? setTimeout)(keep, { timeout: 5_000 });
   } catch (problem) {
-    apologise(problem);
-  }
-
-  function apologise(problem) {
-    console.error(problem);
-    const line = document.getElementById("starting-line");
-    if (line) {
-      line.classList.add("sorry");
-      line.textContent =
-        typeof WebAssembly === "undefined"
-          ? "Lightcone needs WebAssembly, which this browser lacks or has switched off."
-          : "Lightcone could not start. Please reload the page; if that does not help, a newer browser may.";
-    }
+    globalThis.LIGHTCONE_APOLOGISE(problem);
   }
 
   // Has web/sw.js keep the page. Not every browser and host allows it, and nothing else depends on it.

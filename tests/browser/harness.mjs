@@ -116,7 +116,7 @@ function watch(page, problems, frameFailures) {
   page.on("crash", () => problems.push("the page crashed"));
   page.on("console", (message) => {
     // In Firefox a page that is left before it has started still says so. One that cannot start is seen not to.
-    if (inFirefox && /\/start-\w+\.js$/.test(message.location().url)) return;
+    if (inFirefox && /\/early-\w+\.js$/.test(message.location().url)) return;
     if (message.type() === "error") problems.push(`console: ${message.text()} (${message.location().url})`);
   });
   page.on("requestfailed", (request) => {

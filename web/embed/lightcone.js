@@ -51,6 +51,22 @@
   // Options of `checkVisibility`, under their current names and those from before 2024.
   const VISIBILITY_OPTIONS = { opacityProperty: true, visibilityProperty: true, checkOpacity: true, checkVisibilityCSS: true };
 
+  // An old browser gets the author's figure and a sentence. A test compares the versions with .browserslistrc.
+  if (!("adoptedStyleSheets" in document)) {
+    const sentence = "This browser is too old for Lightcone, which needs Chrome 120, Edge 120, Firefox 125, Safari 17.2 or newer.";
+    customElements.define(NAME, class extends HTMLElement {
+      constructor() {
+        super();
+        this.attachShadow({ mode: "open" }).innerHTML = `<slot></slot><p role="alert">${sentence}</p>`;
+      }
+
+      // The plugin for reveal.js calls these.
+      start() {}
+      goto() {}
+    });
+    return;
+  }
+
   // A constructed style sheet works even if the page's security policy forbids inline styles.
   const sheet = new CSSStyleSheet();
   sheet.replaceSync(`

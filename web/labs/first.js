@@ -59,7 +59,7 @@
   /** @type {Promise<void> | undefined} */
   let typeface;
 
-  /** What says that the program is coming, or why it did not: start.js writes into it. */
+  /** What says that the program is coming, or why it did not: early.js writes into it. */
   const line = () => document.getElementById("starting-line");
 
   function list(text) {
@@ -112,7 +112,9 @@
     await Promise.race([typeface, new Promise((done) => setTimeout(done, TYPEFACE_MS))]);
     // The program may have come meanwhile, or the reader have gone on.
     if (!place.isConnected || location.hash.replace(/^#\/?/, "") !== asked) return;
-    line().textContent = "The simulator is on its way…";
+    if (!globalThis.LIGHTCONE_FAILED) line().textContent = "The simulator is on its way…";
+    // start.js fetches this lab's file and protocol along with the program.
+    if (id) Object.assign(place.dataset, { lab: id, protocol: text.querySelector("[data-protocol]")?.dataset.protocol });
     const page = id ? lab(text, id, Number(step ?? 1)) : list(text);
     place.className = `labs ${shade()}`;
     place.replaceChildren(page);

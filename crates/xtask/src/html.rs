@@ -66,7 +66,8 @@ fn write_page(
             }
             tag if is_marked(tag, "rust") => format!("    {links}"),
             tag if tag.contains(MARK) => {
-                format!("    <script defer src=\"./{}\"></script>", copied(source, tag, "src", dist)?)
+                let defer = if tag.contains(" defer ") { " defer" } else { "" };
+                format!("    <script{defer} src=\"./{}\"></script>", copied(source, tag, "src", dist)?)
             }
             line => line.to_owned(),
         };

@@ -16,7 +16,7 @@ use crate::pack::gzip;
 use crate::program::Program;
 use crate::project::Project;
 
-/// The suffix of the script's file name. Must match web/start.js.
+/// The suffix of the script's file name. Must match web/early.js.
 pub const ENDING: &str = "-one.js";
 const HEAD: &str = include_str!("one.js");
 
@@ -40,6 +40,8 @@ pub fn script(
         "globalThis.LIGHTCONE_PAGE = async () => {\nawait ended();",
         &program.classic(),
         "return begin(wasm_bindgen);\n};\n})();",
+        &project.read("web/early.js")?,
+        &project.read("web/translation.js")?,
         &project.read("web/start.js")?,
     ];
     with_hash(&parts.join("\n"))
