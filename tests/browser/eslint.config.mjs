@@ -3,12 +3,14 @@
 import js from "@eslint/js";
 import globals from "globals";
 
+import oldestBrowsers from "./eslint.browsers.mjs";
+
 export default [
   { ignores: ["target/", "dist/", "tests/inputs/"] },
-  js.configs.recommended,
+  { files: ["**/*.{js,mjs,cjs}"], ...js.configs.recommended },
   { linterOptions: { reportUnusedDisableDirectives: "error" } },
   // What is taken out of an object may be meant to be missing from the rest.
-  { rules: { "no-unused-vars": ["error", { ignoreRestSiblings: true }] } },
+  { files: ["**/*.{js,mjs,cjs}"], rules: { "no-unused-vars": ["error", { ignoreRestSiblings: true }] } },
   // The page's own scripts.
   { files: ["web/**"], languageOptions: { sourceType: "script", globals: globals.browser } },
   { files: ["web/sw.js"], languageOptions: { globals: globals.serviceworker } },
@@ -21,4 +23,5 @@ export default [
   { files: ["packages/**"], languageOptions: { globals: globals.node } },
   // Tests run in node, and hand functions to the page.
   { files: ["tests/**"], languageOptions: { globals: { ...globals.node, ...globals.browser } } },
+  ...oldestBrowsers,
 ];

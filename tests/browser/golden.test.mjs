@@ -1,46 +1,13 @@
-// The page computes the runs of tests/determinism/golden.txt. A native test in that package writes their scenarios.
+// The page computes the runs of tests/determinism/golden.txt.
 
-import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import test from "node:test";
 
-import { built, root } from "./browser.mjs";
+import { assertGoldenRuns } from "./golden.mjs";
 import { firstScreen } from "./hands.mjs";
 import { isSample, open } from "./harness.mjs";
 
-/** Runs per call into the page. A call costs more than most runs. */
-const BATCH = 20;
-
-/** A sample has one run in this many. Each protocol has at least 16 runs in a row, so a sample misses no protocol. */
-const STEP = 11;
-
-/**
- * Runs in the page.
- * @param {string[][]} runs the name and the scenario of each run
- * @returns {Promise<string[][]>} the name and the hash of each run
- */
-async function hashes(runs) {
-  const { default: program } = await import(document.getElementById("page-script").href);
-  const results = [];
-  for (const [name, scenario] of runs) {
-    const hash = await program.run_hash(scenario);
-    results.push([name, hash ? Array.from(hash, (byte) => byte.toString(16).padStart(2, "0")).join("") : "cannot start"]);
-  }
-  return results;
-}
-
 test("golden runs have their hashes in the page", async (t) => {
-  const lines = readFileSync(join(root, "tests/determinism/golden.txt"), "utf8").matchAll(/^(.*): scenario .*, run (\w+)$/gm);
-  const golden = Array.from(lines, ([, name, hash]) => [name, hash]);
-  assert.ok(golden.length > 1_000, `only ${golden.length} golden runs`);
-  const scenarios = new Map(JSON.parse(readFileSync(join(built, "tmp/golden-scenarios.json"), "utf8")));
-  assert.deepEqual(golden.filter(([name]) => !scenarios.has(name)), [], "golden runs without a scenario");
   const { page } = await open(t, { url: "#raft?t=0s" });
   await firstScreen(page);
-  const runs = golden.filter((_, place) => !isSample || place % STEP === 0);
-  for (let first = 0; first < runs.length; first += BATCH) {
-    const batch = runs.slice(first, first + BATCH);
-    assert.deepEqual(await page.evaluate(hashes, batch.map(([name]) => [name, scenarios.get(name)])), batch);
-  }
+  await assertGoldenRuns((script, runs) => page.evaluate(script, runs), isSample);
 });

@@ -10,7 +10,7 @@ use crate::failure::Failure;
 use crate::project::Project;
 
 /// The minimum (major, minor) version of Node.js for the browser tests.
-const OLDEST_NODE: (u32, u32) = (20, 11);
+const OLDEST_NODE: (u32, u32) = (20, 19);
 
 /// The name of both the binary and its Debian package.
 const HEADLESS_SHELL: &str = "chromium-headless-shell";
@@ -23,6 +23,10 @@ pub enum Program {
     /// Drives Chromium for the tests compiled to WebAssembly.
     Chromedriver,
     Firefox,
+    /// Drives WebKitGTK, which has Safari's engine.
+    WebkitDriver,
+    /// A display without a screen: WebKitGTK has no headless mode.
+    XvfbRun,
     Node,
     Npm,
     /// librsvg, with which Pandoc and Quarto convert figures.
@@ -54,7 +58,9 @@ impl Program {
             Program::Chromedriver => chosen("CHROMEDRIVER").or_else(|| command::on_path("chromedriver")),
             Program::Node => command::on_path("node").filter(|node| is_recent(node)),
             Program::Npm => command::on_path("npm"),
-            Program::RsvgConvert | Program::Pdftoppm => command::on_path(&self.words()),
+            Program::WebkitDriver | Program::XvfbRun | Program::RsvgConvert | Program::Pdftoppm => {
+                command::on_path(&self.words())
+            }
         }
     }
 
@@ -64,6 +70,8 @@ impl Program {
             Program::HeadlessShell => "Chromium's headless shell".to_owned(),
             Program::Chromedriver => "chromedriver".to_owned(),
             Program::Firefox => "Firefox".to_owned(),
+            Program::WebkitDriver => "WebKitWebDriver".to_owned(),
+            Program::XvfbRun => "xvfb-run".to_owned(),
             Program::Node => format!("node {}.{} or newer", OLDEST_NODE.0, OLDEST_NODE.1),
             Program::Npm => "npm".to_owned(),
             Program::RsvgConvert => "rsvg-convert".to_owned(),
@@ -78,6 +86,8 @@ impl Program {
             Program::Chromium => &["chromium", "fonts-dejavu-core"],
             Program::HeadlessShell => &[HEADLESS_SHELL, "fonts-dejavu-core"],
             Program::Firefox => &["firefox-esr", "fonts-dejavu-core"],
+            Program::WebkitDriver => &["webkit2gtk-driver", "fonts-dejavu-core"],
+            Program::XvfbRun => &["xvfb", "xauth"],
             Program::Chromedriver => &["chromium-driver"],
             Program::Node => &["nodejs"],
             Program::Npm => &["npm"],
@@ -115,7 +125,7 @@ fn not_installed(program: Program) -> Failure {
         Program::Chromium | Program::HeadlessShell => ", or name an installed one in the variable CHROMIUM",
         Program::Chromedriver => ", or name an installed one in the variable CHROMEDRIVER",
         Program::Firefox => ", or name an installed one in the variable FIREFOX",
-        Program::Node | Program::Npm | Program::RsvgConvert | Program::Pdftoppm => "",
+        _ => "",
     };
     Failure::Missing {
         thing: program.words(),
@@ -185,6 +195,12 @@ impl BrowserTools {
         install_libraries(&project.browser_tests(), &npm)?;
         let environment = vec![("BROWSER", "firefox".into()), ("FIREFOX", firefox.into())];
         Ok(BrowserTools { node, environment })
+    }
+
+    pub fn with_webkit(project: &Project) -> Result<BrowserTools, Failure> {
+        let [_, _, node, npm] = get([Program::WebkitDriver, Program::XvfbRun, Program::Node, Program::Npm])?;
+        install_libraries(&project.browser_tests(), &npm)?;
+        Ok(BrowserTools { node, environment: Vec::new() })
     }
 
     pub fn with_variable(mut self, name: &'static str, value: &str) -> BrowserTools {

@@ -12,7 +12,7 @@ use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
 use self::browsers::{
-    browser_stage, firefox_stage, packages_stage, stories_stage, tests_for_wasm, wasm_stage,
+    browser_stage, firefox_stage, packages_stage, stories_stage, tests_for_wasm, wasm_stage, webkit_stage,
 };
 use self::native::{
     native_stage, native_tests, sample_stage, seeds_stage, slow_stage, tested_program, write_golden_cases,
@@ -49,6 +49,7 @@ pub enum Stage {
     Browser,
     Firefox,
     WholeFirefox,
+    Webkit,
 }
 
 /// The package that checks runs against their golden hashes.
@@ -72,7 +73,7 @@ impl Stage {
     pub const USUAL: [Stage; 3] = [Stage::Sample, Stage::Draft, Stage::Stories];
 
     /// All stages, in the order in which they run.
-    pub const ALL: [Stage; 17] = [
+    pub const ALL: [Stage; 18] = [
         Stage::Sample,
         Stage::Draft,
         Stage::Stories,
@@ -90,6 +91,7 @@ impl Stage {
         Stage::Browser,
         Stage::Firefox,
         Stage::WholeFirefox,
+        Stage::Webkit,
     ];
 
     pub fn named(name: &str) -> Option<Stage> {
@@ -120,6 +122,7 @@ impl Stage {
             Stage::Browser => "browser",
             Stage::Firefox => "firefox",
             Stage::WholeFirefox => "--firefox",
+            Stage::Webkit => "webkit",
         }
     }
 
@@ -131,7 +134,7 @@ impl Stage {
             Stage::Draft => "the build of the unoptimised page",
             Stage::Stories => "the main stories and a sample of the golden runs, in Chromium",
             Stage::Fmt => "the formatting of Rust",
-            Stage::Eslint => "the lints of JavaScript",
+            Stage::Eslint => "the lints of JavaScript and CSS, also for the oldest supported browsers",
             Stage::Types => "the types of JavaScript",
             Stage::Clippy => "the lints of Rust",
             Stage::Slow => "the slow native tests, and whole sweeps over labs, protocols and seeds",
@@ -144,6 +147,7 @@ impl Stage {
             Stage::Browser => "the browser tests on the optimised page, in Chromium",
             Stage::Firefox => "the golden runs and the main stories, in Firefox",
             Stage::WholeFirefox => "all browser tests, in Firefox",
+            Stage::Webkit => "the golden runs and the main stories, in WebKit",
         }
     }
 
@@ -151,9 +155,12 @@ impl Stage {
     fn page_builder(self) -> Option<Stage> {
         match self {
             Stage::Stories => Some(Stage::Draft),
-            Stage::Packages | Stage::Install | Stage::Browser | Stage::Firefox | Stage::WholeFirefox => {
-                Some(Stage::Page)
-            }
+            Stage::Packages
+            | Stage::Install
+            | Stage::Browser
+            | Stage::Firefox
+            | Stage::WholeFirefox
+            | Stage::Webkit => Some(Stage::Page),
             _ => None,
         }
     }
@@ -201,6 +208,10 @@ impl Stage {
                 Ok(tools) => golden_cases().and(firefox_stage(project, tools, |_| true)),
                 Err(missing) => StageResult::of_step(Err(missing)),
             },
+            Stage::Webkit => {
+                let tools = BrowserTools::with_webkit(project)?;
+                golden_cases().and(webkit_stage(project, tools))
+            }
         })
     }
 }

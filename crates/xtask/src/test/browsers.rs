@@ -134,9 +134,24 @@ pub(super) fn browser_stage(
     tools: Result<BrowserTools, Failure>,
     wanted: impl Fn(&str) -> bool,
 ) -> StageResult {
+    page_tests(project, tools, &project.browser_tests(), wanted)
+}
+
+/// Playwright cannot drive Debian's WebKit, so this stage has tests of its own, which use WebDriver.
+pub(super) fn webkit_stage(project: &Project, tools: BrowserTools) -> StageResult {
+    page_tests(project, Ok(tools), &project.browser_tests().join("webkit"), |_| true)
+}
+
+/// Serves the built page, and runs the `wanted` test files of `folder` on it.
+fn page_tests(
+    project: &Project,
+    tools: Result<BrowserTools, Failure>,
+    folder: &Path,
+    wanted: impl Fn(&str) -> bool,
+) -> StageResult {
     let ready = tools.and_then(|tools| {
         let site = Site::new(project.built_page()?, Prefix::parse(UNDER).unwrap_or_else(Prefix::root));
-        Ok((tools, test_files(&project.browser_tests(), wanted)?, Server::start(site, Some(0))?))
+        Ok((tools, test_files(folder, wanted)?, Server::start(site, Some(0))?))
     });
     match ready {
         Ok((tools, files, server)) => counted(on(project, tools.node(), &server).args(files)),
