@@ -14,6 +14,8 @@ use crate::{Hit, Target};
 const K1: f32 = 4.0;
 /// BM25's penalty for length.
 const B: f32 = 0.5;
+/// Above BM25's 1, so that a long question's common words do not drown its rare one.
+const RARITY_EXPONENT: f32 = 1.3;
 /// The share of its best sentence's score that a document gains. It rewards words that stand together.
 const SENTENCE_WEIGHT: f32 = 0.15;
 /// Favours the labs of the short course, which introduce their subjects.
@@ -213,7 +215,8 @@ impl Index {
 /// that the subject of a few labs stays rare although many refer to it.
 fn rarity(counts: &[f32]) -> f32 {
     let labs: f32 = counts.iter().map(|count| (count / 2.0).min(1.0)).sum();
-    ((counts.len() as f32 + 3.0) / (labs + 2.0)).ln() + 0.5
+    let inverse_frequency = ((counts.len() as f32 + 3.0) / (labs + 2.0)).ln() + 0.5;
+    inverse_frequency.powf(RARITY_EXPONENT)
 }
 
 /// Near 1 for a phrase that some document is about, and lower for one that is rare only by chance, such as "today".

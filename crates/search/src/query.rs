@@ -94,8 +94,7 @@ impl QueryReader {
             add(vec![vec![*term]], if self.fillers.contains(term) { FILLER_WEIGHT } else { 1.0 });
         }
         for pair in terms.windows(2) {
-            let has_filler = pair.iter().any(|term| self.fillers.contains(term));
-            add(vec![pair.to_vec()], if has_filler { FILLER_WEIGHT } else { PAIR_WEIGHT });
+            add(vec![pair.to_vec()], self.pair_weight(pair));
         }
         for synonyms in &self.synonyms {
             if synonyms.triggers.iter().any(|trigger| contains(terms, trigger)) {
@@ -104,6 +103,18 @@ impl QueryReader {
             }
         }
         clues
+    }
+
+    /// A pair that has synonyms, such as "time out", is a term of the field. It counts as much as a word.
+    fn pair_weight(&self, pair: &[Term]) -> f32 {
+        let mut triggers = self.synonyms.iter().flat_map(|synonyms| &synonyms.triggers);
+        if triggers.any(|trigger| trigger == pair) {
+            1.0
+        } else if pair.iter().any(|term| self.fillers.contains(term)) {
+            FILLER_WEIGHT
+        } else {
+            PAIR_WEIGHT
+        }
     }
 }
 

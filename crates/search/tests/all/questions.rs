@@ -38,6 +38,16 @@ fn a_second_set_of_questions_find_their_labs() {
 }
 
 #[test]
+fn a_rare_word_outweighs_common_ones() {
+    assert_answered("Why do we need tombstones if a quorum says the value does not exist?\tcrdt/maps", 100);
+}
+
+#[test]
+fn two_common_words_can_be_a_rare_term() {
+    assert_answered("If a write times out, was it applied or not?\tnet/rpc", 100);
+}
+
+#[test]
 fn a_hit_has_the_matching_sentence_and_its_step() {
     let text = "## One\nNothing here.\n```look\nwalrus = 1\n```\n## Two\nFirst. A [walrus](at:1s) *swims*\nby. Last.";
     let index = Index::new(all(), |id| (id == "chain").then_some(text));
