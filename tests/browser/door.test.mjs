@@ -7,9 +7,12 @@ import test from "node:test";
 
 import { root } from "./browser.mjs";
 import { firstScreen } from "./hands.mjs";
-import { address, open } from "./harness.mjs";
+import { address, open, sweep } from "./harness.mjs";
 
 const STILL = { reducedMotion: "reduce" };
+
+/** @type {(folder: string) => string[]} */
+const pagesIn = (folder) => readdirSync(join(root, "docs", folder)).map((file) => file.replace(/\.md$/, ""));
 
 test("the bare address welcomes with a run that takes faults and keys, until the tab has a run", async (t) => {
   const { page } = await open(t, { url: "", context: STILL });
@@ -43,16 +46,23 @@ test("one search finds terms, labs, pages and lessons, in either spelling", asyn
   await page.locator(".lesson-notes").getByText("Who wins?").waitFor();
 });
 
-test("the manual lists every page, and each of its links leads to a section", async (t) => {
+test("the manual lists the guide and then the reference, and its links and pictures work", async (t) => {
   const { page, context } = await open(t, { url: "labs/#manual", routed: true });
   await context.route(/\?embed/, (route) => route.fulfill({ contentType: "text/html", body: "" }));
-  const files = readdirSync(join(root, "docs")).filter((name) => name.endsWith(".md") && name !== "README.md");
-  const places = new Set(["#manual/readme"]);
+  const guide = pagesIn("guide");
+  const names = [...guide, ...pagesIn("reference"), "glossary"];
+  await page.locator(".manual-contents nav").waitFor();
+  const listed = await page.locator(".manual-contents a").evaluateAll((all) => all.map((link) => link.hash.replace("#manual/", "")));
+  assert.deepEqual(listed.slice(0, guide.length).sort(), guide.sort());
+  assert.deepEqual(listed.sort(), names.sort());
+
+  const places = new Set();
   const links = [];
-  for (const name of [...files.map((file) => file.slice(0, -3)), "contributing", "glossary"]) {
+  for (const name of ["readme", ...names]) {
     const place = `#manual/${name}`;
     await page.evaluate((place) => (location.hash = place), place);
-    await page.locator(`.manual-contents [aria-current][href="${place}"]`).waitFor();
+    if (name !== "readme") await page.locator(`.manual-contents [aria-current][href="${place}"]`).waitFor();
+    await page.locator("main img").evaluateAll((all) => Promise.all(all.map((picture) => picture.decode())));
     const ids = await page.locator("main [id]").evaluateAll((all) => all.map(({ id }) => id.replace("manual-", "/")));
     for (const id of ["", ...ids]) places.add(place + id);
     links.push(...(await page.locator('main a[href^="#manual"]').evaluateAll((all) => all.map((link) => link.getAttribute("href") ?? ""))));
@@ -69,7 +79,9 @@ test("the address of a section that has moved opens it where it is", async (t) =
     ["protocols/pseudocode", "h2#manual-pseudocode"],
     ["labs/predicates", "h2#manual-predicates"],
     ["labs/subjects", "h2#manual-subjects"],
-    ["performance/checkers", "td #manual-checkers"],
+    ["self-study", "h2#manual-work-through-a-lab"],
+    ["workbench/checks", "h2#manual-solve-an-exercise"],
+    ["self-study/continue", "span#manual-continue"],
   ]) {
     await page.evaluate((route) => (location.hash = `#manual/${route}`), route);
     await page.waitForFunction((selector) => {
@@ -79,14 +91,35 @@ test("the address of a section that has moved opens it where it is", async (t) =
   }
 });
 
+test("the address of a page for contributors names its file, and the manual's search prefers the guide", async (t) => {
+  const { page } = await open(t, { url: "labs/#manual/performance/checkers" });
+  await page.getByRole("alert").getByText("docs/contributing/performance.md").waitFor();
+
+  await page.getByRole("searchbox", { name: "Find a topic" }).fill("homework");
+  await page.getByRole("region", { name: "Manual" }).getByRole("link").first().click();
+  await page.getByRole("heading", { level: 1, name: "Set homework" }).waitFor();
+});
+
 test("a table of the manual keeps the lines of a cell apart", async (t) => {
   const { page } = await open(t, { url: "labs/#manual/protocols/promises" });
   assert.match(await page.locator("td", { hasText: "still decidable: not promised" }).innerText(), /faults\nstill/);
 });
 
 test("a picture of the manual is a live run", async (t) => {
-  const { page } = await open(t, { url: "labs/#manual/first-lecture/1-open-a-lesson" });
+  const { page } = await open(t, { url: "labs/#manual/teach" });
   await page.frameLocator("main iframe").locator("svg.body [data-target]").first().waitFor({ state: "attached" });
+});
+
+sweep("each live run of the manual is drawn", async (t) => {
+  const { page } = await open(t, { url: "labs/#manual" });
+  for (const name of ["guide", "reference"].flatMap(pagesIn)) {
+    await page.evaluate((name) => (location.hash = `#manual/${name}`), name);
+    await page.locator(`.manual-contents [aria-current][href="#manual/${name}"]`).waitFor();
+    for (const frame of await page.locator("main iframe").all()) {
+      await frame.scrollIntoViewIfNeeded();
+      await frame.contentFrame().locator("svg.body, svg [data-target], .chart svg").first().waitFor({ state: "attached" });
+    }
+  }
 });
 
 test("a phone's first screen has the welcome's caption and faults", async (t) => {

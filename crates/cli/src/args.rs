@@ -25,6 +25,8 @@ use self::values::{SCHEMAS, choice, export};
 /// SCENARIO is one of these: the name of a protocol (see `lightcone list`), a scenario file, a link from the page, the log of a
 /// real system, or `-` for any of them on standard input.
 ///
+/// For the guide and the reference, run `lightcone serve` and choose Manual.
+///
 /// Exit codes: 0 fine, 1 an invariant was violated, 2 bad input, 3 not finished.
 #[derive(Debug, Parser)]
 #[command(name = "lightcone", version, max_term_width = 100, arg_required_else_help = false)]

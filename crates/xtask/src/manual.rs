@@ -1,28 +1,37 @@
-//! Collects `docs/` and `CONTRIBUTING.md` for the page, which renders them (`web/labs/src/manual`).
+//! Collects the manual from `docs/` for the page, which renders it (`web/labs/src/manual`).
 
 use std::fs;
 use std::path::PathBuf;
 
-use serde_json::Value;
+use serde_json::json;
 
 use crate::failure::Failure;
 use crate::project::Project;
 
-/// Returns `manual.json`, with each page's name and Markdown, and the pictures that no live diagram replaces.
+/// The parts of `docs/` that the page shows, in the order of the search's results.
+const SHOWN: [&str; 3] = ["guide/", "reference/", "README.md"];
+
+/// Returns `manual.json`, and the pictures that no live diagram replaces.
 pub fn files(project: &Project) -> Result<Vec<(PathBuf, Vec<u8>)>, Failure> {
     let docs = project.root().join("docs");
     let unread = |path| |source| Failure::File { doing: "read", path, source };
     let names = lightcone_site::list(&docs).map_err(unread(docs.clone()))?;
+    let pages_in = |part: &'static str| {
+        let pages = names.iter().filter(move |name| name.starts_with(part) && name.ends_with(".md"));
+        pages.map(|name| format!("docs/{name}"))
+    };
+
     let mut pages = Vec::new();
-    for name in names.iter().filter_map(|name| name.strip_suffix(".md")) {
-        pages.push(vec![name.to_lowercase(), with_live_diagrams(&project.read(&format!("docs/{name}.md"))?)]);
+    for path in SHOWN.into_iter().flat_map(pages_in) {
+        let markdown = with_live_diagrams(&project.read(&path)?);
+        pages.push([path, markdown]);
     }
-    pages.push(vec!["contributing".to_owned(), project.read("CONTRIBUTING.md")?]);
-    let json = Value::from(pages).to_string();
+    let for_contributors: Vec<_> = pages_in("contributing/").chain(["CONTRIBUTING.md".to_owned()]).collect();
+    let moved = project.read("docs/moved.txt")?;
+    let json = json!({ "pages": pages, "for_contributors": for_contributors, "moved": moved }).to_string();
+
     let mut files = Vec::new();
-    for name in
-        names.iter().filter(|name| name.starts_with("pictures/") && json.contains(&format!("]({name})")))
-    {
+    for name in names.iter().filter(|name| name.starts_with("pictures/") && json.contains(*name)) {
         files.push((PathBuf::from(name), fs::read(docs.join(name)).map_err(unread(docs.join(name)))?));
     }
     files.push((PathBuf::from("manual.json"), json.into_bytes()));

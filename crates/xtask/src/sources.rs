@@ -9,17 +9,8 @@ use crate::html::hash;
 use crate::project::Project;
 
 /// The parts of the checkout that go into the page.
-const PARTS: [&str; 9] = [
-    "crates",
-    "web",
-    "docs",
-    "CONTRIBUTING.md",
-    "index.html",
-    "Trunk.toml",
-    "Cargo.toml",
-    "Cargo.lock",
-    ".cargo",
-];
+const PARTS: [&str; 8] =
+    ["crates", "web", "docs", "index.html", "Trunk.toml", "Cargo.toml", "Cargo.lock", ".cargo"];
 /// The folders of a package that do not affect the page.
 const UNUSED: [&str; 4] = ["tests", "benches", "examples", "target"];
 

@@ -1,33 +1,33 @@
 //! Follows the manual's links as a forge does. `tests/browser/door.test.mjs` follows them in the page.
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// The released anchors of the pages that gave up headings. People may have links to them.
-const RELEASED: [(&str, &str); 3] = [
-    (
-        "protocols.md",
-        "protocols consensus extensions-of-raft servers-that-come-and-go transactions groups-of-servers \
-         replication time-and-clocks nodes-and-networks scale-and-common-systems patterns specifications \
-         faults-and-models promises connections a-protocol-of-your-own clients pictures-of-state pseudocode \
-         numbers large-states",
-    ),
-    (
-        "labs.md",
-        "writing-labs example the-head scenarios steps pauses text-that-folds-away blocks look subjects \
-         scenario prediction typing-and-pointing action-and-challenge control glossary predicates measures \
-         charts tables what-the-check-covers labs-of-the-course",
-    ),
-    (
-        "performance.md",
-        "performance simulation programs load the-page compared-with-another-build by-the-length-of-the-run \
-         embedded-diagrams the-panel-explore logs a-thousand-servers explorer checkers causality gif \
-         maelstroms-workloads size compiling",
-    ),
-];
+/// Each line has a released page and its anchors. People may have links to them.
+const RELEASED: &str = include_str!("manual-addresses.txt");
 
 fn docs() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs")
+}
+
+/// The files of the docs, by their names in an address.
+fn pages() -> BTreeMap<String, PathBuf> {
+    let mut pages = BTreeMap::new();
+    let mut paths = vec![docs(), docs().join("../CONTRIBUTING.md")];
+    while let Some(path) = paths.pop() {
+        if path.is_dir() {
+            paths.extend(fs::read_dir(path).unwrap().map(|entry| entry.unwrap().path()));
+        } else if path.extension() == Some("md".as_ref()) {
+            let name = path.file_stem().unwrap().to_string_lossy().to_lowercase();
+            assert_eq!(pages.insert(name, path), None, "two pages have the same name");
+        }
+    }
+    pages
+}
+
+fn split_anchor(address: &str) -> (&str, &str) {
+    address.split_once('#').unwrap_or((address, ""))
 }
 
 /// A file's lines outside fenced code.
@@ -63,28 +63,40 @@ fn anchors(file: &Path) -> Vec<String> {
 }
 
 fn leads_somewhere(page: &Path, link: &str) -> bool {
-    let (path, anchor) = link.split_once('#').unwrap_or((link, ""));
+    let (path, anchor) = split_anchor(link);
     let target = if path.is_empty() { page.to_owned() } else { page.parent().unwrap().join(path) };
     target.exists() && (anchor.is_empty() || anchors(&target).iter().any(|other| other == anchor))
 }
 
 #[test]
-fn each_released_anchor_stands_once_in_its_page() {
-    for (page, released) in RELEASED {
-        let anchors = anchors(&docs().join(page));
-        for anchor in released.split(' ') {
-            assert_eq!(anchors.iter().filter(|other| *other == anchor).count(), 1, "docs/{page}#{anchor}");
+fn each_released_address_leads_to_a_section() {
+    let anchors: BTreeMap<_, _> = pages().into_iter().map(|(name, file)| (name, anchors(&file))).collect();
+    let exists = |(page, anchor): (&str, &str)| {
+        anchors.get(page).is_some_and(|all| anchor.is_empty() || all.iter().any(|other| other == anchor))
+    };
+
+    let table = fs::read_to_string(docs().join("moved.txt")).unwrap();
+    let mut moved = BTreeMap::new();
+    for line in table.lines().filter(|line| !line.starts_with('#')) {
+        let (old, new) = line.split_once(' ').unwrap();
+        assert!(!exists(split_anchor(old)), "“{line}” hides a section");
+        assert!(exists(split_anchor(new)), "“{line}” leads nowhere");
+        moved.insert(split_anchor(old), split_anchor(new));
+    }
+
+    for line in RELEASED.lines() {
+        let (page, released) = line.split_once(' ').unwrap();
+        let current_page = moved.get(&(page, "")).map_or(page, |(page, _)| page);
+        for anchor in released.split(' ').chain([""]) {
+            assert!(moved.contains_key(&(page, anchor)) || exists((current_page, anchor)), "{page}#{anchor}");
         }
     }
 }
 
 #[test]
 fn each_link_leads_to_a_file_and_its_section() {
-    let files = [docs(), docs().join("..")].into_iter().flat_map(|folder| fs::read_dir(folder).unwrap());
-    let pages = files.map(|file| file.unwrap().path()).filter(|path| path.extension() == Some("md".as_ref()));
-
     let mut followed = 0;
-    for page in pages {
+    for page in pages().into_values().chain([docs().join("../README.md")]) {
         for link in enclosed(&page, "](", ')').iter().filter(|link| !link.starts_with("https://")) {
             assert!(leads_somewhere(&page, link), "{}: {link}", page.display());
             followed += 1;

@@ -15,6 +15,7 @@ mod explore;
 mod explore_how;
 mod findings;
 mod gradebooks;
+mod guide;
 mod hunt;
 mod legible;
 mod logs;

@@ -155,8 +155,8 @@ fn list() -> Html {
             <p class="home-lead">{ "One clicker goes through a whole lecture. Present one of the course, change a copy, or make your own. Drop a lecture's file on this page to open it." }</p>
             <p class="row">
                 <a class="button strong" href={href(MINE, None)}>{ "Your lecture" }{ icon(Sign::Right) }</a>
-                <a class="button" href="#manual/first-lecture">{ "Your first lecture in ten minutes" }</a>
-                <a class="button" href="#manual/slides">{ "Slides" }</a>
+                <a class="button" href="#manual/teach">{ "Your first lecture in ten minutes" }</a>
+                <a class="button" href="#manual/make-slides">{ "Slides" }</a>
                 <a class="button" href="#homework">{ "Homework" }</a>
             </p>
             <ol class="course-lectures" aria-label="Lectures of the course">{ for course().iter().enumerate().map(one) }</ol>

@@ -2,31 +2,13 @@
 
 use gloo::utils::document;
 use lightcone_web::base::fetch::beside_labs;
-use lightcone_web::base::site::manual::{GLOSSARY, Manual, Page, Section, href, parse};
+use lightcone_web::base::site::manual::{Manual, Page, Section, href, parse};
 use pulldown_cmark::{Event, Parser, Tag, TagEnd};
 use yew::prelude::*;
 
 use super::{element_id, title};
 
-/// The labs' folder and the glossary's file, as `docs/` links to them.
-const LABS: &str = "../crates/labs/labs/";
-const TERMS: &str = "../crates/labs/src/glossary.toml";
-
-/// The name that a linked file would have in the manual.
-pub fn page_name(path: &str) -> Option<String> {
-    match path {
-        TERMS => Some(GLOSSARY.to_owned()),
-        _ => Some(path.rsplit('/').next()?.strip_suffix(".md")?.to_lowercase()),
-    }
-}
-
-/// The page and section to which a section has moved: the target of the link directly after its `<a id>`.
-pub fn moved_to<'a>(page: &'a Page, section: &str) -> Option<(String, &'a str)> {
-    let (_, link) = page.markdown.split_once(&format!("<a id=\"{section}\"></a>["))?;
-    let (target, _) = link.split_once("](")?.1.split_once(')')?;
-    let (path, section) = target.split_once('#').unwrap_or((target, ""));
-    Some((page_name(path)?, section))
-}
+const LABS: &str = "crates/labs/labs/";
 
 /// Renders the HTML that the manual may hold: an anchor, and a line break in a table's cell.
 fn inline_html(tag: &str) -> Html {
@@ -61,7 +43,7 @@ impl<'a> Renderer<'a> {
                 Event::End(_) => break,
                 Event::Start(tag) => self.element(tag),
                 Event::Text(text) => text.into_string().into(),
-                Event::Code(text) => html! { <code>{ text.into_string() }</code> },
+                Event::Code(text) => html! { <code translate="no">{ text.into_string() }</code> },
                 Event::InlineHtml(tag) => inline_html(&tag),
                 Event::SoftBreak | Event::HardBreak => " ".into(),
                 _ => continue,
@@ -90,7 +72,9 @@ impl<'a> Renderer<'a> {
             Tag::Emphasis => html! { <em>{ self.content() }</em> },
             Tag::Strong => html! { <strong>{ self.content() }</strong> },
             Tag::BlockQuote(_) => html! { <blockquote>{ self.content() }</blockquote> },
-            Tag::CodeBlock(_) => html! { <pre tabindex="0"><code>{ self.content() }</code></pre> },
+            Tag::CodeBlock(_) => {
+                html! { <pre tabindex="0"><code translate="no">{ self.content() }</code></pre> }
+            }
             Tag::List(Some(start)) => html! { <ol start={start.to_string()}>{ self.content() }</ol> },
             Tag::List(None) => html! { <ul>{ self.content() }</ul> },
             Tag::Item => html! { <li>{ self.content() }</li> },
@@ -114,21 +98,32 @@ impl<'a> Renderer<'a> {
         if target.starts_with("https://") {
             return html! { <a href={target.to_owned()} rel="noreferrer">{ text }</a> };
         }
-        if let Some(lab) = target.strip_prefix(LABS).and_then(|file| file.strip_suffix(".md")) {
+
+        let (path, section) = self.page.resolve(target);
+        if let Some(lab) = path.strip_prefix(LABS).and_then(|file| file.strip_suffix(".md")) {
             return html! { <a href={format!("#{lab}")}>{ text }</a> };
         }
-        let (path, section) = target.split_once('#').unwrap_or((target, ""));
-        let name = if path.is_empty() { Some(self.page.name.clone()) } else { page_name(path) };
-        // The repository's other files are not in the site.
-        let Some(name) = name else { return text.into() };
-        let title = title(self.manual, &name).filter(|_| text.ends_with(".md"));
-        html! { <a href={href(&name, section)}>{ title.map_or(text, str::to_owned) }</a> }
+        if let Some(name) = self.manual.name_of(&path) {
+            let title = title(self.manual, name).filter(|_| text.ends_with(".md"));
+            return html! { <a href={href(name, section)}>{ title.map_or(text, str::to_owned) }</a> };
+        }
+
+        // The repository's other files are not in the site, so the reader gets their paths.
+        let code = html! { <code translate="no">{ path.clone() }</code> };
+        if path.ends_with(&text) {
+            code
+        } else {
+            html! { <>{ text }{ " (" }{ code }{ ")" }</> }
+        }
     }
 
     fn picture(&mut self, source: &str) -> Html {
         let caption = self.plain_text(TagEnd::Image);
         let picture = match source.strip_prefix("live:") {
-            None => html! { <img src={beside_labs(source)} alt={caption.clone()} /> },
+            None => {
+                let (path, _) = self.page.resolve(source);
+                html! { <img src={beside_labs(path.trim_start_matches("docs/"))} alt={caption.clone()} /> }
+            }
             Some(fragment) => {
                 let theme = if self.dark { "dark" } else { "light" };
                 // The service worker then gives the frame the same build as this page.

@@ -1,23 +1,22 @@
-//! The manual and the glossary, with a list of all pages beside them. `docs/README.md` gives the order.
+//! The manual and the glossary, with a list of all pages beside them.
 
+mod contents;
 mod glossary;
 mod markdown;
 
 use gloo::utils::document;
-use lightcone_web::base::hooks::media::{NARROW, matches, use_media};
+use lightcone_web::base::hooks::media::{NARROW, use_media};
 use lightcone_web::base::lazy::{self, Lazy};
 use lightcone_web::base::parts::retry::Retry;
 use lightcone_web::base::site::Area;
-use lightcone_web::base::site::manual::{
-    CONTENTS, GLOSSARY, Manual, ROUTE, Section, anchor, href, use_manual,
-};
+use lightcone_web::base::site::manual::{CONTENTS, GLOSSARY, Manual, ROUTE, anchor, use_manual};
 use lightcone_web::base::{dom, style};
 use lightcone_web::routes::bar::site_bar;
 use lightcone_web::state::preferences::use_dark;
-use web_sys::Element;
 use yew::prelude::*;
 
-use self::markdown::{Renderer, moved_to, page_name};
+use self::contents::contents;
+use self::markdown::Renderer;
 use crate::base::appearance::use_preferences;
 
 lazy::chunk! {
@@ -49,8 +48,8 @@ fn Reader(Props { route }: &Props) -> Html {
     let (dark, narrow) = (use_dark(shade), use_media(NARROW));
     let manual = fetched.as_ref().and_then(|fetched| fetched.as_deref().ok());
 
-    let moved = manual.and_then(|manual| moved_to(manual.page(name)?, section));
-    let (name, section) = moved.as_ref().map_or((name, section), |(name, section)| (name.as_str(), *section));
+    let moved = manual.and_then(|manual| manual.moved_to(name, section));
+    let (name, section) = moved.unwrap_or((name, section));
 
     let page_title = manual.and_then(|manual| title(manual, name)).map(str::to_owned);
     use_effect_with((page_title, element_id(section)), |(title, id)| {
@@ -68,9 +67,7 @@ fn Reader(Props { route }: &Props) -> Html {
         }
         Some(Ok(manual)) => match manual.page(name) {
             Some(page) => Renderer::new(manual, page, dark).content(),
-            None => {
-                html! { <p role="alert">{ format!("The manual has no page “{name}”. Choose one from its contents.") }</p> }
-            }
+            None => missing_page(manual, name),
         },
     };
     html! {
@@ -79,7 +76,7 @@ fn Reader(Props { route }: &Props) -> Html {
             <div class="manual">
                 <details key="contents" ref={details.clone()} class="manual-contents" open={!narrow}>
                     <summary>{ "Contents" }</summary>
-                    { manual.map(|manual| contents(manual, name, details.clone())) }
+                    { manual.and_then(|manual| contents(manual, name, details.clone())) }
                 </details>
                 // The key gives each page fresh frames: a frame that changes its address would add to the history.
                 <main key={format!("{name} {dark}")} class="manual-page" tabindex="-1">{ body }</main>
@@ -108,27 +105,12 @@ fn title<'a>(manual: &'a Manual, name: &str) -> Option<&'a str> {
     if name == GLOSSARY { Some("Glossary") } else { Some(manual.page(name)?.title()) }
 }
 
-fn contents(manual: &Manual, open: &str, details: NodeRef) -> Html {
-    let sections = |name: &str| {
-        manual.page(name).into_iter().flat_map(|page| &page.sections).filter(|section| section.level == 2)
+fn missing_page(manual: &Manual, name: &str) -> Html {
+    let sentence = match manual.path_for_contributors(name) {
+        Some(path) => html! {
+            <>{ "This page is for contributors. It is the file " }<code translate="no">{ path.to_owned() }</code>{ " in Lightcone's source code." }</>
+        },
+        None => format!("The manual has no page “{name}”. Choose one from its contents.").into(),
     };
-    let entry = |link: &String| {
-        let name = page_name(link)?;
-        let (title, is_open) = (title(manual, &name)?.to_owned(), name == open);
-        let within = |section: &Section| html! { <li><a href={href(open, &section.heading)}>{ section.heading.clone() }</a></li> };
-        Some(html! {
-            <li>
-                <a href={href(&name, "")} aria-current={is_open.then_some("page")}>{ title }</a>
-                if is_open { <ul>{ for sections(open).map(within) }</ul> }
-            </li>
-        })
-    };
-    let group = |section: &Section| html! { <><h2>{ section.heading.clone() }</h2><ul>{ for section.links.iter().filter_map(entry) }</ul></> };
-    // On a phone the list stands above the text, so a choice folds it.
-    let onclick = move |_| {
-        if let Some(details) = details.cast::<Element>().filter(|_| matches(NARROW)) {
-            let _ = details.remove_attribute("open");
-        }
-    };
-    html! { <nav aria-label="Contents" {onclick}>{ for sections(CONTENTS).map(group) }</nav> }
+    html! { <p role="alert">{ sentence }</p> }
 }

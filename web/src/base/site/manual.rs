@@ -5,6 +5,7 @@ use std::rc::Rc;
 
 use lightcone_labs::has_all_words;
 use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
+use serde::Deserialize;
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
@@ -16,15 +17,23 @@ pub const ROUTE: &str = "manual";
 /// The name of the page that lists the others.
 pub const CONTENTS: &str = "readme";
 pub const GLOSSARY: &str = "glossary";
+const GLOSSARY_PATH: &str = "crates/labs/src/glossary.toml";
 const EXCERPT_WORDS: usize = 18;
 
-#[derive(PartialEq)]
+#[derive(Deserialize, PartialEq)]
 pub struct Manual {
     pages: Vec<Page>,
+    /// The paths of the pages that only the repository has.
+    for_contributors: Vec<String>,
+    /// The text of `docs/moved.txt`.
+    moved: String,
 }
 
-#[derive(PartialEq)]
+#[derive(Deserialize, PartialEq)]
+#[serde(from = "(String, String)")]
 pub struct Page {
+    /// The file's path in the repository.
+    path: String,
     /// The file's name in lower case, without `.md`.
     pub name: String,
     pub markdown: String,
@@ -63,8 +72,12 @@ pub fn href(page: &str, heading: &str) -> String {
     super::in_labs(format!("{ROUTE}/{page}/{}", anchor(heading)).trim_end_matches('/'))
 }
 
-impl Page {
-    fn read((name, markdown): (String, String)) -> Page {
+fn page_name(path: &str) -> String {
+    path.rsplit('/').next().unwrap_or(path).trim_end_matches(".md").to_lowercase()
+}
+
+impl From<(String, String)> for Page {
+    fn from((path, markdown): (String, String)) -> Page {
         let mut sections = Vec::new();
         let mut in_heading = false;
         for event in parse(&markdown) {
@@ -84,7 +97,28 @@ impl Page {
                 _ => {}
             }
         }
-        Page { name, markdown, sections }
+        Page { name: page_name(&path), path, markdown, sections }
+    }
+}
+
+impl Page {
+    /// Turns one of this page's relative links into a path in the repository and an anchor.
+    pub fn resolve<'a>(&self, link: &'a str) -> (String, &'a str) {
+        let (relative, anchor) = link.split_once('#').unwrap_or((link, ""));
+        if relative.is_empty() {
+            return (self.path.clone(), anchor);
+        }
+
+        let mut parts: Vec<&str> = self.path.split('/').collect();
+        parts.pop();
+        for part in relative.split('/').filter(|part| *part != ".") {
+            if part == ".." {
+                parts.pop();
+            } else {
+                parts.push(part);
+            }
+        }
+        (parts.join("/"), anchor)
     }
 
     pub fn title(&self) -> &str {
@@ -95,6 +129,30 @@ impl Page {
 impl Manual {
     pub fn page(&self, name: &str) -> Option<&Page> {
         self.pages.iter().find(|page| page.name == name)
+    }
+
+    /// The name of the page that shows this file of the repository.
+    pub fn name_of(&self, path: &str) -> Option<&str> {
+        if path == GLOSSARY_PATH {
+            return Some(GLOSSARY);
+        }
+        self.pages.iter().find(|page| page.path == path).map(|page| page.name.as_str())
+    }
+
+    pub fn path_for_contributors(&self, name: &str) -> Option<&str> {
+        self.for_contributors.iter().map(String::as_str).find(|path| page_name(path) == name)
+    }
+
+    /// The page and section to which an address has moved. `docs/moved.txt` gives the rules.
+    pub fn moved_to<'a>(&'a self, name: &str, section: &'a str) -> Option<(&'a str, &'a str)> {
+        let target_of = |old: &str| {
+            let target = self.moved.lines().find_map(|line| line.strip_prefix(old)?.strip_prefix(' '))?;
+            Some(target.split_once('#').unwrap_or((target, "")))
+        };
+        if section.is_empty() {
+            return target_of(name);
+        }
+        target_of(&format!("{name}#{section}")).or_else(|| Some((target_of(name)?.0, section)))
     }
 
     /// Returns the sections that have all words. Those with the words in their heading come first.
@@ -140,8 +198,7 @@ async fn fetch() -> Result<Rc<Manual>, String> {
         return Err("a page on a disk or in a sandboxed frame cannot fetch it".to_owned());
     }
     let json = fetched(&beside_labs("manual.json")).await?;
-    let pages: Vec<(String, String)> = serde_json::from_str(&json).map_err(|bad| bad.to_string())?;
-    let manual = Rc::new(Manual { pages: pages.into_iter().map(Page::read).collect() });
+    let manual: Rc<Manual> = Rc::new(serde_json::from_str(&json).map_err(|bad| bad.to_string())?);
     LOADED.set(Some(manual.clone()));
     Ok(manual)
 }

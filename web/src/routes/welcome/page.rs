@@ -139,13 +139,13 @@ fn ways() -> Html {
             <section>
                 <h2>{ "Teach" }</h2>
                 <p>{ "Classic lessons that are one click away, whole lectures, slides and homework." }</p>
-                { link("labs/#manual/first-lecture", "Your first lecture in ten minutes") }
+                { link("labs/#manual/teach", "Your first lecture in ten minutes") }
             </section>
             <section>
                 <h2>{ "Build" }</h2>
                 <p>{ "Write a protocol in forty lines of JavaScript, or bring the log of a real system." }</p>
                 { link("#own", "Write a protocol") }
-                { link("labs/#manual/logs", "Open a log") }
+                { link("labs/#manual/your-files", "Open a log") }
             </section>
         </div>
     }
