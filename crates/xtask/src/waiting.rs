@@ -14,7 +14,7 @@ use crate::failure::Failure;
 use crate::project::Project;
 
 /// The README's picture.
-const PICTURE: &str = "docs/pictures/scene.png";
+const PICTURE: &str = "docs/pictures/story.png";
 
 /// Answers every request to a site, until it is dropped.
 pub struct WaitingPage {
