@@ -7,6 +7,7 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use lightcone_class::Exercise;
 use lightcone_diagram::chart::{Plot, Size as ChartSize};
+use lightcone_diagram::text::with_direction;
 use lightcone_diagram::{Flow, Focus, Theme, escape_markup, logs, longest_log, svg_on};
 use lightcone_formats::picture::{Screen, Size};
 use lightcone_labs::{Beat, Lab, Room, Scenes, Step, Table, paragraphs};
@@ -236,7 +237,7 @@ impl Page {
             let letter = size * if weight == 700 { 0.64 } else { 0.56 };
             for line in wrapped(text, (width / letter) as usize) {
                 y += size * 1.35;
-                let line = escape_markup(&line);
+                let line = escape_markup(&with_direction(&line));
                 lines += &format!(r#"<text y="{y}" font-size="{size}" font-weight="{weight}">{line}</text>"#);
             }
             y += size * 0.4;
@@ -266,7 +267,7 @@ fn table_svg(rows: &[Vec<String>]) -> Option<String> {
             let (weight, mut y) = (if row == 0 || column == 0 { 700 } else { 400 }, top + 4.0);
             for line in wrapped(cell, (width / (SIZE * 0.7)) as usize) {
                 y += SIZE * 1.35;
-                let line = escape_markup(&line);
+                let line = escape_markup(&with_direction(&line));
                 shapes += &format!(
                     r#"<text x="{x}" y="{y}" font-size="{SIZE}" font-weight="{weight}">{line}</text>"#
                 );

@@ -31,12 +31,16 @@ pub fn bold_width(text: &str, size: f64) -> f64 {
 
 /// Wraps a line whose first letter is Arabic or Hebrew in the marks that make it run from the right.
 pub fn with_direction(line: &str) -> Cow<'_, str> {
-    match line.chars().find(|c| c.is_alphabetic()) {
-        Some('\u{590}'..='\u{8ff}' | '\u{fb1d}'..='\u{fdff}' | '\u{fe70}'..='\u{fefc}') => {
-            format!("\u{202b}{line}\u{202c}").into()
-        }
-        _ => line.into(),
-    }
+    if runs_from_right(line) { format!("\u{202b}{line}\u{202c}").into() } else { line.into() }
+}
+
+/// Invisible, but counts as a Hebrew letter for the direction of its line.
+const RIGHT_TO_LEFT_MARK: char = '\u{200f}';
+
+fn runs_from_right(text: &str) -> bool {
+    let first = text.chars().find(|c| c.is_alphabetic());
+    text.starts_with(RIGHT_TO_LEFT_MARK)
+        || matches!(first, Some('\u{590}'..='\u{8ff}' | '\u{fb1d}'..='\u{fdff}' | '\u{fe70}'..='\u{fefc}'))
 }
 
 fn char_width(c: char) -> u16 {
@@ -44,7 +48,7 @@ fn char_width(c: char) -> u16 {
         ' '..='~' => ASCII[c as usize - ' ' as usize],
         '·' | '’' | '\u{202f}' => 300,
         '…' | '✓' | '✗' | '—' | '←' | '→' => 1000,
-        '\u{300}'..='\u{36f}' => 0,
+        '\u{300}'..='\u{36f}' | RIGHT_TO_LEFT_MARK => 0,
         '\u{a0}'..='\u{24ff}' => 840,
         '\u{2600}'..='\u{27bf}' | '\u{1f000}'..='\u{1faff}' => 1250,
         _ => 1000,
@@ -137,6 +141,13 @@ pub(crate) fn wrap(text: &str, size: f64, room: f64) -> Vec<String> {
             }
         }
     }
+
+    // A line keeps the text's direction even if it begins with a Latin word.
+    if runs_from_right(text) {
+        for line in lines.iter_mut().filter(|line| !runs_from_right(line)) {
+            line.insert(0, RIGHT_TO_LEFT_MARK);
+        }
+    }
     lines
 }
 
@@ -162,10 +173,12 @@ pub(crate) fn breaks(text: &str) -> usize {
     text.lines().skip(1).count()
 }
 
+/// A word of more em than this, such as an address, may be broken.
+pub(crate) const LONG_WORD: f64 = 14.0;
+
 /// Wraps text into lines that are as short as possible: at most `most`, and one more for each of its own `breaks`.
 /// Breaks only very long words.
 pub(crate) fn wrap_into(text: &str, most: usize) -> Vec<String> {
-    const LONG_WORD: f64 = 14.0;
     let word = text.split_whitespace().map(|word| width(word, 1.0)).fold(1.0, f64::max);
     let mut room =
         text.lines().map(|line| width(line, 1.0) / most as f64).fold(word.min(LONG_WORD), f64::max);

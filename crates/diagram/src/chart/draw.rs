@@ -6,7 +6,7 @@ use super::axis::FittedAxis;
 use super::{Axis, Chart, Mark, Series};
 use crate::base::markup::escape_markup;
 use crate::base::palette::{Theme, variables};
-use crate::base::text::width;
+use crate::base::text::{width, with_direction};
 use crate::base::typeface::{FAMILIES, embedded};
 
 /// The size of text, and the distance between its lines, in px.
@@ -184,7 +184,7 @@ fn path(class: &str, way: &str) -> String {
 }
 
 fn text(class: &str, (x, y): (f64, f64), anchor: &str, content: &str) -> String {
-    let content = escape_markup(content);
+    let content = escape_markup(&with_direction(content));
     format!("<text class=\"{class}\" x=\"{x:.1}\" y=\"{y:.1}\" text-anchor=\"{anchor}\">{content}</text>\n")
 }
 

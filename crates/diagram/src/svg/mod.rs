@@ -184,7 +184,7 @@ fn write_caption(out: &mut String, (width, height): (f64, f64), caption: Caption
         let _ = writeln!(
             out,
             "<text x=\"{EDGE_PX}\" y=\"{y}\" font-size=\"{SIZE_PX}\" font-weight=\"{weight}\">{}</text>",
-            escape_markup(line)
+            escape_markup(&with_direction(line))
         );
     }
 }

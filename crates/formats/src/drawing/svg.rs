@@ -1,6 +1,7 @@
 //! Reads a chart's SVG as a drawing, and writes a drawing as SVG.
 
 use lightcone_diagram::chart::PlotLayout;
+use lightcone_diagram::text::with_direction;
 use lightcone_diagram::{Anchor, Theme, css, escape_markup};
 use roxmltree::{Document, Node};
 
@@ -74,7 +75,7 @@ fn write(Mark { form, style, .. }: &Mark) -> String {
              font-weight=\"{}\" paint-order=\"stroke\" {paints}>{}</text>\n",
             anchor.name(),
             if style.is_bold { 700 } else { 400 },
-            escape_markup(content),
+            escape_markup(&with_direction(content)),
         ),
         _ => format!(
             "<path d=\"{}\" {paints} stroke-dasharray=\"{}\" stroke-linecap=\"{}\" fill-rule=\"{}\"/>\n",
