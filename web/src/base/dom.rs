@@ -159,6 +159,26 @@ pub fn is_saved_file() -> bool {
     document().document_element().is_some_and(|page| page.has_attribute("data-run"))
 }
 
+/// Whether shortcuts use the Command key. Always false in native tests.
+pub(crate) fn has_command_key() -> bool {
+    let is_apple = |platform: String| ["Mac", "iPad", "iPhone"].iter().any(|name| platform.starts_with(name));
+    cfg!(target_arch = "wasm32") && window().navigator().platform().is_ok_and(is_apple)
+}
+
+/// Spells shortcuts such as `Ctrl+Z` for the reader's keyboard.
+pub(crate) fn shortcut(keys: &'static str) -> AttrValue {
+    if keys.contains("Ctrl+") && has_command_key() {
+        keys.replace("Ctrl+Shift+", "⇧⌘").replace("Ctrl+", "⌘").into()
+    } else {
+        keys.into()
+    }
+}
+
+/// Whether the browser has a full screen at all. An iPhone has none.
+pub(crate) fn has_full_screen() -> bool {
+    Reflect::has(&document(), &"exitFullscreen".into()).unwrap_or(false)
+}
+
 /// Enters or leaves full screen. Returns whether the browser allows it.
 pub fn full_screen(on: bool) -> bool {
     if !on {

@@ -40,7 +40,7 @@ pub fn choices(actions: &Actions, work: &Work) -> Html {
         html! {
             <li {key} class={classes!(epoch::class(pending.epoch), matches!(pending.what, PendingWhat::Timer(_)).then_some("timer"))}>
                 <button type="button" class="next-choice" disabled={is_cut} onclick={actions.acting(happen)}>
-                    <b>{ &way }</b>{ " " }{ &pending.label }
+                    <b translate="no">{ &way }</b>{ " " }<bdi>{ &pending.label }</bdi>
                 </button>
                 { Button::new(Sign::Cross, format!("{word} {way} {}", pending.label), actions.now(lose)).class("quiet").html() }
             </li>

@@ -13,7 +13,7 @@ pub fn list(scenario: &Scenario, class: &'static str) -> Html {
     let item = |text: &String| {
         let parts = text.split('`').enumerate().map(|(place, part)| match place % 2 {
             0 => html! { { part } },
-            _ => html! { <code>{ part }</code> },
+            _ => html! { <code translate="no">{ part }</code> },
         });
         html! { <li><b>{ "Warning: " }</b>{ for parts }{ "." }</li> }
     };

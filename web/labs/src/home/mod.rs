@@ -141,8 +141,8 @@ fn more() -> Html {
         <section class="chapter" aria-label="A lab of your own">
             <h2>{ "A lab of your own" }</h2>
             <p class="home-lead">
-                { "A lab is one text file. " }<code>{ "lightcone lab new" }</code>{ " writes a commented lab to start from, and " }
-                <code>{ "lightcone lab check FILE" }</code>{ " checks its claims against its runs. Drop the file anywhere on this page to open it. The manual says " }
+                { "A lab is one text file. " }<code translate="no">{ "lightcone lab new" }</code>{ " writes a commented lab to start from, and " }
+                <code translate="no">{ "lightcone lab check FILE" }</code>{ " checks its claims against its runs. Drop the file anywhere on this page to open it. The manual says " }
                 <a href="#manual/labs">{ "how to write one" }</a>{ "." }
             </p>
         </section>

@@ -228,8 +228,8 @@ fn present(obey: &Callback<Order>) -> Html {
 fn keys_line() -> Html {
     html! {
         <p class="small keys-line">
-            <kbd>{ "N" }</kbd>{ " continues, " }<kbd>{ "Shift+N" }</kbd>{ " goes back, " }<kbd>{ "v" }</kbd>{ " lecture mode. A number answers an open question. Other keys work as in the sandbox: " }
-            <kbd>{ "→" }</kbd>{ " steps the run, " }<kbd>{ "Space" }</kbd>{ " plays it, " }<kbd>{ "?" }</kbd>{ " lists all keys." }
+            <kbd translate="no">{ "N" }</kbd>{ " continues, " }<kbd translate="no">{ "Shift+N" }</kbd>{ " goes back, " }<kbd translate="no">{ "v" }</kbd>{ " lecture mode. A number answers an open question. Other keys work as in the sandbox: " }
+            <kbd translate="no">{ "→" }</kbd>{ " steps the run, " }<kbd translate="no">{ "Space" }</kbd>{ " plays it, " }<kbd translate="no">{ "?" }</kbd>{ " lists all keys." }
         </p>
     }
 }

@@ -72,7 +72,7 @@ impl<'a> ProseRenderer<'a> {
             Block::Paragraph(content) => html! { <p {key}>{ self.inlines(content) }</p> },
             Block::Heading(content) => html! { <h3 {key}>{ self.inlines(content) }</h3> },
             Block::Quote(content) => html! { <blockquote {key}>{ self.blocks(content) }</blockquote> },
-            Block::Code(text) => html! { <pre {key} tabindex="0"><code>{ text }</code></pre> },
+            Block::Code(text) => html! { <pre {key} tabindex="0"><code translate="no">{ text }</code></pre> },
             Block::List { ordered: true, items: list } => html! { <ol {key}>{ items(list) }</ol> },
             Block::List { ordered: false, items: list } => html! { <ul {key}>{ items(list) }</ul> },
         }
@@ -87,7 +87,7 @@ impl<'a> ProseRenderer<'a> {
         match inline {
             Inline::Text(text) => self.text(text),
             Inline::Code(text) if self.has_links && text.starts_with(EXPLORE) => search(text, self.onspot),
-            Inline::Code(text) => html! { <code>{ text }</code> },
+            Inline::Code(text) => html! { <code translate="no">{ text }</code> },
             // A link without words marks a pause.
             Inline::Link { content, .. } if content.is_empty() => Html::default(),
             Inline::Emphasis(content) => html! { <em>{ self.inlines(content) }</em> },

@@ -2,6 +2,7 @@
 
 use yew::prelude::*;
 
+use crate::base::dom;
 use crate::base::icons::{Sign, icon};
 
 /// A button builder. Not a component, because there are hundreds and none has state. Boxed, so that each method moves
@@ -77,7 +78,7 @@ impl Button {
     pub fn html(self) -> Html {
         let parts = *self.0;
         let title = match parts.hint {
-            Some(hint) => AttrValue::from(format!("{} ({hint})", parts.label)),
+            Some(hint) => AttrValue::from(format!("{} ({})", parts.label, dom::shortcut(hint))),
             None => parts.label.clone(),
         };
         // Voice control needs the accessible name to contain the visible text.

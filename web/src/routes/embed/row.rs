@@ -65,7 +65,9 @@ pub fn row(shown: Row<'_>, obey: &Callback<Ask>, whole: Callback<(), String>) ->
                 <span class={is_bad.then_some("wrong")}>{ text }</span>
             </div>
             <div class="embed-end" hidden={!options.controls}>
-                { Button::new(Sign::Fit, "Full screen", press(Ask::FillScreen)).hint("v").class("quiet").html() }
+                if dom::has_full_screen() {
+                    { Button::new(Sign::Fit, "Full screen", press(Ask::FillScreen)).hint("v").class("quiet").html() }
+                }
                 <a class="button quiet embed-whole" href={dom::page()} target="_blank" rel="noopener"
                     title="Open the whole page" aria-label="Open the whole page" {onclick}>{ icon(Sign::Go) }</a>
             </div>

@@ -141,7 +141,7 @@ fn Boards(BoardsProps { view }: &BoardsProps) -> Html {
     });
     html! {
         <section class="pane" aria-label="Both endings">
-            <div ref={node} class="endings" tabindex="0" role="group" aria-label="Picture">{ picture }</div>
+            <div ref={node} class="endings" translate="no" tabindex="0" role="group" aria-label="Picture">{ picture }</div>
         </section>
     }
 }

@@ -62,7 +62,7 @@ fn Nodes(props: &NodesProps) -> Html {
         let pressed = props.chosen.map(|chosen| (chosen == node).to_string());
         html! {
             <button key={node.to_string()} type="button" class="button" aria-pressed={pressed} onclick={props.onchoose.reform(move |_| node)}>
-                <b>{ text }</b><span class="small">{ role }</span>
+                <b translate="no">{ text }</b><span class="small">{ role }</span>
             </button>
         }
     };

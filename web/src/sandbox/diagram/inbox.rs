@@ -404,7 +404,7 @@ fn timer_menu(actions: &Actions, work: &Work, at: (f64, f64)) -> Html {
         let button = html! {
             <li class="inbox-card">
                 <button type="button" class="inbox-choice" aria-label={format!("Fire {} at {name}", pending.label)} onclick={choosing(actions, Intervention::Fire(id))}>
-                    <b>{ &name }</b>{ " " }<span>{ role }</span>
+                    <b translate="no">{ &name }</b>{ " " }<span>{ role }</span>
                 </button>
             </li>
         };

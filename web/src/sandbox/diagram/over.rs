@@ -285,7 +285,7 @@ fn stage(scene: &Scene, edges: &Edges) -> Html {
         html! { <g {key} data-side={side}><Layer layer={layer.clone()} /></g> }
     };
     html! {
-        <div class={classes!("stage", "lightcone", "over", if scene.flow == Flow::LeftToRight { "across" } else { "down" })}>
+        <div translate="no" class={classes!("stage", "lightcone", "over", if scene.flow == Flow::LeftToRight { "across" } else { "down" })}>
             <svg key="heads" class="heads" width={head_width.to_string()} height={head_height.to_string()} role="group" aria-label="Nodes">{ for scene.heads.iter().map(layer) }</svg>
             <svg key="body" class="body" width={scene.width.to_string()} height={scene.height.to_string()} role="group" aria-label={scene.title.clone()}>
                 <ContextProvider<Edges> context={edges.clone()}>

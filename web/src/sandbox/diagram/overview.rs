@@ -71,7 +71,7 @@ fn FromAfar(props: &OverviewProps) -> Html {
     };
     let place = format!("left: {left}px; top: {top}px; width: {}px; height: {}px", part.2, part.3);
     html! {
-        <div class={classes!("stage", "afar", "lightcone", if flow == Flow::LeftToRight { "across" } else { "down" })}>
+        <div translate="no" class={classes!("stage", "afar", "lightcone", if flow == Flow::LeftToRight { "across" } else { "down" })}>
             <canvas ref={canvas} ~style={place} aria-hidden="true"></canvas>
             <svg key="probe" ref={probe} class="probe lightcone" width="0" height="0" aria-hidden="true"></svg>
             <svg key="heads" class="heads" width={head_width.to_string()} height={head_height.to_string()} role="group" aria-label="Nodes">

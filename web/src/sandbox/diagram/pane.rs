@@ -469,7 +469,7 @@ fn stage(
         Flow::TopToBottom => (scene.width, gutter),
     };
     html! {
-        <div class={classes!("stage", "lightcone", if flow == Flow::LeftToRight { "across" } else { "down" })}>
+        <div translate="no" class={classes!("stage", "lightcone", if flow == Flow::LeftToRight { "across" } else { "down" })}>
             <svg key="heads" class="heads" width={head_width.to_string()} height={head_height.to_string()} role="group" aria-label="Nodes">
                 { for scene.names().iter().map(|layer| html! { <Layer key={format!("{} {}", layer.name, layer.chunk)} layer={layer.clone()} /> }) }
             </svg>

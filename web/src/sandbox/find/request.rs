@@ -44,7 +44,7 @@ pub fn Request(props: &RequestProps) -> Html {
         let key = format!("{} {:?} {}", share.event, share.message, share.what);
         html! {
             <li {key}><button type="button" {class} onclick={actions.picking(Some(pick))}>
-                <span class="share-what"><b>{ whose }</b>{ " " }{ &share.what }if failed { <em class="violated">{ " failed" }</em> }</span>
+                <span class="share-what"><b translate="no">{ whose }</b>{ " " }{ &share.what }if failed { <em class="violated">{ " failed" }</em> }</span>
                 <span class="share-took">{ brief(share.took) }</span>
                 <span class="share-part">{ percent(share.took, path) }</span>
                 <span class="share-times" aria-hidden="true">{ for share.times.iter().map(|&time| stretch(path, time)) }</span>

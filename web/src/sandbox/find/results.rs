@@ -63,7 +63,7 @@ pub fn Results(props: &ResultsProps) -> Html {
             let (before, part, after) = (&text[..bad.at.start], &text[bad.at.clone()], &text[bad.at.end..]);
             html! {
                 <span class="search-wrong" role="alert">
-                    <code>{ before }<mark>{ part }</mark>{ after }</code>{ " " }{ &bad.text }
+                    <code translate="no">{ before }<mark>{ part }</mark>{ after }</code>{ " " }{ &bad.text }
                 </span>
             }
         }

@@ -40,7 +40,7 @@ pub fn lines(lines: &[Line], sought: Option<u32>) -> Html {
         html! {
             <li key={line.number} class={classes!("log-line", kind)} data-line={line.number.to_string()} aria-current={is_sought}>
                 <span class="log-number">{ line.number }</span>
-                <code>{ for parts(line) }</code>
+                <code translate="no">{ for parts(line) }</code>
                 <span class="log-word" hidden={word.is_empty()}>{ word }</span>
             </li>
         }

@@ -177,7 +177,7 @@ impl Row<'_> {
 
     fn head(&self, actions: &Actions) -> Html {
         let words = html! {
-            <><span class="next-way">{ &self.way }</span><span class="next-label">{ &self.pending.label }</span></>
+            <><span class="next-way" translate="no">{ &self.way }</span><span class="next-label">{ &self.pending.label }</span></>
         };
         match self.pending.what {
             PendingWhat::Message { id, .. } => html! {

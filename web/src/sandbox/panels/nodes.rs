@@ -79,7 +79,7 @@ fn Card(props: &CardProps) -> Html {
         <article class={classes!("card", condition, colour)} data-node={node.to_string()}
             data-role={role} data-epoch={epoch.clone()} data-condition={condition} aria-label={format!("State of {}", props.name)}>
             <header class="card-head">
-                <button type="button" class="card-name" data-pops="" title={format!("What to do with {}", props.name)} onclick={onmenu}>{ &props.name }</button>
+                <button type="button" class="card-name" translate="no" data-pops="" title={format!("What to do with {}", props.name)} onclick={onmenu}>{ &props.name }</button>
                 <span class="card-role">{ word }</span>
                 <span class="card-epoch" hidden={epoch.is_none()}>{ epoch_name }</span>
                 <span class="card-skew">{ &props.skew }</span>
@@ -123,7 +123,7 @@ fn fields(view: &View, old: Option<&View>, programmed: Option<NodeId>) -> Html {
             </div>
         }
     };
-    html! { <dl class="fields">{ for view.fields.iter().enumerate().map(field) }</dl> }
+    html! { <dl class="fields" translate="no">{ for view.fields.iter().enumerate().map(field) }</dl> }
 }
 
 fn shown(value: &str) -> String {

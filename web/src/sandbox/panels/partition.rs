@@ -288,7 +288,7 @@ fn group_row(name: &str, status: Option<Status>, chosen: usize, onpick: &Callbac
     };
     html! {
         <div class="group-row" role="group" aria-label={name.to_owned()}>
-            <span class="group-name">{ name }</span>
+            <span class="group-name" translate="no">{ name }</span>
             <span class={classes!("group-role", status.and_then(|status| epoch::class(status.epoch)))}>{ status.map_or("", |status| status.role) }</span>
             { for GROUPS.into_iter().enumerate().map(choice) }
         </div>

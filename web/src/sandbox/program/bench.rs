@@ -172,7 +172,7 @@ fn progress(results: &Results, draft: &Draft) -> Html {
 
     html! {
         <p key="resting" class="small">
-            <span class="wide-only">{ "Ctrl+Enter" }</span>
+            <span class="wide-only" translate="no">{ dom::shortcut("Ctrl+Enter") }</span>
             <span class="program-saved" hidden={!draft.is_saved}>{ "Saved in this browser" }</span>
         </p>
     }

@@ -11,7 +11,7 @@ use crate::base::dom;
 pub fn with_code(text: &str) -> Html {
     let piece = |(place, piece): (usize, &str)| {
         if place % 2 == 1 {
-            html! { <code>{ piece }</code> }
+            html! { <code translate="no">{ piece }</code> }
         } else {
             html! { { piece } }
         }
@@ -44,7 +44,7 @@ pub fn Task(TaskProps { problem }: &TaskProps) -> Html {
             <h2>{ &problem.title }</h2>
             <div>{ for problem.task.iter().map(|paragraph| html! { <p>{ with_code(paragraph) }</p> }) }</div>
             <ol aria-live="polite">{ for problem.hints.iter().take(*shown).map(|hint| html! { <li>{ with_code(hint) }</li> }) }</ol>
-            <pre hidden={*shown <= count}>{ (*shown > count).then_some(&problem.solution) }</pre>
+            <pre translate="no" hidden={*shown <= count}>{ (*shown > count).then_some(&problem.solution) }</pre>
             <div class="row">
                 <button type="button" class="button" hidden={!has_offer} onclick={next}>{ offer }</button>
                 <a href={format!("{}#{}", dom::labs(), problem.lab)} target="_blank" hidden={problem.lab.is_empty()}>{ "The lab that teaches this" }</a>

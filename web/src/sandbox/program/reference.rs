@@ -89,7 +89,7 @@ pub(super) const ENTRIES: [(&str, &str); 24] = [
 pub fn reference() -> Html {
     html! {
         <>
-            <dl>{ for ENTRIES.map(|(code, meaning)| html! { <><dt><code>{ code }</code></dt><dd>{ with_code(meaning) }</dd></> }) }</dl>
+            <dl>{ for ENTRIES.map(|(code, meaning)| html! { <><dt><code translate="no">{ code }</code></dt><dd>{ with_code(meaning) }</dd></> }) }</dl>
             <a href={format!("{}#manual/programs", dom::labs())} target="_blank">{ "The manual has the whole API, and the language" }</a>
         </>
     }

@@ -99,7 +99,7 @@ fn rules(section: &Section) -> Html {
             line(own, buttons.collect())
         };
         let class = classes!(lines.iter().all(|line| !line.is_lit).then_some("rule-idle"));
-        html! { <ol {class}>{ for lines.iter().enumerate().map(row) }</ol> }
+        html! { <ol {class} translate="no">{ for lines.iter().enumerate().map(row) }</ol> }
     };
     section.rules.iter().map(rule).collect()
 }

@@ -63,7 +63,7 @@ pub fn Text(props: &TextProps) -> Html {
             </div>
             <details class="small sketch-help">
                 <summary>{ "What to type" }</summary>
-                <dl>{ for EXAMPLES.map(|(line, meaning)| html! { <><dt><code>{ line }</code></dt><dd>{ meaning }</dd></> }) }</dl>
+                <dl>{ for EXAMPLES.map(|(line, meaning)| html! { <><dt><code translate="no">{ line }</code></dt><dd>{ meaning }</dd></> }) }</dl>
                 <p>{ "You can also paste a sequence diagram of Mermaid or PlantUML." }</p>
             </details>
         </>

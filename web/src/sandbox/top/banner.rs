@@ -47,7 +47,7 @@ pub fn with_code(text: &str) -> Html {
     }
     let part = |(place, part): (usize, &str)| match place % 2 {
         0 => html! { <span key={place}>{ part }</span> },
-        _ => html! { <code key={place}>{ part }</code> },
+        _ => html! { <code key={place} translate="no">{ part }</code> },
     };
     text.split('`').enumerate().map(part).collect()
 }

@@ -93,7 +93,7 @@ fn help(is_hosted: bool) -> Html {
     let key = |(place, (keys, does)): (usize, &(&'static str, &'static str))| {
         html! {
             <div key={place.to_string()} class="key-row">
-                <dt>{ for keys.split(", ").map(|one| html! { <kbd key={one}>{ one }</kbd> }) }</dt>
+                <dt>{ for keys.split(", ").map(|one| html! { <kbd key={one} translate="no">{ dom::shortcut(one) }</kbd> }) }</dt>
                 <dd>{ *does }</dd>
             </div>
         }
@@ -101,7 +101,8 @@ fn help(is_hosted: bool) -> Html {
     html! {
         <>
             <p class="help-links" hidden={dom::is_saved_file()}>
-                <a href={manual::href("using", "")}>{ "Using the page" }</a>
+                <a href={manual::href("read-a-run", "")}>{ "Read a run" }</a>
+                <a href={manual::href("change-a-run", "")}>{ "Change a run" }</a>
                 <a href={manual::href(GLOSSARY, "")}>{ "Glossary" }</a>
                 <a href={manual::href(CONTENTS, "")}>{ "The whole manual" }</a>
             </p>

@@ -188,7 +188,7 @@ fn lane_row(actions: &Actions, shown: &Options, place: usize) -> Html {
     let moved = |by: isize| actions.looking(LookAction::Order(moved(&shown.lanes, place, by)));
     html! {
         <li key={node.to_string()} class="row">
-            <label class="tick"><input type="checkbox" checked={!hidden} {onchange} /><span>{ name.clone() }</span></label>
+            <label class="tick"><input type="checkbox" checked={!hidden} {onchange} /><span translate="no">{ name.clone() }</span></label>
             { Button::new(Sign::Up, format!("Move {name} up"), moved(-1)).class("quiet").disabled(place == 0).html() }
             { Button::new(Sign::Down, format!("Move {name} down"), moved(1)).class("quiet").disabled(place + 1 == shown.lanes.len()).html() }
         </li>

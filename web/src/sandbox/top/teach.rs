@@ -153,7 +153,7 @@ fn notes([point, ask, answer]: &[String; 3], is_answered: bool) -> Html {
     let next = if is_answered {
         html! { <p class="lesson-answer"><b>{ "Answer" }</b>{ answer.to_owned() }</p> }
     } else {
-        html! { <p><b>{ "Go on" }</b><span><kbd>{ "d" }</kbd>{ " shows what happens next. " }<kbd>{ "Space" }</kbd>{ " plays it. " }<kbd>{ "v" }</kbd>{ " shows it large, " }<kbd>{ "n" }</kbd>{ " opens your notes." }</span></p> }
+        html! { <p><b>{ "Go on" }</b><span><kbd translate="no">{ "d" }</kbd>{ " shows what happens next. " }<kbd translate="no">{ "Space" }</kbd>{ " plays it. " }<kbd translate="no">{ "v" }</kbd>{ " shows it large, " }<kbd translate="no">{ "n" }</kbd>{ " opens your notes." }</span></p> }
     };
     html! {
         <div class="lesson-notes" aria-live="polite">

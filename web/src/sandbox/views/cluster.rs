@@ -99,7 +99,7 @@ pub fn Cluster(props: &ViewProps) -> Html {
                     <>{ labels(&actions, props.look.view.labels) }{ more(&actions, props.options_open) }</>
                 }
             </div>
-            <div ref={node} class="cluster" tabindex="0" role="application" aria-label="Nodes of the cluster" aria-description={HOW} aria-activedescendant={chosen.map(|_| "cluster-node")} {onclick} {onkeydown}>
+            <div ref={node} class="cluster" translate="no" tabindex="0" role="application" aria-label="Nodes of the cluster" aria-description={HOW} aria-activedescendant={chosen.map(|_| "cluster-node")} {onclick} {onkeydown}>
                 <div class="unseen">
                     if let Some(chosen) = chosen {
                         <span id="cluster-node" role="img" aria-roledescription="node" aria-label={description(&*session, now, chosen)} />

@@ -68,7 +68,7 @@ pub fn Illustration(props: &ViewProps) -> Html {
     html! {
         <section class="pane" aria-label={title(props.sight)} data-view={props.sight.name()}>
             <div class="toolbar" role="toolbar" aria-label="Diagram">{ sights(&actions, props.sight, &*session) }</div>
-            <div ref={node} class="illustration" tabindex="0" role="group" aria-label="Picture" {onclick} {onkeydown}>
+            <div ref={node} class="illustration" translate="no" tabindex="0" role="group" aria-label="Picture" {onclick} {onkeydown}>
                 { size.and_then(draw).unwrap_or_else(|| html! { <svg /> }) }
             </div>
             <p class="small cut-hint" hidden={!is_cut}>{ CUT_HINT }</p>

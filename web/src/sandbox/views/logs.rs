@@ -192,7 +192,7 @@ fn html_of_row(
     html! {
         <tr key={node.to_string()} class={classes!("log-row", picked.then_some("picked"), status.is_none().then_some("down"))} data-log={node.to_string()}>
             <th key="name" class="log-name" scope="row">
-                <button type="button" class="card-name" title={format!("What to do with {name}")} onclick={onmenu}>{ name.clone() }</button>
+                <button type="button" class="card-name" translate="no" title={format!("What to do with {name}")} onclick={onmenu}>{ name.clone() }</button>
                 <span class={classes!("log-role", hue)}>{ role }</span>
                 <span class="log-so-far">{ so_far }<span class="wide-only">{ more }</span></span>
             </th>
@@ -235,7 +235,7 @@ fn cell(actions: &Actions, work: &Work, row: &LogRow, entry: &LogEntry, is_new: 
         <td key={item.index} class={classes!("log-cell", is_last.then_some("commit-line"))} data-entry-at={item.index.to_string()}>
             <button type="button" {class} title={tooltip} {onclick}>
                 <span class="log-epoch"><span class="odd" hidden={!entry.conflicts}>{ "≠ " }</span>{ epoch_name }</span>
-                <span class="log-text">{ item.text.clone() }</span>
+                <span class="log-text" translate="no">{ item.text.clone() }</span>
                 <span class="unseen">{ format!(", {known}{odd}") }</span>
             </button>
         </td>

@@ -341,7 +341,7 @@ impl Row {
             <tr {key} id={format!("row-{id}")} {class} aria-rowindex={(self.place + 2).to_string()} aria-selected={if is_picked { "true" } else { "false" }}
                 aria-current={is_now.then_some("true")} data-event={id.to_string()} {title} onclick={actions.picking(Some(Pick::Event(id)))} {ondblclick}>
                 <td class="at">{ words::moment(session.trace(), event.at()) }<span class="unseen">{ if is_now { "the playhead is here" } else if is_ahead { "to come" } else { "" } }</span></td>
-                <td class="who">{ words::name(&work.scenario, id.node) }</td>
+                <td class="who" translate="no">{ words::name(&work.scenario, id.node) }</td>
                 <td class="sort">{ sort_of(event.kind) }</td>
                 <td class="what"><div><span class="moved-clock" hidden={moved.is_empty()} title="The host's clock was behind. The time in this row is corrected.">{ moved.clone() }</span><span class="violated" hidden={!is_error(&*session, id)}>{ if span.failed { "failed " } else { "▲ " } }</span><span class="violated" hidden={broken.is_none()}>{ broken.clone().map(|broken| broken + " ").unwrap_or_default() }</span>{ description }</div></td>
                 <td class="lamport">{ last }</td>

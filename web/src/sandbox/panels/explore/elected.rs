@@ -93,7 +93,7 @@ fn Candidate(props: &CandidateProps) -> Html {
             (None, Over::Full | Over::Stopped) => ("Unknown: out of memory.".to_owned(), None),
         },
     };
-    html! { <div class="elected-row"><b>{ name }</b><span>{ answer + refusal.as_str() }</span>{ for button }</div> }
+    html! { <div class="elected-row"><b translate="no">{ name }</b><span>{ answer + refusal.as_str() }</span>{ for button }</div> }
 }
 
 fn refusal(scenario: &Scenario, candidate: NodeId) -> String {

@@ -76,7 +76,7 @@ pub fn Written(props: &ExploreProps) -> Html {
     html! {
         <div class="explore">
             <p class="small">{ "Is any invariant ever violated? This is the same search as on the command line:" }</p>
-            <p><code>{ format!("lightcone explore {words}") }</code></p>
+            <p><code translate="no">{ format!("lightcone explore {words}") }</code></p>
             <div class="row explore-go">
                 { button.worded().html() }
                 { Button::new(Sign::Eye, "Ask about this run", aside).worded().html() }

@@ -71,8 +71,8 @@ pub fn Code(props: &CodeProps) -> Html {
     let row = |warning: &Warning| html! { <p>{ format!("Warning, line {}: ", warning.line) }{ with_code(&warning.text) }</p> };
     html! {
         <div class="code" aria-busy={(status == Status::Loading).then_some("true")}>
-            <div class="code-editor" ref={host} />
-            <div class="code-plain" hidden={plain.is_none()}>{ plain }</div>
+            <div class="code-editor" translate="no" ref={host} />
+            <div class="code-plain" translate="no" hidden={plain.is_none()}>{ plain }</div>
             <div class="code-warnings" role="status" aria-label="Warnings" tabindex={review.warnings.first().map(|_| "0")}>
                 { for review.warnings.iter().map(row) }
             </div>

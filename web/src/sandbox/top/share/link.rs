@@ -102,6 +102,10 @@ pub fn copy(text: String, field: NodeRef, status: UseStateSetter<&'static str>) 
             let _ = field.focus();
             field.select();
         }
-        status.set("Press Ctrl+C to copy the selected text.");
+        status.set(if dom::has_command_key() {
+            "Press ⌘C to copy the selected text."
+        } else {
+            "Press Ctrl+C to copy the selected text."
+        });
     });
 }

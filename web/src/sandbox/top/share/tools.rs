@@ -75,7 +75,7 @@ pub fn Tools(props: &ShareProps) -> Html {
         <>
             <PickList label="For" {choices} value={format.name()} {onpick} name="format" />
             <p>{ format.about() }{ warning.map(|warning| format!(" {warning}.")).unwrap_or_default() }</p>
-            <pre class="share-text" tabindex="0" aria-label="How it begins" hidden={!is_short}>{ beginning }</pre>
+            <pre class="share-text" translate="no" tabindex="0" aria-label="How it begins" hidden={!is_short}>{ beginning }</pre>
             <div class="row">
                 { Button::new(Sign::Copy, "Copy", oncopy).worded().class("strong").html() }
                 { Button::new(Sign::Save, "Save", onsave).worded().html() }

@@ -124,7 +124,7 @@ pub fn Bars(props: &BarsProps) -> Html {
                 { zooming(Sign::Fit, "Fit all", whole) }
             </div>
             <div ref={node} class="file-bars" tabindex="0" role="region" aria-label="Operations, one lane per client">
-                <div class="stage lightcone across">
+                <div class="stage lightcone across" translate="no">
                     <svg class="heads" width={gutter.to_string()} height={across.to_string()} role="group" aria-label="Clients">
                         { for calls.heads(part.across).map(|(client, name, y)| html! {
                             <text key={client} class="head-name" x="8" y={(y + props.text_px * 0.36).to_string()} font-size={props.text_px.to_string()}>{ name }</text>

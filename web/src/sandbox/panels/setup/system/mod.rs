@@ -110,7 +110,7 @@ impl Editor<'_> {
         let arrow = if callees.is_empty() { "" } else { " → " };
         html! {
             <details key={place} class="tier" data-tier={name.to_owned()} {open}>
-                <summary><b>{ name }</b>{ format!("{count}{arrow}{}", callees.join(", ")) }</summary>
+                <summary><b translate="no">{ name }</b>{ format!("{count}{arrow}{}", callees.join(", ")) }</summary>
                 { self.object(&path, TIER) }
                 <div class="row" hidden={items(&self.system["tiers"]).len() < 2}>
                     { self.button(Sign::Cross, ("Remove tier", format!("Remove tier {name}")), move |system| remove_tier(system, place)) }
