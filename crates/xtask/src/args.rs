@@ -40,6 +40,9 @@ pub enum Task {
     },
     /// Check only what changed since the last commit.
     TestQuickly,
+    Screenshots {
+        build: bool,
+    },
     Size,
     Bench,
     BenchExplore,
@@ -95,6 +98,7 @@ fn task(name: &str, options: &ArgMatches) -> Option<Task> {
         "pack" => Task::Pack { folder: options.get_one("folder").cloned()?, build: quality(options) },
         "test" if options.get_flag("quick") => Task::TestQuickly,
         "test" => Task::Test { stages: stages(options), lean: options.get_flag("lean") },
+        "screenshots" => Task::Screenshots { build: !options.get_flag("no-build") },
         "bench-web" => Task::BenchWeb {
             build: !options.get_flag("no-build"),
             against: options.get_one("against").cloned(),
@@ -144,6 +148,9 @@ fn command() -> Command {
     let package = Command::new("package")
         .about("Writes to target/packages/ the program, the page, the npm package, the Quarto extension and checksums")
         .arg(no_build.clone());
+    let screenshots = Command::new("screenshots")
+        .about("Builds the page and makes every picture in docs/pictures/ from it")
+        .arg(no_build.clone());
     let bench_web = Command::new("bench-web")
         .about("Builds the page and measures its frames in Chromium, beside an empty page")
         .arg(no_build.clone())
@@ -163,7 +170,7 @@ fn command() -> Command {
         .bin_name("cargo xtask")
         .flatten_help(true)
         .args_override_self(true)
-        .subcommands([serve, build, package, pack, test_command()])
+        .subcommands([serve, build, package, pack, test_command(), screenshots])
         .subcommands(PLAIN.map(|(name, _, about)| Command::new(name).about(about)))
         .subcommand(bench_web)
 }
@@ -227,6 +234,8 @@ mod tests {
             ("pack here --no-build", pack(None)),
             ("package", Task::Package { build: true }),
             ("package --no-build", Task::Package { build: false }),
+            ("screenshots", Task::Screenshots { build: true }),
+            ("screenshots --no-build", Task::Screenshots { build: false }),
             ("size", Task::Size),
             ("bench", Task::Bench),
             ("bench-explore", Task::BenchExplore),
@@ -265,8 +274,7 @@ mod tests {
         assert_eq!(words("test browser page fmt").unwrap(), Task::Test { stages, lean: false });
         let Task::Test { stages, lean: true } = words("test --lean").unwrap() else { panic!("a test") };
         assert_eq!(stages, Stage::USUAL);
-        let all =
-            "test sample draft stories fmt eslint types clippy slow seeds wasm page packages browser firefox";
+        let all = "test sample draft stories fmt eslint types clippy slow seeds wasm page packages browser firefox webkit";
         assert_eq!(words("test --all").unwrap(), words(all).unwrap());
         assert_eq!(words("test --all install").unwrap(), words(&format!("{all} install")).unwrap());
         assert_eq!(words("test --quick").unwrap(), Task::TestQuickly);

@@ -1,4 +1,4 @@
-//! Developer commands: `cargo xtask serve`, `build`, `package`, `test`, `size`, `bench`, `bench-explore`,
+//! Developer commands: `cargo xtask serve`, `build`, `package`, `test`, `screenshots`, `size`, `bench`, `bench-explore`,
 //! `bench-check`, `bench-load` and `bench-web`. Start with `run` in this file, which dispatches them.
 //!
 //! Each task installs the tools that it needs, or says what is missing. Apart from the server (`lightcone-site`), xtask
@@ -15,6 +15,7 @@ mod failure;
 mod hosts;
 mod html;
 mod installed;
+mod licences;
 mod manual;
 mod offline;
 mod one;
@@ -28,6 +29,7 @@ mod quarto;
 mod quick;
 #[cfg(test)]
 mod scratch;
+mod screenshots;
 mod serve;
 mod served;
 mod size;
@@ -97,6 +99,12 @@ fn run() -> Result<ExitCode, Failure> {
         }
         Task::Test { stages, lean } => return Ok(test::run(&project, &stages, lean)),
         Task::TestQuickly => return test::quick(&project),
+        Task::Screenshots { build } => {
+            if build {
+                page::build(&project, FigureTool::Quick)?;
+            }
+            screenshots::run(&project)?;
+        }
         Task::Size => {
             page::build(&project, FigureTool::Quick)?;
             size::measure(&project)?;

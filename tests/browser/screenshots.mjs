@@ -1,0 +1,111 @@
+// Makes every picture in docs/pictures from the built page: `cargo xtask screenshots`. The pictures follow the guide's steps and
+// use its examples. Each is a test, so that the harness reports errors in the page, and `--test-name-pattern` can choose one.
+
+import assert from "node:assert/strict";
+import { readFileSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import test from "node:test";
+
+import { root } from "./browser.mjs";
+import { choose, drop, firstScreen, openLesson, painted, press, sharing } from "./hands.mjs";
+import { open } from "./harness.mjs";
+import { setProgram } from "./program-hands.mjs";
+
+/**
+ * @typedef {(page: import("playwright-core").Page) => Promise<unknown>} Step
+ * @typedef {{ url: string, steps: Step[], viewport?: { width: number, height: number } }} Picture
+ */
+
+const FOLDER = join(root, "docs", "pictures");
+const VIEWPORT = { width: 1280, height: 720 };
+
+const LIVE_RUN = /<!-- live: (\S+)/;
+const FIRST_EXAMPLE = /```\w+\r?\n(.*?)```/s;
+
+/** @type {Record<string, Picture>} */
+const PICTURES = {
+  "story.png": {
+    url: `#${fromGuide("read-a-run", LIVE_RUN)}`,
+    viewport: { width: 1440, height: 810 },
+    steps: [firstScreen, see("ok for c2")],
+  },
+  "lab.png": { url: "labs/#raft/election/3", steps: [firstScreen, see("A majority answers")] },
+  "endings.png": {
+    url: "#2pc?quiet&p.phases=true",
+    steps: [
+      firstScreen,
+      ...["Transact…", "A coordinator", "Next highlight", "Next highlight"].map(click),
+      (page) => page.locator('svg.body .arrow[data-target="message C#1"]').click({ force: true }),
+      ...["Drop", "Both endings"].map(click),
+      see("A aborts t1"),
+    ],
+  },
+  "present.png": {
+    url: "#raft?quiet",
+    steps: [firstScreen, (page) => openLesson(page, "Minority leader"), click("Present"), (page) => press(page, "PageDown")],
+  },
+  "slides.png": {
+    url: "#raft?quiet",
+    steps: [
+      firstScreen,
+      (page) => choose(page, "Scenarios", "The leader crashes"),
+      click("Next highlight"),
+      (page) => sharing(page, "Slides"),
+      see("Save PowerPoint"),
+    ],
+  },
+  "workbench.png": {
+    url: "#own",
+    steps: [(page) => setProgram(page, fromGuide("write-a-protocol", FIRST_EXAMPLE)), click("Try to break it"), see("The lit lines ran at “C got")],
+  },
+  "homework.png": {
+    url: `labs/#homework?${encodeURIComponent(fromGuide("set-homework", FIRST_EXAMPLE))}`,
+    viewport: { width: 1000, height: 910 },
+    steps: [(page) => page.getByLabel("Your name").fill("Student 1"), see("Give each event its Lamport clock")],
+  },
+  "log.png": {
+    url: "#raft?quiet",
+    viewport: { width: 1000, height: 560 },
+    steps: [firstScreen, (page) => drop(page, "shop.log", fromGuide("your-files", FIRST_EXAMPLE)), click("Open as a run"), see("Heard from web")],
+  },
+};
+
+/**
+ * The first group of a pattern in a page of the guide.
+ * @param {string} name
+ * @param {RegExp} pattern
+ */
+function fromGuide(name, pattern) {
+  const match = readFileSync(join(root, "docs", "guide", `${name}.md`), "utf8").match(pattern);
+  assert.ok(match, `${name}.md has no ${pattern}`);
+  return match[1];
+}
+
+/** @type {(name: string) => Step} */
+function click(name) {
+  return (page) => page.getByRole("button", { name, exact: true }).click();
+}
+
+/** @type {(text: string) => Step} */
+function see(text) {
+  return (page) => page.getByText(text).filter({ visible: true }).first().waitFor();
+}
+
+for (const [name, { url, steps, viewport = VIEWPORT }] of Object.entries(PICTURES)) {
+  test(name, async (t) => {
+    const { page } = await open(t, { url, viewport, story: true, context: { reducedMotion: "reduce" } });
+    for (const step of steps) {
+      await step(page);
+      await painted(page);
+    }
+
+    // Keep hover effects out of the picture.
+    await page.mouse.move(0, 0);
+    await page.screenshot({ path: join(FOLDER, name), animations: "disabled" });
+  });
+}
+
+test("docs/pictures has no other picture", () => {
+  const pictures = readdirSync(FOLDER).filter((name) => !name.startsWith("."));
+  assert.deepEqual(pictures.sort(), Object.keys(PICTURES).sort());
+});
