@@ -100,16 +100,14 @@ for (const url of ["?embed#lab/raft/election/3", "labs/#raft/election/2"]) {
   });
 }
 
-test("a drag across the lanes selects no text", async () => {
-  await open("#raft?t=1s");
-  await drawn();
+test("a drag across the lanes makes a partition and selects no text", async () => {
+  await openRun("#raft?t=1s");
   const label = await findText("svg.body text", "append x=2");
   const drag = driver.actions().move({ origin: label }).press();
   for (let step = 0; step < 5; step += 1) drag.move({ origin: "pointer", x: -4, y: 40 });
-  await drag.perform();
-  const selected = await driver.executeScript(() => getSelection().toString());
-  await driver.actions().clear();
-  assert.equal(selected, "");
+  await drag.release().perform();
+  assert.equal(await driver.executeScript(() => getSelection().toString()), "");
+  await findText(".script-words", "Partition");
 });
 
 test("terms and the chosen tab are underlined", async () => {
