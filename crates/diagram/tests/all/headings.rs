@@ -1,5 +1,6 @@
 //! The headings that protocols declare: the stories that they tell, and their truth.
 
+use lightcone_diagram::{Frame, Geometry, Layout, Space, Telling, View, shapes};
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::program;
@@ -9,7 +10,7 @@ use lightcone_sim::story::{Part, Story};
 use lightcone_sim::time::Ns;
 use serde_json::{Value, json};
 
-use crate::common::run;
+use crate::common::{SPACE, is, run};
 use crate::judge::Moment;
 
 /// Two seconds with two clients, in which only the script makes calls.
@@ -348,4 +349,30 @@ fn headings_given_as_text_are_joined_into_english() {
         scenario.network.latency = Latency::Constant(Ns::ms(10));
         assert_eq!(headings(&*run(scenario))[0], joined);
     }
+}
+
+#[test]
+fn the_squeezed_headings_of_a_failure_break_no_word() {
+    let session = run(minority("raft"));
+    let story = Story::of(session.trace());
+    let end = Key::end_of(session.scenario().until);
+    let unfolded = story.episodes(end).iter().map(|episode| episode.event()).collect();
+    let view = View { unfolded, ..View::default() };
+    let mut telling = Telling::at(end);
+    telling.failure = Some(end);
+
+    let mut has_ellipsis = false;
+    for along_px in [360.0, 480.0, 640.0] {
+        let layout = Layout::story(None, &*session, &story, &telling, &view, Space { along_px, ..SPACE });
+        let titles = layout.columns().iter().map(|column| &column.heading.title);
+        let words: Vec<&str> = titles.flat_map(|title| title.split_whitespace()).chain(["…"]).collect();
+
+        let scene = layout.scene(&*session, &Frame::at(end));
+        for shape in shapes(&scene).filter(|shape| is(shape, "episode-title")) {
+            let Geometry::Text { content, .. } = &shape.geometry else { continue };
+            assert!(content.split(' ').all(|word| words.contains(&word)), "“{content}” in {along_px} px");
+            has_ellipsis |= content.ends_with('…');
+        }
+    }
+    assert!(has_ellipsis, "no column is squeezed");
 }

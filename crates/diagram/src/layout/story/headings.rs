@@ -5,7 +5,7 @@ use lightcone_sim::session::Session;
 use lightcone_sim::story::Heading;
 use lightcone_sim::trace::EventKind;
 
-use crate::base::text::{BOLD, LEADING, shorten, widest, width, wrap_evenly, wrap_into};
+use crate::base::text::{BOLD, LEADING, LONG_WORD, widest, width, wrap_evenly, wrap_into};
 use crate::base::view::Flow;
 use crate::content::borders::timeouts;
 use crate::content::names::name_of;
@@ -163,16 +163,24 @@ pub(super) fn of_strip(part: &Part) -> Heading {
 /// A heading's lines in a column of this `length` along the time axis.
 pub(super) fn lines(heading: &Heading, column: Width, flow: Flow, length: f64) -> Vec<Line> {
     let (room, most) = if flow == Flow::LeftToRight { (length, LINES) } else { (MARGIN, LINES_IN_MARGIN) };
-    // A long word takes the space beside vertical lanes before it breaks.
-    let is_long = |word: &str| flow == Flow::TopToBottom && width(word, BOLD) > room - 2.0 * INSET;
+    // A long word takes the space after the heading.
+    let is_long = |word: &str| width(word, BOLD) > room - 2.0 * INSET;
     let room = room - if heading.title.split(' ').any(is_long) { INSET } else { 2.0 * INSET };
     let wrapped = |text: &str, is_title: bool| -> Vec<Line> {
         let lines = wrap_evenly(text, if is_title { BOLD } else { 1.0 }, room);
         lines.into_iter().filter(|line| !line.is_empty()).map(|line| (line, is_title)).collect()
     };
 
-    let mut lines = wrapped(&heading.title, true);
-    let mut detail = wrapped(&heading.detail, false);
+    // A squeezed column breaks no word: its title ends early, and its detail is left to the tooltip.
+    let cut =
+        |text: &str, size: f64| cut_at_wide_word(text, size, room).filter(|_| flow == Flow::LeftToRight);
+    let cut_title = cut(&heading.title, BOLD);
+    let cut_detail = cut(&heading.detail, 1.0);
+    let has_detail = heading.title.is_empty() || cut_title.is_none() && cut_detail.is_none();
+
+    let mut lines = wrapped(cut_title.as_ref().unwrap_or(&heading.title), true);
+    let mut detail =
+        if has_detail { wrapped(cut_detail.as_ref().unwrap_or(&heading.detail), false) } else { Vec::new() };
     let has_room = flow == Flow::LeftToRight
         && lines.len() + detail.len() <= most
         && detail.iter().all(|(line, _)| width(line, 1.0) <= room);
@@ -183,9 +191,24 @@ pub(super) fn lines(heading: &Heading, column: Width, flow: Flow, length: f64) -
     if lines.len() > most {
         lines.truncate(most);
         let last = &mut lines[most - 1].0;
-        *last = shorten(&format!("{last} …"), BOLD, room).unwrap_or_default();
+        *last = with_ellipsis(last, room);
     }
     lines
+}
+
+/// Ends a text in an ellipsis at its first ordinary word that is wider than `room`. `None` if all fit.
+fn cut_at_wide_word(text: &str, size: f64, room: f64) -> Option<String> {
+    let words: Vec<&str> = text.split_whitespace().collect();
+    let is_wide = |word: &&str| width(word, size) > room && width(word, 1.0) < LONG_WORD;
+    let place = words.iter().position(is_wide)?;
+    Some(format!("{} …", words[..place].join(" ")))
+}
+
+/// Drops a line's last words until an ellipsis fits after it. A part of a word can mislead, as “can” for “cannot”.
+fn with_ellipsis(line: &str, room: f64) -> String {
+    let ends = [line.len()].into_iter().chain(line.rmatch_indices(' ').map(|(space, _)| space));
+    let mut wordings = ends.map(|end| format!("{} …", &line[..end]));
+    wordings.find(|wording| width(wording, BOLD) <= room).unwrap_or_else(|| "…".to_owned())
 }
 
 /// The height of so many lines with their margins.
