@@ -195,3 +195,17 @@ fn the_bundled_fonts_have_the_letters_that_the_manual_promises() {
     let deck = Deck::new("", lightcone_diagram::Theme::Light, vec![slide]);
     assert_eq!(deck.pdf(lightcone_raster::FONTS).1, "票");
 }
+
+#[test]
+fn slow_the_word_paused_stands_over_the_pause_beside_an_arrow() {
+    let lecture = TempFile::new("pause.lecture", "lecture 1\ntitle A pause\n\nlab clocks/wall/4\n");
+    let parts = unzipped(&written("pause.pptx", &["lecture", "export", lecture.path()]));
+    let answer = slides(&parts).into_iter().find(|xml| xml.contains("Answer: Yes, once")).expect("a slide");
+
+    let document = Document::parse(answer).expect("XML");
+    let left = |name: &str| {
+        let mut nodes = document.descendants().skip_while(|node| node.attribute("name") != Some(name));
+        nodes.find_map(|node| node.attribute("x")?.parse::<i64>().ok()).expect("a shape")
+    };
+    assert!(left("paused") >= left("still ground"));
+}

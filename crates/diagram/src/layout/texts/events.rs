@@ -35,6 +35,9 @@ use crate::layout::ticks::ticks_of;
 /// The least font size of a sketch's timestamps, which are often its whole subject.
 const SKETCH_STAMP_PX: f64 = 15.0;
 
+/// A pause of this many em has room for its word, even beside an arrow.
+const LONG_PAUSE: f64 = 8.0;
+
 impl Layout {
     /// The nodes that have an entry in a vector. A story leaves out the clients that have no lane.
     fn vector_nodes(&self) -> impl Iterator<Item = NodeId> {
@@ -187,7 +190,7 @@ impl Collector<'_> {
         }
     }
 
-    /// The range of the axis for which an event pauses its node.
+    /// The range of the axis for the middle of the word “paused”, if an event pauses its node.
     fn pause(&self, lane: usize, id: EventId) -> Option<(f64, f64)> {
         let layout = self.layout;
         let events = &self.session.trace().lane(id.node)?.events[id.index as usize - 1..];
@@ -198,7 +201,12 @@ impl Collector<'_> {
             .iter()
             .find(|it| matches!(it.kind, EventKind::Resume | EventKind::Crash | EventKind::Amnesia));
         let end = end.map(|event| event.key.instant()).filter(|&end| layout.is_known(end));
-        Some((from, end.map_or(f64::INFINITY, |end| layout.x_on(id.node, end))))
+        let Some(to) = end.map(|end| layout.x_on(id.node, end)) else { return Some((from, f64::INFINITY)) };
+
+        // A word that is centred on the start reaches back before the pause. Only a short pause needs that room.
+        let em = layout.view.text_px;
+        let is_long = layout.view.flow == Flow::LeftToRight && to - from > LONG_PAUSE * em;
+        Some((if is_long { from + em } else { from }, to))
     }
 
     /// A story marks each event at which a server deletes entries of its log.
