@@ -55,9 +55,9 @@ pub struct SpokenProps {
     pub words: AttrValue,
     /// The selection's position in the diagram's body.
     pub at: Option<(f64, f64)>,
-    /// Scrolls only if the selection is out of sight, to keep a clicked mark under the pointer.
+    /// Scrolls only if the selection is out of sight, to keep a clicked mark under the pointer or a scene in its frame.
     #[prop_or_default]
-    pub is_clicked: bool,
+    pub holds_still: bool,
     pub onstep: Callback<Step>,
 }
 
@@ -91,11 +91,11 @@ pub fn Spoken(props: &SpokenProps) -> Html {
     });
     let is_focused = props.node.cast::<Element>().is_some_and(|own| document().active_element() == Some(own));
     use_effect_with((props.words.clone(), props.at), {
-        let (node, flow, gutter, is_clicked) =
-            (props.node.clone(), props.flow, props.gutter, props.is_clicked);
+        let (node, flow, gutter, holds_still) =
+            (props.node.clone(), props.flow, props.gutter, props.holds_still);
         move |(_, at)| {
             if let (Some(element), Some(at)) = (node.cast::<Element>(), *at) {
-                bring(&element, flow, gutter, at, is_clicked);
+                bring(&element, flow, gutter, at, holds_still);
             }
         }
     });
@@ -142,11 +142,11 @@ fn uncover(element: &Element, layout: &Layout, session: &dyn Session, pick: Pick
 }
 
 /// Scrolls the minimum distance that makes a point of the body visible.
-fn bring(element: &Element, flow: Flow, gutter: f64, (x, y): (f64, f64), is_clicked: bool) {
+fn bring(element: &Element, flow: Flow, gutter: f64, (x, y): (f64, f64), holds_still: bool) {
     let (wide, high) = visible_size(element, flow, gutter);
     let nearer = |from: i32, room: f64, place: f64| {
         let from = f64::from(from);
-        let air = if is_clicked && (from..from + room).contains(&place) { 0.0 } else { AIR.min(room / 4.0) };
+        let air = if holds_still && (from..from + room).contains(&place) { 0.0 } else { AIR.min(room / 4.0) };
         let to = if place < from + air { place - air } else { (place + air - room).max(from) };
         to.round() as i32
     };
@@ -242,7 +242,10 @@ fn Marks(props: &MarksProps) -> Html {
     };
     let (node, id, flow, gutter) =
         (props.node.clone(), props.id.clone(), layout.view().flow, layout.pinned());
-    html! { <Spoken {node} {id} {flow} {gutter} words={words} {at} is_clicked={props.is_clicked} {onstep} /> }
+    // A scene that runs across fills the viewport, so any scrolling would cut off one of its ends.
+    let is_scene = layout.window().is_some() && layout.columns().is_empty();
+    let holds_still = props.is_clicked || is_scene && flow == Flow::LeftToRight;
+    html! { <Spoken {node} {id} {flow} {gutter} words={words} {at} {holds_still} {onstep} /> }
 }
 
 pub fn menu_of(layout: &Layout, trace: &Trace, pick: Pick, now: Key) -> Option<Pop> {

@@ -237,7 +237,9 @@ pub fn use_in_sight(
         let x = before.offset + before.now;
         let clock = plan.0.view().text_px * if flow == Flow::LeftToRight { CLOCK } else { 1.0 };
         let after = if playing.has_inboxes { waiting_room(plan, before.room) } else { clock };
-        let mut wanted = (x - clock, x + after);
+        // Inside a scene's frame, the time label keeps clear of the lane heads by itself.
+        let start = if x < frame.0 { x - clock } else { frame.0.max(x - clock) };
+        let mut wanted = (start, x + after);
         for &(from, to) in spans() {
             let wider = (wanted.0.min(from - AIR), wanted.1.max(to + AIR));
             if wider.1 - wider.0 <= before.room {
@@ -338,8 +340,16 @@ fn kept_at(
     if !plan.0.columns().is_empty() && !first && !playing.steady {
         return None;
     }
-    if let Some((from, _)) = plan.0.window().filter(|_| anchor.pointed.is_none()) {
-        return is_new.then_some(from);
+    if let Some((from, to)) = plan.0.window().filter(|_| anchor.pointed.is_none()) {
+        if is_new {
+            return Some(from);
+        }
+
+        // The view follows a playhead outside a scene's frame, and returns to the frame with it.
+        let frame = from..=to;
+        let was_outside = !frame.contains(&(anchor.offset + anchor.now));
+        let enters = was_outside && frame.contains(&plan.0.x_of(playing.now.instant()));
+        return enters.then(|| anchor.offset.min(to - room).max(from));
     }
     let is_sent =
         || anchor.gone.is_none_or(|(gone, now)| gone != playing.gone || (is_new && now == playing.now));
