@@ -63,6 +63,9 @@ test("a translated challenge says that it is solved", async (t) => {
   await page.getByRole("button", { name: "Show a solution" }).click();
   await page.getByText("Done, with the solution shown.").waitFor();
   assert.doesNotMatch(await page.locator(".text").innerText(), /not yet/i);
+
+  await page.keyboard.press("?");
+  await page.locator(".key-row").first().waitFor();
   assert.ok(await isUntranslated(page, "kbd"));
 });
 
