@@ -4,15 +4,17 @@
 //! far longer to start those than to start one module with the same code.
 //!
 //! All pieces have the same types. They import only the main module's memory, table and globals, and call each other through
-//! that table. So joining them only renumbers functions and globals.
+//! that table. So joining them only renumbers functions and globals. Each piece has its own stubs for those calls, and the
+//! merged module keeps one of each.
 
+use std::collections::HashMap;
 use std::convert::Infallible;
 
 use wasm_encoder::reencode::{Error, Reencode};
 use wasm_encoder::{
     CodeSection, DataSection, ElementSection, FunctionSection, ImportSection, Module, TypeSection,
 };
-use wasmparser::{Parser, Payload, TypeRef};
+use wasmparser::{FunctionBody, Operator, Parser, Payload, TypeRef};
 
 use crate::Result;
 
@@ -24,6 +26,8 @@ struct Merged<'a> {
     globals: Vec<&'a str>,
     other_imports: Vec<&'a str>,
     functions: FunctionSection,
+    /// The index of each function that needs no renumbering, by its type and code.
+    known: HashMap<(u32, &'a [u8]), u32>,
     elements: ElementSection,
     code: CodeSection,
     data: DataSection,
@@ -40,7 +44,9 @@ pub fn merge(pieces: &[&[u8]]) -> Result<Vec<u8>> {
 
 impl<'a> Merged<'a> {
     fn add(&mut self, piece: &'a [u8]) -> Result<()> {
-        let mut indices = Indices { first_function: self.functions.len(), globals: Vec::new() };
+        let mut indices = Indices::default();
+        let added = self.declare_functions(piece, &mut indices)?;
+
         for payload in Parser::new(0).parse_all(piece) {
             match payload? {
                 Payload::TypeSection(types) if self.types.is_empty() => {
@@ -50,9 +56,7 @@ impl<'a> Merged<'a> {
                 Payload::ImportSection(imports) => {
                     imports.into_imports().try_for_each(|import| self.import(import?, &mut indices))?;
                 }
-                Payload::FunctionSection(all) => indices.parse_function_section(&mut self.functions, all)?,
                 Payload::ElementSection(all) => indices.parse_element_section(&mut self.elements, all)?,
-                Payload::CodeSectionEntry(body) => indices.parse_function_body(&mut self.code, body)?,
                 Payload::DataSection(segments) => {
                     for segment in segments {
                         let segment = segment?;
@@ -65,12 +69,48 @@ impl<'a> Merged<'a> {
                 Payload::Version { .. }
                 | Payload::DataCountSection { .. }
                 | Payload::CodeSectionStart { .. }
+                | Payload::CodeSectionEntry(_)
+                | Payload::FunctionSection(_)
                 | Payload::CustomSection(_)
                 | Payload::End(_) => {}
                 other => return Err(format!("a piece has a section that cannot be merged: {other:?}").into()),
             }
         }
+
+        for body in added {
+            indices.parse_function_body(&mut self.code, body)?;
+        }
         Ok(())
+    }
+
+    /// Gives each function of a piece its index. Returns the bodies that the merged module lacks.
+    fn declare_functions(&mut self, piece: &'a [u8], indices: &mut Indices) -> Result<Vec<FunctionBody<'a>>> {
+        let mut types = Vec::new();
+        let mut bodies = Vec::new();
+        for payload in Parser::new(0).parse_all(piece) {
+            match payload? {
+                Payload::FunctionSection(all) => types.extend(all),
+                Payload::CodeSectionEntry(body) => bodies.push(body),
+                _ => {}
+            }
+        }
+
+        let mut added = Vec::new();
+        for (ty, body) in types.into_iter().zip(bodies) {
+            let ty = ty?;
+            let next = self.functions.len();
+            let index = if needs_renumbering(&body) {
+                next
+            } else {
+                *self.known.entry((ty, body.as_bytes())).or_insert(next)
+            };
+            indices.functions.push(index);
+            if index == next {
+                self.functions.function(ty);
+                added.push(body);
+            }
+        }
+        Ok(added)
     }
 
     fn import(&mut self, import: wasmparser::Import<'a>, indices: &mut Indices) -> Result<()> {
@@ -91,9 +131,20 @@ impl<'a> Merged<'a> {
     }
 }
 
+/// Whether the code names a function or a global. Equal bytes then mean different things in different pieces.
+fn needs_renumbering(body: &FunctionBody<'_>) -> bool {
+    use Operator::{Call, GlobalGet, GlobalSet, RefFunc, ReturnCall};
+
+    let mut operators = body.get_operators_reader().into_iter().flatten().flatten();
+    operators.any(|it| {
+        matches!(it, Call { .. } | ReturnCall { .. } | RefFunc { .. } | GlobalGet { .. } | GlobalSet { .. })
+    })
+}
+
 /// Maps the indices of a piece to those of the merged module.
+#[derive(Default)]
 struct Indices {
-    first_function: u32,
+    functions: Vec<u32>,
     globals: Vec<u32>,
 }
 
@@ -101,7 +152,7 @@ impl Reencode for Indices {
     type Error = Infallible;
 
     fn function_index(&mut self, index: u32) -> std::result::Result<u32, Error> {
-        Ok(self.first_function + index)
+        Ok(self.functions[index as usize])
     }
 
     fn global_index(&mut self, index: u32) -> std::result::Result<u32, Error> {
@@ -111,7 +162,7 @@ impl Reencode for Indices {
 
 #[cfg(test)]
 mod tests {
-    use wasm_encoder::Instruction::{self, Call, End, GlobalGet};
+    use wasm_encoder::Instruction::{self, Call, End, GlobalGet, I32Const};
     use wasm_encoder::{ConstExpr, Elements, Function, GlobalType, StartSection, ValType};
 
     use super::*;
@@ -143,6 +194,24 @@ mod tests {
         let other = module(&["b", "a"], &[(3, GlobalGet(0)), (4, Call(0))]);
         let both = module(&["a", "b"], &[(7, GlobalGet(0)), (3, GlobalGet(1)), (4, Call(1))]);
         assert_eq!(merge(&[&one, &other]).unwrap(), both);
+    }
+
+    #[test]
+    fn a_function_that_two_pieces_have_is_kept_once() {
+        let one = module(&[], &[(1, I32Const(5)), (2, I32Const(6))]);
+        let other = module(&[], &[(3, I32Const(6)), (4, Call(0))]);
+        let merged = merge(&[&one, &other]).unwrap();
+
+        let code = Parser::new(0).parse_all(&merged).filter_map(|payload| match payload.unwrap() {
+            Payload::CodeSectionEntry(body) => body.get_operators_reader().unwrap().read().ok(),
+            _ => None,
+        });
+        let expected = [
+            Operator::I32Const { value: 5 },
+            Operator::I32Const { value: 6 },
+            Operator::Call { function_index: 1 },
+        ];
+        assert_eq!(code.collect::<Vec<_>>(), expected);
     }
 
     #[test]

@@ -1,8 +1,8 @@
 //! Cuts a program at its split points (`#[wasm_split]`) into a main module and chunks.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fs;
 use std::path::{Path, PathBuf};
+use std::{fs, iter};
 
 use wasm_split_cli_support::{Options, transform};
 
@@ -18,6 +18,9 @@ const GREEDY: &str = "explore";
 /// A first view needs these chunks. The pieces that they share get small files, so that it need not fetch `SHARED`.
 /// These small files save the welcome a quarter of the time to its first picture at 9 Mbit/s.
 const EARLY: [&str; 2] = ["welcome", "rule_card"];
+/// The other small pieces are kept apart by whether the labs or a protocol use them, so that a lab does not fetch the
+/// pieces of the sandbox's panels. These are the beginnings of those chunks' names.
+const FAMILIES: [&str; 2] = ["labs", "run"];
 
 /// Writes the chunks into `folder` and returns the path of the main module.
 pub fn split(program: &Path, folder: &Path) -> Result<PathBuf> {
@@ -56,7 +59,8 @@ type Chunks = BTreeMap<String, Vec<String>>;
 /// Returns the pieces of each file, by the file's name.
 ///
 /// There are about two thousand pieces, most of them tiny, so they are grouped by the set of chunks that use them. A
-/// group gets its own file if it is large or only one chunk uses it. All other groups go into `SHARED`.
+/// group gets its own file if it is large or only one chunk uses it. All other groups go into a few files
+/// whose names begin with `SHARED`.
 fn files<'a>(chunks: &Chunks, code: &'a BTreeMap<String, Vec<u8>>) -> BTreeMap<String, Vec<&'a String>> {
     let users = |piece: &String| -> Vec<&str> {
         let all = chunks.iter().filter(|(_, pieces)| pieces.contains(piece)).map(|(chunk, _)| chunk.as_str());
@@ -68,13 +72,17 @@ fn files<'a>(chunks: &Chunks, code: &'a BTreeMap<String, Vec<u8>>) -> BTreeMap<S
         groups.entry(users(piece)).or_default().push(piece);
     }
     let mut files = BTreeMap::<_, Vec<_>>::new();
-    for (users, pieces) in groups {
+    for (number, (users, pieces)) in groups.into_iter().enumerate() {
         let size: usize = pieces.iter().map(|piece| code[*piece].len()).sum();
         let early: Vec<&str> = EARLY.into_iter().filter(|chunk| users.contains(chunk)).collect();
+        let families =
+            FAMILIES.into_iter().filter(|family| users.iter().any(|user| user.starts_with(family)));
         let name = match () {
             () if users.len() > 1 && !early.is_empty() => format!("{SHARED}-{}", early.join("-")),
+            // Windows limits the length of a path, so a name cannot list all users.
+            () if users.len() > 2 && size >= LARGE => format!("{}-group-{number}", users[0]),
             () if users.len() == 1 || size >= LARGE => users.join("-"),
-            () => SHARED.to_owned(),
+            () => iter::once(SHARED).chain(families).collect::<Vec<_>>().join("-"),
         };
         files.entry(name).or_default().extend(pieces);
     }
@@ -92,10 +100,18 @@ mod tests {
             ("explore".to_owned(), words(&["both", "paxos-too", "explore"])),
             ("paxos".to_owned(), words(&["both", "large", "paxos-too", "paxos"])),
             ("raft".to_owned(), words(&["both", "large", "raft"])),
-            ("zab".to_owned(), words(&["both"])),
+            ("labs".to_owned(), words(&["text"])),
+            ("zab".to_owned(), words(&["both", "text"])),
         ]);
-        let sizes =
-            [("both", 3), ("large", LARGE), ("paxos-too", 5), ("explore", 1), ("paxos", 1), ("raft", 1)];
+        let sizes = [
+            ("both", 3),
+            ("large", LARGE),
+            ("paxos-too", 5),
+            ("explore", 1),
+            ("paxos", 1),
+            ("raft", 1),
+            ("text", 1),
+        ];
         let code = sizes.into_iter().map(|(piece, size)| (piece.to_owned(), vec![0; size])).collect();
         let files: Vec<_> =
             files(&chunks, &code).iter().map(|(name, pieces)| format!("{name} {pieces:?}")).collect();
@@ -105,6 +121,7 @@ mod tests {
             r#"paxos-raft ["large"]"#,
             r#"raft ["raft"]"#,
             r#"shared ["both"]"#,
+            r#"shared-labs ["text"]"#,
         ];
         assert_eq!(files, expected);
     }
