@@ -5,7 +5,7 @@ import { browser, stop } from "./browser.mjs";
 
 const REPEATS = 5;
 const NETWORK = { offline: false, latency: 40, downloadThroughput: 9e6 / 8, uploadThroughput: 9e6 / 8 };
-const VIEWS = { welcome: "", sandbox: "#raft", paxos: "#paxos", lab: "labs/#raft/election/2" };
+const VIEWS = { welcome: "", sandbox: "#raft", paxos: "#paxos", lab: "labs/#raft/election/2", "Paxos lab": "labs/#paxos/single" };
 
 /** @type {(url: string) => Promise<number>} */
 async function firstPicture(url) {

@@ -75,6 +75,20 @@ test("a link to Paxos opens Paxos, and its chunk is fetched along with the page"
   assert.deepEqual(asked.filter((name, place) => asked.indexOf(name) !== place), [], `${asked}`);
 });
 
+test("a lab's file and protocol are fetched along with the page, and its run plays without the other parts", async (t) => {
+  const { page, go } = await watched(t);
+  let main;
+  const held = new Promise((resolve) => (main = resolve));
+  await page.route("**/*_bg.wasm", (route) => held.then(() => route.continue()));
+  // These files never arrive: the checkers, the readers of files, Share, and the pieces of the sandbox's panels.
+  await page.route(/-(lab_checkers|open_source|share_step|shared)\.wasm$/, () => {});
+  const early = [/-run_paxos\.wasm/, /paxos\/single\.txt/].map((file) => page.waitForRequest(file));
+  await go("labs/#paxos/single");
+  await Promise.all(early);
+  main();
+  await page.locator(".sandbox svg.body *").first().waitFor({ state: "attached" });
+});
+
 test("a protocol that cannot be fetched is told of, the run stays, and a second attempt opens it", async (t) => {
   const { page, shot, lose, find, go } = await watched(t, LOST);
   await go("#raft?t=1s");

@@ -10,6 +10,7 @@ use lightcone_sim::session::{Condition as Runs, Session};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{FateKind, OpRecord};
 
+use crate::checkers::checker;
 use crate::history::acknowledged_write_lost;
 use crate::predicate::{
     Bound, Condition, Done, FateWord, Field, Judged, Log, Measured, Operation, Predicate, Role,
@@ -201,9 +202,10 @@ impl<'a> Judge<'a> {
         let history = runs::whole_history_of(self.session, now).history;
         let Some(data) = runs::data(&history) else { return false };
         let question = Question { models: vec![wanted.model], ..Question::all(data) };
-        let report = lightcone_check::judge(&history, &question);
-        report
-            .is_ok_and(|report| report.verdicts.iter().all(|(_, verdict)| verdict.holds() == Some(wanted.is)))
+        let report = checker().and_then(|judge| judge(&history, &question).ok());
+        report.is_some_and(|report| {
+            report.verdicts.iter().all(|(_, verdict)| verdict.holds() == Some(wanted.is))
+        })
     }
 
     fn measured(&self, wanted: &Measured, now: Key) -> bool {

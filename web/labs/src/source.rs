@@ -6,13 +6,16 @@ use std::rc::Rc;
 use gloo::file::Blob;
 use gloo::utils::window;
 use lightcone_web::base::fetch::fetched;
+use lightcone_web::base::lazy;
 use lightcone_web::routes::lab::place::OPENED;
 use lightcone_web::state::keep;
+use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::{DragEvent, FileList, Url};
 use yew::prelude::*;
 
 use crate::base::course::{LoadedLab, Refused, lab};
+use crate::class;
 use crate::reader::backup;
 
 /// The session storage key of the open lab file, for restoring it after a reload.
@@ -72,15 +75,51 @@ fn open_file(file: web_sys::File, open: Callback<Opening>) {
     });
 }
 
+#[derive(Clone)]
+enum Source {
+    /// Dropped entries with a folder among them.
+    Folder(Vec<JsValue>),
+    Files(Vec<web_sys::File>),
+    /// A path on the page's host.
+    Path(String),
+}
+
+lazy::chunk! {
+    /// Holds the tables of text encodings, and the readers of lectures and sketches.
+    static OPEN: open_source((Source, Callback<Opening>)) -> () = |(source, open)| {
+        let open = open.clone();
+        match source.clone() {
+            Source::Folder(entries) => class::open_folder(entries),
+            Source::Files(files) => class::open_files(files, |file| open_file(file, open)),
+            Source::Path(path) => open_path(path, open),
+        }
+    };
+}
+
+impl Source {
+    fn open(self, open: Callback<Opening>) {
+        const MISSING: &str = "The part of the page that reads files could not be loaded.";
+        spawn_local(async move {
+            match OPEN.fetch().await {
+                Ok(read) => read(&(self, open)),
+                Err(_) => open.emit(Err(Refused::Missing(MISSING.to_owned()))),
+            }
+        });
+    }
+}
+
 pub fn dropped(event: &DragEvent, open: Callback<Opening>) {
     event.prevent_default();
-    if let Some(data) = event.data_transfer() {
-        crate::class::open_dropped(&data, |file| open_file(file, open));
+    let Some(data) = event.data_transfer() else { return };
+    if let Some(entries) = class::entries_with_folder(&data) {
+        Source::Folder(entries).open(open);
+    } else if let Some(files) = data.files() {
+        chosen(&files, open);
     }
 }
 
 pub fn chosen(files: &FileList, open: Callback<Opening>) {
-    crate::class::open_files(files, |file| open_file(file, open));
+    Source::Files(class::listed(files)).open(open);
 }
 
 pub fn lab_of_address() -> Option<String> {
@@ -89,6 +128,10 @@ pub fn lab_of_address() -> Option<String> {
 }
 
 pub fn fetch(path: String, open: Callback<Opening>) {
+    Source::Path(path).open(open);
+}
+
+fn open_path(path: String, open: Callback<Opening>) {
     spawn_local(async move {
         let missing = |why: String| Refused::Missing(format!("The lab {path} could not be opened: {why}."));
         let found = match own(&path) {

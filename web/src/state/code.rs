@@ -1,4 +1,4 @@
-//! The protocols of a lab: their code is fetched when the lab is opened.
+//! The protocols and checkers of a lab: their code is fetched when the lab is opened.
 
 use lightcone_protocols::chunk::{self, NotFetched};
 use lightcone_protocols::{all, find};
@@ -6,6 +6,12 @@ use lightcone_sim::program;
 use lightcone_sim::registry::{ProtocolEntry, TRANSPORT};
 use lightcone_sim::scenario::Scenario;
 use serde_json::Value;
+
+use crate::base::lazy;
+
+lazy::chunk! {
+    static CHECKERS: lab_checkers(()) -> () = |()| lightcone_labs::link_checkers();
+}
 
 /// Returns all protocols. Only those already fetched have their code.
 pub fn loaded() -> Vec<ProtocolEntry> {
@@ -18,7 +24,8 @@ pub async fn programs() -> Result<&'static ProtocolEntry, NotFetched> {
     find(program::NAME).ok_or(NotFetched)
 }
 
-/// Fetches the code of the protocols that a lab's text names, in its head and in its steps.
+/// Fetches the code of the protocols that a lab's text names, in its head and in its steps. Fetches the
+/// checkers too, if the text names the predicate `judged`.
 pub async fn fetch(text: &str) -> Result<(), NotFetched> {
     let named: Vec<&str> = text.lines().filter(|line| line.contains("protocol")).collect();
     let is_named = |name: &str| {
@@ -31,6 +38,10 @@ pub async fn fetch(text: &str) -> Result<(), NotFetched> {
             scenario.params.insert(TRANSPORT.to_owned(), Value::from("connections"));
         }
         chunk::fetch(&scenario).await?;
+    }
+
+    if text.contains("judged") {
+        CHECKERS.fetch().await?(&());
     }
     Ok(())
 }

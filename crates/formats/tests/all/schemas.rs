@@ -187,7 +187,10 @@ fn the_docs_list_every_kind_of_entry() {
     let rows = table.lines().skip(1).take_while(|row| row.starts_with('|'));
     let first_column: String = rows.filter_map(|row| row.split('|').nth(1)).collect();
     for kind in KINDS {
-        assert!(first_column.contains(&format!("`{kind}`")), "docs/reference/command-line.md has no row for `{kind}`");
+        assert!(
+            first_column.contains(&format!("`{kind}`")),
+            "docs/reference/command-line.md has no row for `{kind}`"
+        );
     }
 }
 

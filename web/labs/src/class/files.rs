@@ -6,7 +6,11 @@ use js_sys::{Array, Function, Promise, Reflect};
 use lightcone_class::Upload;
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
-use web_sys::{DataTransfer, File};
+use web_sys::{DataTransfer, File, FileList};
+
+pub fn listed(list: &FileList) -> Vec<File> {
+    (0..list.length()).filter_map(|place| list.get(place)).collect()
+}
 
 /// Reads a file. Returns `None` for a hidden file inside a selected folder.
 pub async fn read_file(file: &File) -> Option<Upload> {

@@ -21,7 +21,7 @@ use super::desk::{Change, Desk};
 use super::grading::Grading;
 use super::student::Student;
 use super::writing::Writing;
-use super::{ARRIVED, INBOX, is_open, open_files};
+use super::{ARRIVED, INBOX, is_open, listed, open_files};
 use crate::base::grader;
 use crate::reader::backup::{self, Restored};
 use crate::reader::progress::{Progress, ProgressAction};
@@ -172,7 +172,7 @@ fn seed_field(seed: &UseStateHandle<u64>) -> Html {
 }
 
 fn opening(caveat: &'static str) -> Html {
-    let open = |files: FileList| open_files(&files, drop);
+    let open = |files: FileList| open_files(listed(&files), drop);
     html! {
         <section class="chapter" aria-label="Open and grade">
             <h2>{ "Open and grade" }</h2>

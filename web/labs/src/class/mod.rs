@@ -17,10 +17,12 @@ use lightcone_class::{Assignment, HandIn, Practice, Upload};
 use lightcone_labs::Beat;
 use lightcone_web::base::lazy::{self, Lazy};
 use lightcone_web::routes::lab::place::Place;
+use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::spawn_local;
-use web_sys::{DataTransfer, File, FileList};
+use web_sys::File;
 use yew::prelude::*;
 
+pub use self::files::{entries_with_folder, listed};
 use crate::reader::progress::Progress;
 
 pub const ROUTE: &str = "homework";
@@ -68,19 +70,14 @@ fn is_open() -> bool {
     matches!(Place::current(), Place::Lab { id, .. } if id == ROUTE)
 }
 
-/// Opens dropped files. A folder is assumed to contain hand-ins or an exercise.
-pub fn open_dropped(data: &DataTransfer, open_other: impl FnOnce(File) + 'static) {
-    if let Some(entries) = files::entries_with_folder(data) {
-        spawn_local(async move { deliver(files::read_entries(entries).await) });
-    } else if let Some(list) = data.files() {
-        open_files(&list, open_other);
-    }
+/// Opens dropped entries with a folder among them. It is assumed to contain hand-ins or an exercise.
+pub fn open_folder(entries: Vec<JsValue>) {
+    spawn_local(async move { deliver(files::read_entries(entries).await) });
 }
 
 /// Opens files as homework if one is an assignment, a hand-in or an archive, or if the homework page is open. Otherwise
 /// passes the first to `open_other`.
-pub fn open_files(list: &FileList, open_other: impl FnOnce(File) + 'static) {
-    let files: Vec<File> = (0..list.length()).filter_map(|place| list.get(place)).collect();
+pub fn open_files(files: Vec<File>, open_other: impl FnOnce(File) + 'static) {
     spawn_local(async move {
         let mut loaded = Vec::new();
         for file in &files {

@@ -3,6 +3,7 @@
 use lightcone_lectures::Item;
 use lightcone_web::base::dom;
 use lightcone_web::base::icons::{Sign, icon};
+use lightcone_web::base::lazy::{self, Lazy};
 use lightcone_web::base::parts::button::Button;
 use lightcone_web::routes::lab::place::{OPENED, Place};
 use lightcone_web::sandbox::top::share::embed::{Code, Shown};
@@ -14,7 +15,7 @@ use yew::prelude::*;
 
 use crate::base::course::{LoadedLab, summary_of};
 
-#[derive(Properties, PartialEq)]
+#[derive(Clone, Properties, PartialEq)]
 pub struct Props {
     pub known: LoadedLab,
     /// The step, from 0.
@@ -26,17 +27,44 @@ pub struct Props {
 /// The Share button and its popover. Hidden for a lab opened from a file, which has no URL to share.
 #[component]
 pub fn Share(props: &Props) -> Html {
-    let Props { known, step, solved } = props;
-    // Opening the popover renders it again, so that the link has the current playhead and view.
-    let update = use_force_update();
+    let openings = use_state(|| 0_u32);
+    if *props.known.id == *OPENED {
+        return html! { <span hidden=true /> };
+    }
+
+    let content = (*openings > 0).then(
+        || html! { <Lazy part={CONTENT.with(ContentProps { shared: props.clone(), opening: *openings })} /> },
+    );
+    html! {
+        <>
+            <button type="button" class="button quiet share" onclick={move |_| openings.set(*openings + 1)} popovertarget="share" aria-label="Share" title="A link to this step, and code for slides and pages">{ icon(Sign::Link) }<span>{ "Share" }</span></button>
+            <div id="share" popover="auto" class="share-lab" role="dialog" aria-label="Share this step">
+                <button type="button" class="button quiet share-close" popovertarget="share" popovertargetaction="hide" aria-label="Close">{ icon(Sign::Cross) }</button>
+                <div>{ content }</div>
+            </div>
+        </>
+    }
+}
+
+#[derive(Clone, Properties, PartialEq)]
+struct ContentProps {
+    shared: Props,
+    /// Changes with each opening, so that the link gets the current playhead and view.
+    opening: u32,
+}
+
+lazy::chunk! {
+    static CONTENT: share_step(ContentProps) = |props| html! { <Content ..props.clone() /> };
+}
+
+#[component]
+fn Content(props: &ContentProps) -> Html {
+    let Props { known, step, solved } = &props.shared;
     let solution = solved
         .as_ref()
         .map(|sandbox| lightcone_web::state::link::document(&sandbox.work.get(), &sandbox.look.get()));
     let status = use_state_eq(|| "");
     let field = use_node_ref();
-    if *known.id == *OPENED {
-        return html! { <span hidden=true /> };
-    }
     let page = dom::page();
     let place = Place::Lab { id: known.id.to_string(), step: *step };
     let link =
@@ -56,21 +84,17 @@ pub fn Share(props: &Props) -> Html {
     });
     html! {
         <>
-            <button type="button" class="button quiet share" onclick={move |_| update.force_update()} popovertarget="share" aria-label="Share" title="A link to this step, and code for slides and pages">{ icon(Sign::Link) }<span>{ "Share" }</span></button>
-            <div id="share" popover="auto" class="share-lab" role="dialog" aria-label="Share this step">
-                <button type="button" class="button quiet share-close" popovertarget="share" popovertargetaction="hide" aria-label="Close">{ icon(Sign::Cross) }</button>
-                <h2>{ if solution.is_some() { "A link to this solution" } else { "A link to this step" } }</h2>
-                <input ref={field} class="link" type="text" readonly=true value={link} aria-label="Link" />
-                <div class="row">
-                    { Button::new(Sign::Link, "Copy link", oncopy).worded().class("strong").html() }
-                    <span role="status" class="told">{ *status }</span>
-                </div>
-                <Add {offers} />
-                <h2>{ "Slides of this lab" }</h2>
-                <SaveSlides title={known.lab.title.clone()} source={Source::Lab(known.id.clone(), known.lab.clone())} />
-                <h2>{ "In slides and on pages" }</h2>
-                <Code page={dom::home()} {shown} title={known.lab.title.clone()} />
+            <h2>{ if solution.is_some() { "A link to this solution" } else { "A link to this step" } }</h2>
+            <input ref={field} class="link" type="text" readonly=true value={link} aria-label="Link" />
+            <div class="row">
+                { Button::new(Sign::Link, "Copy link", oncopy).worded().class("strong").html() }
+                <span role="status" class="told">{ *status }</span>
             </div>
+            <Add {offers} />
+            <h2>{ "Slides of this lab" }</h2>
+            <SaveSlides title={known.lab.title.clone()} source={Source::Lab(known.id.clone(), known.lab.clone())} />
+            <h2>{ "In slides and on pages" }</h2>
+            <Code page={dom::home()} {shown} title={known.lab.title.clone()} />
         </>
     }
 }

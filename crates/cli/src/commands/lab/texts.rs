@@ -65,6 +65,7 @@ fn step(id: &str, lab: &Lab, place: usize) -> String {
     let (title, chapter, heading) =
         (escape_markup(&lab.title), escape_markup(&lab.chapter), escape_markup(&step.title));
     let (number, count) = (place + 1, lab.steps.len());
+    let protocol = escape_markup(&lab.scenario.protocol);
     let intro = match place {
         0 => format!("<p class=\"claim\">{}</p>{}", marked(lab.lead()), blocks(&lab.intro)),
         _ => String::new(),
@@ -85,7 +86,7 @@ fn step(id: &str, lab: &Lab, place: usize) -> String {
         false => format!("<span class=\"button{class}\" aria-disabled=\"true\">{word}</span>"),
     };
     format!(
-        "<section class=\"text\" aria-label=\"Text\" data-step=\"{number}\">
+        "<section class=\"text\" aria-label=\"Text\" data-protocol=\"{protocol}\" data-step=\"{number}\">
 <header class=\"text-top\"><a class=\"button quiet\" href=\"#\">Labs</a><span class=\"text-gap\"></span></header>
 <div class=\"text-scroll\" tabindex=\"0\" role=\"group\" aria-label=\"Step\">
 <h1>{title}</h1>
@@ -175,7 +176,7 @@ fn with_asides(prose: &[Block], step: Option<&Step>) -> String {
         Block::Paragraph(content) => format!("<p>{}</p>", inlines(content)),
         Block::Heading(content) => format!("<h3>{}</h3>", inlines(content)),
         Block::Quote(content) => format!("<blockquote>{}</blockquote>", blocks(content)),
-        Block::Code(text) => format!("<pre><code>{}</code></pre>", escape_markup(text)),
+        Block::Code(text) => format!("<pre><code translate=\"no\">{}</code></pre>", escape_markup(text)),
         Block::List { ordered, items } => {
             let items: String = items.iter().map(|item| format!("<li>{}</li>", blocks(item))).collect();
             let tag = if *ordered { "ol" } else { "ul" };
@@ -195,7 +196,7 @@ fn with_asides(prose: &[Block], step: Option<&Step>) -> String {
 fn inlines(content: &[Inline]) -> String {
     let inline = |inline: &Inline| match inline {
         Inline::Text(text) => escape_markup(text),
-        Inline::Code(text) => format!("<code>{}</code>", escape_markup(text)),
+        Inline::Code(text) => format!("<code translate=\"no\">{}</code>", escape_markup(text)),
         Inline::Emphasis(content) => format!("<em>{}</em>", inlines(content)),
         Inline::Strong(content) => format!("<strong>{}</strong>", inlines(content)),
         Inline::Link { to, content } => match to {

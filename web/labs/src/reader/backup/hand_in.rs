@@ -11,9 +11,9 @@ use crate::reader::backup::Backup;
 use crate::reader::progress::{Progress, today};
 
 lazy::chunk! {
-    /// Takes the hand-in, and the reader's present progress.
-    pub(super) static READ_HAND_IN: hand_in((HandIn, Progress)) -> Fetching<Backup> =
-        |(work, present)| Box::pin(read(work.clone(), present.clone()));
+    /// Takes the hand-in's file, and the reader's present progress.
+    pub(super) static READ_HAND_IN: hand_in((Vec<u8>, Progress)) -> Result<Fetching<Backup>, String> =
+        |(bytes, present)| Ok(Box::pin(read(HandIn::read(bytes)?, present.clone())));
 }
 
 async fn read(work: HandIn, present: Progress) -> Result<Backup, NotFetched> {

@@ -9,8 +9,8 @@ use std::rc::Rc;
 use gloo::file::Blob;
 use gloo::file::futures::read_as_bytes;
 use lightcone_class::{HandIn, Upload};
-use lightcone_web::base::dom;
 use lightcone_web::base::icons::{Sign, icon};
+use lightcone_web::base::{dom, lazy};
 use lightcone_web::state::persistence::use_is_at_risk;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::{File, HtmlInputElement};
@@ -98,16 +98,24 @@ fn confirm_owner(backup: Backup) -> Result<Backup, String> {
     Ok(backup)
 }
 
+lazy::chunk! {
+    /// The tables of text encodings are large.
+    static DECODE: decode(Vec<u8>) -> Result<String, String> = |bytes| {
+        let decoded = lightcone_decode::text(bytes).map_err(|why| format!("could not be read: {why}"))?;
+        Ok(decoded.text.into_owned())
+    };
+}
+
 async fn read(file: &Upload, present: &Progress) -> Result<Backup, String> {
+    const MISSING: &str = "needs a part of the page that could not be loaded";
     let bytes = file.content.as_ref()?;
-    let text = lightcone_decode::text(bytes).map_err(|why| format!("could not be read: {why}"))?.text;
+    let text = DECODE.fetch().await.map_err(|_| MISSING)?(bytes)?;
     if version(&text).is_some() || !HandIn::is_one(&text) {
         return Backup::read(&text);
     }
 
-    let given = (HandIn::read(bytes)?, present.clone());
-    let backup = async { READ_HAND_IN.fetch().await?(&given).await };
-    backup.await.map_err(|_| "needs a part of the page that could not be loaded".to_owned())
+    let read_hand_in = READ_HAND_IN.fetch().await.map_err(|_| MISSING)?;
+    read_hand_in(&(bytes.clone(), present.clone()))?.await.map_err(|_| MISSING.to_owned())
 }
 
 pub fn is_unsaved(progress: &Progress) -> bool {
