@@ -1,4 +1,4 @@
-//! The labs' way to the consistency checkers. Few labs use them, and they are an eighth of a lab's code. So with the
+//! Links the consistency checkers to the labs. The checkers are large, and few labs use them. So with the
 //! feature `split`, only [`link_checkers`] refers to them, and the page can fetch them as a chunk.
 
 use std::sync::OnceLock;
