@@ -1,10 +1,12 @@
-//! Downloads the site's text files.
+//! Downloads the site's text files, and the checkers that some labs need.
 
 use gloo::utils::{document, window};
 use js_sys::{Reflect, global};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::Response;
+
+use crate::base::lazy::{self, NotFetched};
 
 /// The JavaScript global that maps lab ids to texts in a single-file build.
 const AT_HAND: &str = "LIGHTCONE_LABS";
@@ -36,4 +38,12 @@ pub async fn lab_text(id: &str) -> Result<String, String> {
         return found.ok_or_else(|| "this page does not include it".to_owned());
     }
     fetched(&beside_labs(&format!("{id}.txt"))).await
+}
+
+lazy::chunk! {
+    static CHECKERS: lab_checkers(()) -> () = |()| lightcone_labs::link_checkers();
+}
+
+pub(crate) async fn lab_checkers() -> Result<(), NotFetched> {
+    CHECKERS.fetch().await.map(|link| link(&()))
 }

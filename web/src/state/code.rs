@@ -7,11 +7,7 @@ use lightcone_sim::registry::{ProtocolEntry, TRANSPORT};
 use lightcone_sim::scenario::Scenario;
 use serde_json::Value;
 
-use crate::base::lazy;
-
-lazy::chunk! {
-    static CHECKERS: lab_checkers(()) -> () = |()| lightcone_labs::link_checkers();
-}
+use crate::base::fetch::lab_checkers;
 
 /// Returns all protocols. Only those already fetched have their code.
 pub fn loaded() -> Vec<ProtocolEntry> {
@@ -41,7 +37,7 @@ pub async fn fetch(text: &str) -> Result<(), NotFetched> {
     }
 
     if text.contains("judged") {
-        CHECKERS.fetch().await?(&());
+        lab_checkers().await?;
     }
     Ok(())
 }
