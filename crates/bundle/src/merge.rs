@@ -7,7 +7,7 @@
 //! that table. So joining them only renumbers functions and globals. Each piece has its own stubs for those calls, and the
 //! merged module keeps one of each.
 
-use std::collections::HashMap;
+use std::collections::BTreeMap;
 use std::convert::Infallible;
 
 use wasm_encoder::reencode::{Error, Reencode};
@@ -27,7 +27,7 @@ struct Merged<'a> {
     other_imports: Vec<&'a str>,
     functions: FunctionSection,
     /// The index of each function that needs no renumbering, by its type and code.
-    known: HashMap<(u32, &'a [u8]), u32>,
+    known: BTreeMap<(u32, &'a [u8]), u32>,
     elements: ElementSection,
     code: CodeSection,
     data: DataSection,
