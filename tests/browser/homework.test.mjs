@@ -125,7 +125,9 @@ test("three students hand in, and the lecturer grades their files", async (t) =>
       await page.getByRole("button", { name: "Yes, through B" }).click();
       await page.getByRole("button", { name: "Start again" }).click();
       await solve(page);
+      await page.getByRole("button", { name: "Share", exact: true }).click();
       const link = await page.locator(".share-lab input.link").inputValue();
+      await page.keyboard.press("Escape");
       await verdict((await lab(t, new URL(link).hash.slice(1))).page, "done");
       await page.getByRole("link", { name: "Homework" }).click();
       await page.getByText("You have tried 3 of 7.").waitFor();

@@ -116,6 +116,9 @@ test("a label or a title that begins in Arabic or Hebrew runs from the right", a
   await drop(page, "a.sketch", "sketch 1\nnodes A, B\nA -> B: أرسل الرسالة الأولى PREPARE إلى الجميع!\nB -> A: שלח GO!\nA -> B: OK موافق!\n");
   // The first label wraps, and its last line begins with the Latin word.
   const lastLine = (hasText) => page.locator("svg.body text.label", { hasText }).last();
+  // The editor is a chunk. Its arrival narrows the diagram, which replaces the labels.
+  await page.locator(".sketch-text textarea").waitFor();
+  await ready(page);
   await lastLine("OK").waitFor();
   await painted(page);
   for (const word of ["PREPARE", "GO", "OK"]) assert.equal(await lastLine(word).evaluate(runsFromTheRight), word !== "OK", word);
