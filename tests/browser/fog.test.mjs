@@ -62,3 +62,12 @@ test("the keyboard brings the fog, and Escape lifts it", async (t) => {
   await page.keyboard.press("Escape");
   await page.locator(".fog").first().waitFor({ state: "detached" });
 });
+
+test("an embedded run's caption tells no event that the fog hides", async (t) => {
+  const { page } = await open(t, { url: '?embed#raft?t=1s&view.story=true&view.ask="as%20A"', story: true });
+  await page.locator(".fog").first().waitFor();
+  assert.equal(await page.locator(".embed-words").innerText(), "");
+
+  await page.getByRole("button", { name: "Show everything" }).click();
+  await page.locator(".embed-words", { hasText: /\d m?s: / }).waitFor();
+});

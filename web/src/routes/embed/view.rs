@@ -26,7 +26,7 @@ use crate::routes::embed::saved::{restore, save};
 use crate::sandbox::{Embedding, Sandbox, chart};
 use crate::state::actions::Actions;
 use crate::state::lecture::{Lecture, Order};
-use crate::state::look::LookAction;
+use crate::state::look::{Look, LookAction};
 use crate::state::offer::Offer;
 use crate::state::work::{Work, WorkAction};
 
@@ -84,7 +84,7 @@ pub fn View(props: &Props) -> Html {
         let (obey, answers, count) = (obey.clone(), answers.clone(), request_count.setter());
         let counter = Rc::new(std::cell::Cell::new(*request_count));
         let (work, look, host, words) =
-            (work.clone(), look.clone(), host.clone(), caption_of(content, index, &work));
+            (work.clone(), look.clone(), host.clone(), caption_of(content, index, &work, &look));
         let player = player.clone();
         *props.handler.0.borrow_mut() = Some(Callback::from(move |(ask, id): Answer| {
             let reply = match &ask {
@@ -133,7 +133,7 @@ pub fn View(props: &Props) -> Html {
         now: work.now,
         playing: work.playing,
         can_undo: work.can_undo(),
-        words: caption_of(content, index, &work),
+        words: caption_of(content, index, &work, &look),
         trouble: work.trouble.as_ref().map(|trouble| trouble.text.clone()),
         options,
     };
@@ -195,12 +195,14 @@ fn mount(opened: &Opened, options: &Options) -> Player<dyn Stops> {
 }
 
 /// Returns the heading and text of a lab's step, or a description of a run's latest event.
-fn caption_of(content: &Content, step: usize, work: &Work) -> (String, AttrValue) {
+fn caption_of(content: &Content, step: usize, work: &Work, look: &Look) -> (String, AttrValue) {
     match content {
         Content::Lab(_, lesson) => {
             let (heading, text) = lesson.captions[step].clone();
             (heading, text.into())
         }
+        // The latest event may lie in the fog.
+        Content::Run(_) if look.viewer().is_some() => Default::default(),
         Content::Run(_) => {
             (String::new(), work.notice.clone().unwrap_or_else(|| work.sentence_at(work.now).into()))
         }
