@@ -68,3 +68,17 @@ test("the download of a lab opens at its step", ON_DISK, async (t) => {
   await page.getByRole("button", { name: "Share" }).click();
   await stepsTo(page, pathToFileURL(join(await unpacked(t, page), "slide.html")).href, 3);
 });
+
+test("Embed warns about a story in which nothing happens", async (t) => {
+  const { page } = await open(t, { url: "#raft?t=1s&view.story=true", story: true });
+  await ready(page);
+  const warning = page.getByText("This story has no outcome to show.");
+  await (await sharing(page, "Embed")).getByRole("button", { name: "Download as ZIP" }).waitFor();
+  assert.ok(await warning.isHidden());
+
+  await page.keyboard.press("Escape");
+  await page.locator("select[name=protocol]").selectOption("paxos");
+  await page.getByRole("button", { name: /^Propose/ }).waitFor();
+  await sharing(page, "Embed");
+  await warning.waitFor();
+});

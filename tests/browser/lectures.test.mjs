@@ -48,6 +48,7 @@ test("five labs and two runs become a lecture, with two clicks an item", async (
     await button(page, "Share").click();
     await button(page, place.endsWith("/2") ? "Add only this step" : "Add to lecture").click();
     await page.getByRole("link", { name: "Open the lecture" }).waitFor();
+    assert.equal(await page.getByText("this run starts at the playhead").isVisible(), !place.startsWith("labs"));
     await shot(`lecture-add-${place.startsWith("labs") ? "lab" : "run"}`);
   }
   assert.equal(clicks, 14);

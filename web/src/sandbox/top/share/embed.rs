@@ -170,6 +170,9 @@ pub fn Code(props: &CodeProps) -> Html {
     html! {
         <>
             <div>{ warning.map(|warning| html! { <p role="note"><strong>{ warning }</strong>{ " To show the diagram elsewhere, download it." }</p> }) }</div>
+            <p role="note" hidden={!matches!(props.shown, Shown::Story(_, 0))}>
+                <strong>{ "This story has no outcome to show." }</strong>{ " Add a call or a fault first, or open one of the Scenarios." }
+            </p>
             <div>{ obstacle.is_none().then(|| html! { <Snippet ..props.clone() /> }) }</div>
             <Download ..props.clone() />
         </>

@@ -48,9 +48,12 @@ pub fn Add(props: &AddProps) -> Html {
         },
         Err(why) => html! { <span>{ *why }</span> },
     });
+
+    let offers_run = props.offers.iter().any(|(_, item)| matches!(item, Item::Run { .. }));
     html! {
         <div class="add-to-lecture">
             <div class="row">{ for props.offers.iter().map(button) }</div>
+            <p class="small" hidden={!offers_run}>{ "In the lecture, this run starts at the playhead." }</p>
             <p class="small" aria-live="polite">{ status }</p>
         </div>
     }
