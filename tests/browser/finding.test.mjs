@@ -99,7 +99,7 @@ test("work that was left by opening something else is told of, and a press leads
     await toNode(page, "B", "Crash");
     await page.locator("select[name=protocol]").selectOption("paxos");
     await kept.waitFor();
-    assert.match(await kept.innerText(), /^Your Two-phase commit run is kept/);
+    assert.match(await kept.innerText(), /^The run of “Two-phase commit” is kept/);
     await shot(`kept-${viewport.width}`);
     await kept.getByRole("button", { name: "Go back to it" }).click();
     await page.locator('article[data-node="B"][data-condition="down"]').waitFor();

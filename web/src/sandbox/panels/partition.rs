@@ -324,8 +324,8 @@ fn use_one_link(actions: &Actions, scenario: &Scenario, first: Option<NodeId>) -
             <div class="row">
                 <PickList label="from" choices={choices.clone()} value={from.to_string()} onpick={setting(from.setter())} />
                 <PickList label="to" {choices} value={to.to_string()} onpick={setting(to.setter())} />
-                { Button::new(Sign::Cross, "Cut this link", cut).text("Cut").disabled(same).html() }
-                { Button::new(Sign::Link, "Heal this link", heal).text("Heal").disabled(same).html() }
+                { Button::new(Sign::Cross, "Cut this link", cut).worded().disabled(same).html() }
+                { Button::new(Sign::Link, "Heal this link", heal).worded().disabled(same).html() }
             </div>
         </>
     }

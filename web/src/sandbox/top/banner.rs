@@ -22,7 +22,7 @@ pub fn banners(actions: &Actions, work: &Work) -> Html {
                 <span class="banner-text">{ work.awaited.map(|title| format!("Loading {title}…")).unwrap_or_default() }</span>
             </div>
             <div class="banner left" role="status" hidden={left.is_none()}>
-                <span class="banner-text">{ left.map(|title| format!("Your {title} run is kept, with your edits.")).unwrap_or_default() }</span>
+                <span class="banner-text">{ left.map(|title| format!("The run of “{title}” is kept, with your edits.")).unwrap_or_default() }</span>
                 { Button::new(Sign::Undo, "Go back to it", actions.back.reform(|_| ())).worded().html() }
                 { Button::new(Sign::Cross, "Stay here", actions.working(WorkAction::Forget)).class("quiet").html() }
             </div>
