@@ -57,6 +57,12 @@ test("home lists the labs of the course a chapter at a time, and finds each by w
   await page.getByText("No lab matches these words.").waitFor();
 });
 
+test("a lab that judges consistency fetches the checkers, and marks a stale read as the right answer", async (t) => {
+  const { page } = await lab(t, "cap/partition/2");
+  await wholeStep(page);
+  assert.match(await predict(page, "The old value, x=1"), /^Right\./);
+});
+
 test("with reduced motion no picture moves", async (t) => {
   const { page } = await open(t, { url: "labs/", viewport: DESK, context: { reducedMotion: "reduce" } });
   await pictures(page);
