@@ -9,7 +9,7 @@ import test from "node:test";
 import { root } from "./browser.mjs";
 import { printed, skip } from "./command.mjs";
 import { copyLink, painted } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { open, sweep } from "./harness.mjs";
 import { setProgram } from "./program-hands.mjs";
 
 const DESK = { viewport: { width: 1280, height: 720 }, story: true, context: { permissions: ["clipboard-read", "clipboard-write"] } };
@@ -56,7 +56,7 @@ async function checkInBoth(t, source) {
   return { page, hunt };
 }
 
-test("a right program passes after as many runs in the page as in the command", { skip }, async (t) => {
+sweep("a right program passes after as many runs in the page as in the command", { skip }, async (t) => {
   const { page, hunt } = await checkInBoth(t, SOLUTION);
   assert.equal(hunt.result, "passed");
 

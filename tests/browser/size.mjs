@@ -47,11 +47,16 @@ export function total(files) {
   return files.reduce((sum, file) => sum + file.compressed, 0);
 }
 
+/** @type {Map<string, number>} Brotli takes half a minute for the program, which all views share. */
+const compressedSizes = new Map();
+
 function measured(path) {
   const name = path === "" || path.endsWith("/") ? `${path}index.html` : decodeURIComponent(path);
   const bytes = readFileSync(join(root, "dist", name));
   const params = { [constants.BROTLI_PARAM_QUALITY]: 11, [constants.BROTLI_PARAM_SIZE_HINT]: bytes.length };
-  return { name, plain: bytes.length, compressed: brotliCompressSync(bytes, { params }).length };
+  const compressed = compressedSizes.get(name) ?? brotliCompressSync(bytes, { params }).length;
+  compressedSizes.set(name, compressed);
+  return { name, plain: bytes.length, compressed };
 }
 
 async function main() {

@@ -36,7 +36,7 @@ fn orders(lab: &Lab, scenes: &Scenes<'_>, step: usize) -> Vec<Vec<String>> {
 }
 
 #[test]
-fn sweep_lanes_keep_their_order_within_each_step_of_the_course() {
+fn long_sweep_lanes_keep_their_order_within_each_step_of_the_course() {
     let mut failures = Vec::new();
     for (id, _) in sample(catalog()) {
         let lab = lab(&id);

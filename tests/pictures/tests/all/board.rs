@@ -123,56 +123,49 @@ fn sweep_while_there_is_room_a_step_moves_and_removes_nothing() {
     step_through(ENDLESS, |session, seen, next| seen.lost_in(next, session).map(str::to_owned));
 }
 
+/// Laying the boards out takes most of the time, so three checks share one pass.
 #[test]
-fn sweep_room_is_made_only_when_a_column_begins_or_reaches_the_edge() {
+fn sweep_a_board_on_a_screen_is_steady_has_no_illusion_and_hides_the_future() {
     step_through(SCREEN, |session, seen, next| {
         let may_move = next.begins_column(seen, session) || seen.is_at_edge();
-        seen.lost_in(next, session).filter(|_| !may_move).map(str::to_owned)
+        let moved = seen.lost_in(next, session).filter(|_| !may_move);
+        moved
+            .map(|mark| format!("{mark} moved, though there was room"))
+            .or_else(|| illusions(&next.scene).first().map(ToString::to_string))
+            .or_else(|| beyond_playhead(session, next).map(|mark| format!("{mark} comes too early")))
     });
 }
 
-#[test]
-fn sweep_no_arrow_runs_through_a_dot_or_seems_to_have_arrived() {
-    step_through(SCREEN, |_, _, next| illusions(&next.scene).first().map(ToString::to_string));
-}
+/// The first word or mark that tells of something after the playhead.
+fn beyond_playhead(session: &dyn Session, ShownBoard { layout, scene, now }: &ShownBoard) -> Option<String> {
+    let trace = session.trace();
+    let is_ahead = |id| trace.event(id).unwrap().key > *now;
+    let entry = |id| session.scenario().script.iter().find(|entry| entry.id == id).unwrap();
+    let is_dropped =
+        |message| session.scenario().script.iter().any(|it| it.action == Action::Drop { message });
 
-#[test]
-fn sweep_no_word_or_mark_comes_from_beyond_the_playhead() {
-    step_through(SCREEN, |session, _, ShownBoard { layout, scene, now }| {
-        let trace = session.trace();
-        let is_ahead = |id| trace.event(id).unwrap().key > *now;
-        let entry = |id| session.scenario().script.iter().find(|entry| entry.id == id).unwrap();
-        let is_dropped =
-            |message| session.scenario().script.iter().any(|it| it.action == Action::Drop { message });
-
-        let early = shapes(scene).find(|shape| match shape.target {
-            Some(Target::Event(id)) => is_ahead(id),
-            Some(Target::Message(id) | Target::Head(id)) => {
-                let message = trace.message(id).unwrap();
-                let flies =
-                    message.is_under_way(now.instant()) && message.arrived > now.at && !is_dropped(id);
-                is_ahead(trace.sender(id).unwrap())
-                    || flies && (shape.class.starts_with("cross") || shape.class.contains("solid"))
-            }
-            Some(Target::Entry(id)) => {
-                !matches!(entry(id).action, Action::Note { .. }) && entry(id).at > now.at
-            }
-            Some(Target::Op(id)) => {
-                trace.ops().any(|op| op.id == id && op.invoked > trace.node_count_until(id.client, *now))
-            }
-            _ => false,
-        });
-
-        let story = Story::of(trace);
-        let known = story.episodes(*now);
-        let mut single = layout.columns().iter().filter(|it| it.episodes == 1 && it.fold != Fold::Strip);
-        let foretold = single.find(|column| {
-            !known.iter().any(|it| it.first() == column.first && it.heading(session) == column.heading)
-        });
-        early
-            .map(|shape| format!("{} {}", shape.key, shape.class))
-            .or(foretold.map(|it| it.heading.to_string()))
+    let early = shapes(scene).find(|shape| match shape.target {
+        Some(Target::Event(id)) => is_ahead(id),
+        Some(Target::Message(id) | Target::Head(id)) => {
+            let message = trace.message(id).unwrap();
+            let flies = message.is_under_way(now.instant()) && message.arrived > now.at && !is_dropped(id);
+            is_ahead(trace.sender(id).unwrap())
+                || flies && (shape.class.starts_with("cross") || shape.class.contains("solid"))
+        }
+        Some(Target::Entry(id)) => !matches!(entry(id).action, Action::Note { .. }) && entry(id).at > now.at,
+        Some(Target::Op(id)) => {
+            trace.ops().any(|op| op.id == id && op.invoked > trace.node_count_until(id.client, *now))
+        }
+        _ => false,
     });
+
+    let story = Story::of(trace);
+    let known = story.episodes(*now);
+    let mut single = layout.columns().iter().filter(|it| it.episodes == 1 && it.fold != Fold::Strip);
+    let foretold = single.find(|column| {
+        !known.iter().any(|it| it.first() == column.first && it.heading(session) == column.heading)
+    });
+    early.map(|shape| format!("{} {}", shape.key, shape.class)).or(foretold.map(|it| it.heading.to_string()))
 }
 
 #[test]
