@@ -15,8 +15,8 @@ use yew::Reducible;
 
 #[wasm_bindgen_test(unsupported = test)]
 fn each_choice_gives_one_picture_which_its_link_keeps() {
-    let scenario = (protocol("raft").unwrap().scenario)(None);
-    let mut work = Work::open(1, scenario, Some(Key::end_of(Ns::s(1))), false).unwrap();
+    let scenario = (protocol("raft").expect("Raft is registered").scenario)(None);
+    let mut work = Work::open(1, scenario, Some(Key::end_of(Ns::s(1))), false).expect("the run opens");
     let mut look = Rc::new(Look::default());
 
     for (action, picture) in [

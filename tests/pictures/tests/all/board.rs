@@ -139,17 +139,18 @@ fn sweep_a_board_on_a_screen_is_steady_has_no_illusion_and_hides_the_future() {
 /// The first word or mark that tells of something after the playhead.
 fn beyond_playhead(session: &dyn Session, ShownBoard { layout, scene, now }: &ShownBoard) -> Option<String> {
     let trace = session.trace();
-    let is_ahead = |id| trace.event(id).unwrap().key > *now;
-    let entry = |id| session.scenario().script.iter().find(|entry| entry.id == id).unwrap();
+    let is_ahead = |id| trace.event(id).expect("a drawn event exists").key > *now;
+    let entry =
+        |id| session.scenario().script.iter().find(|entry| entry.id == id).expect("a drawn entry exists");
     let is_dropped =
         |message| session.scenario().script.iter().any(|it| it.action == Action::Drop { message });
 
     let early = shapes(scene).find(|shape| match shape.target {
         Some(Target::Event(id)) => is_ahead(id),
         Some(Target::Message(id) | Target::Head(id)) => {
-            let message = trace.message(id).unwrap();
+            let message = trace.message(id).expect("a drawn message exists");
             let flies = message.is_under_way(now.instant()) && message.arrived > now.at && !is_dropped(id);
-            is_ahead(trace.sender(id).unwrap())
+            is_ahead(trace.sender(id).expect("a message has a sender"))
                 || flies && (shape.class.starts_with("cross") || shape.class.contains("solid"))
         }
         Some(Target::Entry(id)) => !matches!(entry(id).action, Action::Note { .. }) && entry(id).at > now.at,
