@@ -103,7 +103,8 @@ async fn panels_menus_and_picks_come_and_go() {
     for sheet in ["Share", "Help", "Diagram options", "Partition…", "Skew a clock…", "Servers…", "More"]
     {
         for _ in 0..2 {
-            click(&root, &format!("[aria-label^='{sheet}']")).await;
+            // After a slow render, the button learns only later that its sheet has closed.
+            click(&root, &format!("[aria-label^='{sheet}']:not([aria-expanded=true])")).await;
             click(&root, "[aria-label=Close]").await;
         }
     }
