@@ -1,4 +1,5 @@
-# Publishes the page to GitHub Pages. In the repository's settings, Pages must have "GitHub Actions" as its source.
+# Tests each push to main, and publishes its page to GitHub Pages if it passes.
+# In the repository's settings, Pages must have "GitHub Actions" as its source.
 name: pages
 on:
   push:
@@ -8,7 +9,11 @@ permissions:
   contents: read
 concurrency:
   group: pages
+env:
+  RUST: "1.95"
 jobs:
+  test:
+    uses: ./.github/workflows/test.yml
   build:
     runs-on: ubuntu-latest
     permissions:
@@ -16,6 +21,7 @@ jobs:
       pages: read
     steps:
       - uses: actions/checkout@v6
+      - run: rustup toolchain install ${{ env.RUST }} --profile minimal && rustup default ${{ env.RUST }}
       - id: pages
         uses: actions/configure-pages@v6
       - run: cargo xtask build --address "$ADDRESS/"
@@ -25,7 +31,7 @@ jobs:
         with:
           path: dist
   deploy:
-    needs: build
+    needs: [test, build]
     runs-on: ubuntu-latest
     permissions:
       pages: write

@@ -5,6 +5,8 @@ on:
     tags: ["v*"]
 permissions:
   contents: read
+env:
+  RUST: "1.95"
 jobs:
   test:
     uses: ./.github/workflows/test.yml
@@ -15,6 +17,7 @@ jobs:
     runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@v6
+      - run: rustup toolchain install ${{ env.RUST }} --profile minimal && rustup default ${{ env.RUST }}
       - run: cargo xtask build
       - uses: actions/upload-artifact@v7
         with:
@@ -34,6 +37,7 @@ jobs:
     runs-on: ${{ matrix.os }}
     steps:
       - uses: actions/checkout@v6
+      - run: rustup toolchain install ${{ env.RUST }} --profile minimal && rustup default ${{ env.RUST }}
       - uses: actions/download-artifact@v7
         with:
           name: page

@@ -1,8 +1,6 @@
-# Runs the checks for a change. The release workflow calls it to run every check.
+# Runs the checks for a change. The pages workflow calls it for main, and the release workflow to run every check.
 name: test
 on:
-  push:
-    branches: [main]
   pull_request:
   workflow_call:
     inputs:
@@ -16,7 +14,7 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: ${{ inputs.all && 180 || 90 }}
+    timeout-minutes: ${{ inputs.all && 240 || 90 }}
     # As root on Debian, xtask installs the browsers and tools itself. The version is fixed, because each Rust brings more lints.
     container:
       image: rust:1.95-bookworm
