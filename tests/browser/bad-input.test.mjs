@@ -1,4 +1,5 @@
 // Links and files that are damaged, foreign or malicious: the page says what is wrong, and what was open stays at work.
+// web/state/tests/all/opening.rs has more kinds of damage.
 
 import assert from "node:assert/strict";
 import test from "node:test";
@@ -49,11 +50,7 @@ const middle = (text) => Math.floor(text.length / 2);
 const BAD_LINKS = {
   "cut off": [(link) => link.slice(0, -15), /damaged|missing/],
   altered: [(link) => `${link.slice(0, middle(link))}${link[middle(link)] === "A" ? "B" : "A"}${link.slice(middle(link) + 1)}`, /damaged|changed/],
-  "of a newer release": [(link) => link.replace(/^1~/, "7~"), /format 7 by a newer release/],
   "of an unknown protocol": [() => "nosuch", /“?`?nosuch/],
-  "of too many nodes": [() => "raft?nodes=99999999999", /nodes.*whole number/],
-  "of a silly time": [() => "raft?until=99999999999999999999s", /until/],
-  "of a silly moment": [() => "raft?t=-1", /moment/],
   "of a parameter that is none": [() => "raft?p.election_timeout_min=%22now%22", /election_timeout_min/],
   "of nothing": [() => "%00%ff%3Cscript%3E", /./],
 };
@@ -96,13 +93,7 @@ test("files that cannot be opened say why, and leave the run alone", async (t) =
     "no text at all": ["\u0000\u0001 hello", /holds no text/],
     "no JSON": ["{hello", /saved scenario|JSON/],
     empty: ["", /./],
-    "of a newer release": [JSON.stringify({ ...file, version: 8 }), /format 8 by a newer release/],
     "of an unknown protocol": [changed({ protocol: "nosuch" }), /nosuch/],
-    "of too many nodes": [changed({ nodes: 65_000 }), /65000|nodes/],
-    "of no end": [changed({ until: 1e300 }), /./],
-    "of a negative time": [changed({ until: -5 }), /./],
-    "with an act that is none": [changed({ script: [{ id: 1, at: 5, do: "explode", node: "A" }] }), /./],
-    "with a node that is none": [changed({ script: [{ ...file.scenario.script[0], node: "?!" }] }), /./],
   };
   for (const [name, [content, why]] of Object.entries(bad)) {
     await openFile(page, content);

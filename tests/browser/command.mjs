@@ -1,4 +1,4 @@
-// Runs the command line, to compare the page with it. The native tests and the page's build both leave it in `target/quick`.
+// Runs the command line, to compare the page with it. The native tests and the page's build both leave it in `target/debug`.
 
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
@@ -7,7 +7,7 @@ import { join } from "node:path";
 
 import { built } from "./browser.mjs";
 
-const program = join(built, "quick", process.platform === "win32" ? "lightcone.exe" : "lightcone");
+const program = join(built, "debug", process.platform === "win32" ? "lightcone.exe" : "lightcone");
 
 export const skip = !existsSync(program) && "there is no command line to compare with: `cargo xtask build` makes it";
 

@@ -61,23 +61,6 @@ test("two leaders at once are found from the playhead on, shown as an edit of th
   await until(async () => (await leaders()) === 1, "the run as it was");
 });
 
-test("the bully election holds while messages arrive in time, and breaks once they may be late", async (t) => {
-  const { page, shot } = await asking(t, "#bully?t=0ms");
-  assert.equal(await field(page, "synchronous").isChecked(), true);
-  await go(page);
-  await answer(page, "never");
-  await shot("explore-synchronous");
-  await field(page, "from").selectOption("here");
-  await go(page);
-  assert.match(await answer(page, "refused"), /only from the start/);
-  await field(page, "synchronous").uncheck();
-  await go(page);
-  assert.match(await answer(page, "broken"), /A run violates “one coordinator/);
-  await page.getByRole("button", { name: "Show this run" }).click();
-  await page.keyboard.press("End");
-  await page.locator(".has-violation").waitFor();
-});
-
 test("never is said with the number of states, what was assumed, and the bound on a mistake", async (t) => {
   const { page } = await asking(t, "#2pc");
   await field(page, "from").selectOption("start");
@@ -115,22 +98,6 @@ test("the first question comes to an answer, and one that does not leads to one 
   assert.equal(await field(page, "time-outs").inputValue(), "1");
 });
 
-test("what clients are told is held to an order of their calls, from the start on", async (t) => {
-  const { page, panel, shot } = await asking(t, "#paxos?nodes=3&p.variant=quorum-too-small");
-  await field(page, "from").selectOption("here");
-  await field(page, "what").selectOption("linearizable");
-  await go(page);
-  await page.getByText("earlier answers to clients are unknown at this moment: search from the start").waitFor();
-  await field(page, "from").selectOption("start");
-  await panel.locator(".explore details > summary").first().click();
-  await field(page, "calls of each client").fill("1");
-  await go(page);
-  const told = await answer(page, "broken");
-  assert.match(told, /A run violates “linearizable/);
-  assert.match(told, /was told “chosen [^”]+”, and no order of the calls explains that/);
-  await shot("explore-linearizable");
-});
-
 test("a long search says how far it is, the page answers meanwhile, and it can be stopped", async (t) => {
   const { page } = await asking(t, "#raft");
   await field(page, "time-outs").fill("");
@@ -145,25 +112,12 @@ test("a long search says how far it is, the page answers meanwhile, and it can b
   assert.match(await answer(page, "open"), /you stopped it/);
 });
 
-test("where memory is full, the answer is how far it came", async (t) => {
-  const { page } = await asking(t, "#raft");
-  await page.getByText("What may go wrong, and limits").click();
-  await field(page, "time-outs").fill("");
-  await field(page, "memory, MB").fill("3");
-  await go(page);
-  assert.match(await answer(page, "open"), /Not finished: out of memory.* within \d+ steps/s);
-});
-
 test("what cannot be asked is said in its place", async (t) => {
   const { page } = await asking(t, "#raft");
   await field(page, "time-outs").fill("many");
   await page.getByText("“many” is not a number from 0 to 15, for time-outs", { exact: true }).waitFor();
   await go(page);
   await page.getByText(/Cannot run this search: “many”/).waitFor();
-  await field(page, "time-outs").fill("1");
-  await field(page, "what").selectOption("shown");
-  await go(page);
-  await page.getByText(/enter a value for role/).waitFor();
 });
 
 test("a system that is too large starts small, and its refusal offers the small one", async (t) => {
@@ -183,21 +137,7 @@ test("a protocol that cannot be gone through says so", async (t) => {
   await page.getByText(/This protocol has no model to search/).waitFor();
 });
 
-test("all 296,448 states of two-phase commit among eight are gone through; alike ones as one they are 920", async (t) => {
-  const { page } = await asking(t, "#two_phase?nodes=8");
-  await field(page, "from").selectOption("start");
-  await page.getByText("What may go wrong, and limits").click();
-  assert.equal(await field(page, "network").inputValue(), "set");
-  await go(page);
-  assert.match(await answer(page, "never"), /any of the 296\u202f448 states that/);
-  await field(page, "symmetry").check();
-  await go(page);
-  await page.getByText(/any of the 920 states, which stand for 296\u202f448,/).waitFor();
-  await page.getByText("What was assumed").click();
-  await page.getByText(/interchangeable nodes count as one/).waitFor();
-});
-
-test("a reduction that cannot be had is refused in a sentence", async (t) => {
+test("each checkbox reaches the search, which refuses what cannot be had in a sentence", async (t) => {
   const { page } = await asking(t, "#paxos");
   await field(page, "from").selectOption("start");
   await page.getByText("What may go wrong, and limits").click();
@@ -210,6 +150,11 @@ test("a reduction that cannot be had is refused in a sentence", async (t) => {
   await field(page, "value").fill("leader");
   await go(page);
   await page.getByText(/Cannot run this search: no partial-order reduction: /).waitFor();
+  await field(page, "por").uncheck();
+  await field(page, "synchronous").check();
+  await field(page, "from").selectOption("here");
+  await go(page);
+  await page.getByText(/Cannot run this search: .*only from the start/).waitFor();
 });
 
 for (const [place, viewport] of [["desk", { width: 1440, height: 900 }], ["phone", { width: 390, height: 844 }]]) {

@@ -18,7 +18,7 @@ const sample = (ending) => {
   const some = written.filter((name) => name.endsWith(ending)).filter((_, place) => place % 5 === 0);
   return some.map((name) => ({ name, text: readFileSync(join(folder, name), "utf8") }));
 };
-const skip = written.length === 0 && "there are no exports: `cargo test -p lightcone-formats` writes them";
+const skip = written.length === 0 && "there are no exports: `cargo test --test formats` writes them";
 
 test("Mermaid's own parser accepts the sequence diagrams", { skip: skip || undrivable("it is the same parser").skip }, async (t) => {
   const { page } = await open(t);

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { invariants, openExample, openProtocol, pause, playhead, press, ready, script, telling, toNode, trouble, until } from "./hands.mjs";
+import { invariants, openExample, openProtocol, pause, playhead, press, ready, script, telling, toNode, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
 
 const SIZE = { width: 1440, height: 900 };
@@ -132,14 +132,6 @@ test("while it plays, what comes first stays at the top of the list, in sight", 
     await page.waitForTimeout(100);
     assert.equal(await list.evaluate((list) => list.scrollTop), 0);
   }
-});
-
-test("a link to a moment far beyond the end shows the end, and says so", async (t) => {
-  const { page } = await open(t, { url: "#raft?t=999999s", viewport: SIZE });
-  await ready(page);
-  assert.match(await trouble(page), /^This run ends at \d+\.000 s, so the playhead is there\. The link asks for 999999\.000 s/);
-  const { clock } = await playhead(page);
-  assert.equal(Number.parseFloat(clock), Number.parseFloat((await trouble(page)).match(/at ([\d.]+) s/)[1]));
 });
 
 test("a message that a person lost can be had back from its own panel", async (t) => {

@@ -16,9 +16,9 @@ export const SECOND = "second";
 const UNDER = "/deep/down/";
 
 /** Serves a copy of the built page until the test ends, with these headers. */
-export async function host(t, headers = {}) {
+export async function host(t, headers = {}, dist = join(root, "dist")) {
   const folder = mkdtempSync(join(tmpdir(), "lightcone-host-"));
-  cpSync(join(root, "dist"), folder, { recursive: true });
+  cpSync(dist, folder, { recursive: true });
   /** What was asked for and what came of it: [{ path, status }]. */
   const asked = [];
   let silent = false;

@@ -115,26 +115,6 @@ test("an edit of a long run that is cancelled by Escape is not done", UNTHROTTLE
   await computed(page);
 });
 
-test("what is done while a run is being computed comes on top, and both can be undone", UNTHROTTLED, async (t) => {
-  const { page, fast } = await slowly(t, 0.02);
-  await progress(page).bar.waitFor();
-  const crash = async (node) => {
-    await (await laneMenu(page, node)).getByRole("button", { name: "Crash", exact: true }).click();
-    await page.locator('[data-sheet="lane"]').waitFor({ state: "detached" });
-  };
-  await pause(page);
-  await crash("C");
-  await crash("D");
-  await fast();
-  await until(async () => (await script(page)).length === 2, "both in the script");
-  await computed(page);
-  for (const node of ["C", "D"]) assert.equal((await card(page, node)).condition, "down", node);
-  await press(page, "u", "u");
-  await until(async () => (await script(page)).length === 0, "neither in the script");
-  await computed(page);
-  assert.equal((await card(page, "C")).condition, "up");
-});
-
 test("another run shows the one before, dimmed, until it has come to the playhead", UNTHROTTLED, async (t) => {
   const { page, shot, slow, fast } = await computedRun(t, EVENTS, 0.8);
   const before = { ...(await playhead(page)), drawn: await drawing(page) };

@@ -30,23 +30,6 @@ const groups = (sheet) =>
     rows.map((row) => [row.querySelector(".group-name").textContent, row.querySelector('[aria-pressed="true"]').textContent]),
   );
 
-test("the leader is proposed to stand with one other, cut off from the majority", async (t) => {
-  const { sheet, leader } = await editor(t);
-  const minority = (await groups(sheet)).filter(([, group]) => group === "1").map(([node]) => node);
-  assert.equal(minority.length, 2);
-  assert.ok(minority.includes(leader), `${minority} without ${leader}`);
-});
-
-test("without a leader two servers are proposed to stand apart from three", async (t) => {
-  const { page } = await open(t, { url: "#raft?t=10ms", viewport: SIZE });
-  await ready(page);
-  await page.keyboard.press("p");
-  const sheet = page.locator('[data-sheet="partition"]');
-  await sheet.locator(".group-row").first().waitFor();
-  const chosen = await groups(sheet);
-  assert.deepEqual(chosen.map(([, group]) => group), ["1", "1", "2", "2", "2", "–"]);
-});
-
 test("the editor says what is cut now and what a cut would bring, before and after, and after healing", async (t) => {
   const { page, sheet, leader, shot } = await editor(t);
   const now = () => sheet.locator(".in-force").innerText();

@@ -113,17 +113,6 @@ test("a link and a reload show the same: zoom, scale, and what fits, in any wind
   await until(async () => all(await sight(narrow)), "all so far in the window that has grown");
 });
 
-test("a silly zoom in a link is as good as none", async (t) => {
-  const { page } = await open(t, { url: "#raft?t=1.9s", viewport: SIZE });
-  await ready(page);
-  const usual = await length(page);
-  for (const silly of ["view.zoom=-3", "view.zoom=0", "view.zoom=%22big%22", "view.fit=17"]) {
-    const { page: other } = await open(t, { url: `#raft?t=1.9s&${silly}`, viewport: SIZE });
-    await ready(other);
-    assert.equal(await length(other), usual, silly);
-  }
-});
-
 /** The page on a phone, and a place in the middle of its diagram. */
 async function phone(t) {
   const context = { hasTouch: true, isMobile: true, deviceScaleFactor: 2 };

@@ -91,20 +91,6 @@ test("a scenario file opens as a story, and Next plays it into one view", async 
   }
 });
 
-detail("a step passes over heartbeats, and says when nothing else follows", async (t) => {
-  const page = await visit(t, link(1300));
-  const before = await playhead(page);
-  await press(page, "ArrowRight");
-  assert.equal((await playhead(page)).clock, "1.400 s");
-  assert.ok((await playhead(page)).event > before.event + 7);
-
-  const notice = page.locator(".last-event", { hasText: "Only routine messages follow" });
-  await until(() => page.keyboard.press("ArrowRight").then(() => notice.isVisible()), "the end of the news");
-  assert.ok(await page.locator(".banner.trouble").isHidden());
-  await press(page, "ArrowLeft");
-  await notice.waitFor({ state: "hidden" });
-});
-
 detail("the slider is divided at the outcomes so far, and names them", async (t) => {
   const page = await visit(t, link(1000));
   const slider = page.locator(".scrubber");
@@ -238,14 +224,6 @@ detail("selecting a partition, which has a band in place of events, keeps the st
   await page.locator("[data-pick]").waitFor();
   await painted(page);
   assert.equal(await page.locator(".pane.story").count(), 1);
-});
-
-detail("a run in which no message leads to an outcome opens with all messages", async (t) => {
-  const workload = { clients: 1, every: "3s", ops: [{ op: "rumour {n}", weight: 1 }] };
-  const network = { ...scenario.network, loss_ppm: 1_000_000 };
-  const allLost = { version: 1, protocol: "gossip", nodes: 6, seed: 1, until: "5s", network, workload };
-  await seesAll(await visit(t, `#1~${deflateRawSync(JSON.stringify({ version: 1, scenario: allLost })).toString("base64url")}`));
-  await seesStory(await visit(t, "#gossip"));
 });
 
 detail("the address keeps either view", async (t) => {

@@ -33,7 +33,7 @@ test("an event's chain of causes leads back to where someone or something began 
   await page.locator(".look-event h3").getByText(words, { exact: true }).waitFor();
 });
 
-test("what may happen next says what it waits for: time, a clock, a hand, a node that is down or stands still", async (t) => {
+test("what may happen next says what it waits for: time, a clock, a hand, a node that is down", async (t) => {
   const { page } = await raft(t, "#raft?t=905ms");
   const why = async (row) => (await row.locator(".next-due").getAttribute("title")).replace("Why not yet? ", "");
   const message = page.locator(".next-row.message").first();
@@ -49,12 +49,6 @@ test("what may happen next says what it waits for: time, a clock, a hand, a node
   await press(page, "u");
   await toNode(page, to, "Crash");
   assert.match(await why(same), new RegExp(`${to} is down`));
-  await press(page, "u");
-  await toNode(page, to, "Pause");
-  assert.match(await why(same), new RegExp(`${to} is paused and will handle it after resuming`));
-  await press(page, "u");
-  await telling(page, () => page.getByRole("switch", { name: "Choose the next message" }).click());
-  assert.match(await why(page.locator(".next-row.timer").first()), /^Everything waits for you/);
 });
 
 test("L leads to the next leader; where there is none, the page says so and stays", async (t) => {

@@ -5,20 +5,17 @@
 //!
 //! - `program.js`, the JavaScript bindings: a classic script that defines `wasm_bindgen`, or a Node.js module
 //! - `program_bg.wasm`, the main module
-//! - if the program has split points: `NAME.wasm` for each chunk, `shared.wasm` with code that several chunks use, and
-//!   `chunks.json`, which lists the files of each chunk
-
-#[cfg(feature = "split")]
-mod merge;
-#[cfg(feature = "split")]
-mod split;
 
 use std::error::Error;
 use std::fs;
+use std::mem::ManuallyDrop;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use wasm_bindgen_cli_support::Bindgen;
+
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 const USAGE: &str = "usage: lightcone-bundle whole|split|node PROGRAM.wasm FOLDER";
 
@@ -41,20 +38,12 @@ fn bundle(words: &[PathBuf]) -> Result<()> {
     if !program.is_file() {
         return Err(format!("{} is not there", program.display()).into());
     }
-    if folder.exists() {
-        fs::remove_dir_all(folder)?;
-    }
     fs::create_dir_all(folder)?;
     match kind.to_str() {
         Some("whole") => bind(program, folder, Bindgen::new().no_modules(true)?),
         Some("node") => bind(program, folder, Bindgen::new().nodejs(true)?),
-        #[cfg(feature = "split")]
-        Some("split") => {
-            let main = split::split(program, folder)?;
-            // The chunks use the main module's memory and table, which it has to export.
-            bind(&main, folder, Bindgen::new().no_modules(true)?.keep_lld_exports(true))?;
-            Ok(fs::remove_file(main)?)
-        }
+        // The chunks use the main module's memory and table, which it has to export.
+        Some("split") => bind(program, folder, Bindgen::new().no_modules(true)?.keep_lld_exports(true)),
         _ => Err(USAGE.into()),
     }
 }
@@ -62,7 +51,10 @@ fn bundle(words: &[PathBuf]) -> Result<()> {
 fn bind(module: &Path, folder: &Path, bindgen: &mut Bindgen) -> Result<()> {
     bindgen.input_path(module).out_name("program").typescript(false);
     bindgen.remove_name_section(true).remove_producers_section(true);
-    Ok(bindgen.generate(folder)?)
+
+    // A draft has 400,000 functions. Freeing them takes seconds, and the program is about to end.
+    let mut output = ManuallyDrop::new(bindgen.generate_output()?);
+    Ok(output.emit(folder)?)
 }
 
 fn with_causes(problem: &(dyn Error + 'static)) -> String {

@@ -1,4 +1,4 @@
-//! Draws a scenario as SVG to stdout: `cargo run -p lightcone-diagram --example draw -- raft '{"scale":"true"}' 3s`.
+//! Draws a scenario as SVG to stdout: `cargo run --example draw -- raft '{"scale":"true"}' 3s`.
 //!
 //! Arguments, all optional: a protocol (`raft`, or `raft:2` for its third example) or a scenario file, a view as JSON,
 //! the playhead's time, `dark` or `light`, the selected event or message, the zoom in px per second, and the start and

@@ -43,6 +43,7 @@ pub enum Task {
     Screenshots {
         build: bool,
     },
+    TrunkHook,
     Size,
     Bench,
     BenchExplore,
@@ -55,7 +56,12 @@ pub enum Task {
     },
 }
 
-const PLAIN: [(&str, Task, &str); 5] = [
+const PLAIN: [(&str, Task, &str); 6] = [
+    (
+        "trunk-hook",
+        Task::TrunkHook,
+        "Writes the site around the program that Trunk has built. Trunk calls it",
+    ),
     ("size", Task::Size, "Builds the page and measures what its first view transfers"),
     ("bench", Task::Bench, "Measures how fast runs are, natively and in WebAssembly in turn"),
     (
@@ -181,7 +187,7 @@ fn test_command() -> Command {
     let names = names.join(", ");
     let stages = Arg::new("stages").value_name("STAGE").action(ArgAction::Append).help(&names);
     let quick = "Checks what changed since the last commit: its format, clippy on it and its users, and its own tests";
-    Command::new("test").about("Runs the stages named, or else sample, draft and stories").args([
+    Command::new("test").about("Runs the stages named, or else sample: the native tests").args([
         stages.value_parser(move |name: &str| {
             Stage::named(name).ok_or_else(|| format!("the stages are {names}"))
         }),
@@ -274,7 +280,7 @@ mod tests {
         assert_eq!(words("test browser page fmt").unwrap(), Task::Test { stages, lean: false });
         let Task::Test { stages, lean: true } = words("test --lean").unwrap() else { panic!("a test") };
         assert_eq!(stages, Stage::USUAL);
-        let all = "test sample draft stories fmt eslint types clippy slow seeds wasm page packages browser firefox webkit";
+        let all = "test sample fmt eslint types clippy slow yew seeds wasm draft stories page packages browser firefox webkit trunk";
         assert_eq!(words("test --all").unwrap(), words(all).unwrap());
         assert_eq!(words("test --all install").unwrap(), words(&format!("{all} install")).unwrap());
         assert_eq!(words("test --quick").unwrap(), Task::TestQuickly);

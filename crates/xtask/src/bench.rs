@@ -3,6 +3,7 @@
 use std::fs;
 use std::path::PathBuf;
 
+use crate::binary::{self, Binary};
 use crate::command;
 use crate::failure::Failure;
 use crate::program::{self, Kind};
@@ -71,6 +72,7 @@ fn build(project: &Project, (name, folder): Package) -> Result<PathBuf, Failure>
     let compiled =
         target.join(tools::WASM).join("release").join(name.replace('-', "_")).with_extension("wasm");
     let out = target.join("bench-wasm");
+    command::run(&mut binary::compiler(project, &[Binary::Bundler]))?;
     program::bundle(project, Kind::Node, &compiled, &out)?;
     let script = out.join(SCRIPT);
     match fs::copy(project.bench(folder).join(SCRIPT), &script) {

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use crate::command;
+use crate::failure::Failure;
 use crate::project::Project;
 
 /// Below this much free space, in kB, a failure is probably due to the full disk. The linker then reports only a bus
@@ -43,6 +44,18 @@ pub fn remove(folders: impl IntoIterator<Item = PathBuf>) {
     for folder in folders {
         let _ = fs::remove_dir_all(folder);
     }
+}
+
+/// Removes a folder whose leftovers would get into a build.
+pub fn clear(folder: &Path) -> Result<(), Failure> {
+    if !folder.exists() {
+        return Ok(());
+    }
+    fs::remove_dir_all(folder).map_err(|source| Failure::File {
+        doing: "clear",
+        path: folder.to_owned(),
+        source,
+    })
 }
 
 /// Removes the executables in a cargo output folder: files with no extension, or `.exe`.

@@ -4,25 +4,15 @@
 //! Other sites link to these files, so their names are stable across builds, and the service worker does not cache
 //! them.
 
+use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::Command;
-use std::{env, fs};
 
+use crate::binary::{self, Binary};
 use crate::command;
 use crate::course;
+use crate::disk;
 use crate::failure::Failure;
 use crate::project::Project;
-
-/// The native `lightcone` binary that generates the labs' figures, texts and cards.
-#[derive(Clone, Copy, Debug)]
-pub enum FigureTool {
-    /// The binary that this run's native tests already built.
-    Tested,
-    /// A binary built on demand with the `quick` profile.
-    Quick,
-}
-
-const QUICK: [&str; 5] = ["--locked", "--profile", "quick", "-p", "lightcone-cli"];
 
 /// Shown until the real figure is drawn. Grey is legible on light and dark pages.
 const PLACEHOLDER: &str = r##"<svg xmlns="http://www.w3.org/2000/svg" width="960" height="540" viewBox="0 0 960 540">
@@ -30,36 +20,12 @@ const PLACEHOLDER: &str = r##"<svg xmlns="http://www.w3.org/2000/svg" width="960
 </svg>
 "##;
 
-impl FigureTool {
-    fn command(self, project: &Project) -> Command {
-        match self {
-            FigureTool::Tested => Command::new(FigureTool::tested(project)),
-            FigureTool::Quick => {
-                let mut cli = command::cargo();
-                cli.args(["run", "--quiet"]).args(QUICK).arg("--");
-                cli
-            }
-        }
-    }
-
-    /// Returns the command that builds the binary, or `None` for `Tested`.
-    pub fn compiler(self, project: &Project) -> Option<Command> {
-        let mut cargo = command::cargo();
-        cargo.arg("build").args(QUICK).current_dir(project.root());
-        matches!(self, FigureTool::Quick).then_some(cargo)
-    }
-
-    pub fn tested(project: &Project) -> PathBuf {
-        project.target().join("quick/lightcone").with_extension(env::consts::EXE_EXTENSION)
-    }
-}
-
 /// Writes the labs' figures, texts and cards into dist/. Call this after `offline::write`, so that the service worker
 /// does not cache them.
-pub fn write(project: &Project, figure_tool: FigureTool) -> Result<(), Failure> {
-    figures(project, figure_tool)?;
-    lab(project, figure_tool, "texts", &project.dist().join("labs/text"), &[])?;
-    cards(project, figure_tool, None)
+pub fn write(project: &Project) -> Result<(), Failure> {
+    figures(project)?;
+    lab(project, "texts", &project.dist().join("labs/text"), &[])?;
+    cards(project, None)
 }
 
 pub fn scripts(project: &Project) -> Result<(), Failure> {
@@ -76,8 +42,38 @@ pub fn scripts(project: &Project) -> Result<(), Failure> {
     Ok(())
 }
 
-pub fn figures(project: &Project, figure_tool: FigureTool) -> Result<(), Failure> {
-    lab(project, figure_tool, "figures", &project.dist().join("figures"), &[])
+/// Puts the figures into dist/. Draws them only if the command line was compiled since they were last drawn.
+pub fn figures(project: &Project) -> Result<(), Failure> {
+    let drawn = drawn_figures(project);
+    if !binary::is_newer(&drawn, &Binary::Lightcone.path(project)) {
+        let unfinished = drawn.with_extension("unfinished");
+        disk::clear(&unfinished)?;
+        lab(project, "figures", &unfinished, &[])?;
+
+        disk::clear(&drawn)?;
+        fs::rename(unfinished, &drawn).map_err(|source| Failure::File {
+            doing: "write",
+            path: drawn,
+            source,
+        })?;
+    }
+    copy_figures(project)
+}
+
+pub fn drawn_figures(project: &Project) -> PathBuf {
+    project.target().join("figures")
+}
+
+/// Puts the figures into dist/ as they were last drawn.
+pub fn copy_figures(project: &Project) -> Result<(), Failure> {
+    let drawn = drawn_figures(project);
+    let failed = |source| Failure::File { doing: "copy", path: drawn.clone(), source };
+    for name in lightcone_site::list(&drawn).map_err(failed)? {
+        let copy = project.dist().join("figures").join(&name);
+        copy.parent().map_or(Ok(()), fs::create_dir_all).map_err(failed)?;
+        fs::copy(drawn.join(name), copy).map_err(failed)?;
+    }
+    Ok(())
 }
 
 /// Writes a placeholder for each figure, so that a page without figures shows no broken picture.
@@ -114,33 +110,20 @@ fn module(name: &str, script: &str) -> Result<String, Failure> {
     })
 }
 
-pub fn covers(project: &Project, figure_tool: FigureTool) -> Result<(), Failure> {
+pub fn covers(project: &Project) -> Result<(), Failure> {
     println!("Drawing the covers of the labs.");
-    lab(project, figure_tool, "covers", &project.dist().join("figures"), &[])
+    lab(project, "covers", &project.dist().join("figures"), &[])
 }
 
 /// Writes the labs' preview cards. `address` is the public URL of dist/, needed because preview metadata uses absolute
 /// URLs.
-pub fn cards(project: &Project, figure_tool: FigureTool, address: Option<&str>) -> Result<(), Failure> {
+pub fn cards(project: &Project, address: Option<&str>) -> Result<(), Failure> {
     let address = address.map(|address| ["--address", address]);
-    lab(
-        project,
-        figure_tool,
-        "cards",
-        &project.dist(),
-        address.as_ref().map_or(&[], |words| words.as_slice()),
-    )
+    lab(project, "cards", &project.dist(), address.as_ref().map_or(&[], |words| words.as_slice()))
 }
 
-fn lab(
-    project: &Project,
-    figure_tool: FigureTool,
-    what: &str,
-    folder: &Path,
-    more: &[&str],
-) -> Result<(), Failure> {
-    let mut cli = figure_tool.command(project);
-    command::run(cli.args(["lab", what]).arg(folder).args(more).current_dir(project.root()))
+fn lab(project: &Project, what: &str, folder: &Path, more: &[&str]) -> Result<(), Failure> {
+    command::run(Binary::Lightcone.command(project).args(["lab", what]).arg(folder).args(more))
 }
 
 #[cfg(test)]

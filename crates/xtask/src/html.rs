@@ -1,29 +1,36 @@
-//! Builds a page from its `index.html`, replacing `data-trunk` tags with links to content-hashed files. Trunk can build
-//! the same sources, but without splitting the program into chunks.
+//! Builds a page from its `index.html`, replacing `data-trunk` tags with links to content-hashed files.
 //!
-//! The HTML and Trunk.toml are scanned line by line, so each marked tag must be on its own line. Real parsers would
-//! slow down xtask's first build: `toml` alone takes about 5 s.
+//! The HTML is scanned line by line, so each marked tag must be on its own line. A real parser would slow down xtask's first build.
 
 use std::fs;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::Path;
 
-use flate2::Compression;
+use flate2::Crc;
 
 use crate::editor;
 use crate::failure::Failure;
-use crate::one;
+use crate::one::{self, OneScript};
 use crate::page;
 use crate::program::Program;
 use crate::project::Project;
+use crate::sheets;
 
 const INDEX: &str = "index.html";
 
 /// The attribute that marks a tag to be replaced by a link to a built file.
 const MARK: &str = "data-trunk";
 
-/// Writes the sandbox page into an empty dist/, and the labs page into dist/labs. Both share one program.
-pub fn write(project: &Project, program: &Program, compression: Compression) -> Result<(), Failure> {
+/// The sandbox's links to its program, which web/start.js finds by their ids. No script stands in the page itself, so that its
+/// content security policy can forbid such scripts.
+const SANDBOX_LINKS: &str = r#"<link id="page-script" rel="modulepreload" href="{js}"><link id="page-wasm" rel="preload" as="fetch" type="application/wasm" crossorigin href="{wasm}">"#;
+/// The labs do not preload the program, because their text comes first (web/labs/first.js). Besides, a preload of this size
+/// sometimes stalls in Chromium.
+const LABS_LINKS: &str = r#"<link id="page-script" rel="alternate" type="text/javascript" href="{js}"><link id="page-wasm" rel="alternate" type="application/wasm" href="{wasm}">"#;
+
+/// Writes the sandbox page into an empty dist/, and the labs page into dist/labs. Both share one program. The caller
+/// writes the page in one script.
+pub fn write(project: &Project, program: &Program) -> Result<OneScript, Failure> {
     let dist = &project.dist();
     fs::create_dir_all(dist).map_err(failed("create", dist))?;
     let sandbox = text(&project.root().join(INDEX))?;
@@ -33,31 +40,34 @@ pub fn write(project: &Project, program: &Program, compression: Compression) -> 
     }
 
     let editor = editor::bundle(project)?;
-    let module = program.module();
-    let one = one::script(project, program, &sheet, &editor, compression)?;
-    let files: Vec<_> = program.files().collect();
-    let name = format!("{}-{}", page::NAME, hash(&(&module, &one, &files)));
-    for (part, bytes) in files {
+    let sheets = sheets::script(project)?;
+    let module = format!("{sheets}{}", program.module());
+    let code = one::code(project, program, &sheet, &(sheets + &editor))?;
+    let checksums: Vec<_> =
+        program.files().map(|(part, bytes)| (part, bytes.len(), checksum(bytes))).collect();
+    let name = format!("{}-{}", page::NAME, hash(&(&module, &code, checksums)));
+    for (part, bytes) in program.files() {
         write_file(dist, &part_name(&name, part), bytes)?;
     }
     write_file(dist, &format!("{name}.js"), module.as_bytes())?;
-    write_file(dist, &format!("{name}{}", one::ENDING), one.as_bytes())?;
     write_file(dist, &format!("{name}{}", editor::ENDING), editor.as_bytes())?;
 
     let chunks = program.chunks();
-    write_page(project.root(), dist, |trunk| links(trunk, &format!("./{name}"), &chunks))?;
-    write_page(&project.labs(), &dist.join("labs"), |trunk| links(trunk, &format!("../{name}"), &chunks))
+    write_page(project.root(), dist, &links(SANDBOX_LINKS, &format!("./{name}"), &chunks))?;
+    write_page(&project.labs(), &dist.join("labs"), &links(LABS_LINKS, &format!("../{name}"), &chunks))?;
+    Ok(OneScript { file_name: name + one::ENDING, code })
 }
 
-/// Writes one page. `source` holds its `index.html` and `Trunk.toml`. `links` turns the text of `Trunk.toml` into the
-/// program's link tags.
-fn write_page(
-    source: &Path,
-    dist: &Path,
-    links: impl Fn(&str) -> Result<String, Failure>,
-) -> Result<(), Failure> {
+/// [`hash`] would take a second for a draft.
+fn checksum(bytes: &[u8]) -> u32 {
+    let mut crc = Crc::new();
+    crc.update(bytes);
+    crc.sum()
+}
+
+/// Writes one page. `source` holds its `index.html`, and `links` are the program's link tags.
+fn write_page(source: &Path, dist: &Path, links: &str) -> Result<(), Failure> {
     fs::create_dir_all(dist).map_err(failed("create", dist))?;
-    let links = links(&text(&source.join("Trunk.toml"))?)?;
     let mut page = String::new();
     for line in text(&source.join(INDEX))?.lines() {
         let line = match line {
@@ -81,18 +91,15 @@ fn part_name(name: &str, part: &str) -> String {
     if part == "main" { format!("{name}_bg.wasm") } else { format!("{name}-{part}.wasm") }
 }
 
-/// Expands Trunk.toml's `pattern_preload` into link tags and adds the chunk names. `program` is the path prefix of the
-/// program's files.
-fn links(trunk: &str, program: &str, chunks: &str) -> Result<String, Failure> {
-    let pattern = trunk.lines().find_map(|line| line.strip_prefix("pattern_preload = '")?.strip_suffix('\''));
-    let pattern = pattern.ok_or_else(|| Failure::Page("Trunk.toml has no pattern_preload".to_owned()))?;
+/// Expands `pattern` into link tags and adds the chunk names. `program` is the path prefix of the program's files.
+fn links(pattern: &str, program: &str, chunks: &str) -> String {
     let (js, wasm) = (format!("{program}.js"), part_name(program, "main"));
-    let links = pattern.replace("{base}", "").replace("{js}", &js).replace("{wasm}", &wasm);
+    let links = pattern.replace("{js}", &js).replace("{wasm}", &wasm);
     if chunks.is_empty() {
-        return Ok(links);
+        return links;
     }
     let script = "<link id=\"page-script\" ";
-    Ok(links.replace(script, &format!("{script}data-chunks=\"{chunks}\" ")))
+    links.replace(script, &format!("{script}data-chunks=\"{chunks}\" "))
 }
 
 /// Copies the file that a tag names, with a hash in its name, and returns that name.
@@ -141,16 +148,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_program_is_linked_as_trunk_would_link_it() {
-        let trunk = "[build]\npattern_preload = '<link id=\"page-script\" href=\"{base}{js}\"><link href=\"{base}{wasm}\">'\n";
+    fn the_program_is_linked_with_its_chunks() {
+        let pattern = "<link id=\"page-script\" href=\"{js}\"><link href=\"{wasm}\">";
         let whole = "<link id=\"page-script\" href=\"./app-1f.js\"><link href=\"./app-1f_bg.wasm\">";
-        assert_eq!(links(trunk, "./app-1f", "").unwrap(), whole);
-        let split = links(trunk, "./app-1f", "help table+shared").unwrap();
+        assert_eq!(links(pattern, "./app-1f", ""), whole);
+        let split = links(pattern, "./app-1f", "help table+shared");
         assert!(
             split.starts_with("<link id=\"page-script\" data-chunks=\"help table+shared\" href="),
             "{split}"
         );
-        assert!(links("", "./app-1f", "").is_err());
     }
 
     #[test]

@@ -7,6 +7,7 @@
 mod args;
 mod bench;
 mod bench_web;
+mod binary;
 mod command;
 mod course;
 mod disk;
@@ -32,19 +33,20 @@ mod scratch;
 mod screenshots;
 mod serve;
 mod served;
+mod sheets;
 mod size;
 mod sources;
 mod system;
 mod tally;
 mod test;
 mod tools;
+mod trunk;
 mod waiting;
 
 use std::process::ExitCode;
 
 use args::Task;
 use failure::Failure;
-use hosts::FigureTool;
 use page::Quality;
 use project::Project;
 
@@ -69,20 +71,20 @@ fn run() -> Result<ExitCode, Failure> {
         Task::Help(_) => {}
         Task::Serve { port, build, under } => serve::run(&project, port, under, build)?,
         Task::BuildDraft => {
-            page::compile(&project, Quality::Draft, None)?;
+            page::compile(&project, Quality::Draft, &[])?;
             page::write_draft(&project)?;
         }
         Task::Build { address } => {
-            page::build(&project, FigureTool::Quick)?;
+            page::build(&project)?;
             if address.is_some() {
-                hosts::covers(&project, FigureTool::Quick)?;
-                hosts::cards(&project, FigureTool::Quick, address.as_deref())?;
+                hosts::covers(&project)?;
+                hosts::cards(&project, address.as_deref())?;
             }
             println!("The page is in dist/. Any static host can serve it, from any folder.");
         }
         Task::Package { build } => {
             if build {
-                page::build(&project, FigureTool::Quick)?;
+                page::build(&project)?;
             }
             editor::require(&project.built_page()?)?;
             let program = package::program(&project)?;
@@ -93,20 +95,21 @@ fn run() -> Result<ExitCode, Failure> {
             // Make the path absolute, because subprocesses run in other directories.
             let folder = std::path::absolute(&folder).unwrap_or(folder);
             let project = project.with_dist(folder.join("dist"));
-            page::compile(&project, quality, None)?;
-            page::write_without_assets(&project, quality)?;
+            page::compile(&project, quality, &[])?;
+            page::write_without_assets(&project, &quality.program(&project)?, quality)?;
             pack::write(&project, &folder)?;
         }
         Task::Test { stages, lean } => return Ok(test::run(&project, &stages, lean)),
         Task::TestQuickly => return test::quick(&project),
         Task::Screenshots { build } => {
             if build {
-                page::build(&project, FigureTool::Quick)?;
+                page::build(&project)?;
             }
             screenshots::run(&project)?;
         }
+        Task::TrunkHook => trunk::complete(&project)?,
         Task::Size => {
-            page::build(&project, FigureTool::Quick)?;
+            page::build(&project)?;
             size::measure(&project)?;
         }
         Task::Bench => bench::run(&project)?,
@@ -115,7 +118,7 @@ fn run() -> Result<ExitCode, Failure> {
         Task::BenchLoad => bench::load(&project)?,
         Task::BenchWeb { build, against } => {
             if build {
-                page::build(&project, FigureTool::Quick)?;
+                page::build(&project)?;
             }
             bench_web::run(&project, against)?;
         }

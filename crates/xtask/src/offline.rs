@@ -46,7 +46,7 @@ pub fn write(project: &Project, keep: Keep) -> Result<(), Failure> {
     put(&dist.join(WORKER), &build.worker(&source))
 }
 
-/// A file of the build: its path from the root, with slashes, and a hash of its content.
+/// A file of the build: its path from the root, with slashes, and a hash of its content unless the path has one.
 type BuiltFile = (String, String);
 
 fn collect(folder: &Path, under: &str, files: &mut Vec<BuiltFile>) -> Result<(), Failure> {
@@ -56,6 +56,8 @@ fn collect(folder: &Path, under: &str, files: &mut Vec<BuiltFile>) -> Result<(),
         let name = format!("{under}{}", path.file_name().unwrap_or_default().to_string_lossy());
         if path.is_dir() {
             collect(&path, &format!("{name}/"), files)?;
+        } else if has_hash(&name) {
+            files.push((name, String::new()));
         } else if name != WORKER {
             let bytes = fs::read(&path).map_err(|source| Failure::File { doing: "read", path, source })?;
             files.push((name, hash(&bytes)));

@@ -3,6 +3,9 @@
 //!
 //! The first line holds the script's hash, which a saved file's Content Security Policy uses to allow only this script.
 
+use std::fs;
+use std::path::Path;
+
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use sha2::{Digest, Sha256};
@@ -20,22 +23,40 @@ use crate::project::Project;
 pub const ENDING: &str = "-one.js";
 const HEAD: &str = include_str!("one.js");
 
-pub fn script(
-    project: &Project,
-    program: &Program,
-    sheet: &str,
-    editor: &str,
-    compression: Compression,
-) -> Result<String, Failure> {
-    let packed =
-        program.files().map(|(name, bytes)| (name.to_owned(), STANDARD.encode(gzip(bytes, compression))));
+/// The script before the WebAssembly is packed into it, which takes seconds.
+#[must_use]
+pub struct OneScript {
+    pub file_name: String,
+    pub code: String,
+}
+
+impl OneScript {
+    pub fn write(&self, folder: &Path, program: &Program, compression: Compression) -> Result<(), Failure> {
+        let packed =
+            program.files().map(|(name, bytes)| (name.to_owned(), STANDARD.encode(gzip(bytes, compression))));
+        let script = format!(
+            "(() => {{\n\"use strict\";\nconst PACKED = {};\n{}",
+            Value::from_iter(packed),
+            self.code
+        );
+        let hash = STANDARD.encode(Sha256::digest(&script));
+
+        let path = folder.join(&self.file_name);
+        fs::write(&path, format!("//sha256-{hash}\n{script}")).map_err(|source| Failure::File {
+            doing: "write",
+            path,
+            source,
+        })
+    }
+}
+
+/// Returns all of the script that follows the WebAssembly.
+pub fn code(project: &Project, program: &Program, sheet: &str, scripts: &str) -> Result<String, Failure> {
     let labs = course::labs(project)?.into_iter().map(|(path, text)| (course::id(&path), text));
     let parts = [
-        "(() => {\n\"use strict\";",
-        &format!("const PACKED = {};", literal(&packed.collect())),
         &format!("const SHEET = {};", literal(&sheet.into())),
         &format!("globalThis.LIGHTCONE_LABS = {};", literal(&labs.collect())),
-        editor,
+        scripts,
         HEAD,
         "globalThis.LIGHTCONE_PAGE = async () => {\nawait ended();",
         &program.classic(),
@@ -44,10 +65,10 @@ pub fn script(
         &project.read("web/translation.js")?,
         &project.read("web/start.js")?,
     ];
-    with_hash(&parts.join("\n"))
+    inlinable(&parts.join("\n"))
 }
 
-fn with_hash(script: &str) -> Result<String, Failure> {
+fn inlinable(script: &str) -> Result<String, Failure> {
     // Git on Windows checks files out with CRLF. A browser would drop the CR, and the hash would be wrong.
     let script = script.replace("\r\n", "\n");
     // The script is inlined in HTML, where these strings would break the `<script>` element.
@@ -55,12 +76,11 @@ fn with_hash(script: &str) -> Result<String, Failure> {
     if let Some(bad) = ["</script", "<script", "<!--", "\r"].into_iter().find(|bad| lower.contains(bad)) {
         return Err(Failure::Page(format!("its scripts contain {bad:?}")));
     }
-    let hash = STANDARD.encode(Sha256::digest(&script));
-    Ok(format!("//sha256-{hash}\n{script}"))
+    Ok(script)
 }
 
 /// Formats a JavaScript literal with `<` escaped, so that it is safe to inline in HTML.
-fn literal(value: &Value) -> String {
+pub fn literal(value: &Value) -> String {
     value.to_string().replace('<', "\\u003c")
 }
 
@@ -72,11 +92,11 @@ mod tests {
     fn no_text_ends_the_script_that_it_stands_in() {
         assert_eq!(literal(&"a</script>\n\"\\".into()), r#""a\u003c/script>\n\"\\""#);
         assert_eq!(literal(&serde_json::json!({ "a": "<!--" })), r#"{"a":"\u003c!--"}"#);
-        assert!(with_hash("</SCRIPT>").is_err());
+        assert!(inlinable("</SCRIPT>").is_err());
     }
 
     #[test]
     fn a_checkout_with_windows_line_ends_gives_the_same_script() {
-        assert_eq!(with_hash("one();\r\ntwo();\r\n").unwrap(), with_hash("one();\ntwo();\n").unwrap());
+        assert_eq!(inlinable("one();\r\ntwo();\r\n").unwrap(), inlinable("one();\ntwo();\n").unwrap());
     }
 }

@@ -2,27 +2,29 @@
 
 use std::env;
 use std::ffi::OsString;
-use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::Command;
 use std::thread;
 
 use flate2::Compression;
 
+use crate::binary::{self, Binary};
 use crate::command;
 use crate::course;
+use crate::disk;
 use crate::failure::Failure;
-use crate::hosts::{self, FigureTool};
+use crate::hosts;
 use crate::html;
 use crate::licences;
 use crate::offline::{self, Keep};
+use crate::one::OneScript;
 use crate::packed;
 use crate::program::{self, Kind, Program};
 use crate::project::Project;
 use crate::sources;
 use crate::tools::{self, WASM};
 
-/// The page's cargo package. Both `index.html` files point Trunk to it.
+/// The page's cargo package. `index.html` points Trunk to it.
 const PACKAGE: &str = "lightcone-web-page";
 /// The name of the page's binary, and the prefix of its built files.
 pub const NAME: &str = "lightcone-web";
@@ -36,91 +38,87 @@ pub enum Quality {
 }
 
 /// Builds the whole page into dist/, with relative addresses throughout.
-pub fn build(project: &Project, figure_tool: FigureTool) -> Result<(), Failure> {
+pub fn build(project: &Project) -> Result<(), Failure> {
     let version = sources::version(project);
-    compile(project, Quality::Release, Some(figure_tool))?;
+    compile(project, Quality::Release, &[Binary::Lightcone])?;
     println!("Putting the page together, and drawing the labs' figures (about a minute).");
-    write(project, figure_tool, &version)
+    write(project, &version)
 }
 
 /// Writes the whole page into dist/, and records that it was built from `version` of the sources.
-pub fn write(project: &Project, figure_tool: FigureTool, version: &str) -> Result<(), Failure> {
+pub fn write(project: &Project, version: &str) -> Result<(), Failure> {
     sources::forget_built(project);
-    write_without_assets(project, Quality::Release)?;
-    hosts::write(project, figure_tool)?;
-    packed::write(project)?;
+    write_release(project, &Quality::Release.program(project)?)?;
     sources::record_built(project, version)
 }
 
-/// Writes the compiled page into dist/, without the labs' figures, texts and cards.
-pub fn write_without_assets(project: &Project, quality: Quality) -> Result<(), Failure> {
-    write_pages(project, quality)?;
+/// Writes the site around an optimised program into dist/.
+pub fn write_release(project: &Project, program: &Program) -> Result<(), Failure> {
+    write_without_assets(project, program, Quality::Release)?;
+    hosts::write(project)?;
+    packed::write(project)
+}
+
+/// Writes the page into dist/, without the labs' figures, texts and cards.
+pub fn write_without_assets(project: &Project, program: &Program, quality: Quality) -> Result<(), Failure> {
+    write_pages(project, program)?.write(&project.dist(), program, quality.compression())?;
     course::write_names(project)?;
     offline::write(project, Keep::All)?;
     licences::write(project)?;
     hosts::scripts(project)
 }
 
-/// Writes the compiled draft into dist/ for local use: uncompressed, and with placeholders for the figures.
+/// Bundles the compiled draft, and writes it into dist/.
 pub fn write_draft(project: &Project) -> Result<(), Failure> {
-    write_pages(project, Quality::Draft)?;
+    write_draft_of(project, &Quality::Draft.program(project)?)
+}
+
+/// Writes a site for local use into dist/: uncompressed, and with placeholders for the figures.
+pub fn write_draft_of(project: &Project, program: &Program) -> Result<(), Failure> {
+    begin_draft(project, program)?.write(&project.dist(), program, Quality::Draft.compression())
+}
+
+/// Writes all of a draft but the page in one script, which only saved files and sandboxed frames need.
+pub fn begin_draft(project: &Project, program: &Program) -> Result<OneScript, Failure> {
+    let one_script = write_pages(project, program)?;
     offline::write(project, Keep::Nothing)?;
     hosts::scripts(project)?;
-    hosts::placeholders(project)
+    hosts::placeholders(project)?;
+    Ok(one_script)
 }
 
 /// Replaces dist/ with the sandbox, the labs and their program.
-fn write_pages(project: &Project, quality: Quality) -> Result<(), Failure> {
-    let program = quality.program(project)?;
-    let dist = project.dist();
-    if dist.exists() {
-        let failed = |source| Failure::File { doing: "clear", path: dist.clone(), source };
-        fs::remove_dir_all(&dist).map_err(failed)?;
-    }
-    let compression = if quality == Quality::Release { Compression::best() } else { Compression::fast() };
-    html::write(project, &program, compression)?;
-    course::write(project)
+fn write_pages(project: &Project, program: &Program) -> Result<OneScript, Failure> {
+    disk::clear(&project.dist())?;
+    let one_script = html::write(project, program)?;
+    course::write(project)?;
+    Ok(one_script)
 }
 
-/// Compiles the page and the bundler silently, and bundles a draft. The later build reports any errors.
-pub fn compile_ahead(project: &Project, quality: Quality) {
-    let mut bundler = program::compiler_of_bundler(project, quality.kind());
-    let is_compiled = command::succeeds(&mut quality.compiler(project)) && command::succeeds(&mut bundler);
-    if is_compiled && quality == Quality::Draft {
-        let _ = quality.program(project);
-    }
-}
-
-/// Compiles the page, the bundler and optionally the binary that draws the figures. They build in parallel, because the
-/// page's last steps leave a core idle.
-pub fn compile(project: &Project, quality: Quality, figure_tool: Option<FigureTool>) -> Result<(), Failure> {
-    compile_with(project, quality, figure_tool, command::run)
+/// Compiles the page, the programs that bundle it, and `more`. They build in parallel, because the page's last steps leave a core
+/// idle.
+pub fn compile(project: &Project, quality: Quality, more: &[Binary]) -> Result<(), Failure> {
+    compile_with(project, quality, more, command::run)
 }
 
 /// Like `compile`, but `run` runs each compiler whose output is shown.
 pub fn compile_with(
     project: &Project,
     quality: Quality,
-    figure_tool: Option<FigureTool>,
+    more: &[Binary],
     mut run: impl FnMut(&mut Command) -> Result<(), Failure>,
 ) -> Result<(), Failure> {
     tools::wasm_target()?;
     println!("Compiling {}. The first time, this takes some minutes.", quality.name());
 
-    let figure_tool = || figure_tool?.compiler(project);
-    let tools =
-        || std::iter::once(program::compiler_of_bundler(project, quality.kind())).chain(figure_tool());
+    let mut binaries = binary::compiler(project, &[quality.bundlers(), more].concat());
+    let mut background = command::in_background(&binaries);
     thread::scope(|scope| {
-        // Discard the output: two progress bars would overwrite each other.
-        scope.spawn(|| {
-            tools().for_each(|mut tool| {
-                let _ = tool.stdout(Stdio::null()).stderr(Stdio::null()).status();
-            });
-        });
+        scope.spawn(|| command::succeeds(&mut background));
         run(&mut quality.compiler(project))
     })?;
-    // Build the tools again to show any errors. This is a no-op if they compiled.
-    tools().try_for_each(|mut tool| run(&mut tool))
+    // Build the programs again to show any errors. This is a no-op if they compiled.
+    run(&mut binaries)
 }
 
 impl Quality {
@@ -155,7 +153,19 @@ impl Quality {
         if self == Quality::Release { Kind::Split } else { Kind::Whole }
     }
 
-    fn program(self, project: &Project) -> Result<Program, Failure> {
+    pub fn compression(self) -> Compression {
+        if self == Quality::Release { Compression::best() } else { Compression::fast() }
+    }
+
+    fn bundlers(self) -> &'static [Binary] {
+        match self {
+            Quality::Release => &[Binary::Splitter, Binary::Bundler],
+            Quality::Draft => &[Binary::Bundler],
+        }
+    }
+
+    /// Bundles the compiled page.
+    pub fn program(self, project: &Project) -> Result<Program, Failure> {
         let compiled = project.target().join(WASM).join(self.profile()).join(NAME).with_extension("wasm");
         let folder = project.target().join("bundle").join(self.profile());
         // Skip bundling a draft whose WebAssembly is unchanged, as after editing only CSS or JavaScript.

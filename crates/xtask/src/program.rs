@@ -2,12 +2,13 @@
 
 use std::collections::BTreeMap;
 use std::path::Path;
-use std::process::Command;
 use std::{fs, io};
 
 use serde_json::json;
 
+use crate::binary::{self, Binary};
 use crate::command;
+use crate::disk;
 use crate::failure::Failure;
 use crate::project::Project;
 
@@ -15,8 +16,6 @@ use crate::project::Project;
 const CHUNKS: &str = include_str!("chunks.js");
 /// Fetches a program file from the script's folder.
 const MODULE: &str = include_str!("module.js");
-
-const BUNDLER: [&str; 5] = ["--locked", "--profile", "bundler", "-p", "lightcone-bundle"];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
@@ -27,35 +26,28 @@ pub enum Kind {
     Node,
 }
 
-pub fn compiler_of_bundler(project: &Project, kind: Kind) -> Command {
-    cargo_on_bundler(project, "build", kind)
-}
-
-pub fn cargo_on_bundler(project: &Project, subcommand: &str, kind: Kind) -> Command {
-    let mut cargo = command::cargo();
-    cargo.arg(subcommand).args(BUNDLER);
-    cargo.args((kind != Kind::Split).then_some("--no-default-features")).current_dir(project.root());
-    cargo
-}
-
+/// Replaces `folder` with the files of a compiled program. The bundler must be compiled, and for `Split` the splitter too.
 pub fn bundle(project: &Project, kind: Kind, compiled: &Path, folder: &Path) -> Result<(), Failure> {
-    let word = match kind {
-        Kind::Whole => "whole",
-        Kind::Split => "split",
-        Kind::Node => "node",
+    disk::clear(folder)?;
+    let bind = |word, module: &Path| {
+        command::run(Binary::Bundler.command(project).arg(word).arg(module).arg(folder))
     };
-    command::run(
-        cargo_on_bundler(project, "run", kind).args(["--quiet", "--", word]).arg(compiled).arg(folder),
-    )
+    match kind {
+        Kind::Whole => bind("whole", compiled),
+        Kind::Node => bind("node", compiled),
+        Kind::Split => {
+            command::run(Binary::Splitter.command(project).arg(compiled).arg(folder))?;
+            let main = folder.join("main.wasm");
+            bind("split", &main)?;
+            fs::remove_file(&main).map_err(|source| Failure::File { doing: "remove", path: main, source })
+        }
+    }
 }
 
 /// Whether the unsplit bundle in `folder` is newer than `compiled`.
 pub fn is_bundled(compiled: &Path, folder: &Path) -> bool {
-    let modified = |path: &Path| path.metadata().and_then(|about| about.modified()).ok();
     // The bundler writes the script last.
-    modified(compiled)
-        .zip(modified(&folder.join("program.js")))
-        .is_some_and(|(compiled, bundled)| compiled < bundled)
+    binary::is_newer(&folder.join("program.js"), compiled)
 }
 
 #[derive(Debug, Default)]
@@ -70,6 +62,10 @@ pub struct Program {
 }
 
 impl Program {
+    pub fn unsplit(script: String, main: Vec<u8>) -> Program {
+        Program { script, main, ..Program::default() }
+    }
+
     pub fn read(folder: &Path) -> Result<Program, Failure> {
         let unread = |source| Failure::File { doing: "read", path: folder.to_owned(), source };
         let mut program = Program::default();

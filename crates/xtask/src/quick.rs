@@ -139,9 +139,9 @@ fn modules(file: &Path) -> Option<Vec<String>> {
     (!names.is_empty()).then_some(names)
 }
 
-/// Whether the package belongs to the page, which the quick check only lints.
+/// Whether the package uses Yew. The quick check only lints those.
 fn is_of_page(package: &str) -> bool {
-    package.starts_with("lightcone-web")
+    package.starts_with("lightcone-web") && package != "lightcone-web-state"
 }
 
 #[cfg(test)]

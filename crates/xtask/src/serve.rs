@@ -9,11 +9,11 @@ use std::time::{Duration, Instant};
 
 use lightcone_site::{Prefix, Server, Site};
 
+use crate::binary::{self, Binary};
 use crate::command;
 use crate::failure::Failure;
-use crate::hosts::{self, FigureTool};
+use crate::hosts;
 use crate::page::{self, Quality};
-use crate::program::{self, Kind};
 use crate::project::Project;
 use crate::served::Served;
 use crate::sources;
@@ -21,7 +21,7 @@ use crate::waiting::WaitingPage;
 
 /// The interval at which `--draft` polls for edits. A scan takes about 10 ms, and a file-watching library would slow
 /// down xtask's first build.
-const POLL: Duration = Duration::from_millis(400);
+const POLL: Duration = Duration::from_millis(200);
 
 /// Serves until the program is stopped. `build` is the quality of the final build.
 pub fn run(
@@ -35,8 +35,8 @@ pub fn run(
         None => start(Site::new(project.built_page()?, under), port)?,
         Some(Quality::Release) if sources::is_built(project, &version) => {
             let server = start(Site::new(project.built_page()?, under), port)?;
-            let cards = compile_artist(project)
-                .and_then(|()| hosts::cards(project, FigureTool::Quick, Some(server.address())));
+            let cards = compile_in_background(project, &[Binary::Lightcone])
+                .and_then(|()| hosts::cards(project, Some(server.address())));
             report(cards, "Links to labs have no previews.");
             server
         }
@@ -79,7 +79,7 @@ fn first_draft(
 ) -> Result<String, Failure> {
     loop {
         let built = served.show_draft(&version, |folder| {
-            page::compile_with(project, Quality::Draft, None, |cargo| waiting.compile(cargo))?;
+            page::compile_with(project, Quality::Draft, &[], |cargo| waiting.compile(cargo))?;
             println!("Putting the draft together.");
             page::write_draft(&project.with_dist(folder.to_owned()))
         });
@@ -102,19 +102,15 @@ fn optimise(project: &Project, served: &Served, address: &str) {
     let version = sources::version(project);
     let compiled = thread::scope(|scope| {
         // The page's last build step uses only one core for minutes, so draw the figures in parallel.
-        scope.spawn(|| {
-            draw_figures(project, served, address);
-            // Ignore a failure here: `page::write` will report it.
-            command::succeeds(&mut command::in_background(&program::compiler_of_bundler(
-                project,
-                Kind::Split,
-            )));
-        });
+        scope.spawn(|| draw_figures(project, served, address));
         command::run(&mut command::in_background(&Quality::Release.compiler(project)))
     });
     let built = compiled
-        .and_then(|()| page::write(project, FigureTool::Quick, &version))
-        .and_then(|()| hosts::cards(project, FigureTool::Quick, Some(address)));
+        .and_then(|()| {
+            compile_in_background(project, &[Binary::Splitter, Binary::Bundler, Binary::Lightcone])
+        })
+        .and_then(|()| page::write(project, &version))
+        .and_then(|()| hosts::cards(project, Some(address)));
     if report(built, "The draft is still served.") {
         served.show_optimised(project.dist());
         println!("The optimised page is ready. Reload to use it: a tab keeps its run.");
@@ -134,10 +130,7 @@ fn follow_edits(project: &Project, served: &Served, address: &str, mut version: 
             version = next_version(project, &version);
             println!("Building the draft again.");
             let start = Instant::now();
-            let built = served.show_draft(&version, |folder| {
-                command::run(&mut Quality::Draft.compiler(project))?;
-                page::write_draft(&project.with_dist(folder.to_owned()))
-            });
+            let built = show_edit(project, served, &version);
             if report(built, "The draft before this edit is still served.") {
                 println!("The draft is ready after {} s. Reload to see it.", start.elapsed().as_secs());
                 // The receiver is dropped once the figures are drawn.
@@ -145,6 +138,28 @@ fn follow_edits(project: &Project, served: &Served, address: &str, mut version: 
             }
         }
     });
+}
+
+/// Shows the draft after an edit, and adds the page in one script in the background.
+fn show_edit(project: &Project, served: &Served, version: &str) -> Result<(), Failure> {
+    // Ctrl+C may leave this draft incomplete, so the next start must not find it under its version.
+    let version = format!("{version}-edit");
+    let mut rest = None;
+    served.show_draft(&version, |folder| {
+        command::run(&mut Quality::Draft.compiler(project))?;
+        let program = Quality::Draft.program(project)?;
+        rest = Some((page::begin_draft(&project.with_dist(folder.to_owned()), &program)?, program));
+        Ok(())
+    })?;
+
+    if let Some((one_script, program)) = rest {
+        let folder = served.draft(&version);
+        thread::spawn(move || {
+            let written = one_script.write(&folder, &program, Quality::Draft.compression());
+            report(written, "Saving as HTML and sandboxed frames do not work in this draft.")
+        });
+    }
+    Ok(())
 }
 
 /// Waits until the sources differ from version `built`, and returns their new version. Also waits for the changes to
@@ -164,9 +179,9 @@ fn next_version(project: &Project, built: &str) -> String {
 /// Adds the labs' figures and cards to the drafts, and returns whether that worked.
 fn draw_figures(project: &Project, served: &Served, address: &str) -> bool {
     let project = &project.with_dist(served.figures());
-    let drawn = compile_artist(project)
-        .and_then(|()| hosts::figures(project, FigureTool::Quick))
-        .and_then(|()| hosts::cards(project, FigureTool::Quick, Some(address)));
+    let drawn = compile_in_background(project, &[Binary::Lightcone])
+        .and_then(|()| hosts::figures(project))
+        .and_then(|()| hosts::cards(project, Some(address)));
     let is_drawn = report(drawn, "The labs' figures are not drawn.");
     if is_drawn {
         println!("The labs' figures are ready.");
@@ -174,10 +189,8 @@ fn draw_figures(project: &Project, served: &Served, address: &str) -> bool {
     is_drawn
 }
 
-fn compile_artist(project: &Project) -> Result<(), Failure> {
-    FigureTool::Quick
-        .compiler(project)
-        .map_or(Ok(()), |cargo| command::run(&mut command::in_background(&cargo)))
+fn compile_in_background(project: &Project, binaries: &[Binary]) -> Result<(), Failure> {
+    command::run(&mut command::in_background(&binary::compiler(project, binaries)))
 }
 
 /// Returns whether a step worked. A failure is printed with its consequence, and does not stop the server.

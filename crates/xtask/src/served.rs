@@ -34,6 +34,10 @@ impl Served {
         self.folder.join("figures")
     }
 
+    pub fn draft(&self, version: &str) -> PathBuf {
+        self.folder.join(format!("{DRAFT}{version}"))
+    }
+
     /// Serves the draft for `version` of the sources. If it is not cached, first calls `write` with the folder to build
     /// it in.
     pub fn show_draft(
@@ -41,7 +45,7 @@ impl Served {
         version: &str,
         write: impl FnOnce(&Path) -> Result<(), Failure>,
     ) -> Result<(), Failure> {
-        let draft = self.folder.join(format!("{DRAFT}{version}"));
+        let draft = self.draft(version);
         if !draft.is_dir() {
             let unfinished = self.folder.join("unfinished");
             write(&unfinished)?;

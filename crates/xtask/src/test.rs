@@ -12,16 +12,16 @@ use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
 use self::browsers::{
-    browser_stage, firefox_stage, packages_stage, stories_stage, tests_for_wasm, wasm_stage, webkit_stage,
+    browser_stage, firefox_stage, packages_stage, stories_stage, trunk_stage, wasm_stage, webkit_stage,
 };
 use self::native::{
     native_stage, native_tests, sample_stage, seeds_stage, slow_stage, tested_program, write_golden_cases,
+    yew_stage,
 };
 use crate::command;
 use crate::disk;
 use crate::editor;
 use crate::failure::Failure;
-use crate::hosts::FigureTool;
 use crate::installed;
 use crate::page::{self, Quality};
 use crate::project::Project;
@@ -40,6 +40,7 @@ pub enum Stage {
     Types,
     Clippy,
     Slow,
+    Yew,
     Native,
     Seeds,
     Wasm,
@@ -50,10 +51,14 @@ pub enum Stage {
     Firefox,
     WholeFirefox,
     Webkit,
+    Trunk,
 }
 
 /// The package that checks runs against their golden hashes.
 const DETERMINISM: &str = "lightcone-determinism";
+
+/// A package without tests. Selecting it beside others makes cargo reuse the libraries of plain `cargo test`.
+const FEATURES: &str = "lightcone-features";
 
 /// The browser tests that run in Firefox by default: keyboard input, stepping and editing a run, and frames in slides.
 /// Other protocols would exercise no further browser features.
@@ -65,26 +70,27 @@ const DRAFT_STORIES: [&str; 3] = ["raft", "stories", "story"];
 /// The browser test that computes the golden runs in the page.
 const GOLDEN: &str = "golden";
 
-/// The environment variable that makes native and browser tests take only a sample.
+/// The environment variable that makes browser tests take only a sample.
 const SAMPLE: &str = "LIGHTCONE_SAMPLE";
 
 impl Stage {
-    /// The stages that run when none is named.
-    pub const USUAL: [Stage; 3] = [Stage::Sample, Stage::Draft, Stage::Stories];
+    /// The stages that run when none is named. They need neither a browser nor Node.js.
+    pub const USUAL: [Stage; 1] = [Stage::Sample];
 
     /// All stages, in the order in which they run.
-    pub const ALL: [Stage; 18] = [
+    pub const ALL: [Stage; 20] = [
         Stage::Sample,
-        Stage::Draft,
-        Stage::Stories,
         Stage::Fmt,
         Stage::Eslint,
         Stage::Types,
         Stage::Clippy,
         Stage::Slow,
+        Stage::Yew,
         Stage::Native,
         Stage::Seeds,
         Stage::Wasm,
+        Stage::Draft,
+        Stage::Stories,
         Stage::Page,
         Stage::Packages,
         Stage::Install,
@@ -92,6 +98,7 @@ impl Stage {
         Stage::Firefox,
         Stage::WholeFirefox,
         Stage::Webkit,
+        Stage::Trunk,
     ];
 
     pub fn named(name: &str) -> Option<Stage> {
@@ -113,6 +120,7 @@ impl Stage {
             Stage::Types => "types",
             Stage::Clippy => "clippy",
             Stage::Slow => "slow",
+            Stage::Yew => "yew",
             Stage::Native => "native",
             Stage::Seeds => "seeds",
             Stage::Wasm => "wasm",
@@ -123,13 +131,14 @@ impl Stage {
             Stage::Firefox => "firefox",
             Stage::WholeFirefox => "--firefox",
             Stage::Webkit => "webkit",
+            Stage::Trunk => "trunk",
         }
     }
 
     fn description(self) -> &'static str {
         match self {
             Stage::Sample => {
-                "the quick native tests of every crate, the golden runs, and a sample of each sweep"
+                "the quick native tests of every crate without Yew, the golden runs, and a sample of each sweep"
             }
             Stage::Draft => "the build of the unoptimised page",
             Stage::Stories => "the main stories and a sample of the golden runs, in Chromium",
@@ -138,7 +147,8 @@ impl Stage {
             Stage::Types => "the types of JavaScript",
             Stage::Clippy => "the lints of Rust",
             Stage::Slow => "the slow native tests, and whole sweeps over labs, protocols and seeds",
-            Stage::Native => "all native tests, optimised",
+            Stage::Yew => "the native tests of the crates that use Yew",
+            Stage::Native => "the tests of sample, slow and seeds, optimised",
             Stage::Seeds => "the heavy native tests and the long sweeps, optimised",
             Stage::Wasm => "lints and unit tests in WebAssembly",
             Stage::Page => "the build of the optimised page",
@@ -148,6 +158,7 @@ impl Stage {
             Stage::Firefox => "the golden runs and the main stories, in Firefox",
             Stage::WholeFirefox => "all browser tests, in Firefox",
             Stage::Webkit => "the golden runs and the main stories, in WebKit",
+            Stage::Trunk => "the sites of `trunk serve` and `trunk build --release`, in Chromium",
         }
     }
 
@@ -170,18 +181,13 @@ impl Stage {
         let has_run =
             |wanted| earlier.iter().any(|(stage, outcome, _)| *stage == wanted && outcome.is_some());
         let is_tested = has_run(Stage::Sample) || has_run(Stage::Native);
-        let figure_tool = if has_run(Stage::Sample) && FigureTool::tested(project).is_file() {
-            FigureTool::Tested
-        } else {
-            FigureTool::Quick
-        };
         let golden_cases = || if is_tested { StageResult::default() } else { write_golden_cases(project) };
         // The draft must not replace an optimised page in dist/.
         let draft = project.with_dist(project.target().join("draft-page"));
         Ok(match self {
             Stage::Sample => sample_stage(project),
             Stage::Draft => StageResult::of_step(
-                page::compile(&draft, Quality::Draft, None).and_then(|()| page::write_draft(&draft)),
+                page::compile(&draft, Quality::Draft, &[]).and_then(|()| page::write_draft(&draft)),
             ),
             Stage::Stories => golden_cases().and(stories_stage(&draft)),
             Stage::Fmt => fmt_stage(project),
@@ -189,10 +195,12 @@ impl Stage {
             Stage::Types => types_stage(project),
             Stage::Clippy => clippy(project, &["--workspace"]),
             Stage::Slow => slow_stage(project),
+            Stage::Yew => yew_stage(project),
+            Stage::Trunk => trunk_stage(project),
             Stage::Native => native_stage(project),
             Stage::Seeds => seeds_stage(project),
             Stage::Wasm => clippy_for_wasm(project).and(wasm_stage(project)),
-            Stage::Page => StageResult::of_step(page::build(project, figure_tool)),
+            Stage::Page => StageResult::of_step(page::build(project)),
             Stage::Packages => packages_stage(project, |_| tested_program(project)),
             Stage::Install => packages_stage(project, |repository| installed::program(project, repository)),
             Stage::Browser => {
@@ -295,7 +303,7 @@ pub fn quick(project: &Project) -> Result<ExitCode, Failure> {
 
 /// Runs the package's tests whose names contain one of `modules`, or all its tests if none match.
 fn quick_tests(project: &Project, package: &str, modules: &BTreeSet<String>) -> StageResult {
-    let scope = ["--locked", "--profile", "quick", "-p", package, "--"];
+    let scope = ["--locked", "-p", package, "-p", FEATURES, "--"];
     let some: Vec<&str> = scope.into_iter().chain(modules.iter().map(String::as_str)).collect();
     let outcome = native_tests(project, &some);
     let is_empty = outcome.tally == Tally::default();
@@ -320,8 +328,10 @@ pub fn run(project: &Project, stages: &[Stage], lean: bool) -> ExitCode {
             continue;
         }
         let start = Instant::now();
-        compiler = compiler.or_else(|| compile_ahead(project, stage, stages));
-        if let Some(compiler) = compiler.take_if(|_| matches!(stage, Stage::Draft | Stage::Page)) {
+        if stage != Stage::Sample && stages[number..].contains(&Stage::Page) {
+            compiler = compiler.or_else(|| compile_ahead(project));
+        }
+        if let Some(compiler) = compiler.take_if(|_| stage == Stage::Page) {
             println!("Waiting for the build that began in the background.");
             let _ = compiler.join();
         }
@@ -358,46 +368,29 @@ fn left_out(stages: &[Stage]) -> String {
         return lines;
     }
     format!(
-        "\n=== left out ===\n{lines}`cargo xtask test STAGE` runs one of these, and `--all` runs every check.\n"
+        "\n=== left out ===\n{lines}`cargo xtask test STAGE` runs one of these, and `--all` runs every check.\n\
+         `cargo xtask test page browser` tests the page in a browser. That needs Chromium and Node.js.\n"
     )
 }
 
-/// Compiles the page and the WebAssembly tests in the background, because the earlier stages often leave a core idle.
-/// Errors are reported later, by the stage that needs the build.
-fn compile_ahead(project: &Project, current: Stage, stages: &[Stage]) -> Option<JoinHandle<()>> {
-    let quality = match current {
-        Stage::Sample if stages.contains(&Stage::Draft) => Quality::Draft,
-        Stage::Clippy | Stage::Slow | Stage::Native | Stage::Seeds if stages.contains(&Stage::Page) => {
-            Quality::Release
-        }
-        _ => return None,
-    };
+/// Compiles the optimised page in the background, because the earlier stages often leave a core idle. The stage `page` reports any
+/// errors.
+fn compile_ahead(project: &Project) -> Option<JoinHandle<bool>> {
     tools::wasm_target().ok()?;
-    let with_tests = quality == Quality::Release && stages.contains(&Stage::Wasm);
-    let tests = with_tests.then(|| tests_for_wasm(project).ok()).flatten();
-    let project = project.clone();
-    Some(thread::spawn(move || {
-        page::compile_ahead(&project, quality);
-        if let Some(mut tests) = tests {
-            command::succeeds(tests.arg("--no-run"));
-        }
-    }))
+    let mut compiler = Quality::Release.compiler(project);
+    Some(thread::spawn(move || command::succeeds(&mut compiler)))
 }
 
 /// Deletes a stage's build output that later stages do not need.
 fn tidy(project: &Project, stage: Stage) {
-    let native = project.target().join("debug");
+    let target = project.target();
     match stage {
-        Stage::Draft => disk::remove([project.target().join(tools::WASM).join("draft")]),
-        // Remove only the test binaries: the figures and the packages still need the native build.
-        Stage::Slow => disk::remove_programs(&project.target().join("quick/deps")),
-        Stage::Native | Stage::Seeds => disk::remove_programs(&native.join("deps")),
-        Stage::Packages => {
-            disk::remove(["deps", "build", "examples", "incremental"].map(|part| native.join(part)))
-        }
-        Stage::Firefox | Stage::WholeFirefox => {
-            disk::remove([project.target().join(tools::WASM).join("quick")])
-        }
+        // Remove only the test binaries: the figures and the packages still need the libraries.
+        Stage::Yew => disk::remove_programs(&target.join("debug/deps")),
+        Stage::Native | Stage::Seeds => disk::remove_programs(&target.join("heavy/deps")),
+        Stage::Draft => disk::remove([target.join(tools::WASM).join("draft")]),
+        Stage::Packages => disk::remove([target.join("heavy")]),
+        Stage::Firefox | Stage::WholeFirefox => disk::remove([target.join(tools::WASM).join("debug")]),
         _ => {}
     }
 }
@@ -463,8 +456,7 @@ fn clippy_for_wasm(project: &Project) -> StageResult {
 fn clippy(project: &Project, scope: &[impl AsRef<OsStr>]) -> StageResult {
     StageResult::of_step(tools::component("clippy", "clippy").and_then(|()| {
         let mut clippy = command::cargo();
-        // This profile shares compiled macros and build scripts with the WebAssembly tests.
-        clippy.args(["clippy", "--locked", "--profile", "quick", "--all-targets"]);
+        clippy.args(["clippy", "--locked", "--all-targets"]);
         clippy.args(scope).args(["--", "-D", "warnings"]);
         command::run(clippy.current_dir(project.root()))
     }))

@@ -1,5 +1,6 @@
-//! Installs missing parts of the Rust toolchain, and the WebAssembly test runner.
+//! Installs missing parts of the Rust toolchain, the WebAssembly test runner and Trunk.
 
+use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::{env, fs};
@@ -12,46 +13,81 @@ pub const WASM: &str = "wasm32-unknown-unknown";
 
 const TEST_RUNNER: &str = "wasm-bindgen-test-runner";
 
-/// Light optimisation for the test runner, which processes a dozen binaries of over 30 MB. A fully optimised build
-/// would take 15 minutes, and an unoptimised runner is three times slower.
-const QUICK_PROFILE: [(&str, &str); 5] = [
-    ("CARGO_PROFILE_RELEASE_OPT_LEVEL", "1"),
+/// Must match `Trunk.toml`.
+const TRUNK_VERSION: &str = "0.21.14";
+
+/// Fully optimised, each tool would take a quarter of an hour to compile.
+const QUICK_PROFILE: [(&str, &str); 4] = [
     ("CARGO_PROFILE_RELEASE_LTO", "off"),
     ("CARGO_PROFILE_RELEASE_CODEGEN_UNITS", "16"),
     ("CARGO_PROFILE_RELEASE_DEBUG", "0"),
     ("CARGO_PROFILE_RELEASE_STRIP", "true"),
 ];
 
-/// Finds or installs the WebAssembly test runner. Its version must exactly match wasm-bindgen in Cargo.lock.
+/// A package of programs for `cargo install`.
+struct Package {
+    name: &'static str,
+    version: String,
+    opt_level: &'static str,
+}
+
 pub fn wasm_test_runner(project: &Project) -> Result<PathBuf, Failure> {
     wasm_target()?;
-    let version = project.locked_version("wasm-bindgen")?;
-    // One folder per version, because other checkouts may need other versions.
-    let root = project.tools().join(format!("wasm-bindgen-cli-{version}"));
-    let mut folders = std::iter::once(root.join("bin")).chain(command::path_folders());
-    if let Some(runner) = folders.find_map(|folder| runner_in(&folder, &version)) {
-        return Ok(runner);
-    }
-    println!("Installing {TEST_RUNNER} {version} into {} (once, about 2 minutes).", root.display());
-    let build = project.target().join("tools");
-    let mut install = command::cargo();
-    install.args(["install", "--locked", "--no-default-features", "--bin", TEST_RUNNER]);
-    // Overwrite any existing install, which failed the check above.
-    install.arg("--force").arg("--root").arg(&root).arg(format!("wasm-bindgen-cli@{version}"));
-    install.env("CARGO_TARGET_DIR", &build).envs(QUICK_PROFILE).current_dir(project.root());
-    command::run(&mut install)?;
-    // Leftover build files are harmless, so ignore errors.
-    let _ = fs::remove_dir_all(build);
-    runner_in(&root.join("bin"), &version).ok_or_else(|| Failure::Missing {
-        thing: TEST_RUNNER.to_owned(),
-        remedy: format!("remove the folder {} and run this again", root.display()),
+    wasm_bindgen(project)?.program(project, TEST_RUNNER)
+}
+
+/// Returns a value for PATH that has Trunk, and the wasm-bindgen that Trunk would otherwise download.
+pub fn path_with_trunk(project: &Project) -> Result<OsString, Failure> {
+    wasm_target()?;
+    let trunk = Package { name: "trunk", version: TRUNK_VERSION.to_owned(), opt_level: "0" };
+    let programs =
+        [trunk.program(project, "trunk")?, wasm_bindgen(project)?.program(project, "wasm-bindgen")?];
+
+    let folders = programs.iter().filter_map(|program| program.parent()).map(Path::to_owned);
+    env::join_paths(folders.chain(command::path_folders())).map_err(|bad| Failure::Missing {
+        thing: "a PATH with Trunk".to_owned(),
+        remedy: format!("set XDG_CACHE_HOME to another folder ({bad})"),
     })
 }
 
-fn runner_in(folder: &Path, version: &str) -> Option<PathBuf> {
-    let path = command::in_folder(folder, TEST_RUNNER)?;
-    let answer = command::output(Command::new(&path).arg("--version"))?;
-    (answer.split_whitespace().nth(1) == Some(version)).then_some(path)
+/// The version must exactly match the library's. Unoptimised, these programs are three times slower.
+fn wasm_bindgen(project: &Project) -> Result<Package, Failure> {
+    Ok(Package { name: "wasm-bindgen-cli", version: project.locked_version("wasm-bindgen")?, opt_level: "1" })
+}
+
+impl Package {
+    /// Finds one of the package's programs in the right version, or installs the package.
+    fn program(&self, project: &Project, program: &str) -> Result<PathBuf, Failure> {
+        let Package { name, version, opt_level } = self;
+        // One folder per version, because other checkouts may need other versions.
+        let root = project.tools().join(format!("{name}-{version}"));
+        let mut folders = std::iter::once(root.join("bin")).chain(command::path_folders());
+        if let Some(found) = folders.find_map(|folder| self.program_in(&folder, program)) {
+            return Ok(found);
+        }
+
+        println!("Installing {name} {version} into {} (once, a few minutes).", root.display());
+        let build = project.target().join("tools");
+        let mut install = command::cargo();
+        // Overwrite any existing install, which failed the check above.
+        install.args(["install", "--locked", "--no-default-features", "--force"]);
+        install.arg("--root").arg(&root).arg(format!("{name}@{version}"));
+        install.envs(QUICK_PROFILE).env("CARGO_PROFILE_RELEASE_OPT_LEVEL", opt_level);
+        command::run(install.env("CARGO_TARGET_DIR", &build).current_dir(project.root()))?;
+
+        // Leftover build files are harmless, so ignore errors.
+        let _ = fs::remove_dir_all(build);
+        self.program_in(&root.join("bin"), program).ok_or_else(|| Failure::Missing {
+            thing: program.to_owned(),
+            remedy: format!("remove the folder {} and run this again", root.display()),
+        })
+    }
+
+    fn program_in(&self, folder: &Path, program: &str) -> Option<PathBuf> {
+        let path = command::in_folder(folder, program)?;
+        let answer = command::output(Command::new(&path).arg("--version"))?;
+        (answer.split_whitespace().nth(1) == Some(&self.version)).then_some(path)
+    }
 }
 
 pub fn component(name: &str, subcommand: &str) -> Result<(), Failure> {

@@ -8,6 +8,7 @@ mod sample;
 use std::cell::Cell;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
+use std::process::Command;
 use std::{env, fs, thread};
 
 pub use sample::{is_sample, sample, sample_step};
@@ -42,10 +43,34 @@ pub fn find(name: &str) -> Option<PathBuf> {
     if path.exists() {
         return Some(path);
     }
+    report_skip(&format!("the test data has no {name}"));
+    None
+}
+
+/// Ends the running test as skipped, unless Node.js is installed.
+#[macro_export]
+macro_rules! needs_node {
+    () => {
+        if !$crate::has_node() {
+            return;
+        }
+    };
+}
+
+/// Reports the test as skipped if Node.js is missing. In CI, that is a failure.
+pub fn has_node() -> bool {
+    let is_installed = Command::new("node").arg("--version").output().is_ok();
+    if !is_installed {
+        assert!(env::var_os("CI").is_none(), "Node.js is missing");
+        report_skip("install Node.js to run it");
+    }
+    is_installed
+}
+
+fn report_skip(reason: &str) {
     if !IS_SKIPPED.replace(true) {
         let test = thread::current().name().unwrap_or_default().to_owned();
         // Write to stdout directly, because the harness captures `println!`.
-        let _ = writeln!(io::stdout(), "\nSKIPPED {test}: the test data has no {name}");
+        let _ = writeln!(io::stdout(), "\nSKIPPED {test}: {reason}");
     }
-    None
 }

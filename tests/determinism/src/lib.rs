@@ -5,7 +5,7 @@
 //! from the one that was saved. Only if that is intended, regenerate the file with
 //!
 //! ```text
-//! RENEW_GOLDEN=1 cargo test -p lightcone-determinism
+//! RENEW_GOLDEN=1 cargo test --test hashes
 //! ```
 
 use std::collections::BTreeMap;

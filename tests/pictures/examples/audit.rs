@@ -1,6 +1,6 @@
 //! Prints each finding of the audit, then the counts by source and size.
 //!
-//!     cargo run -p lightcone-pictures --example audit -- [SOURCE|all] [NTH] [FOLDER]
+//!     cargo run --example audit -- [SOURCE|all] [NTH] [FOLDER]
 //!
 //! It takes every NTH lab, run or sketch, and saves the pictures in FOLDER.
 

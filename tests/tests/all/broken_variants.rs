@@ -58,6 +58,7 @@ fn caught(protocol: &str, servers: std::ops::RangeInclusive<u64>, params: &[(&st
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_a_vote_that_is_not_on_disk_breaks_election_safety() {
     // A narrow timeout range produces several candidates per term.
     let params = [("variant", "vote-not-persisted"), ("election_timeout_max", "160000000")];
@@ -80,11 +81,13 @@ fn a_vote_without_comparing_logs_breaks_leader_completeness() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_execution_before_commitment_breaks_state_machine_safety() {
     caught("raft", 3..=5, &[("variant", "apply-uncommitted")], "state machine safety");
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_a_promise_that_is_not_on_disk_breaks_agreement() {
     caught("paxos", 3..=5, &[("variant", "promise-not-persisted")], "agreement");
 }

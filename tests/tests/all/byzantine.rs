@@ -62,6 +62,7 @@ fn one(entry: &ProtocolEntry, seed: u64, census: &mut Census) {
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_lies_and_random_faults_keep_the_law_and_runs_go_on_after_an_edit() {
     let mut census = Census::default();
     in_turn(SCENARIOS).for_each(|(entry, seed)| one(entry, seed, &mut census));

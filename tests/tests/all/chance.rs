@@ -80,6 +80,7 @@ fn woken(scenario: &Scenario, seed: u64) -> Scenario {
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_slowness_and_suspended_machines_keep_the_law_and_runs_go_on_after_an_edit() {
     let mut census = Census::default();
     in_turn(SCENARIOS).for_each(|(entry, seed)| one(entry, seed, &mut census));

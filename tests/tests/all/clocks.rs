@@ -82,6 +82,7 @@ fn one(entry: &ProtocolEntry, seed: u64, shares: &mut Vec<Share>, resumed: &mut 
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_clocks_of_every_kind_keep_the_light_cone_law() {
     let (mut shares, mut resumed) = (Vec::new(), 0);
     for (entry, seed) in in_turn(SCENARIOS) {

@@ -84,6 +84,7 @@ fn survey(transport: &str) -> Census {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_within_one_connection_nothing_is_out_of_order_twice_or_left_out() {
     let census = survey("connections");
     assert_eq!(census.disorder, 0);
@@ -126,11 +127,13 @@ fn edits_stay_in_their_cone(protocol: &str, set: impl Fn(&mut Scenario)) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_edits_of_connections_stay_in_their_cone() {
     edits_stay_in_their_cone("stream", |_| {});
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_edits_of_what_passes_a_switch_stay_in_their_cone() {
     edits_stay_in_their_cone("metrics", |scenario| {
         let transport = if scenario.seed.is_multiple_of(2) { "datagrams" } else { "connections" };

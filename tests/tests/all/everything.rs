@@ -43,6 +43,7 @@ fn one(entry: &ProtocolEntry, seed: u64, shares: &mut Vec<Share>) {
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_with_every_model_at_once_runs_are_determined_and_edits_stay_in_their_cone() {
     let mut shares = Vec::new();
     in_turn(SCENARIOS).for_each(|(entry, seed)| one(entry, seed, &mut shares));

@@ -94,6 +94,7 @@ fn compare<P: Protocol>(runs: u64, variant: Option<&str>) -> (u64, u64) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_a_layer_that_does_nothing_changes_nothing() {
     let (crashed, _) = compare::<Raft>(150, None);
     assert!(crashed >= 30, "{crashed} runs with a crash inside an activation");
@@ -102,6 +103,7 @@ fn slow_a_layer_that_does_nothing_changes_nothing() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_monitors_see_through_a_layer() {
     let (_, violated) = compare::<Raft>(150, Some("apply-uncommitted"));
     assert!(violated > 0, "none of the runs violated anything");

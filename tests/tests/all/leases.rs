@@ -34,6 +34,7 @@ fn scenario(random: &mut Random, entry: &ProtocolEntry, seed: u64) -> Scenario {
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_reads_by_lease_are_determined_and_edits_stay_in_their_cone() {
     let entry = find("raft").expect("the protocol is registered");
     let (mut shares, mut with_reads) = (Vec::new(), 0);

@@ -3,6 +3,7 @@
 #![allow(clippy::unwrap_used)]
 
 mod broken_variants;
+mod builds;
 mod byzantine;
 mod causality;
 mod chance;

@@ -108,6 +108,7 @@ fn one(entry: &ProtocolEntry, seed: u64, census: &mut Census) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_on_every_network_an_edit_stays_in_its_cone_and_reuse_is_exact() {
     let mut census = Census::default();
     for name in ["raft", "2pc", "gossip", "ping", "floodmin"] {

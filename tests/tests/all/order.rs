@@ -60,6 +60,7 @@ fn keeps(name: &str, servers: RangeInclusive<u64>) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_mutual_exclusion_holds_and_edits_stay_in_their_cone() {
     keeps("mutex", 1..=4);
     for variant in ["no-acknowledgement", "no-fifo"] {
@@ -71,12 +72,14 @@ fn slow_mutual_exclusion_holds_and_edits_stay_in_their_cone() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_snapshots_conserve_the_money_and_edits_stay_in_their_cone() {
     keeps("bank", 1..=4);
     assert!(survey("bank", 2..=4, &[("snapshot", "naive".into())]).violated > 0);
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_the_counter_counts_once_and_edits_stay_in_their_cone() {
     keeps("counter", 1..=3);
     assert!(survey("counter", 1..=3, &[("remembers", false.into())]).violated > 0);

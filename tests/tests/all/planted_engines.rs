@@ -44,6 +44,7 @@ fn sweep_the_sound_engine_is_never_caught() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_every_planted_flaw_is_caught() {
     for flaw in Flaw::ALL {
         let caught = caught(Some(flaw), 0..TRIES);

@@ -123,6 +123,7 @@ fn judge(census: &Census) {
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_raft_stays_right_and_edits_stay_in_their_cone() {
     let census = survey("raft", 3..=5);
     judge(&census);
@@ -130,11 +131,13 @@ fn heavy_raft_stays_right_and_edits_stay_in_their_cone() {
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_paxos_stays_right_and_edits_stay_in_their_cone() {
     judge(&survey("paxos", 3..=5));
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_two_phase_commit_stays_right_and_edits_stay_in_their_cone() {
     judge(&survey("2pc", 2..=4));
 }

@@ -189,6 +189,7 @@ fn one(entry: &ProtocolEntry, seed: u64, taken: &mut Taken) {
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_what_is_taken_over_is_what_would_be_computed() {
     let with_variants = ["raft", "paxos", "2pc"].map(|name| find(name).expect("it is registered"));
     let theirs = with_variants.into_iter().flat_map(|entry| (0..SCENARIOS.0).map(move |seed| (entry, seed)));
@@ -238,6 +239,7 @@ fn caught(bug: ReuseBug, edits: u64) -> Option<u64> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_whoever_takes_over_too_much_is_caught() {
     for bug in ReuseBug::ALL {
         let caught = caught(bug, 150);

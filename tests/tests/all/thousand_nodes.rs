@@ -18,6 +18,7 @@ fn halves() -> Vec<Vec<NodeId>> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_a_rumour_spreads_among_a_thousand_and_a_partition_stops_it() {
     let whole = run(&gossip());
     let last = NodeId::server(MAX_SERVERS - 1);

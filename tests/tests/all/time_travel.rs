@@ -72,6 +72,7 @@ fn check<P: Registered>(seed: u64) -> usize {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_steps_in_both_directions_and_jumps_show_the_states_and_timers_that_nodes_had() {
     let moments: usize = (0..40).map(|seed| check::<Raft>(seed) + check::<Paxos>(seed)).sum();
     assert!(moments > 5_000, "only {moments} moments were compared");

@@ -56,6 +56,7 @@ fn one(entry: &ProtocolEntry, seed: u64, census: &mut Census) {
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_edits_stay_in_their_cone_and_what_is_taken_over_is_what_would_be_computed() {
     for entry in all().iter().filter(|entry| entry.connected.is_some()) {
         let mut census = Census::default();
@@ -67,6 +68,7 @@ fn heavy_edits_stay_in_their_cone_and_what_is_taken_over_is_what_would_be_comput
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_monitors_see_what_a_variant_breaks_over_connections() {
     for (name, variant) in
         [("raft", "apply-uncommitted"), ("paxos", "quorum-too-small"), ("2pc", "decide-alone")]

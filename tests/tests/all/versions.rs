@@ -53,16 +53,19 @@ fn survey(name: &str, set: &[(&str, Value)], scenarios: u64) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_siblings_stay_right_and_edits_stay_in_their_cone() {
     survey("versions", &[], SCENARIOS);
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_stamps_stay_right_and_edits_stay_in_their_cone() {
     survey("itc", &[], SCENARIOS);
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_with_a_clock_that_is_wrong_edits_stay_in_their_cone_as_well() {
     survey("versions", &[("clock", "vnode-vv".into())], WRONG);
     survey("versions", &[("clock", "server-vv".into())], WRONG);

@@ -5,8 +5,8 @@ pub mod fetch;
 pub mod hooks;
 pub mod icons;
 pub mod lazy;
-pub mod memory;
 pub mod parts;
 pub mod site;
-pub mod store;
 pub mod style;
+
+pub use lightcone_web_state::{memory, store};

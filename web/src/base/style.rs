@@ -1,10 +1,10 @@
-//! Installs the stylesheets, which live beside their components and are minified by `build.rs`.
+//! Installs the stylesheets, which live beside their components. The build puts them into the program's script
+//! (`crates/xtask/src/sheets.rs`), so that an edit of one compiles nothing.
 //!
 //! The page's content security policy forbids `<style>` elements and `style` attributes. So sheets are adopted, and
 //! inline styles are set as a property (`~style={…}`).
 
 use std::cell::RefCell;
-use std::ptr;
 
 use gloo::utils::document;
 use js_sys::{Array, Function, Object, Reflect, Uint8Array, global};
@@ -13,16 +13,17 @@ use lightcone_diagram::{Theme, rules, variables};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::CssStyleSheet;
 
-const SHEETS: &str = concat!(
-    include_str!(concat!(env!("OUT_DIR"), "/top.css")),
-    include_str!(concat!(env!("OUT_DIR"), "/parts.css")),
-    include_str!(concat!(env!("OUT_DIR"), "/diagram.css")),
-    include_str!(concat!(env!("OUT_DIR"), "/panels.css")),
-    include_str!(concat!(env!("OUT_DIR"), "/transport.css")),
-    include_str!(concat!(env!("OUT_DIR"), "/lecture.css")),
-    include_str!(concat!(env!("OUT_DIR"), "/sights.css")),
-    include_str!(concat!(env!("OUT_DIR"), "/ask.css")),
-);
+/// The sheets of the initial view. Later ones override earlier ones.
+const FIRST: [&str; 8] = [
+    "top.css",
+    "parts.css",
+    "diagram.css",
+    "panels.css",
+    "transport.css",
+    "lecture.css",
+    "sights.css",
+    "ask.css",
+];
 
 /// Installs the typeface, and the stylesheets of the initial view and the diagram.
 pub fn begin() {
@@ -31,20 +32,41 @@ pub fn begin() {
         let _ = add_face(face);
     }
     let (light, dark) = (variables(Theme::Light), variables(Theme::Dark));
-    put(&format!(".light {{\n{light}}}\n.dark {{\n{dark}}}\n{}\n{SHEETS}", rules()));
+    put(&format!(".light {{\n{light}}}\n.dark {{\n{dark}}}\n{}\n{}", rules(), FIRST.map(file).concat()));
 }
 
-/// Installs a lazily loaded part's stylesheet, once.
-pub fn adopt(sheet: &'static str) {
+/// Installs a lazily loaded part's stylesheet, once. `name` is that of its file, without the folder.
+pub fn adopt_file(name: &'static str) {
+    if is_first_use(name) {
+        put(&file(name));
+    }
+}
+
+/// Installs the rules that a library gives, once.
+pub fn adopt(rules: &'static str) {
+    if is_first_use(rules) {
+        put(rules);
+    }
+}
+
+fn is_first_use(sheet: &'static str) -> bool {
     thread_local! {
         static ADOPTED: RefCell<Vec<&'static str>> = const { RefCell::new(Vec::new()) };
     }
     ADOPTED.with_borrow_mut(|adopted| {
-        if !adopted.iter().any(|here| ptr::eq(*here, sheet)) {
-            adopted.push(sheet);
-            put(sheet);
-        }
-    });
+        let is_first = !adopted.contains(&sheet);
+        adopted.extend(is_first.then_some(sheet));
+        is_first
+    })
+}
+
+fn file(name: &str) -> String {
+    let sheets = Reflect::get(&global(), &"LIGHTCONE_SHEETS".into());
+    let rules = sheets.and_then(|sheets| Reflect::get(&sheets, &name.into()));
+    rules.ok().and_then(|rules| rules.as_string()).unwrap_or_else(|| {
+        gloo::console::error!("The page has no stylesheet", name);
+        String::new()
+    })
 }
 
 /// A face that is made from bytes needs no request, so it also works offline and in a saved file.

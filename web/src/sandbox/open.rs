@@ -4,91 +4,33 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use gloo::timers::callback::Timeout;
-use lightcone_formats::link::{Document, is_quiet};
+use lightcone_formats::link::Document;
 use lightcone_protocols::chunk;
-use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 use serde_json::Value;
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
+use crate::base::dom;
 use crate::base::hooks::media::{NARROW, STILL, matches};
 use crate::base::store::{Store, Subscription};
 use crate::state::actions::Actions;
-use crate::state::look::{Look, LookAction, ViewKind};
+use crate::state::link;
+use crate::state::look::{Look, LookAction};
 use crate::state::offer::Offer;
-use crate::state::opening::{Opening, Scenes};
+use crate::state::opening::{self, Opening, Scenes, not_opened, picked};
 use crate::state::pick::Pick;
 use crate::state::preferences::Preferences;
-use crate::state::run::{fitted, is_program, is_same_run, protocol};
+use crate::state::run::{fitted, is_same_run, protocol};
 use crate::state::work::{Work, WorkAction};
-use crate::state::{link, words};
 
 /// The page says "Loading" after this many ms.
 const SLOW_MS: u32 = 300;
-/// A link may put the playhead this far past the end of its run, which is then extended.
-const BEYOND: Ns = Ns::s(60);
 
-/// Starts a document's run, and reads its view. The protocol's code must be loaded.
+/// Starts a document's run in this browser, and reads its view. The protocol's code must be loaded.
 pub fn ready(number: u32, document: &Document) -> Result<(Work, Look), String> {
-    let mut document = document.clone();
-    if let Some(entry) = protocol(&document.scenario.protocol) {
-        document.complete_sketch(entry);
-    }
-    let end = document.scenario.until;
-    let wild = document.playhead.filter(|now| now.at > end && now.at.since(end) > BEYOND);
-    let now = if wild.is_some() { Some(Key::end_of(end)) } else { document.playhead };
-    let mut work = Work::open(number, document.scenario.clone(), now, document.quiz)?;
-    if let Some(wild) = wild {
-        let (wild, end) = (words::clock(wild.at), words::clock(end));
-        work.complain(format!(
-            "This run ends at {end}, so the playhead is there. The link asks for {wild}, which is too far past the end."
-        ));
-    }
-
-    let mut look = Look::of(&document);
-    if document.playhead.is_none() {
-        if let Some(still) = link::still_moment(&work.run) {
-            work.now = still;
-        } else if is_quiet(&work.scenario) && work.scenario.script.is_empty() {
-            work.now = work.quiet_start();
-            if let Some(kind) = work.opening_illustration().filter(|_| document.view.is_empty()) {
-                look.sight = ViewKind::Illustration(kind);
-            }
-        } else if matches(STILL) || is_program(&work.scenario) {
-            work.now = link::representative_moment(&work.run, work.scenario.until);
-        } else {
-            work.now = link::first_moment(&work.run);
-            work.playing = true;
-        }
-    }
-    if let Some(differs) = link::verdict(&document, &work.run) {
-        work.complain(differs);
-    }
-    work.playing |= look.opens.plays;
-    if let Some(stop) = look.opens.stop {
-        work.play_to(stop, matches(STILL));
-    }
-    Ok((work, look))
-}
-
-/// Returns the document's initial selection, unless it is missing from the run, is hidden by a quiz, or playback has
-/// yet to reach its stop.
-fn picked(work: &Work, look: &Look) -> Option<Pick> {
-    let session = work.run.session();
-    let is_seen = |pick: &Pick| {
-        pick.exists(session.trace()) && (!work.quiz || pick.happened(session.trace(), work.now))
-    };
-    look.opens.pick.filter(is_seen).filter(|_| work.stop.is_none())
-}
-
-pub(crate) fn not_opened(what: &str, why: &str) -> String {
-    let mut why = why.trim_end_matches('.').to_owned();
-    if why.is_empty() {
-        why.push_str("it cannot be read");
-    }
-    format!("{what} could not be opened: {why}. Nothing else has changed.")
+    opening::start(number, document, dom::ms, matches(STILL))
 }
 
 impl Actions {
@@ -124,7 +66,7 @@ impl Actions {
     /// Creates the stores of a sandbox for a lab or a lecture. Until the first scene opens, they hold an empty run with number 0.
     pub fn for_scenes(preferences: Store<Preferences>, offer: Offer) -> Actions {
         let empty = link::first().and_then(|first| {
-            Work::open(0, Scenario { until: Ns::ms(1), ..first.scenario }, None, false).ok()
+            Work::open(0, Scenario { until: Ns::ms(1), ..first.scenario }, None, false, dom::ms).ok()
         });
         let actions = Actions::new((empty.expect("the default scenario is valid"), Look::default()), offer);
         let actions = Actions { preferences, ..actions };

@@ -1,7 +1,5 @@
 //! The choice between the story, its states and all messages.
 
-use lightcone_sim::order::Key;
-use lightcone_sim::time::Ns;
 use yew::prelude::*;
 
 use crate::base::store::Subscription;
@@ -17,7 +15,7 @@ impl Actions {
 
     /// Chooses the view of a document that names none. The choice is made once, so that no edit turns the story on.
     pub(crate) fn with_usual_view(&self, work: &Work, look: Look) -> Look {
-        let is_usual = || self.prefers_story() && work.can_be_story() && !has_only_bare_outcomes(work);
+        let is_usual = || self.prefers_story() && work.suits_story();
         Look { story: Some(look.story.unwrap_or_else(is_usual)), ..look }
     }
 
@@ -43,15 +41,6 @@ impl Actions {
         }
         self.look.dispatch(LookAction::Story);
     }
-}
-
-/// Whether the run has calls and outcomes, but no message leads to any outcome. A gossip's call returns at once.
-fn has_only_bare_outcomes(work: &Work) -> bool {
-    let story = work.run.story();
-    let has_calls = work.run.session().trace().ops().next().is_some();
-    has_calls
-        && !story.is_empty()
-        && story.episodes(Key::end_of(Ns::NEVER)).iter().all(|episode| episode.messages().next().is_none())
 }
 
 /// The buttons that lead to the other pictures. `has_state` is whether the lanes' ends show state.

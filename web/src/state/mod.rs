@@ -1,29 +1,17 @@
-//! The page's state in small stores: the current document and playhead, view settings, and the selection. Nothing here
-//! simulates, and nothing here draws.
+//! The stores of a sandbox, and the state that needs the browser: storage, preferences and requests to components.
+//! `lightcone_web_state` has the rest, whose modules are re-exported here.
 
 pub mod actions;
-pub mod calls;
 pub mod code;
-pub mod gesture;
 pub mod keep;
-pub mod lecture;
-pub mod link;
-pub mod look;
 pub mod offer;
-pub mod opening;
 pub mod persistence;
-pub mod pick;
-pub mod picture;
-pub mod pointer;
 pub mod preferences;
 pub mod requests;
-pub mod run;
-pub mod search;
-pub mod servers;
-pub mod shown;
-mod start;
 pub mod texts;
-pub mod verdict;
 pub mod warnings;
-pub mod words;
-pub mod work;
+
+pub use lightcone_web_state::{
+    calls, gesture, lecture, link, look, opening, panels, pick, picture, pointer, run, search, servers,
+    shown, verdict, words, work,
+};

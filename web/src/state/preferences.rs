@@ -4,9 +4,10 @@ use std::rc::Rc;
 
 use lightcone_diagram::{MIN_TEXT_PX, PRESENTER_TEXT_PX};
 use serde::{Deserialize, Serialize};
-use yew::{Reducible, hook};
+use yew::hook;
 
 use crate::base::hooks::media::{DARK, use_media};
+use crate::base::store::Reducer;
 use crate::state::keep;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -148,7 +149,7 @@ impl Preferences {
     }
 }
 
-impl Reducible for Preferences {
+impl Reducer for Preferences {
     type Action = PreferencesAction;
 
     fn reduce(self: Rc<Self>, action: PreferencesAction) -> Rc<Self> {

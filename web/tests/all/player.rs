@@ -4,22 +4,25 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use lightcone_lectures::Beat;
+use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Action;
+use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
-use lightcone_web::base::store::Store;
-use lightcone_web::player::{self, Beats, Events, Player};
-use lightcone_web::state::actions::Actions;
+use lightcone_web::base::store::{Reducer, Store};
+use lightcone_web::player::{self, Beats, Events, Player, Stops};
+use lightcone_web::state::actions::{Actions, Pop};
+use lightcone_web::state::calls::verbs;
 use lightcone_web::state::lecture::Order;
+use lightcone_web::state::link;
 use lightcone_web::state::look::Look;
 use lightcone_web::state::run::protocol;
-use lightcone_web::state::work::{Intervention, Work};
+use lightcone_web::state::work::{Intervention, Work, WorkAction};
 use wasm_bindgen_test::wasm_bindgen_test;
 use yew::Callback;
 
 fn raft() -> Actions {
     let scenario = (protocol("raft").expect("raft is registered").scenario)(None);
-    let work = Work::open(1, scenario, Some(Key::end_of(Ns::ms(2_380))), false).expect("it runs");
+    let work = Work::open(1, scenario, Some(Key::end_of(Ns::ms(2_380))), false, || 0.0).expect("it runs");
     Actions::new((work, Look::default()), player::offer())
 }
 
@@ -79,4 +82,31 @@ fn a_press_past_either_end_opens_no_scene() {
     player.advance(true);
     player.advance(false);
     assert_eq!(*opened.borrow(), ["three", "two"]);
+}
+
+fn quiet_story(seed: u64) -> Rc<Work> {
+    let scenario = Scenario { seed, ..link::from_link("raft?quiet").expect("a link").scenario };
+    let work = Work::open(1, scenario, Some(Key::end_of(Ns::ms(500))), false, || 0.0).expect("it runs");
+    Rc::new(work).reduce(WorkAction::WantStory(true))
+}
+
+#[test]
+fn phases_add_no_numbered_step_to_an_embed() {
+    for seed in 1..=6 {
+        let work = quiet_story(seed);
+        let op = verbs(&work.scenario)[0].fresh_op(&*work.run.session());
+        let work = work.reduce(WorkAction::Call { op, server: NodeId::server(2), is_still: true });
+
+        let stops = work.run.story().stops().len();
+        assert!(work.beats().len() > stops, "seed {seed}");
+        assert_eq!(Events::of_story().count(&work), 1 + stops, "seed {seed}");
+    }
+}
+
+#[test]
+fn next_closes_the_skew_bar() {
+    let actions = Actions::new(((*quiet_story(1)).clone(), Look::default()), player::offer());
+    actions.pop.set(Some(Pop::Skew));
+    actions.order(Order::Highlight(true));
+    assert_eq!(*actions.pop.get(), None);
 }

@@ -202,6 +202,7 @@ fn an_error_names_the_line_and_the_reason() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_what_would_take_all_memory_is_refused() {
     let mut bomb = GzEncoder::new(Vec::new(), Compression::fast());
     let zeros = vec![b' '; 1 << 20];

@@ -61,6 +61,7 @@ fn values_that_are_equal_in_edn_are_equal_for_every_checker() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_values_that_differ_in_edn_differ_for_every_checker() {
     let values = [
         "5",

@@ -212,6 +212,7 @@ fn the_students_copy_has_the_points_but_cannot_grade() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_parts_earn_the_same_points_on_any_number_of_threads_and_run_by_run() {
     let alone = grader(&own_text());
     let works = [
@@ -244,6 +245,7 @@ fn slow_parts_earn_the_same_points_on_any_number_of_threads_and_run_by_run() {
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_a_program_that_is_not_proved_wrong_keeps_its_points() {
     // Only the hunt adds 1, and that starts a flood of timers.
     let flood = "if (amount === 1) setInterval(() => { for (let i = 0; i < 9000; i++); }, 1);";

@@ -29,6 +29,7 @@ fn raft_with(cases: &str) -> Result<Problem, String> {
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_the_collected_wrong_programs_fail_and_the_right_ones_pass() {
     let folder = lightcone_test_data::input("submissions");
     let mut count = 0;
@@ -83,16 +84,19 @@ fn assert_draws_all_that_the_task_promises(name: &str) {
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_the_hunt_of_raft_draws_each_size_fault_and_delay_of_its_task() {
     assert_draws_all_that_the_task_promises("raft");
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_the_hunts_of_paxos_and_abd_draw_all_of_theirs() {
     ["paxos", "abd"].into_iter().for_each(assert_draws_all_that_the_task_promises);
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_figure_8_is_found_whatever_the_timeouts() {
     let problem = Problem::named("raft").unwrap();
     let mistake = problem.mistakes.iter().find(|mistake| mistake.found == "figure 8").unwrap();
@@ -106,6 +110,7 @@ fn slow_figure_8_is_found_whatever_the_timeouts() {
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_threads_do_not_change_the_outcome() {
     let problem = raft_with("case = []").unwrap();
     let two_copies = problem.solution.replace("[majority - 1]", "[1]");
@@ -117,6 +122,7 @@ fn heavy_threads_do_not_change_the_outcome() {
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_a_raft_without_a_role_fails_the_check_but_keeps_its_point() {
     let problem = Problem::named("raft").unwrap();
     let source = problem.solution.replace("\nrole(", "\n// role(");

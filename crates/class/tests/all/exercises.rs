@@ -63,6 +63,7 @@ fn clocks_and_concurrency_are_the_textbook_ones() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_a_cut_is_consistent_unless_it_holds_a_receive_without_its_send() {
     let mut yes = 0;
     for made in many(ExerciseKind::Cut) {
@@ -89,6 +90,7 @@ fn is_linearizable(left: &[(usize, usize, bool, &str)], value: &str) -> bool {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_a_history_is_linearizable_if_some_order_explains_it() {
     let mut yes = 0;
     for made in many(ExerciseKind::Linearizable) {
@@ -116,6 +118,7 @@ fn slow_a_history_is_linearizable_if_some_order_explains_it() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_a_phone_shows_the_whole_label_of_each_bar() {
     for made in many(ExerciseKind::Linearizable) {
         let picture = made.narrow_picture(false, Theme::Light).0;

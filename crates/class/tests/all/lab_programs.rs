@@ -17,6 +17,7 @@ fn failure(lab: &str, values: Value, runs: u64) -> Option<String> {
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_each_labs_program_keeps_its_promises_unless_it_makes_the_usual_mistake() {
     for (lab, mistake) in [
         ("cast/orders", json!({ "order": "fifo" })),

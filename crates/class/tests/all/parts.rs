@@ -23,6 +23,7 @@ fn passed_parts(report: &Report) -> Vec<&str> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_rafts_election_passes_before_its_log_is_written() {
     let raft = Problem::named("raft").unwrap();
     let election = raft.solution.replace("disk.log.push({ term: disk.term, verb, key, words, call });", "");
@@ -42,6 +43,7 @@ fn sweep_no_exercise_of_the_course_rewards_silence_or_has_an_unused_answer() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_a_program_that_cannot_start_or_runs_away_earns_nothing() {
     let problem = tickets(TASK).unwrap();
     let storm =

@@ -43,6 +43,7 @@ fn each_start_runs_and_fails_and_so_does_silence() {
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_each_classic_mistake_is_found_for_its_own_reason() {
     for problem in problems() {
         assert!(problem.mistakes.len() >= 3, "{}", problem.name);
@@ -72,6 +73,7 @@ fn a_programs_own_promises_do_not_count() {
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_grading_runs_each_program_again_and_survives_a_runaway() {
     let assignment = Assignment::read("assignment 1\ntitle Week 5\nProgram: Counter\n").unwrap();
     let grader = Grader::new(assignment, BTreeMap::new(), all()).unwrap().with_seed(99);

@@ -17,6 +17,7 @@ pub fn marks(work: &HandIn, lines: &str) -> Vec<(String, Mark)> {
 
 /// The file has the right choice of every question and the solution of every task.
 #[test]
+#[ignore = "slow"]
 fn slow_every_right_answer_of_the_course_stays_right() {
     let work = HandIn::read(include_bytes!("released/course.hand-in.json")).unwrap();
     let marks: Vec<_> = course().iter().flat_map(|lab| marks(&work, &format!("lab {}", lab.id))).collect();

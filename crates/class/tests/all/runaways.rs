@@ -52,6 +52,7 @@ fn assert_runs_away(exercise: &str, source: &str, cause: &str) {
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_a_rare_storm_fails_the_check_but_keeps_its_mark() {
     let source = input_text("mistakes/counter-storm.js");
     assert_runs_away("counter", &source, "messages multiply");
@@ -63,12 +64,14 @@ fn heavy_a_rare_storm_fails_the_check_but_keeps_its_mark() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_retries_that_double_fail_the_check() {
     let source = input_text("mistakes/broadcast-doubling.js");
     assert_runs_away("broadcast", &source, "timers multiply");
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_a_rare_timer_loop_fails_the_check() {
     let poll = r#"const boots = durable({ count: 0 });
         if (++boots.count > 2) setTimer("poll", 0);
@@ -107,6 +110,7 @@ fn long_fault(source: &str, [fault, repair, end]: [&str; 3]) -> Scenario {
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_steady_retries_through_a_long_fault_are_no_runaway() {
     let crash = ["crash", "recover", "60s"];
     let pause = ["pause", "resume", "60s"];

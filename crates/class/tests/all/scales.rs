@@ -49,6 +49,7 @@ fn assert_found(scenario: Scenario, words: &str) -> u64 {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_a_zero_is_written_unless_the_rules_forbid_it() {
     let falsy = changed("backup", "values[key] ?? null", "values[key] || null");
     let runs = assert_found(falsy.clone(), "write of 0");
@@ -56,6 +57,7 @@ fn slow_a_zero_is_written_unless_the_rules_forbid_it() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_a_long_fault_outlasts_a_server_that_gives_up() {
     let timer = "every(\"send\", 200, () => {";
     assert_found(
@@ -65,6 +67,7 @@ fn slow_a_long_fault_outlasts_a_server_that_gives_up() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_a_burst_fills_a_small_buffer() {
     let keep = "updates.set(numbered, { call, key, value });";
     assert_found(
@@ -74,6 +77,7 @@ fn slow_a_burst_fills_a_small_buffer() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_convergence_is_due_by_the_deadline_of_the_rules() {
     let slow = changed("crdt", "\"gossip\", 200", "\"gossip\", 4000");
     let runs = assert_found(slow.clone(), "over for 2 s");
@@ -81,6 +85,7 @@ fn slow_convergence_is_due_by_the_deadline_of_the_rules() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_survivors_must_converge_only_if_the_rules_say_so() {
     let problem = Problem::named("broadcast").unwrap();
     let mistake = problem.mistakes.iter().find(|mistake| mistake.name == "no relaying").unwrap();
@@ -90,17 +95,20 @@ fn slow_survivors_must_converge_only_if_the_rules_say_so() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_the_reading_finds_a_server_that_stays_prepared() {
     let resume = "for (const id of Object.keys(disk.states)) awaitDecision(id);";
     assert_found(changed("2pc", resume, ""), "with “prepared”");
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_the_last_write_finds_a_primary_that_waits_for_a_dead_backup() {
     assert_found(changed("backup", "isAlone = true;", "isAlone = me === 'B';"), "A does not answer “put");
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_traffic_that_never_ends_is_found() {
     let handler = "on(\"Value\", ({ value }, from) => {";
     let silent = changed("broadcast", handler, &format!("{handler} if (disk.values.has(value)) return;"));
@@ -132,6 +140,7 @@ fn sweep_each_solution_passes_scaled_runs() {
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_check_finds_each_rare_mistake() {
     let folder = lightcone_test_data::input("mistakes");
     for stem in [

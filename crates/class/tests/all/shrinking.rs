@@ -47,6 +47,7 @@ fn minute_without_a(others: &[&str]) -> Value {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_a_long_fault_a_burst_and_a_slow_network_shrink_to_what_is_needed() {
     let put = |n| json!({ "at": "30s", "do": "op", "client": format!("c{n}"), "op": "put x 1", "node": "B" });
     let run = shrunk(80, 3, None, (1..=32).map(put).chain([minute_without_a(&["B", "C"])]).collect());
@@ -58,6 +59,7 @@ fn slow_a_long_fault_a_burst_and_a_slow_network_shrink_to_what_is_needed() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_lost_messages_become_one_cut() {
     let lose = |n| json!({ "at": format!("{n}01ms"), "do": "drop", "message": format!("B#{n}") });
     let run = shrunk(6, 2, None, (1..=6).map(lose).collect());
@@ -67,6 +69,7 @@ fn slow_lost_messages_become_one_cut() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_only_the_allowed_numbers_of_servers_are_tried() {
     let servers = |sizes| shrunk(5, 5, sizes, vec![minute_without_a(&["B", "C", "D", "E"])]).nodes;
     assert_eq!(servers(None), 5, "the hunt has fixed the size");
@@ -74,6 +77,7 @@ fn slow_only_the_allowed_numbers_of_servers_are_tried() {
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_the_findings_of_collected_programs_have_few_faults_and_servers() {
     let folder = lightcone_test_data::input("mistakes");
     for (exercise, mistake, servers, most_faults) in [

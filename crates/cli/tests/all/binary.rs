@@ -52,6 +52,7 @@ fn the_process_ends_with_the_exit_code() {
 
 #[cfg(unix)]
 #[test]
+#[ignore = "slow"]
 fn slow_a_search_that_is_interrupted_says_how_far_it_came() {
     use std::os::unix::process::ExitStatusExt;
 
@@ -78,6 +79,7 @@ fn in_little_memory(words: &[&str]) -> (Option<i32>, String) {
 
 #[cfg(target_os = "linux")]
 #[test]
+#[ignore = "slow"]
 fn slow_nodes_that_grow_in_step_stop_before_memory_ends() {
     let source = r#"setTimer("poll", 0.001); onTimer("poll", () => setTimer("poll", 0.001));"#;
     let file = crate::common::TempFile::new("microsecond.js", source);
@@ -87,6 +89,7 @@ fn slow_nodes_that_grow_in_step_stop_before_memory_ends() {
 
 #[cfg(target_os = "linux")]
 #[test]
+#[ignore = "slow"]
 fn slow_a_measured_run_stops_before_memory_ends() {
     let tier = |name, next| format!(r#"{{"name":"{name}","count":200,"calls":[{{"to":"{next}","fan":0}}]}}"#);
     let tiers = format!(

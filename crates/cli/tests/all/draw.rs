@@ -127,6 +127,7 @@ fn slides_get_a_picture_of_one_size_for_each_step() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_the_name_of_the_file_says_what_it_becomes() {
     let starts = |name: &str, start: &[u8]| {
         let file = TempFile::new(name, "");

@@ -32,6 +32,7 @@ fn assert_tells(text: &str, parts: &[&str]) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_each_change_of_the_wrong_value_has_its_label() {
     let texts = slide(&link("counter", "copies", COUNTS_COPIES));
     assert_eq!(texts.iter().filter(|text| *text == "add 5").count(), 3, "{texts:?}");
@@ -39,6 +40,7 @@ fn slow_each_change_of_the_wrong_value_has_its_label() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_a_wrong_answer_is_named_only_in_its_own_run() {
     let link = link("counter", "rude", &COUNTS_COPIES.replace("reply(call);", "reply(call, 'no');"));
     assert_tells(&slide(&link).join(" "), &["but should get “ok”"]);
@@ -49,6 +51,7 @@ fn slow_a_wrong_answer_is_named_only_in_its_own_run() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_an_unanswered_call_asks_why_not() {
     let source = input_text("mistakes/abd-no-write-back.js");
     let link = link("abd", "silent", &source.replace(r#""Ack", { id })"#, r#""Ack", { key })"#));
@@ -57,6 +60,7 @@ fn slow_an_unanswered_call_asks_why_not() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_a_stale_read_keeps_the_put_and_both_reads() {
     let source = input_text("mistakes/abd-no-write-back.js");
     let texts = slide(&link("abd", "stale", &source)).join(" ");
@@ -64,6 +68,7 @@ fn slow_a_stale_read_keeps_the_put_and_both_reads() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_two_outcomes_keep_the_messages_that_abort() {
     let source = input_text("mistakes/2pc-askaborts.js");
     let texts = slide(&link("2pc", "aborts", &source)).join(" ");

@@ -90,6 +90,7 @@ fn progress_is_told_on_standard_error_where_that_is_asked_for() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_one_property_can_be_watched_alone() {
     let said = lightcone(&[
         "explore",
@@ -146,6 +147,7 @@ fn bad_input_is_refused_in_a_sentence() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_a_field_that_names_nodes_is_not_said_to_grow() {
     let large =
         lightcone(&["explore", "bully", "--set", "nodes=5", "--set", "crashes=2", "--max-states", "300000"]);

@@ -103,6 +103,7 @@ fn a_lie_is_told_and_is_a_link_in_which_it_does_the_same_harm() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_however_many_threads_there_are_the_answer_is_the_same() {
     let lines = |threads: &str| {
         let said = lightcone(&["explore", "raft", "--set", "amnesias=1", "--threads", threads]);

@@ -29,6 +29,7 @@ fn cards_say_what_their_handlers_do() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_each_archive_gives_its_marks_to_the_right_students() {
     let folder = lightcone_test_data::input("grading");
     let path = |name: &str| folder.join(name).display().to_string();

@@ -431,6 +431,7 @@ fn a_missing_or_damaged_archive_and_a_huge_roster_leave_earlier_marks_alone() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_a_student_with_very_many_files_crowds_out_nobody() {
     for count in [19_999, 20_001] {
         let names: Vec<String> = (0..count).map(|number| format!("venv/{number}.py")).collect();

@@ -33,6 +33,7 @@ fn example(text: &str) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_the_commands_work_as_printed() {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("guide");
     let _ = fs::remove_dir_all(&folder);
@@ -58,6 +59,7 @@ fn slow_the_commands_work_as_printed() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_the_store_fails_until_only_one_server_answers() {
     let forgetful = example("const values = {};");
     let durable = forgetful.replace("values = {}", "values = durable({})");

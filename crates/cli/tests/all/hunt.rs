@@ -49,6 +49,7 @@ fn each_fault_of_a_shrunk_run_is_needed() {
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_the_result_does_not_depend_on_threads_and_blocks_can_run_apart() {
     let words = ["paxos", "--set", "variant=promise-not-persisted", "--runs", "20000"];
     let (code, alone) = hunt(&[&words[..], &["--threads", "1"]].concat());
@@ -63,6 +64,7 @@ fn heavy_the_result_does_not_depend_on_threads_and_blocks_can_run_apart() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_flags_fix_what_they_set() {
     let (_, found) = hunt(&[&FORGETFUL[..], &["--nodes", "7", "--set", "pre_vote=true"]].concat());
     let scenario = &found["found"]["scenario"];
@@ -70,6 +72,7 @@ fn slow_flags_fix_what_they_set() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_beyond_its_promises_a_protocol_fails_and_the_assumption_is_named() {
     assert_eq!(hunt(&["3pc", "--runs", "100"]).0, 0);
     let (code, found) = hunt(&["3pc", "--beyond"]);
@@ -170,6 +173,7 @@ fn a_setting_that_the_hunt_would_overwrite_is_refused() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_a_hunt_without_time_needs_a_promise_that_ignores_time() {
     let (code, report) = hunt(&["paxos", "--set", "variant=promise-not-persisted", "--strategy", "untimed"]);
     assert_eq!(code, 1);

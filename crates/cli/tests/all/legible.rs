@@ -70,6 +70,7 @@ fn broadcast(receivers: usize) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_each_of_thirteen_lanes_is_drawn_or_named_at_the_foot() {
     let slides = legible_deck("lanes", "", &["draw", "gossip/epidemic"]);
     let folded: Vec<_> =
@@ -91,6 +92,7 @@ fn lanes_that_fill_their_room_exactly_stay_on_one_slide() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_a_long_rule_keeps_its_verdict_and_counts_the_lines_that_it_leaves_out() {
     let slides = legible_deck("rule", "", &["draw", "raft/election"]);
     assert!(slides.iter().any(|slide| slide.shows("majority(B, C, E) is true") && slide.shows("Not shown:")));
@@ -111,6 +113,7 @@ fn a_long_sketch_takes_several_pictures_and_a_note_is_a_title() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_the_message_that_a_title_names_has_its_label() {
     let mut slides = legible_deck("label", "", &["draw", "2pc", "--view", "space-time"]);
     slides.extend(legible_deck("routine", "", &["draw", "raft", "--frames", "--until", "400ms"]));
@@ -129,6 +132,7 @@ fn lab(name: &str, block: &str) -> TempFile {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_a_long_scene_of_a_lab_continues_on_further_slides() {
     let lab = lab("long-scene.md", "```look\nfrom = '0s'\nto = '10s'\nfocus = ['all']\n```");
     let slides = legible_deck("scene", "", &["draw", lab.path()]);
@@ -155,6 +159,7 @@ fn a_long_table_continues_below_its_headings() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_a_crowded_run_shows_the_node_that_the_title_tells_of() {
     let slides = legible_deck(
         "crowd",
@@ -168,6 +173,7 @@ fn slow_a_crowded_run_shows_the_node_that_the_title_tells_of() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_a_story_that_gains_too_many_lanes_goes_on_with_fewer() {
     let slides = legible_deck("gain", "", &["draw", "shards", "--until", "2s"]);
     assert!(

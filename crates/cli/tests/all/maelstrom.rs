@@ -5,6 +5,8 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::{env, fs, process};
 
+use lightcone_test_data::needs_node;
+
 use crate::common::lightcone;
 
 const RIGHT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../maelstrom/tests/nodes/right.mjs");
@@ -48,6 +50,7 @@ fn the_reference_names_every_flag() {
 
 #[test]
 fn each_run_is_saved_and_the_last_is_the_latest() {
+    needs_node!();
     let (mut command, folder) = test("store", "--op-limit 3 --test-count 2 --bin node");
     let ended = command.args([RIGHT, "echo"]).output().unwrap();
     assert_eq!(ended.status.code(), Some(0), "{ended:?}");
@@ -65,6 +68,7 @@ fn each_run_is_saved_and_the_last_is_the_latest() {
 
 #[test]
 fn analyze_judges_a_saved_run_by_its_own_flags() {
+    needs_node!();
     let flags = "-w txn-list-append --consistency-models read-uncommitted --nemesis partition --op-limit 9 --bin node";
     let (mut command, folder) = test("analyze", flags);
     let store = folder.join("store");
@@ -87,6 +91,7 @@ fn analyze_judges_a_saved_run_by_its_own_flags() {
 
 #[test]
 fn ctrl_c_saves_the_run_and_leaves_no_process() {
+    needs_node!();
     let (mut command, folder) = test("interrupt", "--log-stderr --log-net-recv --bin sh -- -c");
     // The daemon leaves the node's process group, and its parent exits.
     let daemon = r#"const child = require("child_process").spawn("sleep", ["600"], { detached: true, stdio: "ignore" });

@@ -62,6 +62,7 @@ pub fn assert_drawn(name: &str, svg: &str, ground: [u8; 4]) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_pictures_have_their_colours_in_every_theme() {
     for (theme, ground) in [("light", LIGHT), ("dark", DARK), ("auto", LIGHT)] {
         for more in [&["--at", "170ms"][..], &["--overview"]] {

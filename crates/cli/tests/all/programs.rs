@@ -19,6 +19,7 @@ const LOCK: &str = r#"protocol({ servers: 2, calls: ["lock"], count: 1 });
     invariant("exclusion", (nodes) => !nodes.every((node) => node.inside));"#;
 
 #[test]
+#[ignore = "slow"]
 fn slow_abd_without_majorities_is_hunted_and_its_link_runs() {
     let broken = ABD.replace("job.heard.size < majority", "job.heard.size < 1");
     let file = TempFile::new("no-majority.JS", &format!("\u{feff}{}", broken.replace('\n', "\r\n")));
@@ -40,6 +41,7 @@ fn a_syntax_error_names_its_file_and_line() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_the_explorer_finds_a_paxos_that_ignores_accepted_values() {
     let file = TempFile::new("forgetful.js", &PAXOS.replace("best = m.accepted;", ";"));
     let said = lightcone(&["explore", file.path(), "--set", "servers=2"]);
@@ -117,6 +119,7 @@ fn an_exercise_starts_with_a_program_that_fails() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_commands_stop_an_endless_program_and_name_the_cause() {
     for (source, cause) in [(POLL, "time does not advance"), (RELAY, "Do messages or timers multiply?")] {
         let file = TempFile::new("endless.js", source);
@@ -131,6 +134,7 @@ fn slow_commands_stop_an_endless_program_and_name_the_cause() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_a_hunt_gives_up_on_an_endless_program() {
     let file = TempFile::new("relay.js", RELAY);
     let said = lightcone(&["hunt", file.path(), "--threads", "2"]);
@@ -165,6 +169,7 @@ fn the_file_of_an_exercise_is_hunted_by_its_rules() {
 
 #[cfg(target_os = "linux")]
 #[test]
+#[ignore = "heavy"]
 fn heavy_the_broadcast_example_passes_maelstrom_under_partitions() {
     let source = TempFile::new("gossip.js", include_str!("../../../own/programs/broadcast.js"));
     let node = TempFile::new("gossip-node.js", &printed(&["program", "maelstrom", source.path()]));

@@ -58,6 +58,7 @@ fn sweep_figures_can_be_painted_and_hide_answers() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_an_author_checks_a_file_strictly_and_draws_it_for_a_phone() {
     let folder = Folder::new("own");
     let file = format!("{}/mine.md", folder.path());
@@ -110,6 +111,7 @@ fn a_card_tells_other_sites_what_a_link_to_a_lab_leads_to() {
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_each_lab_has_a_cover_of_the_size_that_sites_show() {
     let folder = Folder::new("covers");
     printed(&["lab", "covers", folder.path()]);
@@ -135,6 +137,7 @@ fn an_address_that_leads_nowhere_is_refused() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_a_text_without_room_is_a_warning_and_fails_only_the_audit() {
     let folder = Folder::new("audited");
     let file = format!("{}/mine.md", folder.path());

@@ -197,6 +197,7 @@ fn the_bundled_fonts_have_the_letters_that_the_manual_promises() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_the_word_paused_stands_over_the_pause_beside_an_arrow() {
     let lecture = TempFile::new("pause.lecture", "lecture 1\ntitle A pause\n\nlab clocks/wall/4\n");
     let parts = unzipped(&written("pause.pptx", &["lecture", "export", lecture.path()]));

@@ -6,6 +6,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use lightcone_test_data::needs_node;
+
 use crate::common::{lightcone, printed};
 
 const PAGE: &str = include_str!("../../../../docs/reference/maelstrom.md");
@@ -33,6 +35,7 @@ fn run(blocks: usize, recovery_s: &str) -> (Option<i32>, String, PathBuf) {
 
 #[test]
 fn the_first_node_loses_a_value_to_a_partition() {
+    needs_node!();
     let (code, text, store) = run(1, "0");
     assert_eq!(code, Some(1), "{text}");
     for words in ["Failure (lost): ", "but the partition cut it.", " never sent it to "] {
@@ -42,6 +45,7 @@ fn the_first_node_loses_a_value_to_a_partition() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_the_mended_node_passes() {
     let (code, text, _) = run(2, "4");
     assert_eq!(code, Some(0), "{text}");

@@ -135,6 +135,7 @@ fn troubled(protocol: &str, variant: &str, seed: u16) -> Scenario {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_headings_agree_with_the_states_of_the_nodes() {
     let mut judged = BTreeMap::<&str, u32>::new();
     for (protocol, variants) in [
@@ -249,6 +250,7 @@ impl Moment<'_> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_the_stories_of_faulty_runs_are_true_at_their_moments() {
     let mut judged = BTreeMap::<&str, u32>::new();
     for (protocol, seed) in

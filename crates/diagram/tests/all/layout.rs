@@ -195,6 +195,7 @@ fn marks(scene: &Scene) -> BTreeMap<(String, String), Geometry> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_a_step_moves_no_mark_and_redraws_almost_nothing() {
     let session = run(troubled(6));
     let layout = Layout::new(&*session, &View::default(), SPACE);
@@ -233,6 +234,7 @@ fn keys_are_unique_in_their_layer() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_what_is_out_of_sight_is_not_drawn() {
     let mut scenario = raft(1);
     scenario.until = Ns::s(60);
@@ -358,6 +360,7 @@ fn a_layout_that_knows_the_run_is_the_same_as_one_that_does_not() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_a_layout_after_an_edit_is_the_same_as_a_fresh_one() {
     let (whole, view) = (run(troubled(3)), View::default());
     let frame = Frame::at(Key::end_of(Ns::ms(1_150)));

@@ -59,6 +59,7 @@ fn the_text_form_reads_back_and_bad_patterns_are_refused() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_a_hundred_thousand_events_are_searched() {
     assert_eq!(counts(&*requests(20_000), "pattern:a>b,b,b>a"), (20_000, 100_000));
 }

@@ -225,16 +225,19 @@ fn is_told((whole, reduced, verdicts): (u64, u64, [u32; 3])) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_partial_order_reduction_comes_to_the_same_verdicts() {
     is_told(compare(0..900, false, false, true));
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_symmetry_comes_to_the_same_verdicts_and_loses_no_state() {
     is_told(compare(0..300, true, true, false));
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_both_come_to_the_same_verdicts() {
     is_told(compare(300..700, true, true, true));
 }

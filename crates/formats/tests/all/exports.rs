@@ -111,6 +111,7 @@ fn long_sweep_two_hundred_random_runs_come_back_with_the_same_happens_before() {
 
 /// Also writes the files that `tests/browser/exports.test.mjs` parses with Mermaid and opens as images.
 #[test]
+#[ignore = "slow"]
 fn slow_two_hundred_random_runs_are_pictures_without_scripts() {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("exports");
     fs::create_dir_all(&folder).expect("a folder");
@@ -232,7 +233,7 @@ fn broken_run() -> Box<dyn Session> {
 #[test]
 fn a_run_copied_as_a_test_compiles_and_passes_here() {
     // Both files are modules of this test binary, so their tests run too. To regenerate them:
-    // `LIGHTCONE_BLESS=1 cargo test -p lightcone-formats --test all copied`.
+    // `LIGHTCONE_BLESS=1 cargo test --test formats copied`.
     let fine = run(&default("2pc").expect("2PC"));
     for (session, file, golden) in [
         (fine, "runs.rs", include_str!("exports/runs.rs")),

@@ -341,6 +341,7 @@ fn sweep_damaged_files() {
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_well_formed_files_that_make_little_sense() {
     let files: Vec<Value> = documents()
         .iter()
@@ -358,6 +359,7 @@ fn heavy_well_formed_files_that_make_little_sense() {
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_well_packed_links_that_make_little_sense() {
     let files: Vec<Value> =
         documents().iter().map(|document| serde_json::from_str(&to_json(document)).expect("JSON")).collect();
@@ -409,6 +411,7 @@ fn starts(scenario: &Scenario) -> Result<(), String> {
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_logs_of_other_systems() {
     let session = run(&crate::common::default("2pc").expect("2PC"));
     let formats = [Format::ShiViz, Format::Otlp, Format::Chrome, Format::Jsonl];

@@ -2,7 +2,7 @@
 //!
 //! Each line of `golden_links.txt` has a release, the short hash of the run up to its playhead (or end), and the link.
 //! A release's lines are written once and never changed:
-//! `cargo test -p lightcone-formats --test all golden_links -- --ignored`.
+//! `RENEW_GOLDEN=1 cargo test --test formats golden_links -- --ignored`.
 
 use crate::common::{at, everything, names, run};
 use lightcone_formats::checksum::{Seal, SealVerdict};
@@ -98,6 +98,13 @@ fn write_the_golden_links_of_this_release() {
         let hash = Seal::of(run(&document.scenario).as_ref(), moment(&document)).hash();
         text.push_str(&format!("{} {hash} {}\n", release(), to_fragment(&document, names())));
     }
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/all/golden_links.txt");
-    std::fs::write(path, text).expect("the folder of the tests takes files");
+
+    // `--ignored` also selects the slow tests, so it must not be enough to replace a release's links.
+    let is_renewed = std::env::var_os("RENEW_GOLDEN").is_some();
+    let folder = if is_renewed {
+        concat!(env!("CARGO_MANIFEST_DIR"), "/tests/all")
+    } else {
+        env!("CARGO_TARGET_TMPDIR")
+    };
+    std::fs::write(format!("{folder}/golden_links.txt"), text).expect("the folder takes files");
 }

@@ -153,6 +153,7 @@ fn what_cannot_be_opened_is_refused_in_one_sentence() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_a_bomb_is_refused_before_it_unpacks() {
     use base64::Engine;
     let zeros = vec![b' '; 64 << 20];

@@ -152,7 +152,7 @@ fn the_schema_has_every_kind_of_entry_as_it_is_declared() {
     let schema: Value = serde_json::from_str(text).expect("JSON");
     assert!(
         schema["$defs"]["entry"]["oneOf"] == declared,
-        "renew it: RENEW_GOLDEN=1 cargo test --profile quick -p lightcone-formats declared"
+        "renew it: RENEW_GOLDEN=1 cargo test --test formats declared"
     );
 }
 
@@ -174,10 +174,7 @@ fn the_schema_has_every_kind_of_event_as_it_is_declared() {
         let path = concat!(env!("CARGO_MANIFEST_DIR"), "/schema/event.json");
         return std::fs::write(path, renewed).expect("a file to write");
     }
-    assert!(
-        renewed == text,
-        "renew it: RENEW_GOLDEN=1 cargo test --profile quick -p lightcone-formats declared"
-    );
+    assert!(renewed == text, "renew it: RENEW_GOLDEN=1 cargo test --test formats declared");
 }
 
 #[test]
@@ -283,6 +280,7 @@ fn broken_networks_are_refused_by_schema_and_program_alike() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_real_lines_are_valid() {
     let validator = validator(Schema::Event);
     for scenario in defaults().into_iter().chain([everything()]) {

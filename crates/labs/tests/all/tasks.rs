@@ -50,6 +50,7 @@ fn single_faults_lists_the_isolation_until_the_task_demands_a_crash() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_no_task_is_solved_by_a_fault_that_its_words_forbid() {
     for (id, step, forbidden) in [
         ("cap/partition", 3, "crash"),

@@ -2,6 +2,7 @@
 
 use lightcone_check::OpStatus;
 use lightcone_maelstrom::record::{Error, Fate, FaultKind, Loss, Message, Role};
+use lightcone_test_data::needs_node;
 
 use crate::common::{Run, node, run, run_until};
 
@@ -11,6 +12,7 @@ fn between_nodes(run: &Run) -> impl Iterator<Item = &Message> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_a_cut_loses_exactly_the_messages_that_cross_it() {
     for nemesis in ["partition", "one-way"] {
         let run =
@@ -32,6 +34,7 @@ fn slow_a_cut_loses_exactly_the_messages_that_cross_it() {
 
 #[test]
 fn a_killed_node_loses_its_requests_and_starts_again() {
+    needs_node!();
     let run = run(node("right broadcast"), "-w broadcast --op-limit 2 --nemesis kill --timeout 0.05");
     assert_eq!(run.log("n0"), "n0 is up\nn0 is up\n");
     for entry in run.record.history.iter().filter(|entry| entry.process.is_some() && !entry.is_final) {
@@ -50,6 +53,7 @@ fn a_killed_node_loses_its_requests_and_starts_again() {
 
 #[test]
 fn a_paused_node_handles_its_request_after_it_continues() {
+    needs_node!();
     let flags = "-w g-set --op-limit 1 --nemesis pause --timeout 0.5 --recovery-time 300 --log-stderr";
     let run = run_until(node("wrong tell"), flags, Some("n0: got a request"));
     assert_eq!(run.completions().map(|entry| &entry.error).collect::<Vec<_>>(), [&Some(Error::Timeout)]);

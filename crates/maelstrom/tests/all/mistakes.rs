@@ -5,6 +5,7 @@ use std::os::unix::fs::PermissionsExt;
 
 use lightcone_check::OpStatus;
 use lightcone_maelstrom::record::{Ending, Fate, Loss};
+use lightcone_test_data::needs_node;
 
 use crate::common::{Folder, Run, node, run, run_until, shell};
 
@@ -13,6 +14,7 @@ fn assert_says(run: &Run, text: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_a_bad_line_gets_a_sentence_and_does_not_silence_the_node() {
     for (mistake, text, silences) in [
         ("log-line", "Print logs on standard error", true),
@@ -37,6 +39,7 @@ fn slow_a_bad_line_gets_a_sentence_and_does_not_silence_the_node() {
 
 #[test]
 fn a_bad_or_missing_reply_leaves_the_outcome_unknown() {
+    needs_node!();
     for (mistake, flags, text) in [
         ("extra-field", "", "the extra field `comment`"),
         ("wrong-type", "", "`type` must be `echo_ok`"),
@@ -50,6 +53,7 @@ fn a_bad_or_missing_reply_leaves_the_outcome_unknown() {
 
 #[test]
 fn a_crash_ends_the_run_with_its_last_lines() {
+    needs_node!();
     let run = run(node("wrong crash"), "");
     assert_says(&run, "n0 crashed with exit status 1");
     assert_eq!((run.record.ending, run.count(OpStatus::Unknown)), (Ending::Aborted, 1));
@@ -78,6 +82,7 @@ fn a_failed_handshake_is_explained() {
 
 #[test]
 fn no_message_overtakes_init_and_init_may_call_other_nodes() {
+    needs_node!();
     let run = run(node("wrong slow-init"), "--node-count 2");
     assert_eq!((run.sentences(), run.count(OpStatus::Ok)), (String::new(), 3));
 }
@@ -110,6 +115,7 @@ fn a_program_that_cannot_start_is_explained() {
 
 #[test]
 fn a_flood_at_a_node_that_never_reads_is_bounded() {
+    needs_node!();
     let run = run_until(node("wrong flood"), "--node-count 2 --op-limit 1000 --rate 1000000", Some("unread"));
     assert_says(&run, "n1 has 16 MiB of unread messages");
     assert_eq!(run.record.ending, Ending::Interrupted);
@@ -134,6 +140,7 @@ fn a_flood_of_logs_is_bounded() {
 #[cfg(target_os = "linux")]
 #[test]
 fn a_node_and_its_children_end_with_the_run() {
+    needs_node!();
     let run = run(node("wrong children"), "--op-limit 1");
     let processes = run.completions().next().unwrap().value["echo"].as_array().unwrap();
     assert_eq!(processes.len(), 3);
@@ -151,6 +158,7 @@ fn a_node_and_its_children_end_with_the_run() {
 
 #[test]
 fn a_relative_path_that_fails_is_explained() {
+    needs_node!();
     let direct = run(["node", "tests/nodes/right.mjs", "echo"].map(str::to_owned).into(), "");
     assert_says(&direct, "/tests/nodes/right.mjs` in place of `tests/nodes/right.mjs`");
     assert_says(&run(shell("echo 'main.py: No such file' >&2"), ""), "the program starts in another folder");

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use lightcone_check::OpStatus;
 use lightcone_maelstrom::record::{Ending, Entry, Workload};
+use lightcone_test_data::needs_node;
 
 use crate::common::{Run, node, run, shell};
 
@@ -12,6 +13,7 @@ fn invocations(run: &Run) -> impl Iterator<Item = &Entry> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_a_right_node_passes_each_workload() {
     for workload in Workload::ALL.map(Workload::name) {
         let flags = format!("-w {workload} --node-count 2 --op-limit 120 --strict");
@@ -26,6 +28,7 @@ fn slow_a_right_node_passes_each_workload() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_a_wrong_node_fails_each_kind_of_workload() {
     for (mistake, flags) in [
         ("wrong-echo", "-w echo"),
@@ -45,6 +48,7 @@ fn slow_a_wrong_node_fails_each_kind_of_workload() {
 
 #[test]
 fn a_broadcast_over_a_tree_takes_two_messages_an_edge() {
+    needs_node!();
     let run = run(
         node("right broadcast"),
         "-w broadcast --node-count 4 --topology tree2 --op-limit 40 --latency 2",
@@ -61,6 +65,7 @@ fn a_broadcast_over_a_tree_takes_two_messages_an_edge() {
 
 #[test]
 fn the_seed_fixes_the_operations() {
+    needs_node!();
     let operations = |seed: u32| {
         let run =
             run(node("right txn-list-append"), &format!("-w txn-list-append --op-limit 30 --seed {seed}"));
@@ -93,6 +98,7 @@ fn errors_end_operations_as_in_maelstrom() {
 
 #[test]
 fn a_key_of_lin_kv_retires_after_twenty_processes() {
+    needs_node!();
     let run = run(node("wrong error 13"), "-w lin-kv --op-limit 100");
     let on_first_key = run.completions().filter(|entry| entry.value[0] == 0);
     assert_eq!(on_first_key.map(|entry| entry.process).collect::<BTreeSet<_>>().len(), 20);
@@ -121,6 +127,7 @@ fn any_worker_may_begin_the_last_final_read() {
 
 #[test]
 fn the_workers_of_lin_kv_do_not_take_turns() {
+    needs_node!();
     let run = run(node("right lin-kv"), "-w lin-kv --concurrency 20 --op-limit 20");
     assert!(!invocations(&run).map(|entry| entry.process).is_sorted());
 }

@@ -65,6 +65,7 @@ fn lines(id: &str, begin: &str) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_a_vote_can_split_and_six_steps_are_enough() {
     let query = ask("majority-vote", &[], None);
     let found = query.search.report().found.unwrap();
@@ -107,6 +108,7 @@ fn row(n: u64, f: u64, m: u64) -> (Report, String) {
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_two_quorums_of_n_less_f_agree_where_n_is_more_than_2f_and_m_and_nowhere_else() {
     let mut told = lines("agree/bounds", "N = ");
     for n in 1..=4 {
@@ -140,6 +142,7 @@ fn fast_row(n: u64, e: u64, f: u64) -> (Report, String) {
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_a_vote_can_be_recovered_where_n_is_more_than_2e_and_f_and_nowhere_else() {
     let mut told = lines("agree/bounds", "N = ");
     for n in 1..=4 {

@@ -42,6 +42,7 @@ fn paxos() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_mutual_exclusion() {
     counts("lamport-mutex", &[("nodes", 3), ("max_clock", 6)], 724_274, 61);
     // Expected values from a separate breadth-first search.

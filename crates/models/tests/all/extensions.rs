@@ -38,6 +38,7 @@ fn a_term_that_is_only_asked_about_is_entered_after_two_steps() {
 
 /// A client writes once, and retries after a timeout.
 #[test]
+#[ignore = "slow"]
 fn slow_without_sessions_some_schedule_executes_a_request_twice() {
     let client = [("clients", 1), ("noop", 0), ("timeouts", 3), ("narrow", 1), ("idle", 0)];
     let query = ask(&[client.as_slice(), &[("variant", 8)]].concat());
@@ -50,6 +51,7 @@ fn slow_without_sessions_some_schedule_executes_a_request_twice() {
 
 /// One client writes and then reads, and two servers lead one after the other. (Dissertation, §6.4, steps 3 and 1.)
 #[test]
+#[ignore = "slow"]
 fn slow_a_read_without_one_of_its_rules_is_stale_in_some_schedule() {
     let reads = [("clients", 1), ("reads", 1), ("noop", 0), ("read_index", 1), ("narrow", 1), ("idle", 0)];
     for (variant, steps) in [(9, 14), (10, 16)] {
@@ -64,6 +66,7 @@ fn slow_a_read_without_one_of_its_rules_is_stale_in_some_schedule() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_no_schedule_with_transfers_or_snapshots_breaks_anything() {
     for extension in [[("transfer", 1), ("clients", 0)], [("snapshots", 1), ("clients", 1)]] {
         let set = [("noop", 0), ("timeouts", 3), ("narrow", 1), ("idle", 0)];

@@ -28,6 +28,7 @@ fn scenario(adversary: &Adversary<BenOr>, schedule: &Schedule, inputs: &str) -> 
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_where_they_begin_differently_either_can_be_decided() {
     for inputs in ["001", "010", "011", "100", "101", "110", "111"] {
         let valency = against(inputs, 3_000_000).initial().remove(0);
@@ -63,6 +64,7 @@ fn but_for_the_round(adversary: &Adversary<BenOr>, stop: &Stop) -> String {
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_it_goes_on_for_ever_and_nothing_waits_for_ever() {
     let mut adversary = against("001", 3_000_000);
     let schedule = adversary.play(34).unwrap();
@@ -110,6 +112,7 @@ fn the_lab_shows(adversary: &Adversary<BenOr>, schedule: &Schedule) {
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_where_all_begin_alike_there_is_nothing_to_play_with() {
     let adversary = against("000", 3_000_000).play(1);
     assert!(adversary.unwrap_err().to_string().contains("no initial state is bivalent"));

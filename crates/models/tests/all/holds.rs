@@ -35,6 +35,7 @@ fn two_phase_commit_is_atomic_whatever_one_fault_and_one_time_out_do() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_one_proposer_of_paxos_chooses_one_value_in_every_schedule() {
     let set = [("clients", 1), ("proposers", 1), ("timeouts", 1), ("idle", 0)];
     let report = explored("paxos", &set, Some(Network::InboxSet), u32::MAX);
@@ -42,6 +43,7 @@ fn slow_one_proposer_of_paxos_chooses_one_value_in_every_schedule() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_paxos_chooses_one_value_as_far_as_it_is_gone_through_where_less_than_paxos_does_not() {
     let two: Set<'_> = &[("proposers", 2), ("timeouts", 1), ("idle", 0)];
     for fault in ["drops", "duplicates", "crashes", "inside"] {

@@ -49,6 +49,7 @@ fn clients_of_a_quorum_too_small_are_told_two_values() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_a_raft_that_executes_what_is_not_committed_answers_a_read_with_less_than_was_written() {
     let set = [("clients", 1), ("reads", 1), ("variant", 6), ("narrow", 1), ("idle", 0)];
     let query = ask("raft", &set, Some("linearizable"), u32::MAX).unwrap();
@@ -57,6 +58,7 @@ fn slow_a_raft_that_executes_what_is_not_committed_answers_a_read_with_less_than
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_the_right_ones_are_explained_as_far_as_was_looked() {
     let systems: [(&str, Settings, u32); 3] = [
         ("raft", &[("clients", 2), ("reads", 1)], 9),

@@ -17,6 +17,7 @@ fn report(model: &Model, set: &[(&str, u64)]) -> Report {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_each_holds_and_each_of_its_flaws_is_found() {
     let mut flaws = 0;
     let written = Model::of::<MyProtocol>();

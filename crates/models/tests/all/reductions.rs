@@ -1,6 +1,6 @@
 //! Symmetry and partial-order reduction: the same verdicts as without, and fewer states.
 //!
-//! `cargo test -p lightcone-models --test all reductions -- --nocapture` prints the table that docs/reference/exploring.md shows.
+//! `cargo test --profile heavy --test models reductions -- --ignored --nocapture` prints the table that docs/reference/exploring.md shows.
 
 use lightcone_explore::{Limits, Network, Order, Progress, Report, Strategy};
 use lightcone_models::{Query, Question, find};
@@ -77,6 +77,7 @@ const BROKEN: &[System] = &[
 ];
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_verdicts_are_the_same_with_every_reduction() {
     println!("| model | states | `--symmetry` | `--por` | both |\n|---|---|---|---|---|");
     for system in RIGHT.iter().chain(BROKEN) {
@@ -125,6 +126,7 @@ fn played<P: Registered>(query: &Query) -> Vec<&'static str> {
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_what_a_reduced_search_finds_is_a_run_that_breaks() {
     let systems: [(usize, Play); 6] = [
         (0, played::<TCommit>),
@@ -144,6 +146,7 @@ fn heavy_what_a_reduced_search_finds_is_a_run_that_breaks() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_depth_first_meets_the_same_states() {
     for system in RIGHT {
         let plain = explored(system, Strategy::default(), u32::MAX).unwrap().search.report();

@@ -138,6 +138,7 @@ fn a_vote_without_a_look_at_the_log_elects_who_lacks_what_is_committed() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_figure_8_an_older_terms_entry_counted_as_committed_is_overwritten() {
     // No client is needed: each leader appends a no-op entry, and entries are sent one at a time.
     let set = [("variant", 4), ("max_entries", 1), ("timeouts", 4), ("narrow", 1), ("idle", 0)];
@@ -175,6 +176,7 @@ const LEASE: [(&str, u64); 7] =
     [("clients", 1), ("reads", 1), ("noop", 0), ("lease", 1), ("timeouts", 3), ("narrow", 1), ("idle", 0)];
 
 #[test]
+#[ignore = "slow"]
 fn slow_a_lease_is_trusted_while_another_clock_runs_ahead_and_the_read_is_stale() {
     let query = ask("raft", &[LEASE.as_slice(), &[("ticks", 1)]].concat(), Some(Network::InboxSet));
     let found = query.search.report().found.unwrap();
@@ -190,6 +192,7 @@ fn slow_a_lease_is_trusted_while_another_clock_runs_ahead_and_the_read_is_stale(
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_with_clocks_that_go_on_together_no_read_by_lease_is_stale() {
     let set = [LEASE.as_slice(), &[("ticks", 1), ("apart", 0)]].concat();
     let report = ask("raft", &set, Some(Network::InboxSet)).search.report();
@@ -197,6 +200,7 @@ fn slow_with_clocks_that_go_on_together_no_read_by_lease_is_stale() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_paxos_with_an_acceptor_that_forgets_chooses_two_values() {
     // The acceptor either loses its disk, or crashes in a variant that does not persist its promise and accepted value.
     for fault in [("amnesias", 1, 0), ("crashes", 1, 1)] {

@@ -20,6 +20,7 @@ fn report(mut query: Query, slice: u64) -> Report {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_however_many_threads_there_are_the_report_is_the_same() {
     let all = Limits::default();
     let to = |depth| Limits { depth, ..all };

@@ -13,6 +13,7 @@ fn hunt(source: &str) -> Hunt {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_the_examples_keep_their_promises() {
     for source in [ABD, ABD_AWAIT, BROADCAST, PAXOS] {
         keeps_its_promises(&entry(), hunt(source), 60);
@@ -58,6 +59,7 @@ const MISTAKES: [(&str, &str, &str, &str); 12] = [
 ];
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_planted_mistakes_are_found_and_shrunk_without_touching_the_program() {
     for (program, right, wrong, guarantee) in MISTAKES {
         assert_eq!(program.matches(right).count(), 1, "{right}");

@@ -6,7 +6,7 @@ use std::process::{Command, Stdio};
 use lightcone_sim::scenario::{Latency, Scenario};
 use lightcone_sim::time::Ns;
 use lightcone_story::{A, Dice, open_with, seeds};
-use lightcone_test_data::sample;
+use lightcone_test_data::{needs_node, sample};
 use serde_json::json;
 
 use crate::stories::action;
@@ -562,6 +562,7 @@ pub(crate) fn under_lightcone(source: &str, lives: u64) -> (Vec<String>, Option<
 
 #[test]
 fn sweep_random_programs_print_what_node_prints() {
+    needs_node!();
     let mut dice = Dice::new(7);
     let programs: Vec<String> = sample(0..seeds(1_500)).map(|_| random_program(&mut dice)).collect();
     let mut refused = Vec::new();
@@ -575,6 +576,7 @@ fn sweep_random_programs_print_what_node_prints() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_random_programs_that_share_print_what_node_prints_across_restarts() {
     let mut dice = Dice::new(11);
     let programs: Vec<String> = (0..seeds(80)).map(|_| sharing_program(&mut dice)).collect();
@@ -584,6 +586,7 @@ fn slow_random_programs_that_share_print_what_node_prints_across_restarts() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_random_programs_with_classes_and_promises_print_what_node_prints() {
     let mut dice = Dice::new(13);
     let programs: Vec<String> = (0..seeds(200)).map(|_| waiting_program(&mut dice)).collect();
@@ -593,6 +596,7 @@ fn slow_random_programs_with_classes_and_promises_print_what_node_prints() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_mutated_classes_are_refused_or_print_what_node_prints() {
     let whole = format!(
         "{WAITING} (async () => {{ box = Plain.of(2); box.size = await box.slowly(3); say([box, `${{box}}`]); throw new Late(1); }})().catch(tell);"
@@ -631,6 +635,7 @@ fn slow_mutated_classes_are_refused_or_print_what_node_prints() {
 
 #[test]
 fn a_message_keeps_its_shape_in_the_export_for_maelstrom() {
+    needs_node!();
     let source = r#"#!/usr/bin/env node
         const entry = {};
         entry.all = new Set([entry]);
@@ -648,6 +653,7 @@ fn a_message_keeps_its_shape_in_the_export_for_maelstrom() {
 
 #[test]
 fn a_number_has_the_digits_of_node_in_every_radix() {
+    needs_node!();
     let source = r#"const numbers = [0, -0, 255, -0.5, 0.1, 1 / 3, 1 - 2 ** -53, 2 ** 53 + 2, 1e21, 1e-9, -Infinity];
         for (let n = 1; n < 20; n++) numbers.push(n * 0.6180339887498949 % 1);
         let radix = 1;

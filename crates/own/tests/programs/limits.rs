@@ -31,6 +31,7 @@ fn is_stopped_everywhere(code: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_runaways_are_stopped_wherever_they_stand() {
     for code in [
         "for (;;) {}",
@@ -51,6 +52,7 @@ fn slow_runaways_are_stopped_wherever_they_stand() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_endless_jobs_and_methods_are_stopped_within_a_small_stack() {
     let stops_all = || {
         for code in [

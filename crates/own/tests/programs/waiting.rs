@@ -7,6 +7,7 @@ use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 use lightcone_story::clients::cut;
 use lightcone_story::{A, B, C, with_script};
+use lightcone_test_data::needs_node;
 use serde_json::json;
 
 use crate::like_node::{node, under_lightcone};
@@ -184,6 +185,7 @@ fn the_explorer_tries_four_random_values_and_forgets_dead_variables() {
 
 #[test]
 fn requests_and_timeouts_work_in_the_export_for_maelstrom() {
+    needs_node!();
     // Only two of the three nodes run.
     let network = r#"
         const source = require("fs").readFileSync(0, "utf8"), nodes = {};

@@ -35,11 +35,13 @@ fn sweep_every_protocol_keeps_its_promises_in_scaled_runs() {
 
 /// Raft gets more runs, because it has the most options.
 #[test]
+#[ignore = "heavy"]
 fn heavy_raft_keeps_its_promises() {
     keeps_its_promises(find("raft").unwrap(), hunt("raft", ""), 2_000);
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_beyond_its_promises_no_protocol_panics() {
     for entry in all() {
         let mut block = hunt(entry.name, "").beyond(true).block(0);
@@ -117,6 +119,7 @@ const MISSING_RULES: &[(&str, &str, Guarantee)] = &[
 ];
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_each_rule_is_needed() {
     for &(protocol, variant, guarantee) in MISSING_RULES {
         let found = breaking(hunt(protocol, variant), guarantee);

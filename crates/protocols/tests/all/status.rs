@@ -63,6 +63,7 @@ fn no_client_has_a_role_of_the_servers() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_on_a_slow_network_each_protocol_serves_or_gives_advice_that_helps() {
     let is_wrong = |name: &&str| match warning(&far(name)) {
         Some(mut found) => {

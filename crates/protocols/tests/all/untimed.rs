@@ -83,12 +83,14 @@ fn sweep_every_protocol_keeps_its_promises_in_any_order() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_a_usual_hunt_ignores_time_only_where_the_promises_allow_it() {
     let untimed_runs = |protocol| hunt(protocol).search(220, 1, &mut |_| true).tally.untimed_runs;
     assert_eq!(["paxos", "3pc", "lease"].map(untimed_runs), [20, 0, 0]);
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_a_finding_shrinks_to_a_scenario_that_fails_within_the_promises() {
     for (protocol, variant) in
         [("paxos", "promise-not-persisted"), ("multi_paxos", "ignore-accepted"), ("raft", "read-unconfirmed")]

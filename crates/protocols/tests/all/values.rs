@@ -64,6 +64,7 @@ fn errors(session: &dyn Session) -> Errors {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_every_protocol_treats_awkward_values_like_a_plain_one() {
     let mut tried = Vec::new();
     for (entry, seed) in all().iter().zip(1..) {

@@ -19,7 +19,7 @@ fn the_list_of_scenarios_is_current() {
         fs::write(path, &list).unwrap();
     }
     let stored = fs::read_to_string(path).unwrap();
-    assert!(stored.lines().eq(list.lines()), "run `RENEW_GOLDEN=1 cargo test -p lightcone-search the_list`");
+    assert!(stored.lines().eq(list.lines()), "run `RENEW_GOLDEN=1 cargo test --test search the_list`");
 }
 
 #[test]

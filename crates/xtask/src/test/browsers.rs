@@ -15,6 +15,9 @@ use crate::{command, installed, package, quarto, tools};
 /// The browser tests serve the page under this prefix, to check that all its URLs are relative.
 const UNDER: &str = "/some/where/";
 
+/// A dead address, for tests that must not use the page in dist/.
+const NO_PAGE: &str = "http://127.0.0.1:9/";
+
 const WASM_RUNNER: &str = "CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER";
 
 /// The test program that hashes random latencies.
@@ -42,13 +45,13 @@ fn wasm_tests(project: &Project) -> Result<Command, Failure> {
 
 /// Returns the command that runs the tests as WebAssembly. Only the crates that sample millions of latencies are
 /// optimised. For the rest, optimising would take longer than the tests do.
-pub(super) fn tests_for_wasm(project: &Project) -> Result<Command, Failure> {
+fn tests_for_wasm(project: &Project) -> Result<Command, Failure> {
     let mut tests = command::cargo();
-    tests.args(["test", "--locked", "--no-fail-fast", "--profile", "quick", "--target", tools::WASM]);
+    tests.args(["test", "--locked", "--no-fail-fast", "--target", tools::WASM]);
     for (package, level) in [(DETERMINISM, 1), ("lightcone-sim", 1), ("libm", 3), ("sha2", 3)] {
         // Fewer codegen units allow more inlining.
         for setting in [format!("opt-level={level}"), "codegen-units=2".to_owned()] {
-            tests.arg("--config").arg(format!("profile.quick.package.{package}.{setting}"));
+            tests.arg("--config").arg(format!("profile.test.package.{package}.{setting}"));
         }
     }
     tests.args(project.packages_with_wasm_tests()?.iter().flat_map(|package| ["-p", package]));
@@ -103,8 +106,7 @@ fn package_tests(project: &Project, repository: &str) -> StageResult {
     let on = |mut tests: Command| {
         tests.args(TESTING).env("LIGHTCONE_REPOSITORY", repository);
         tests.env("LIGHTCONE_PACKAGES", package::folder(project)).current_dir(project.root());
-        // A dead address, so that no test can use this checkout's page.
-        tests.env("LIGHTCONE_URL", "http://127.0.0.1:9/");
+        tests.env("LIGHTCONE_URL", NO_PAGE);
         tests.envs(quarto.as_ref().map(|quarto| ("LIGHTCONE_QUARTO", quarto)));
         tests
     };
@@ -140,6 +142,22 @@ pub(super) fn browser_stage(
 /// Playwright cannot drive Debian's WebKit, so this stage has tests of its own, which use WebDriver.
 pub(super) fn webkit_stage(project: &Project, tools: BrowserTools) -> StageResult {
     page_tests(project, Ok(tools), &project.browser_tests().join("webkit"), |_| true)
+}
+
+/// The tests start Trunk themselves, as a user would.
+pub(super) fn trunk_stage(project: &Project) -> StageResult {
+    let tests = BrowserTools::get(project).and_then(|browser| {
+        let mut tests = browser.node();
+        tests
+            .args(["--test", "--test-reporter=spec"])
+            .arg(project.browser_tests().join("trunk/trunk.test.mjs"));
+        tests
+            .env("PATH", tools::path_with_trunk(project)?)
+            .env("LIGHTCONE_URL", NO_PAGE)
+            .current_dir(project.root());
+        Ok(tests)
+    });
+    tests.map_or_else(|failure| StageResult::of_step(Err(failure)), |mut tests| counted(&mut tests))
 }
 
 /// Serves the built page, and runs the `wanted` test files of `folder` on it.

@@ -4,11 +4,10 @@ use std::env;
 use std::path::PathBuf;
 use std::process::Command;
 
-use super::{SAMPLE, StageResult, counted};
+use super::{FEATURES, StageResult, counted};
 use crate::command;
 use crate::failure::Failure;
 use crate::package;
-use crate::program::{self, Kind};
 use crate::project::Project;
 use crate::system::{self, Program};
 
@@ -17,29 +16,36 @@ const HEAVY: &str = "::heavy_";
 const SWEEP: &str = "sweep_";
 const LONG_SWEEP: &str = "long_sweep_";
 
-/// The cargo profile of `sample` and `slow`, which share their test binaries.
-const QUICK: &str = "quick";
-/// The cargo profile for tests that compute for longer than it takes to optimise them.
-const OPTIMISED: &str = "test";
+/// The variable and value with which sweeps take all their items.
+const WHOLE: (&str, &str) = ("LIGHTCONE_SWEEPS", "whole");
 
+/// The cargo profile of plain `cargo test`.
+const QUICK: &str = "test";
+/// The cargo profile for tests that compute for longer than it takes to optimise them.
+const OPTIMISED: &str = "heavy";
+
+/// Runs plain `cargo test`. Slow and heavy tests are filtered out, so that they do not count as skipped.
 pub(super) fn sample_stage(project: &Project) -> StageResult {
-    let mut tests = workspace_tests(project, QUICK);
-    tests.env(SAMPLE, "1").args(["--", "--skip", SLOW, "--skip", HEAVY]);
-    counted(&mut tests).and(bundler_tests(project, Kind::Whole))
+    counted(workspace_tests(project, QUICK).args(["--", "--skip", SLOW, "--skip", HEAVY]))
 }
 
 pub(super) fn slow_stage(project: &Project) -> StageResult {
-    let mut tests = workspace_tests(project, QUICK);
-    tests.args(["--tests", "--", SLOW, SWEEP, "--skip", LONG_SWEEP]);
-    counted(&mut tests).and(bundler_tests(project, Kind::Split))
+    counted(whole_tests(project, QUICK).args([SLOW, SWEEP, "--skip", LONG_SWEEP]))
 }
 
 pub(super) fn seeds_stage(project: &Project) -> StageResult {
-    counted(workspace_tests(project, OPTIMISED).args(["--tests", "--", HEAVY, LONG_SWEEP]))
+    counted(whole_tests(project, OPTIMISED).args([HEAVY, LONG_SWEEP]))
 }
 
 pub(super) fn native_stage(project: &Project) -> StageResult {
-    counted(&mut workspace_tests(project, OPTIMISED)).and(bundler_tests(project, Kind::Split))
+    counted(workspace_tests(project, OPTIMISED).envs([WHOLE]).args(["--", "--include-ignored"]))
+}
+
+pub(super) fn yew_stage(project: &Project) -> StageResult {
+    let packages = ["lightcone-web", "lightcone-web-labs", FEATURES];
+    let mut tests = cargo_test(project, &["--locked"]);
+    tests.args(packages.iter().flat_map(|package| ["-p", package]));
+    counted(tests.envs([WHOLE]).args(["--", "--include-ignored"]))
 }
 
 /// Runs the native test that writes the scenarios for tests/browser/golden.test.mjs.
@@ -58,35 +64,31 @@ pub(super) fn tested_program(project: &Project) -> Result<PathBuf, Failure> {
     // Cargo builds a package's binary along with any of its integration tests.
     build.args(["--no-run", "--test", "readers"]).env("LIGHTCONE_PAGE", package::packed_page(project)?);
     command::run(&mut build)?;
-    Ok(project.target().join("debug/lightcone").with_extension(env::consts::EXE_EXTENSION))
+    Ok(project.target().join("heavy/lightcone").with_extension(env::consts::EXE_EXTENSION))
 }
 
 pub(super) fn native_tests(project: &Project, scope: &[&str]) -> StageResult {
     counted(&mut cargo_test(project, scope))
 }
 
-/// Tests the bundler apart from the workspace, so that cargo reuses the libraries that it was compiled with.
-fn bundler_tests(project: &Project, kind: Kind) -> StageResult {
-    counted(&mut program::cargo_on_bundler(project, "test", kind))
+/// Returns the command for the ignored tests and the whole sweeps. Further arguments select among them.
+fn whole_tests(project: &Project, profile: &str) -> Command {
+    let mut tests = workspace_tests(project, profile);
+    tests.envs([WHOLE]).args(["--tests", "--", "--include-ignored"]);
+    tests
 }
 
-/// Returns the command that tests the workspace. All stages use it, because selecting different packages would change
-/// the features and force a rebuild.
+/// Returns the command that tests every crate without Yew. Selecting other packages would change the features and force a rebuild.
 fn workspace_tests(project: &Project, profile: &str) -> Command {
     // The picture tests use librsvg if it is installed, and require it in CI.
     if let Err(missing) = system::get([Program::RsvgConvert]) {
         println!("{missing}");
     }
-    let scope = ["--locked", "--profile", profile, "--workspace", "--exclude", "lightcone-bundle"];
-    let mut tests = cargo_test(project, &scope);
-
-    // Incremental compilation makes the first build of a crate up to a third slower.
-    tests.env("CARGO_INCREMENTAL", env::var_os("CARGO_INCREMENTAL").unwrap_or_else(|| "0".into()));
-    tests
+    cargo_test(project, &["--locked", "--profile", profile])
 }
 
 fn cargo_test(project: &Project, scope: &[&str]) -> Command {
     let mut tests = command::cargo();
-    tests.args(["test", "--no-fail-fast"]).args(scope).env_remove(SAMPLE).current_dir(project.root());
+    tests.args(["test", "--no-fail-fast"]).args(scope).current_dir(project.root());
     tests
 }

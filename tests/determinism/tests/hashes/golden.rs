@@ -1,5 +1,6 @@
 use std::io::Write;
 use std::sync::LazyLock;
+use std::thread;
 
 use lightcone_determinism::{Case, GOLDEN, cases, computed, differences, unrecorded, written};
 use lightcone_tests::run::json;
@@ -9,7 +10,16 @@ static CASES: LazyLock<Vec<Case>> = LazyLock::new(|| cases().expect("every scena
 
 #[test]
 fn every_run_comes_to_what_the_golden_file_says() {
-    let lines = computed(&CASES).expect("every scenario is valid and ends");
+    // This is the longest of the quick tests, so it uses several cores.
+    let lines: Vec<_> = thread::scope(|scope| {
+        let parts: Vec<_> =
+            CASES.chunks(CASES.len().div_ceil(8)).map(|part| scope.spawn(|| computed(part))).collect();
+        parts
+            .into_iter()
+            .flat_map(|part| part.join().unwrap().expect("every scenario is valid and ends"))
+            .collect()
+    });
+
     if std::env::var_os("RENEW_GOLDEN").is_some() {
         let file = concat!(env!("CARGO_MANIFEST_DIR"), "/golden.txt");
         std::fs::write(file, written(&lines)).expect("the package's folder takes files");
@@ -24,13 +34,13 @@ fn every_run_comes_to_what_the_golden_file_says() {
     assert!(
         differences.is_empty(),
         "A changed run means that links of earlier releases change. Where that is meant:\n\
-         RENEW_GOLDEN=1 cargo test -p lightcone-determinism\n{}",
+         RENEW_GOLDEN=1 cargo test --test hashes\n{}",
         differences.join("\n")
     );
     if !added.is_empty() {
         let hint = format!(
             "{} is new, and its {} runs are not recorded: nobody would notice if they changed. That is fine while you work on it. \
-             Before you commit it, record them:\nRENEW_GOLDEN=1 cargo test --profile quick -p lightcone-determinism",
+             Before you commit it, record them:\nRENEW_GOLDEN=1 cargo test --test hashes",
             added.join(", "),
             new.len()
         );
@@ -50,6 +60,7 @@ fn the_scenarios_are_written_for_the_page() {
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_a_scenario_gives_the_same_run_twice_in_one_go_or_in_many() {
     let golden: Vec<&str> = GOLDEN.lines().collect();
     for case in &*CASES {

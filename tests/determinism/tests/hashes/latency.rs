@@ -16,7 +16,8 @@ use lightcone_sim::time::Ns;
 use lightcone_tests::run::run;
 use statrs::distribution::{ContinuousCDF, Exp, LogNormal, Pareto, Uniform};
 use statrs::statistics::Distribution;
-use wasm_bindgen_test::wasm_bindgen_test;
+#[cfg(target_arch = "wasm32")]
+use wasm_bindgen_test::wasm_bindgen_test as test;
 
 const DRAWS: u32 = 1_000_000;
 const SIGMAS: f64 = 5.0;
@@ -101,7 +102,8 @@ fn hash(draws: &[u64]) -> String {
     hasher.finish_all()[..8].iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
-#[wasm_bindgen_test(unsupported = test)]
+#[test]
+#[cfg_attr(not(target_arch = "wasm32"), ignore = "slow")]
 fn slow_a_million_draws_are_the_same_bits_and_what_the_distribution_promises() {
     let mut wrong = Vec::new();
     for Model { latency, mean, deviation, quantile, hash: golden } in models() {
@@ -129,7 +131,7 @@ fn slow_a_million_draws_are_the_same_bits_and_what_the_distribution_promises() {
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
-#[wasm_bindgen_test(unsupported = test)]
+#[test]
 fn a_distribution_that_is_slightly_off_is_seen() {
     let theory = Exp::new(1.0 / 17.0e6).expect("a distribution");
     let mut draws = draws(&Latency::Exponential { min: Ns::ms(3), mean: Ns::us(20_170) });
@@ -138,7 +140,7 @@ fn a_distribution_that_is_slightly_off_is_seen() {
     assert!(draws[draws.len() / 2 - 1] as f64 > 3e6 + theory.inverse_cdf(0.5 + off));
 }
 
-#[wasm_bindgen_test(unsupported = test)]
+#[test]
 fn a_run_draws_the_same() {
     let scenario = (find("ping").expect("ping is registered").scenario)(None);
     let run = run(&scenario);

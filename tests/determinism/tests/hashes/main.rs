@@ -6,4 +6,5 @@
 mod golden;
 mod latency;
 
+#[cfg(target_arch = "wasm32")]
 wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);

@@ -37,6 +37,7 @@ fn sweep_every_seventh_picture_is_readable() {
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_all_pictures_are_readable() {
     audit_every(1);
 }

@@ -21,7 +21,7 @@ use crate::base::appearance::use_preferences;
 
 lazy::chunk! {
     static MANUAL: manual(String) = |route| {
-        style::adopt(include_str!("manual.css"));
+        style::adopt_file("manual.css");
         html! { <Reader route={route.clone()} /> }
     };
 }

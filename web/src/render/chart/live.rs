@@ -58,7 +58,7 @@ struct Stage {
 /// its lines then remain faintly.
 #[component]
 pub fn LiveChart(props: &LiveChartProps) -> Html {
-    style::adopt(CSS);
+    style::adopt_file(CSS);
     let stage = use_state(|| None::<Result<Stage, String>>);
     let finished = use_mut_ref(|| None::<(Rc<Chart>, Rc<Plot>)>);
     let source = (props.chart.clone(), props.scenario.clone());

@@ -10,7 +10,7 @@ pub use self::live::{LiveChart, LiveChartProps};
 pub use self::plot::{Playhead, PlotView, PlotViewProps};
 use crate::base::lazy;
 
-pub(crate) const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/chart.css"));
+pub(crate) const CSS: &str = "chart.css";
 
 lazy::chunk! {
     pub static CHART: chart(LiveChartProps) = |props| html! { <LiveChart ..props.clone() /> };

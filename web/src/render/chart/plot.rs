@@ -42,7 +42,7 @@ pub struct PlotViewProps {
 /// Renders a plot at its parent's width, with the height in the CSS variable `--chart-height`.
 #[component]
 pub fn PlotView(props: &PlotViewProps) -> Html {
-    style::adopt(CSS);
+    style::adopt_file(CSS);
     let node = use_node_ref();
     let size = use_size(&node).filter(|size| size.0 > 0.0);
     let playhead = props.playhead.as_ref().filter(|_| props.plot.is_over_time);

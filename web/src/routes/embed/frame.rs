@@ -22,8 +22,6 @@ use crate::routes::embed::view::{Ask, View};
 use crate::state::look::Look;
 use crate::state::work::Work;
 
-const SHEET: &str = include_str!(concat!(env!("OUT_DIR"), "/embed.css"));
-
 pub struct Opened {
     pub content: Content,
     /// The sequence number of the load.
@@ -116,7 +114,7 @@ pub fn Frame() -> Html {
         }
     });
     use_host(&host, obey);
-    style::adopt(SHEET);
+    style::adopt_file("embed.css");
     let dark_system = use_media(DARK);
     let dark = theme.is_dark(dark_system);
     use_ground(*theme, (*ground).clone());

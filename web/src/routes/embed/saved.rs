@@ -42,7 +42,14 @@ pub fn restore(player: &Player<dyn Stops>, text: &str) -> Option<()> {
         return None;
     }
 
-    let mut work = Work::open(unedited.number, document.scenario, document.playhead, document.quiz).ok()?;
+    let mut work = Work::open(
+        unedited.number,
+        document.scenario,
+        document.playhead,
+        document.quiz,
+        unedited.run.clock(),
+    )
+    .ok()?;
     work.origin = unedited.origin.clone();
     work.wants_story = unedited.wants_story;
     work.gone = unedited.gone + 1;

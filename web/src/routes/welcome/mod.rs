@@ -17,7 +17,7 @@ const MARK: &str = "welcome";
 
 lazy::chunk! {
     static WELCOME: welcome(()) = |()| {
-        style::adopt(include_str!(concat!(env!("OUT_DIR"), "/welcome.css")));
+        style::adopt_file("welcome.css");
         html! { <page::Door /> }
     };
 }

@@ -104,7 +104,7 @@ mod tests {
         let expected = [["c1", "", ""], ["c1", "C", "C"], ["", "B", ""], ["c1", "B", ""]];
         for (trial, expected) in std::iter::once(&HEALTHY).chain(&FAULTS).zip(expected) {
             let scenario = trial.document().expect("a document").scenario;
-            let work = Work::open(1, scenario, None, false).expect("a run");
+            let work = Work::open(1, scenario, None, false, || 0.0).expect("a run");
             let session = work.run.session();
             let found = [Landmark::Answer, Landmark::Loss, Landmark::Leader].map(|landmark| {
                 let next = session.trace().next_landmark(Key::end_of(trial.from), landmark);

@@ -44,7 +44,7 @@ struct Framed {
 
 #[component]
 pub fn Strip(props: &StripProps) -> Html {
-    style::adopt(CSS);
+    style::adopt_file(CSS);
     let actions = use_actions();
     let work = &props.work;
     let offered = use_memo(work.run.clone(), |run| plots(&*run.session()));

@@ -1,37 +1,14 @@
 //! The pane as one node sees it. It draws a copy of the document whose run is cut to that node's causal past.
 
-use lightcone_sim::ids::NodeId;
 use yew::prelude::*;
 
 use crate::base::lazy;
 use crate::sandbox::diagram::inbox::HasInboxes;
 use crate::sandbox::diagram::pane::{Pane, PaneProps};
-use crate::state::look::Look;
-use crate::state::run::Run;
-use crate::state::work::Work;
 
 lazy::chunk! {
     /// Takes the props of the whole run's pane.
     pub static FOG: fog(PaneProps) = |props| html! { <FogPane ..props.clone() /> };
-}
-
-impl Look {
-    /// The node as which the reader sees the run.
-    pub fn viewer(&self) -> Option<NodeId> {
-        self.question?.viewer()
-    }
-}
-
-impl Work {
-    /// The document with `knowledge` in place of its run. It is only for drawing.
-    pub fn in_fog(&self, knowledge: Run) -> Work {
-        let mut work = self.clone();
-        work.wants_story = self.is_story();
-        work.run = knowledge;
-        work.is_veiled = true;
-        work.touched = None;
-        work
-    }
 }
 
 #[component]

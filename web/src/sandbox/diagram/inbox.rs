@@ -49,7 +49,7 @@ pub enum Waiting {
 
 lazy::chunk! {
     pub static INBOX: inbox(Waiting) = |waiting| {
-        style::adopt(include_str!(concat!(env!("OUT_DIR"), "/inbox.css")));
+        style::adopt_file("inbox.css");
         match waiting {
             Waiting::Lanes(work, plan) => html! { <Inboxes work={work.clone()} plan={plan.clone()} /> },
             Waiting::Messages(actions, work, node, at) => message_menu(actions, work, *node, *at),

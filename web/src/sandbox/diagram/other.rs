@@ -114,7 +114,7 @@ pub fn use_together(
 /// Opens `branch` at the playhead of the active branch, `beside`. The future is hidden if `beside` hides it.
 fn opened(branch: &Branch, beside: &Work) -> Result<Work, String> {
     let scenario = (*branch.scenario).clone();
-    let mut work = Work::open(branch.id, scenario, Some(beside.now), beside.hides())?;
+    let mut work = Work::open(branch.id, scenario, Some(beside.now), beside.hides(), beside.run.clock())?;
     work.scenario = branch.scenario.clone();
     Ok(work)
 }

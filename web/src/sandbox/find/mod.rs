@@ -29,8 +29,6 @@ use crate::state::work::Work;
 
 pub use self::field::field;
 
-const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/find.css"));
-
 #[derive(Clone, PartialEq)]
 pub enum Find {
     /// The match count, or the error in the query.
@@ -62,7 +60,7 @@ impl Find {
 
 lazy::chunk! {
     pub static FIND: find(Find) = |find| {
-        style::adopt(CSS);
+        style::adopt_file("find.css");
         style::adopt(lightcone_diagram::lit::CSS);
         match find {
             Find::Results(props) => html! { <Results ..props.clone() /> },

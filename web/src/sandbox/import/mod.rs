@@ -33,8 +33,6 @@ use crate::state::actions::{Actions, ImportTarget, use_actions};
 use crate::state::opening::Opening;
 use crate::state::work::WorkAction;
 
-const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/import.css"));
-
 const NO_LOG: &str = "This file is no log, so it cannot be compared with one. Nothing else has changed.";
 
 #[derive(Clone, Properties, PartialEq)]
@@ -110,7 +108,7 @@ fn Import(props: &ImportProps) -> Html {
             html! { <Log key="log" {files} {head} {how} goes={props.goes} /> }
         }
     };
-    style::adopt(CSS);
+    style::adopt_file("import.css");
     shown
 }
 

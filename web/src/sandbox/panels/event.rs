@@ -32,14 +32,12 @@ pub struct LookProps {
     pub pick: Pick,
 }
 
-const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/event.css"));
-
 lazy::chunk! {
     pub static LOOK: look(LookProps) = |props| look(&props.actions, &props.work, props.pick);
 }
 
 fn look(actions: &Actions, work: &Work, pick: Pick) -> Html {
-    style::adopt(CSS);
+    style::adopt_file("event.css");
     let gone = html! { <p class="small">{ "It does not exist in this run any more." }</p> };
     if !pick.exists(work.run.session().trace()) {
         return html! { <div class="look">{ gone }</div> };

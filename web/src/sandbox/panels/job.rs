@@ -10,7 +10,7 @@ use yew::prelude::*;
 
 use crate::base::hooks::reveal::reveal;
 
-pub const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/explore.css"));
+pub const CSS: &str = "explore.css";
 
 /// The duration of one slice of a search, which bounds input latency.
 pub const SLICE_MS: f64 = 16.0;

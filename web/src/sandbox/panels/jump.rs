@@ -5,7 +5,6 @@ use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::landmarks::Landmark;
 use lightcone_sim::order::Key;
 use lightcone_sim::recorded::is_recorded;
-use lightcone_sim::session::Session;
 use yew::prelude::*;
 
 use crate::base::hooks::store::Handle;
@@ -14,12 +13,10 @@ use crate::base::{dom, lazy};
 use crate::sandbox::parts::unfold::explore_here;
 use crate::state::actions::{Actions, use_actions};
 use crate::state::look::{LookAction, ViewKind};
+use crate::state::panels::jump::{fields, landmark, until};
 use crate::state::pick::Pick;
 use crate::state::words;
 use crate::state::work::{Work, WorkAction};
-
-/// The maximum number of a node's events searched for a value, to avoid freezing the page.
-const FARTHEST: usize = 20_000;
 
 #[derive(Clone, Properties, PartialEq)]
 pub struct JumpProps {
@@ -95,27 +92,9 @@ fn land(actions: &Actions, (event, key): (EventId, Key)) {
 }
 
 pub fn jump(actions: &Actions, work: &Work, what: Landmark) {
-    let found = if work.quiz { None } else { work.run.session().trace().next_landmark(work.now, what) };
-    match found {
-        Some(found) => land(actions, found),
-        None if work.quiz => actions
-            .work
-            .dispatch(WorkAction::Complain("The rest of the run stays hidden in a quiz.".to_owned())),
-        None => {
-            let what = wanted(what);
-            actions.work.dispatch(WorkAction::Complain(format!("There is no {what} ahead in this run.")));
-        }
-    }
-}
-
-fn wanted(what: Landmark) -> &'static str {
-    match what {
-        Landmark::Leader => "new leader",
-        Landmark::Violation => "violation",
-        Landmark::At(_) => "event of this node",
-        Landmark::Fault => "fault in the script",
-        Landmark::Answer => "answer to a client",
-        Landmark::Loss => "lost message",
+    match landmark(work, what) {
+        Ok(found) => land(actions, found),
+        Err(why) => actions.work.dispatch(WorkAction::Complain(why)),
     }
 }
 
@@ -179,36 +158,4 @@ fn Until(props: &JumpProps) -> Html {
             <button type="submit" class="button strong">{ "Run" }</button>
         </form>
     }
-}
-
-/// The fields of a node's state and their values, with its role in front.
-fn fields(session: &dyn Session, node: NodeId, now: Key) -> Vec<(&'static str, String)> {
-    let Some(state) = session.node(node, now) else { return Vec::new() };
-    let role =
-        state.status.map(|status| ("role", status.role.to_owned())).filter(|(_, role)| !role.is_empty());
-    let view = state.view.into_iter().flat_map(|view| view.fields);
-    role.into_iter().chain(view.map(|field| (field.name, field.value))).collect()
-}
-
-/// Finds a node's first event after `now` that leaves `field` equal to `value`.
-fn until(
-    session: &dyn Session,
-    now: Key,
-    (node, field, value): (NodeId, &str, &str),
-) -> Result<(EventId, Key), String> {
-    let trace = session.trace();
-    let from = trace.node_count_until(node, now);
-    let events = trace.lane(node).map_or(&[][..], |lane| &lane.events[from as usize..]);
-    for (index, event) in (from + 1..).zip(events).take(FARTHEST) {
-        if fields(session, node, event.key).iter().any(|(name, text)| *name == field && text == value) {
-            return Ok((EventId { node, index }, event.key));
-        }
-    }
-    let far = if events.len() > FARTHEST {
-        format!("in its next {FARTHEST} events")
-    } else {
-        "in this run".to_owned()
-    };
-    let node = words::name(session.scenario(), node);
-    Err(format!("{field} of {node} does not become “{}” {far}.", value.chars().take(40).collect::<String>()))
 }

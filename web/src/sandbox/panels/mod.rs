@@ -20,5 +20,4 @@ pub mod script;
 pub mod setup;
 pub mod side;
 pub mod start;
-pub mod waiting;
 pub mod write;

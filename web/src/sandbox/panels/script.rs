@@ -17,8 +17,6 @@ use crate::state::run::Run;
 use crate::state::words;
 use crate::state::work::Intervention;
 
-const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/script.css"));
-
 lazy::chunk! {
     pub static SCRIPT: script(ScriptProps) = |props| html! { <Script ..props.clone() /> };
 }
@@ -32,7 +30,7 @@ pub struct ScriptProps {
 
 #[component]
 pub fn Script(props: &ScriptProps) -> Html {
-    style::adopt(CSS);
+    style::adopt_file("script.css");
     let actions = use_actions();
     let open = use_state_eq(|| None::<EntryId>);
     let mut entries: Vec<&Entry> = props.scenario.script.iter().collect();

@@ -10,8 +10,6 @@ use crate::base::parts::button::Button;
 use crate::base::style;
 use crate::state::texts::{self, Kept};
 
-const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/kept_list.css"));
-
 #[derive(Properties, PartialEq)]
 pub struct KeptListProps {
     pub label: &'static str,
@@ -36,7 +34,7 @@ pub fn use_storage() -> UseForceUpdateHandle {
 
 #[component]
 pub fn KeptList(props: &KeptListProps) -> Html {
-    style::adopt(CSS);
+    style::adopt_file("kept_list.css");
     let render = use_storage();
     let group = use_node_ref();
     let kept = texts::all(props.prefix);

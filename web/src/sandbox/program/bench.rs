@@ -27,8 +27,6 @@ use crate::base::parts::button::Button;
 use crate::base::{dom, style};
 use crate::state::actions::use_actions;
 
-const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/bench.css"));
-
 #[derive(Properties, PartialEq)]
 pub struct BenchProps {
     pub is_narrow: bool,
@@ -36,7 +34,7 @@ pub struct BenchProps {
 
 #[component]
 pub fn Bench(&BenchProps { is_narrow }: &BenchProps) -> Html {
-    style::adopt(CSS);
+    style::adopt_file("bench.css");
     let actions = use_actions();
     let work = use_store_by(&actions.work, |work| (work.number, work.scenario.clone(), work.playing));
     let problem = use_memo(work.number, |_| Problem::of_scenario(&work.scenario).map(Rc::new));

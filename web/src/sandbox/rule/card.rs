@@ -13,11 +13,11 @@ use crate::base::style;
 use crate::state::actions::{Actions, use_actions};
 use crate::state::look::LookAction;
 
-pub(super) const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/rule.css"));
+pub(super) const CSS: &str = "rule.css";
 
 #[component]
 pub fn RuleCard() -> Html {
-    style::adopt(CSS);
+    style::adopt_file(CSS);
     let actions = use_actions();
     let (work, event) = (use_store_by(&actions.work, |work| work.run.clone()), use_explained_event(&actions));
     use_html((work.run.clone(), event), || {

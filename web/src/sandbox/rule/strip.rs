@@ -20,7 +20,7 @@ const COLUMNS: usize = 58;
 
 #[component]
 pub fn RuleStrip() -> Html {
-    style::adopt(CSS);
+    style::adopt_file(CSS);
     let actions = use_actions();
     let work = use_store_by(&actions.work, |work| (work.run.clone(), unrelated_event(work)));
     let has_pick = use_store_by(&actions.pick, Option::is_some).is_some();

@@ -25,7 +25,6 @@ use crate::state::pick::Pick;
 use crate::state::shown::Shown;
 use crate::state::work::Work;
 
-const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/sketch.css"));
 /// The debounce delay from typing to redrawing. Each redraw is one undo step.
 const TYPING_MS: u32 = 250;
 
@@ -134,7 +133,7 @@ pub fn Editor(props: &EditorProps) -> Html {
             .pressed(is_on)
             .html()
     });
-    style::adopt(CSS);
+    style::adopt_file("sketch.css");
     html! {
         <section class={classes!("sketch", tool.is_some().then_some("drawing"))} aria-label="Sketch">
             { chooser }

@@ -39,15 +39,13 @@ impl ViewProps {
     }
 }
 
-const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/views.css"));
-
 lazy::chunk! {
     /// The only entry point to the cluster, the logs, the table and the illustrations.
     pub static VIEW: views(ViewProps) = |props| view(props.clone());
 }
 
 fn view(props: ViewProps) -> Html {
-    style::adopt(CSS);
+    style::adopt_file("views.css");
     match props.sight {
         ViewKind::Cluster | ViewKind::SpaceTime => html! { <cluster::Cluster key="cluster" ..props /> },
         ViewKind::Illustration(_) => html! { <illustration::Illustration key="illustration" ..props /> },

@@ -50,6 +50,7 @@ fn a_missing_link_makes_garbage_of_what_is_in_use() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_monotone_programs_have_one_answer_in_any_order_and_others_need_seals() {
     for (program, coordinate, name) in
         [("reachable", false, "reachable"), ("deadlock", false, "deadlocked"), ("garbage", true, "freed")]

@@ -59,6 +59,7 @@ fn is_near(measured: f64, published: f64, within: f64) -> bool {
 /// residue, traffic, t_last). Our mean delay, t_ave, is 9.7 to 10 cycles. The tables give 11 to 12.5 for push, but do
 /// not say when they start counting.
 #[test]
+#[ignore = "slow"]
 fn slow_rumours_spread_as_in_the_published_tables() {
     let push = [(1, 0.18, 1.7, 16.8), (2, 0.037, 3.3, 16.9), (3, 0.011, 4.5, 17.4)];
     let pull = [(1, 0.031, 2.7, 17.6)];
@@ -74,6 +75,7 @@ fn slow_rumours_spread_as_in_the_published_tables() {
 
 /// Karp, Schindelhauer, Shenker and Vöcking, *Randomized Rumor Spreading* (2000): log₃ n + O(log log n) rounds, and log₃ 1,000 is 6.3.
 #[test]
+#[ignore = "slow"]
 fn slow_push_pull_is_faster_than_either_half() {
     let spread = spread(seeds(1), |scenario| with(scenario, "direction", "push-pull"));
     assert!((5.5..8.0).contains(&spread.average) && spread.residue < 0.01, "{spread:?}");

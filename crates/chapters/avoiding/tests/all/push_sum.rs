@@ -37,6 +37,7 @@ fn all_come_to_know_the_average_or_the_sum() {
 
 /// Kempe, Dobra and Gehrke, §2: the square of the error falls by nearly a half in each round, at any size.
 #[test]
+#[ignore = "slow"]
 fn slow_the_error_falls_exponentially() {
     for nodes in [50, 1_000] {
         let run = started(PushSum::scenario(Some(nodes)));

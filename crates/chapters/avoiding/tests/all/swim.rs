@@ -90,6 +90,7 @@ fn periods_until_noticed(seed: u64, members: u16) -> f64 {
 /// For n members, the expected number of periods is 1 / (1 − (1 − 1/(n − 1))^(n − 1)), which tends to e / (e − 1) =
 /// 1.58 (§3.2).
 #[test]
+#[ignore = "slow"]
 fn slow_a_crash_is_noticed_within_the_periods_that_the_paper_expects() {
     let (runs, members) = (seeds(200), 12_u16);
     let mean = (0..runs).map(|seed| periods_until_noticed(seed, members)).sum::<f64>() / runs as f64;
@@ -116,6 +117,7 @@ fn the_work_of_a_member_does_not_grow_with_their_number() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_a_lossy_network_rarely_kills_a_healthy_member() {
     for (members, runs) in [(5, 20), (50, 1)] {
         let kills = |&seed: &u64| {

@@ -253,6 +253,7 @@ fn sweep_every_cut_of_chandy_and_lamport_is_consistent_and_conserves_the_money()
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_the_naive_cut_loses_money_or_counts_it_twice() {
     let (mut little, mut much, mut inconsistent) = (0, 0, 0);
     for seed in 0..RUNS {

@@ -71,6 +71,7 @@ fn errors(scenario: Scenario) -> Vec<(u64, u64)> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_cristians_error_never_exceeds_half_the_round_trip() {
     // Tolerance in ns: the view truncates values to microseconds.
     const READ: u64 = 1_001;

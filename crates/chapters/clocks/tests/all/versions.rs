@@ -209,6 +209,7 @@ fn sweep_dotted_version_vectors_are_right_in_all_trouble_and_replicas_agree_in_t
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_in_trouble_each_other_clock_shows_its_anomaly_and_no_other() {
     let found = |clock: &str, prune: u32| {
         let mut found = Vec::new();

@@ -138,6 +138,7 @@ fn the_story_tells_how_the_chain_is_mended() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_every_line_of_the_card_runs() {
     let craq = |scenario| with(scenario, "reads", "any");
     // A cannot reach the master, and is removed. Without leases it still asks the tail about its dirty version.

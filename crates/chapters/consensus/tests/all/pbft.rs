@@ -161,6 +161,7 @@ fn lie(ms: u64, node: NodeId, field: &str, value: i64) -> Entry {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_backups_must_check_a_new_primary() {
     assert!((0..600).any(|seed| !play::<Pbft>(with_a_forgetful_primary(seed)).broken().is_empty()));
 }

@@ -121,6 +121,7 @@ fn without_write_back_a_read_tells_the_new_value_and_the_next_the_old_one() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_without_write_back_chance_finds_it_as_well() {
     let run = |seed| play::<Abd>(with(troubled::<Abd>(seed), "write_back", false));
     let found = violated(200, Model::Linearizable, run);
@@ -186,6 +187,7 @@ fn with_all_four_guarantees_a_session_sees_what_fits_together() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_each_guarantee_that_is_off_is_violated_and_the_checker_names_it() {
     for (guarantee, model, others) in GUARANTEES {
         let (mut broken, mut named) = (0, 0);

@@ -378,6 +378,7 @@ fn whatever_happens_clients_see_what_their_level_promises_and_no_more() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_so_it_is_with_registers_and_with_predicates() {
     let registers =
         |level, promised, not_promised| promises(level, &REGISTERS, Data::RwRegister, promised, not_promised);

@@ -23,6 +23,7 @@ const MISSING_RULES: &[(&str, &str, Guarantee)] = &[
 ];
 
 #[test]
+#[ignore = "slow"]
 fn slow_each_rule_is_needed() {
     for &(protocol, variant, guarantee) in MISSING_RULES {
         let entry = protocols().into_iter().find(|line| line.entry.name == protocol).unwrap().entry;

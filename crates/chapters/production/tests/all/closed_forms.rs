@@ -46,6 +46,7 @@ fn a_bounded_queue_follows_m_m_1_k() {
 /// Mitzenmacher 1996: at load 0.9, the mean latency is 10 service times with a random server, and 2.614 with the less
 /// loaded of two random servers.
 #[test]
+#[ignore = "slow"]
 fn slow_two_choices_follow_the_supermarket_model() {
     let tier = json!({ "count": 50, "workers": 1, "work": exponential(10) });
     let mean = |pick| plain(4_500, 10, json!({ "pick": pick }), tier.clone()).since(2).mean_ms();

@@ -83,6 +83,7 @@ fn a_leader_that_is_deposed_or_restarts_during_a_transfer_repeats_nothing() {
 /// Delivers a duplicate of each message of c1's transfer, either while the shards are paused for c2's transfer or
 /// afterwards.
 #[test]
+#[ignore = "slow"]
 fn slow_an_old_message_of_one_transfer_does_not_disturb_the_next() {
     let calm = play::<GlobalGroup>(Scenario { until: Ns::ms(420), ..transfer([]) });
     for (message, record) in calm.session().trace().messages() {

@@ -72,6 +72,7 @@ fn mean_with(participants: u16) -> f64 {
 
 /// The paper's Table 4: two groups take longer than one, but further groups add little.
 #[test]
+#[ignore = "heavy"]
 fn heavy_many_participants_take_little_longer_than_two() {
     // Corbett et al., *Spanner* (OSDI 2012): the mean latency of two-phase commit is 17.0 ms with one participant.
     let one = mean_with(1);
@@ -83,6 +84,7 @@ fn heavy_many_participants_take_little_longer_than_two() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_reads_in_the_past_are_serializable() {
     let behind = with(Spanner::scenario(None), "behind", 200_000_000);
     keeps_its_promises(

@@ -16,6 +16,7 @@ fn verdict(history: &History, data: Data, model: Model, initial: Option<Value>) 
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_published_histories_are_judged_as_published() {
     let Some(folder) = lightcone_test_data::find("histories") else { return };
     let index = std::fs::read_to_string(folder.join("index.jsonl")).unwrap();
@@ -176,6 +177,25 @@ fn a_stale_read_is_told_as_one() {
         text,
         "cleo read x = 1 after bob's write of 3 had ended, and nobody can have written 1 again."
     );
+}
+
+/// Our readers give each call and answer a position of its own, but a history that a program builds can have ties.
+#[test]
+fn a_call_that_begins_just_as_another_ends_is_concurrent_with_it() {
+    let mut history = one_by_one(&[
+        ("ada", "write", "x", 1.into(), 1.into()),
+        ("bob", "read", "x", Value::Null, Value::Null),
+        ("ada", "write", "x", 2.into(), 2.into()),
+        ("cleo", "read", "x", Value::Null, 1.into()),
+    ]);
+    assert!(history.operations[0].is_before(&history.operations[1]));
+
+    history.operations[1].began = history.operations[0].ended.unwrap();
+    assert!(!history.operations[0].is_before(&history.operations[1]));
+
+    // Bob may have read before the first write, so only Cleo's read is stale.
+    let (_, text) = story(&history, Data::RegisterMap, Model::Linearizable);
+    assert!(text.starts_with("cleo read x = 1 after ada's write of 2"), "{text}");
 }
 
 #[test]

@@ -180,6 +180,7 @@ fn agrees(is_differentiated: bool, seed: u64) {
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_verdicts_are_those_of_the_definitions_where_each_value_is_written_once() {
     agrees(true, 1);
 }

@@ -118,6 +118,7 @@ fn a_value_that_nobody_wrote_is_never_right() {
 
 /// Simulates lagging replicas: each client sees a growing prefix of one log.
 #[test]
+#[ignore = "slow"]
 fn slow_five_thousand_operations_are_judged_by_every_model() {
     for values in [u64::MAX, 5] {
         let (mut log, mut seen, mut lines) = (Vec::new(), [0; 10], Vec::new());

@@ -111,6 +111,7 @@ fn what_was_seen_is_judged_though_other_writes_can_come_in_too_many_orders() {
 
 /// If the bounded search for a short cycle gives up, the unbounded fallback must still find one.
 #[test]
+#[ignore = "heavy"]
 fn heavy_a_circle_is_shown_however_long_it_takes_to_find_a_short_one() {
     let last = 2_500;
     let mut lines: Vec<String> = Vec::new();
@@ -243,6 +244,7 @@ fn long_histories_are_judged_in_one_go() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_everybody_writes_one_register() {
     let clients = ["A", "B", "C", "D"];
     let line = |number: usize| format!("{}: r x {number}, w x {}", clients[number % 4], number + 1);

@@ -109,7 +109,7 @@ pub(super) fn run(
     writeln!(
         out,
         "\nBefore you commit it, record its runs, so that tests notice if they change:\n\
-         RENEW_GOLDEN=1 cargo test --profile quick -p lightcone-determinism"
+         RENEW_GOLDEN=1 cargo test --test hashes"
     )?;
     Ok(Code::Fine)
 }

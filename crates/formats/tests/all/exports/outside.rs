@@ -51,6 +51,7 @@ fn as_clocks_say(trace: &ExternalTrace, clock: impl Fn(u32) -> BTreeMap<String, 
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_every_log_of_shiviz_opens_with_its_expression_and_without() {
     let Some(folder) = lightcone_test_data::find("shiviz") else { return };
     let parsers = fs::read_to_string(folder.join("parsers.json")).expect("parsers");
@@ -97,6 +98,7 @@ fn a_trace_of_the_p_checker_opens() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_the_files_of_a_system_that_pgo_compiled_open_as_one_trace() {
     let Some(folder) = lightcone_test_data::find("traces") else { return };
     let mut text = String::new();

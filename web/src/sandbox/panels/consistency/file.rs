@@ -116,7 +116,7 @@ fn View(props: &ViewProps) -> Html {
     let counted = |count: usize, word: &str| format!("{count} {word}{}", if count == 1 { "" } else { "s" });
     let (operations, clients) = (history.operations.len(), history.processes.len());
     let extent = format!("{} of {}", counted(operations, "operation"), counted(clients, "client"));
-    style::adopt(CSS);
+    style::adopt_file(CSS);
     html! {
         <div class="file-view" ref={node} tabindex="-1" role="dialog" aria-modal="true" aria-label={format!("History {}", props.name)} data-sheet="history">
             <header class="file-head">

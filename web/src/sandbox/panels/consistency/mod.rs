@@ -26,7 +26,7 @@ use crate::state::run::Run;
 use crate::state::shown::Plan;
 use crate::state::verdict;
 
-const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/consistency.css"));
+const CSS: &str = "consistency.css";
 
 #[derive(Clone, PartialEq)]
 pub enum Consistency {

@@ -32,7 +32,7 @@ pub fn Panel(props: &PanelProps) -> Html {
     if observed.0.history.operations.is_empty() {
         return html! { <p class="small">{ "No client has asked for anything before the playhead." }</p> };
     }
-    style::adopt(CSS);
+    style::adopt_file(CSS);
     html! {
         <div class="saw">
             <Judged {observed} {onchoose} />

@@ -2,7 +2,6 @@
 
 use std::rc::Rc;
 
-use lightcone_explore::ASKED_FOR;
 use lightcone_sim::order::Key;
 use lightcone_sim::time::Ns;
 use web_sys::Element;
@@ -10,9 +9,9 @@ use yew::prelude::*;
 
 use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
-use crate::sandbox::panels::explore::job::{FoundRun, Outcome, Over, SearchProgress};
 use crate::sandbox::panels::job::{bring_into_sight, facts};
 use crate::state::actions::Actions;
+use crate::state::panels::explore::outcome::{FoundRun, Outcome, Over, SearchProgress};
 use crate::state::words::{self, grouped};
 
 pub fn progress(under: &SearchProgress) -> Html {
@@ -61,25 +60,13 @@ pub fn Answer(props: &AnswerProps) -> Html {
         let whole = whole.clone();
         move |_| whole.cast::<Element>().iter().for_each(bring_into_sight)
     });
-    let (class, head) = match (&outcome.story, outcome.over) {
-        (Some(story), _) if story.property == ASKED_FOR => ("yes", "Yes, this can happen.".to_owned()),
-        (Some(story), _) => ("broken", words::violated(story.property)),
-        (None, Over::Ended) if is_idle(outcome) => {
-            ("open", "Nothing happens here, so nothing can break.".to_owned())
-        }
-        (None, Over::Ended) if !outcome.is_given && outcome.under.report.never().next().is_some() => {
-            ("open", "Not found, but this search may be too small.".to_owned())
-        }
-        (None, Over::Ended) => ("never", "Never.".to_owned()),
-        (None, Over::Full) => ("open", "Not finished: out of memory.".to_owned()),
-        (None, Over::Stopped) => ("open", "Not finished: you stopped it.".to_owned()),
-    };
+    let (class, head) = outcome.heading();
     html! {
         <div ref={whole} class={classes!("explore-answer", class)} data-answer={class}>
             <p class="explore-head">{ head }</p>
             { match &outcome.story {
                 Some(story) => found(story, outcome, &props.actions),
-                None => html! { <p>{ without(outcome) }</p> },
+                None => html! { <p>{ outcome.summary() }</p> },
             } }
             { growth(outcome) }
             { for props.offers.iter().map(|offers| offered(outcome, offers)) }
@@ -118,14 +105,10 @@ pub fn Refusal(props: &RefusalProps) -> Html {
     }
 }
 
-fn is_idle(outcome: &Outcome) -> bool {
-    outcome.story.is_none() && outcome.under.report.finished && outcome.under.report.distinct <= 1
-}
-
 fn offered(outcome: &Outcome, offers: &Offers) -> Html {
     let offer = match outcome.over {
         _ if outcome.story.is_some() => None,
-        Over::Ended => Some(&offers.busier).filter(|_| is_idle(outcome)),
+        Over::Ended => Some(&offers.busier).filter(|_| outcome.is_idle()),
         Over::Full | Over::Stopped => offers.smaller.as_ref(),
     };
     offer_row(offer)
@@ -135,31 +118,6 @@ fn offer_row(offer: Option<&Offer>) -> Html {
     let button =
         |offer: &Offer| Button::new(Sign::Eye, offer.words.clone(), offer.onclick.clone()).worded().html();
     html! { <div class="row" hidden={offer.is_none()}>{ offer.map(button).unwrap_or_default() }</div> }
-}
-
-/// Summarises a search that found nothing.
-fn without(outcome: &Outcome) -> String {
-    let report = &outcome.under.report;
-    if is_idle(outcome) {
-        return "No message is under way, no client calls anything, and no timer may fire.".to_owned();
-    }
-    if !report.finished {
-        return format!(
-            "It does not happen within {} steps, nor in any of the {} states visited so far.",
-            report.depth.saturating_sub(1),
-            grouped(report.distinct)
-        );
-    }
-    let stand_for = match report.stand_for {
-        same if same == report.distinct => String::new(),
-        all => format!(", which stand for {},", grouped(all)),
-    };
-    format!(
-        "It does not happen in any of the {} states{stand_for} that these assumptions allow. States are compared by 64-bit \
-         fingerprints. The chance that two of them shared one is below {:.0e}.",
-        grouped(report.distinct),
-        report.collision_bound().max(1e-18)
-    )
 }
 
 /// Explains why a search does not end.

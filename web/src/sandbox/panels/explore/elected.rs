@@ -12,9 +12,10 @@ use yew::prelude::*;
 use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
 use crate::sandbox::panels::explore::answer::Refusal;
-use crate::sandbox::panels::explore::job::{self, FoundRun, JobStatus, Over};
+use crate::sandbox::panels::explore::job::{self, JobStatus};
 use crate::sandbox::panels::job::use_job;
 use crate::state::actions::{Actions, use_actions};
+use crate::state::panels::explore::outcome::{FoundRun, Over};
 use crate::state::requests::{Request, use_request};
 use crate::state::words::{grouped, list};
 

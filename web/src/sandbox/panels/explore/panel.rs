@@ -1,6 +1,6 @@
 //! The Explore panel: its form, start button and result.
 
-use lightcone_models::{ask, ask_synchronous, askable_in};
+use lightcone_models::askable_in;
 use yew::prelude::*;
 
 use crate::base::hooks::reveal::use_reveal_panel;
@@ -10,16 +10,17 @@ use crate::base::style;
 use crate::sandbox::panels::explore::ExploreProps;
 use crate::sandbox::panels::explore::answer::{Answer, Offer, Offers, Refusal, progress};
 use crate::sandbox::panels::explore::elected::Elected;
-use crate::sandbox::panels::explore::form::{self, Form, situation};
+use crate::sandbox::panels::explore::form;
 use crate::sandbox::panels::explore::job::{self, JobStatus};
 use crate::sandbox::panels::job::{CSS, use_job};
 use crate::state::actions::use_actions;
+use crate::state::panels::explore::form::{Form, situation};
 use crate::state::requests::{Request, use_request};
 use crate::state::work::WorkAction;
 
 #[component]
 pub fn Explore(props: &ExploreProps) -> Html {
-    style::adopt(CSS);
+    style::adopt_file(CSS);
     let actions = use_actions();
     let askable = *use_memo(props.scenario.clone(), |scenario| askable_in(scenario));
     let form = use_state_eq(|| Form::new(askable, &props.scenario));
@@ -42,7 +43,7 @@ pub fn Explore(props: &ExploreProps) -> Html {
         Callback::from(move |next_form: Form| {
             // Keep the playhead at the moment being explored.
             work.dispatch(WorkAction::Pause);
-            let put = if next_form.is_synchronous() { ask_synchronous } else { ask };
+            let put = next_form.asker();
             match next_form.asking(now) {
                 Ok(asking) => job::begin(&job, next_form.scenario(&scenario), asking, set.clone(), put),
                 Err(why) => set.set(JobStatus::Refused(why)),

@@ -36,7 +36,7 @@ fn asking() -> RunQuestion {
 /// Starts the search on mount, since following the link already requested it, and shows the result.
 #[component]
 pub fn Written(props: &ExploreProps) -> Html {
-    style::adopt(CSS);
+    style::adopt_file(CSS);
     let actions = use_actions();
     let status = use_state_eq(|| JobStatus::Idle);
     let job = use_job();

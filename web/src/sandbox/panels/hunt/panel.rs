@@ -25,8 +25,6 @@ use crate::state::requests::{Request, use_request};
 use crate::state::run::{protocol, unknown_protocol};
 use crate::state::work::{Moment, WorkAction};
 
-const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/hunt.css"));
-
 #[derive(Clone, PartialEq)]
 pub struct Hunted {
     /// The reader's run when the hunt began.
@@ -37,8 +35,8 @@ pub struct Hunted {
 
 #[component]
 pub fn Panel(props: &HuntProps) -> Html {
-    style::adopt(job::CSS);
-    style::adopt(CSS);
+    style::adopt_file(job::CSS);
+    style::adopt_file("hunt.css");
     let actions = use_actions();
     let (node, job, latest) = (use_reveal_panel(), use_job(), use_latest(props.scenario.clone()));
     let is_beyond = use_state_eq(|| false);

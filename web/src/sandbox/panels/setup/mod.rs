@@ -26,8 +26,6 @@ use crate::state::run::{fitted, protocol};
 use crate::state::words;
 use crate::state::work::WorkAction;
 
-const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/setup.css"));
-
 lazy::chunk! {
     pub static SETUP: setup(SetupProps) = |props| html! { <Setup key={props.number} ..props.clone() /> };
 }
@@ -44,7 +42,7 @@ pub struct SetupProps {
 
 #[component]
 pub fn Setup(props: &SetupProps) -> Html {
-    style::adopt(CSS);
+    style::adopt_file("setup.css");
     let actions = use_actions();
     let wrong = use_state(Vec::<Wrong>::new);
     let node = use_reveal_panel();

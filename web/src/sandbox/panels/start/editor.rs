@@ -19,8 +19,6 @@ use crate::state::look::LookAction;
 use crate::state::requests::Request;
 use crate::state::run::Run;
 
-const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/start.css"));
-
 #[derive(Properties, PartialEq)]
 pub struct EditorProps {
     pub scenario: Rc<Scenario>,
@@ -28,7 +26,7 @@ pub struct EditorProps {
 
 #[component]
 pub fn Editor(props: &EditorProps) -> Html {
-    style::adopt(CSS);
+    style::adopt_file("start.css");
     let actions = use_actions();
     let draft = use_state(|| Draft::quiet(&props.scenario));
     let preview = draft.preview();

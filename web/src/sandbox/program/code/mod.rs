@@ -16,8 +16,6 @@ use super::exercise::with_code;
 use crate::base::style;
 use crate::state::actions::use_actions;
 
-const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/code.css"));
-
 /// The pause in typing after which the text is reviewed. A half-typed name is no slip.
 const REVIEW_MS: u32 = 600;
 
@@ -54,7 +52,7 @@ struct Review {
 
 #[component]
 pub fn Code(props: &CodeProps) -> Html {
-    style::adopt(CSS);
+    style::adopt_file("code.css");
     let host = use_node_ref();
     let review = use_review(&props.text);
     let status = use_editor(&host, props, &review);

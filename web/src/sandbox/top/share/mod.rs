@@ -72,8 +72,6 @@ impl ShareProps {
     }
 }
 
-const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/share.css"));
-
 lazy::chunk! {
     pub static SHARE: share(ShareProps) = |props| html! { <Share ..props.clone() /> };
 }
@@ -92,7 +90,7 @@ const SECTIONS: &[Section] = &[
 
 #[component]
 fn Share(props: &ShareProps) -> Html {
-    style::adopt(CSS);
+    style::adopt_file("share.css");
     let chosen = use_state_eq(|| 0);
     let choice = |(place, &(sign, word, _)): (usize, &Section)| {
         let chosen = chosen.clone();

@@ -32,6 +32,7 @@ fn calls_first(seeds: std::ops::Range<u64>, drift_ppm: i64, usual: &Scenario) ->
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_a_follower_whose_clock_runs_twice_as_fast_calls_the_next_election() {
     let usual = Raft::scenario(None);
     let count = calls_first(1..1_001, 1_000_000, &usual);
@@ -39,6 +40,7 @@ fn slow_a_follower_whose_clock_runs_twice_as_fast_calls_the_next_election() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_at_normal_speed_it_does_so_one_time_in_four() {
     let usual = Raft::scenario(None);
     let count = calls_first(1..1_001, 0, &usual);

@@ -56,6 +56,7 @@ fn breaks_in(variant: Variant, property: &str, seeds: u64, scenario: impl Fn(u64
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_without_votes_on_disk_two_lead_in_one_term() {
     breaks(Variant::VoteNotPersisted, "election safety");
 }
@@ -77,6 +78,7 @@ fn without_comparing_logs_before_voting_leaders_lack_what_is_committed() {
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_counting_entries_of_older_terms_as_committed_makes_leaders_incomplete() {
     breaks_with(Variant::CommitOlderTerm, "leader completeness", &[("noop", json!(false))]);
 }
@@ -101,6 +103,7 @@ fn without_sessions_a_request_that_is_sent_again_is_executed_again() {
 
 /// Dissertation, §6.4, steps 3 and 1.
 #[test]
+#[ignore = "slow"]
 fn slow_a_leader_that_reads_without_asking_or_before_it_knows_answers_from_the_past() {
     breaks(Variant::ReadUnconfirmed, "no stale read");
     breaks(Variant::ReadTooEarly, "no stale read");
@@ -108,6 +111,7 @@ fn slow_a_leader_that_reads_without_asking_or_before_it_knows_answers_from_the_p
 
 /// Dissertation, §6.4.1: "A leader would need to expire its lease before transferring leadership."
 #[test]
+#[ignore = "slow"]
 fn slow_a_leader_that_serves_while_it_hands_over_answers_from_the_past() {
     let params = [("lease", json!(Ns::ms(140).0)), ("transfer_after", json!(Ns::ms(200).0))];
     breaks_with(Variant::ServeWhileTransferring, "no stale read", &params);
@@ -115,12 +119,14 @@ fn slow_a_leader_that_serves_while_it_hands_over_answers_from_the_past() {
 
 /// Dissertation, §5.1: "State machines must also serialize the information they keep for providing linearizability to clients."
 #[test]
+#[ignore = "slow"]
 fn slow_a_snapshot_without_sessions_lets_some_servers_execute_a_request_again() {
     breaks_with(Variant::SnapshotWithoutSessions, "same state", &[("snapshot_after", json!(2))]);
 }
 
 /// Dissertation, §4.1 and §4.2.2, and Ongaro's message of 2015.
 #[test]
+#[ignore = "heavy"]
 fn heavy_without_one_of_their_rules_changes_of_members_lose_what_is_committed() {
     breaks_with(Variant::SeveralChangesAtOnce, "quorums meet", &[("members", json!(3))]);
     // A general hunt needs thousands of runs for this variant, so use a targeted scenario.

@@ -80,6 +80,7 @@ fn the_story_tells_a_view_change_and_a_recovery() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_every_line_of_the_card_runs() {
     // B's PREPAREOK arrives after B has crashed and recovered.
     let message = MsgId::new(B, 1);

@@ -70,6 +70,7 @@ fn hold(models: &[Model], scenario: impl Fn(u64) -> Scenario) -> Vec<u64> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_what_waits_for_its_causes_is_causally_consistent_in_every_run() {
     let (convergence, memory) = (Model::CausalConvergence, Model::CausalMemory);
     let latest = hold(&[convergence, memory], parted);
@@ -83,6 +84,7 @@ fn slow_what_waits_for_its_causes_is_causally_consistent_in_every_run() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_what_does_not_wait_is_not() {
     let held = hold(&[Model::Causal], |seed| with(parted(seed), "dependencies", false));
     println!("without dependencies {} of {SEEDS} runs are causally consistent", held[0]);
@@ -90,6 +92,7 @@ fn slow_what_does_not_wait_is_not() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_a_client_that_changes_replicas_must_take_its_context_along() {
     let with_context = hold(&[Model::CausalConvergence], restless);
     let without = hold(&[Model::Causal], |seed| with(restless(seed), "context", false));

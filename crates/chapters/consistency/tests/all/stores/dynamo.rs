@@ -53,6 +53,7 @@ fn stale_in(quorum: (u16, u16, u16), seeds: u64) -> (usize, usize) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_a_read_quorum_that_meets_every_write_quorum_finds_the_last_write() {
     for quorum in [(3, 2, 2), (3, 1, 3), (3, 3, 1), (5, 3, 3), (5, 4, 2)] {
         let (reads, behind) = stale_in(quorum, 20);

@@ -45,6 +45,7 @@ fn held(guarantee: &str, (data, ops): (Data, &[&str]), model: Model) -> u64 {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_isolation_is_as_promised_in_every_partition_and_no_more() {
     let transactions = (Data::RwRegister, TRANSACTIONS);
     assert_eq!(held("read-uncommitted", transactions, Model::ReadUncommitted), SEEDS);
@@ -61,6 +62,7 @@ fn slow_isolation_is_as_promised_in_every_partition_and_no_more() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn slow_sessions_are_as_promised_in_every_partition_and_no_more() {
     let calls = (Data::RegisterMap, CALLS);
     for (guarantee, model) in [

@@ -122,6 +122,7 @@ fn error(percent: f64, trials: u64) -> f64 {
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_staleness_over_time_is_that_of_the_wars_model() {
     println!("P(stale) in %, W 20 ms, A = R = S 5 ms in the mean: simulated (WARS)");
     println!("N R W {}", [0, 10, 40].map(|ms| format!("{ms:>10} ms  ")).concat());
@@ -157,6 +158,7 @@ fn exact((n, r, w): Quorum, (write_ms, read_ms): (f64, f64), after_ms: f64) -> f
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_staleness_over_time_is_the_closed_form_where_there_is_one() {
     println!("P(stale) in %, W and R 20 ms in the mean, A = S = 0: simulated (closed form)");
     println!("N R W {}", [0, 20].map(|ms| format!("{ms:>10} ms  ")).concat());
@@ -209,6 +211,7 @@ fn versions_behind((n, r, w): Quorum, seed: u64) -> ([usize; 3], usize) {
 
 /// §3.1 and §3.2. With N = 3 and R = W = 1, 4 in 9 reads are two versions behind.
 #[test]
+#[ignore = "heavy"]
 fn heavy_staleness_in_versions_is_the_closed_form() {
     println!("P(at least k versions behind) in %, quorums that do not grow: simulated (closed form)");
     println!("N R W          k = 1          k = 2          k = 3");
@@ -254,6 +257,7 @@ fn fitted(share: f64, (least, alpha): (f64, f64), rate: f64) -> Latency {
 }
 
 #[test]
+#[ignore = "heavy"]
 fn heavy_published_figures_come_out() {
     let ssd = fitted(0.9122, (0.235, 10.0), 1.66);
     let disk = Wars::new(fitted(0.38, (1.05, 1.51), 0.183), ssd.clone());

@@ -1,0 +1,117 @@
+//! The calls that a run offers as buttons. Unless its protocol declares them, they follow from its workload and the
+//! protocol's sample operations.
+
+use lightcone_sim::chance::Chance;
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::scenario::{Scenario, fill_op};
+use lightcone_sim::session::Session;
+use lightcone_sim::sorted::Set;
+
+use crate::run::protocol;
+
+/// A kind of call.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Verb {
+    /// The button's text: `Write`.
+    pub name: String,
+    /// An operation with a workload's placeholders: `put x {n}`.
+    pub template: String,
+}
+
+/// The first two kinds of call, or three if the workload needs them, as for lock, write and unlock.
+pub fn verbs(scenario: &Scenario) -> Vec<Verb> {
+    if scenario.workload.clients == 0 {
+        return Vec::new();
+    }
+
+    let declared = protocol(&scenario.protocol).map(|entry| entry.buttons()).unwrap_or_default();
+    if !declared.is_empty() {
+        return declared.iter().map(|&op| Verb { name: verb_of(op), template: op.to_owned() }).collect();
+    }
+
+    // A read would miss a write to a key that is the client's number.
+    let usual =
+        scenario.workload.ops.iter().filter(|op| !op.op.contains(" {c} {n}")).map(|op| (op.op.as_str(), 3));
+    let mut verbs: Vec<Verb> = Vec::new();
+    for (op, most) in usual.chain(samples(scenario).iter().map(|&op| (op, 2))) {
+        let name = name_of(scenario, op);
+        if verbs.len() < most && verbs.iter().all(|verb| verb.name != name) {
+            let start = match name.as_str() {
+                "Write" => op.strip_suffix(" 1"),
+                "Send" if !op.contains('{') && samples(scenario).contains(&op) => Some(op),
+                _ => None,
+            };
+            let template = start.map_or_else(|| op.to_owned(), |start| [start, " {n}"].concat());
+            verbs.push(Verb { name, template });
+        }
+    }
+    verbs
+}
+
+/// The operations to suggest in a text field.
+pub fn suggestions(scenario: &Scenario) -> Vec<String> {
+    match samples(scenario) {
+        [] => scenario.workload.ops.iter().map(|op| numbered(&op.op, 9)).collect(),
+        samples => samples.iter().map(|&op| op.to_owned()).collect(),
+    }
+}
+
+/// A program has no samples: its workload names its operations.
+fn samples(scenario: &Scenario) -> &'static [&'static str] {
+    protocol(&scenario.protocol).filter(|entry| !entry.is_program()).map_or(&[], |entry| entry.ops)
+}
+
+fn name_of(scenario: &Scenario, op: &str) -> String {
+    let takes_any_text = protocol(&scenario.protocol)
+        .is_some_and(|entry| !entry.is_program() && (entry.check_op)("any text").is_ok());
+    verb_of(if takes_any_text { "send" } else { op })
+}
+
+fn verb_of(op: &str) -> String {
+    let word = match op.split(' ').next().unwrap_or_default() {
+        "put" => "write",
+        "txn" if op.contains(" w ") => "write",
+        "get" | "txn" => "read",
+        "run" => "transact",
+        word => word,
+    };
+
+    let mut name = word.to_owned();
+    if let Some(initial) = name.get_mut(..1) {
+        initial.make_ascii_uppercase();
+    }
+    name
+}
+
+impl Verb {
+    /// This call with a participant that votes no, if the protocol has a sample such as `run no=B`.
+    pub fn with_no_vote(&self, scenario: &Scenario, voter: NodeId) -> Option<String> {
+        let mut vetoed = samples(scenario).iter().filter_map(|op| op.split_once(" no="));
+        vetoed.any(|(call, _)| call == self.template).then(|| format!("{} no={voter}", self.template))
+    }
+
+    /// An operation of this kind. If it carries a value, no other call of the run has that value.
+    pub fn fresh_op(&self, session: &dyn Session) -> String {
+        let scenario = session.scenario();
+        let used: Set<String> =
+            session.trace().ops().filter_map(|call| Some(session.op(call.id)?.0)).collect();
+
+        // Tea and coffee are easier to tell apart than v1 and v2.
+        let takes_words = matches!(self.name.as_str(), "Propose" | "Send");
+        let worded = samples(scenario).iter().filter(|op| takes_words && name_of(scenario, op) == self.name);
+        let counted = (1..=used.len() as u32 + 1).map(|number| numbered(&self.template, number));
+        let fresh = worded.map(|&op| op.to_owned()).chain(counted).find(|op| !used.contains(op));
+        fresh.unwrap_or_else(|| numbered(&self.template, 1))
+    }
+}
+
+/// Fills a template in. A value that would combine client and count, such as `{c}.{n}`, becomes `number` alone.
+fn numbered(template: &str, number: u32) -> String {
+    let counter = if template.contains("{n}") { "{n}" } else { "{c}" };
+    let plain = |word: &str| match word.split_once('{').zip(word.rsplit_once('}')) {
+        Some(((before, _), (_, after))) if word.contains(counter) => [before, "{n}", after].concat(),
+        _ => word.to_owned(),
+    };
+    let words: Vec<String> = template.split(' ').map(plain).collect();
+    fill_op(&words.join(" "), Chance::new(0), NodeId::client(0), number)
+}

@@ -1,0 +1,96 @@
+//! The state of a presentation, its orders and its caption.
+
+use implicit_clone::unsync::IString;
+use lightcone_sim::order::Key;
+use lightcone_sim::session::Session;
+use serde::{Deserialize, Serialize};
+
+use crate::words;
+use crate::work::Work;
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Lecture {
+    /// Whether only the diagram and its caption are shown.
+    pub on: bool,
+    pub black: bool,
+    pub laser: bool,
+    /// The channel number of the presenter window, once that has been opened.
+    pub window: Option<u64>,
+    /// Whether the browser refused to open the presenter window.
+    pub is_blocked: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Order {
+    /// The presenter window asks for the current state.
+    #[serde(rename = "Tell")]
+    ReportState,
+    Step,
+    StepBack,
+    /// A clicker's key: forward if `true`. In a run it goes from highlight to highlight.
+    Highlight(bool),
+    /// Plays or pauses.
+    Play,
+    ToStart,
+    /// Toggles the dark screen.
+    Black,
+    /// Toggles the red pointer dot.
+    Laser,
+    /// Opens the presenter window.
+    Notes,
+    /// Starts or ends the presentation.
+    Present,
+    /// Leaves a presented beat for the sandbox's tools.
+    Detour,
+    /// Returns from a detour, or else ends the presentation.
+    Back,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct Caption {
+    pub text: IString,
+    /// Whether the event violated an invariant.
+    pub is_wrong: bool,
+}
+
+impl Caption {
+    pub fn at(session: &dyn Session, now: Key) -> Caption {
+        let broken = broken(session, now);
+        Caption {
+            is_wrong: broken.is_some(),
+            text: broken.unwrap_or_else(|| words::happened(session, session.scenario(), now)).into(),
+        }
+    }
+
+    /// Replaces the caption with the document's notice, or with the invitation of a quiet start.
+    #[must_use]
+    pub fn with_notice(self, work: &Work, invitation: Option<String>) -> Caption {
+        if let Some(notice) = &work.notice {
+            // An invitation ends with the thing to try.
+            let advice = invitation.as_deref().and_then(|text| text.rsplit_once(". "));
+            let text =
+                advice.map_or_else(|| notice.clone(), |(_, advice)| format!("{notice} {advice}").into());
+            return Caption { text, is_wrong: false };
+        }
+        match invitation.filter(|_| !self.is_wrong) {
+            Some(text) => Caption { text: text.into(), is_wrong: false },
+            None => self,
+        }
+    }
+}
+
+impl Work {
+    /// The lesson's caption for this moment, or else the violation there, or else the last event.
+    pub fn caption_at(&self, at: Key) -> Caption {
+        let broken = broken(&*self.run.session(), at);
+        let is_wrong = broken.is_some();
+        let lesson = self.scene_caption(at).map(str::to_owned);
+        Caption { is_wrong, text: lesson.or(broken).unwrap_or_else(|| self.sentence_at(at)).into() }
+    }
+}
+
+fn broken(session: &dyn Session, now: Key) -> Option<String> {
+    let last = session.trace().last_event(now)?;
+    let violation = session.trace().violations().iter().find(|violation| violation.event == last)?;
+    Some(words::violation(violation))
+}

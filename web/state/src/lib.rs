@@ -1,0 +1,29 @@
+//! The page's state: the document with its run, playhead and edits (`work`), its view (`look`) and the selection (`pick`).
+//!
+//! This crate uses neither Yew nor the browser, so its tests run natively. The page passes the wall clock in, as a
+//! [`run::Clock`]. Start with `work/mod.rs`: each press of a key or button becomes a `WorkAction`, which turns one document into
+//! the next.
+
+#![deny(clippy::unwrap_used)]
+
+pub mod calls;
+mod fog;
+pub mod gesture;
+pub mod lecture;
+pub mod link;
+pub mod look;
+pub mod memory;
+pub mod opening;
+pub mod panels;
+pub mod pick;
+pub mod picture;
+pub mod pointer;
+pub mod run;
+pub mod search;
+pub mod servers;
+pub mod shown;
+mod start;
+pub mod store;
+pub mod verdict;
+pub mod words;
+pub mod work;

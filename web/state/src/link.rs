@@ -1,0 +1,128 @@
+//! Links and files: the current document as text, and back.
+
+use lightcone_formats::checksum::{Seal, SealVerdict};
+use lightcone_formats::link::{self, Document, MAX_LINK, Names};
+use lightcone_protocols::chunk;
+use lightcone_sim::order::Key;
+use lightcone_sim::scenario::Scenario;
+use lightcone_sim::time::Ns;
+
+use crate::look::Look;
+use crate::run::{Run, protocol, unknown_protocol};
+use crate::work::Work;
+
+/// Captures the current document for a link or a file, with a checksum of the run.
+pub fn document(work: &Work, look: &Look) -> Document {
+    sealed(work, look, Seal::of(&*work.run.session(), work.now))
+}
+
+/// Captures the document for the address bar. The URL changes at every step, so this uses the run's cached checksum.
+pub fn address_document(work: &Work, look: &Look) -> Document {
+    sealed(work, look, work.run.seal(work.now, work.scenario.until))
+}
+
+fn sealed(work: &Work, look: &Look, seal: Seal) -> Document {
+    Document {
+        scenario: (*work.scenario).clone(),
+        playhead: Some(work.now),
+        view: look.for_run(work).to_map(),
+        sealed: Some(seal),
+        quiz: work.quiz,
+    }
+}
+
+/// Resolves protocol names using the code loaded so far.
+struct LoadedProtocols;
+
+impl Names for LoadedProtocols {
+    fn scenario(&self, name: &str, nodes: Option<u16>) -> Option<Scenario> {
+        let entry = protocol(name)?;
+        Some(Scenario { protocol: name.to_owned(), ..(entry.scenario)(nodes) })
+    }
+
+    fn fit(&self, scenario: &mut Scenario) {
+        if let Some(entry) = protocol(&scenario.protocol) {
+            (entry.fit)(scenario);
+        }
+    }
+}
+
+/// The fragment that opens a document, without `#`.
+pub fn fragment(document: &Document) -> String {
+    link::to_fragment(document, LoadedProtocols)
+}
+
+pub fn is_too_long(fragment: &str) -> bool {
+    fragment.len() > MAX_LINK
+}
+
+/// Parses a URL or its fragment. Until the protocol's code is loaded, only the protocol name in the result is reliable.
+pub fn from_link(link: &str) -> Result<Document, String> {
+    known(link::from_fragment(link, LoadedProtocols).map_err(|bad| bad.to_string())?)
+}
+
+/// Parses a scenario file. Until the protocol's code is loaded, omits script entries that give their target by
+/// description rather than by id.
+pub fn from_file(text: &str) -> Result<Document, String> {
+    let (document, named) = link::draft_from_json(text).map_err(|bad| bad.to_string())?;
+    let mut document = known(document)?;
+    if let Some(entry) = protocol(&document.scenario.protocol).filter(|_| chunk::is_here(&document.scenario))
+    {
+        (entry.fit)(&mut document.scenario);
+        named.resolve(&mut document.scenario, entry).map_err(|bad| bad.to_string())?;
+    }
+    Ok(document)
+}
+
+fn known(document: Document) -> Result<Document, String> {
+    match protocol(&document.scenario.protocol) {
+        Some(_) => Ok(document),
+        None => Err(unknown_protocol(&document.scenario.protocol)),
+    }
+}
+
+/// The default document.
+pub fn first() -> Option<Document> {
+    let entry = protocol("raft").or_else(|| lightcone_protocols::all().first())?;
+    Some(Document::from((entry.scenario)(None)))
+}
+
+/// Returns a warning if the run differs from the checksum saved in the document.
+pub fn verdict(document: &Document, run: &Run) -> Option<String> {
+    match document.sealed.as_ref()?.compare(&*run.session()) {
+        SealVerdict::Same | SealVerdict::NotComputed => None,
+        differs => Some(differs.to_string()),
+    }
+}
+
+/// Returns the moment just before the first event after time zero, so that playback starts without an idle wait.
+pub fn first_moment(run: &Run) -> Key {
+    const LEAD: Ns = Ns::ms(10);
+    let session = run.session();
+    let trace = session.trace();
+    let mut events = trace.order().iter().filter_map(|&id| trace.event(id));
+    match events.find(|event| event.at() > Ns::ZERO).map(|event| event.at()) {
+        Some(at) if at > LEAD => Key::end_of(at - LEAD),
+        _ => Key::START,
+    }
+}
+
+/// For a run that holds all messages from the start, returns the key of its last event. `None` for other runs.
+pub fn still_moment(run: &Run) -> Option<Key> {
+    let session = run.session();
+    let trace = session.trace();
+    trace.held_spans().iter().find(|(from, to)| from.0 == Ns::ZERO && to.0 == Ns::NEVER)?;
+    let last = trace.order().last().and_then(|&id| trace.event(id));
+    Some(last.map_or(Key::START, |event| event.key))
+}
+
+/// A moment worth showing first: the first answer to a client, or half-way through the run.
+pub fn representative_moment(run: &Run, until: Ns) -> Key {
+    let session = run.session();
+    let trace = session.trace();
+    let answers = trace.ops().filter_map(|op| {
+        let event = lightcone_sim::ids::EventId { node: op.id.client, index: op.returned? };
+        trace.event(event).map(|event| event.key)
+    });
+    answers.min().unwrap_or(Key::end_of(Ns(until.0 / 2)))
+}

@@ -1,0 +1,579 @@
+//! A document's view settings, which are saved in its link.
+
+use std::rc::Rc;
+
+use lightcone_diagram::focus::split_remark;
+use lightcone_diagram::{Flow, Focus, IllustrationView, Labels, Stamps, TimeScale, View};
+use lightcone_formats::evidence::Evidence;
+use lightcone_formats::link::{Document, STORY_STAMPS};
+use lightcone_sim::ask::Question;
+use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::illustration::Kind;
+use lightcone_sim::order::Key;
+use lightcone_sim::scenario::Target;
+use lightcone_sim::sorted::Set;
+use lightcone_sim::time::Ns;
+use serde_json::{Map, Value};
+
+use crate::pick::Pick;
+use crate::run::is_same_run;
+use crate::search::{Search, SearchAction};
+use crate::store::Reducer;
+use crate::work::{LessonBeat, Work};
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum ViewKind {
+    #[default]
+    SpaceTime,
+    /// The nodes, and the messages between them at the playhead.
+    Cluster,
+    /// The servers' logs side by side.
+    Logs,
+    Table,
+    Illustration(Kind),
+}
+
+impl ViewKind {
+    /// In the order of the shortcut keys 1 to 4.
+    pub const ALL: [ViewKind; 4] = [ViewKind::SpaceTime, ViewKind::Cluster, ViewKind::Logs, ViewKind::Table];
+
+    /// The name used in links.
+    pub const fn name(self) -> &'static str {
+        match self {
+            ViewKind::SpaceTime => "space-time",
+            ViewKind::Cluster => "cluster",
+            ViewKind::Logs => "logs",
+            ViewKind::Table => "table",
+            ViewKind::Illustration(kind) => kind.name(),
+        }
+    }
+
+    pub fn with_illustrations() -> impl Iterator<Item = ViewKind> {
+        ViewKind::ALL.into_iter().chain(Kind::ALL.iter().copied().map(ViewKind::Illustration))
+    }
+}
+
+/// This and the following constants are names of view options in links and files.
+const SIGHT: &str = "as";
+const ASK: &str = "ask";
+const BARE: &str = "bare";
+const BEFORE: &str = "before";
+const FIND: &str = "find";
+const REQUEST: &str = "request";
+const PANELS: &str = "panels";
+const CHARTS: &str = "charts";
+const RULE: &str = "rule";
+const BOARD: &str = "board";
+pub const HEADINGS: &str = "headings";
+const SIGN: &str = "sign";
+const STATES: &str = "states";
+const STORY: &str = "story";
+pub const LESSON: &str = "lesson";
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct Look {
+    pub sight: ViewKind,
+    /// Whether the diagram should be the story rather than all messages. `None` until a sandbox opens a plain scenario.
+    pub story: Option<bool>,
+    /// Whether the story shows the nodes' states in place of its messages.
+    pub states: bool,
+    /// Whether all messages stand in for the story, because the reader is inspecting something that it folds away.
+    pub is_inspecting: bool,
+    /// The question that the picture answers.
+    pub question: Option<Question>,
+    /// The patch to the scenario before an edit, while the picture shows both endings. Excludes a `question`.
+    pub before: Option<Value>,
+    /// The failure that a test has found. It may be of the run before an edit: see [`Look::failure_of`].
+    pub failure: Option<Rc<Evidence>>,
+    /// The illustration that the document opened with, or the cut that the reader made. It outlasts a change of view.
+    pub illustration: Option<IllustrationView>,
+    /// The diagram's options. `view.flow` applies only if `turned` is set.
+    pub view: View,
+    /// Whether the user chose the direction of time. Otherwise it follows the window's shape.
+    pub turned: bool,
+    /// The scale relative to the diagram's natural size.
+    pub zoom: f64,
+    /// While zoom to fit is on, the zoom to restore afterwards.
+    pub fitted: Option<f64>,
+    /// Whether the run overflows despite zoom to fit, because marks keep a minimum spacing.
+    pub cramped: bool,
+    /// Whether to show only the diagram, as in an embed or a presented lab.
+    pub bare: bool,
+    /// The names of the panels to show. `None` follows the reader's preference.
+    pub panels: Option<Vec<String>>,
+    /// The charts below the diagram, each as a definition or a short name. `None` uses the protocol's defaults.
+    pub charts: Option<Vec<Value>>,
+    /// Whether to show the protocol's pseudocode. `None` follows `panels` and the window's width.
+    pub rule: Option<bool>,
+    /// Whether a sign names the rule that is switched off, if one is.
+    pub sign: bool,
+    /// Whether a focus is drawn on the board, and whether that has headings.
+    pub board: bool,
+    pub headings: bool,
+    /// Whether the reader has toggled the panels away from the default of the document or the hosting page.
+    pub other_panels: bool,
+    /// The name of the open lesson, whose notes appear above the diagram.
+    pub lesson: Option<String>,
+    /// Applied once on opening, and not written back to links.
+    pub opens: Opens,
+    /// An explorer search to start, as the arguments of `lightcone explore`. Not written back to links.
+    pub written: Option<Rc<str>>,
+    pub search: Search,
+    /// Incremented whenever `opens` should be applied again, such as when the look is replaced.
+    pub replaced: u32,
+}
+
+/// Settings from a link that apply only when it opens.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Opens {
+    /// The start of the visible time range.
+    pub from: Option<Ns>,
+    /// The end of the visible time range. If set, the diagram zooms to fit the range.
+    pub to: Option<Ns>,
+    pub pick: Option<Pick>,
+    pub plays: bool,
+    /// The moment at which playback stops. `pick` is selected only then.
+    pub stop: Option<Key>,
+}
+
+impl Default for Look {
+    fn default() -> Look {
+        Look {
+            sight: ViewKind::default(),
+            story: None,
+            states: false,
+            is_inspecting: false,
+            question: None,
+            before: None,
+            failure: None,
+            illustration: None,
+            view: View::default(),
+            turned: false,
+            zoom: 1.0,
+            fitted: None,
+            cramped: false,
+            bare: false,
+            panels: None,
+            charts: None,
+            rule: None,
+            sign: true,
+            board: false,
+            headings: true,
+            other_panels: false,
+            lesson: None,
+            opens: Opens::default(),
+            written: None,
+            search: Search::default(),
+            replaced: 0,
+        }
+    }
+}
+
+#[derive(Clone, Debug)]
+pub enum LookAction {
+    Replace(Box<Look>),
+    See(ViewKind),
+    /// Shows the story, and resets the options that it cannot follow.
+    Story,
+    States(bool),
+    AllMessages,
+    Inspect(bool),
+    /// Asks a question, or closes the answer.
+    Ask(Option<Question>),
+    /// Shows both endings of the edit that this patch takes back. `Ask` closes them.
+    Endings(Value),
+    Failure(Rc<Evidence>),
+    Illustrate(IllustrationView),
+    Scale(TimeScale),
+    /// Sets the direction of time. `None` follows the window's shape.
+    Turn(Option<Flow>),
+    Labels(Labels),
+    Stamps(Stamps),
+    /// The pictures of state at the lanes' ends, by name.
+    State(Vec<String>),
+    Fold(bool),
+    /// Hides (`true`) or shows a kind of message.
+    Kind(String, bool),
+    /// Hides (`true`) or shows a lane.
+    Lane(NodeId, bool),
+    /// Merges these nodes into one lane (`true`), or separates them.
+    Group(Vec<NodeId>, bool),
+    /// Whether to fold a log's consecutive local events.
+    FoldLocal(bool),
+    /// Expands the folded group that contains this event.
+    Unfold(EventId),
+    Order(Vec<NodeId>),
+    Zoom(f64),
+    /// Zooms one step in (`true`) or out. Steps are larger when zoomed far out.
+    Nearer(bool),
+    /// Resets the zoom to 1.
+    Natural,
+    /// Toggles zoom to fit. Turning it off restores the previous zoom.
+    Fit,
+    Search(SearchAction),
+    /// Requests that a time range be made visible.
+    Show(Ns, Ns),
+    /// Completes `Show` with the zoom that the pane measured.
+    Shown(f64),
+    /// Sets the focus and state pictures of a lesson's scene. `None` clears them.
+    Scene(Option<LessonBeat>),
+    Charts(Vec<Value>),
+    Rule(Option<bool>),
+    /// Sets the focus, and resets the zoom.
+    Focus(Option<Focus>),
+    OtherPanels,
+    EndLesson,
+    /// Discards the link's initial selection, because the reader has made their own.
+    Picked,
+    /// Completes `Fit` with the zoom that the pane measured, and whether the run fits.
+    Fitted(f64, bool),
+}
+
+const ZOOM: (f64, f64) = (1e-4, 40.0);
+
+impl Look {
+    /// Reads a document's view. A system of services opens as tiers, unless the document has options for the diagram.
+    pub fn of(document: &Document) -> Look {
+        let mut look = Look::from_map(&document.view);
+        // A shared or saved run names the story if it was made there.
+        if document.playhead.is_some() || !document.view.is_empty() {
+            look.story.get_or_insert(false);
+        }
+
+        if document.scenario.protocol == "services" && look.panels.is_none() {
+            look.illustration.get_or_insert(Kind::Tiers.into());
+            if document.view.keys().all(|name| [CHARTS, BARE].contains(&name.as_str())) {
+                look.sight = ViewKind::Illustration(Kind::Tiers);
+            }
+        }
+        look
+    }
+
+    /// The two events whose order is asked. They are the same until the reader has chosen the second.
+    pub fn pair(&self) -> Option<(EventId, EventId)> {
+        let Some(Question::Order(one, other)) = self.question else { return None };
+        Some((one, other))
+    }
+
+    /// Whether the picture answers a question, or shows both endings.
+    pub fn is_answering(&self) -> bool {
+        self.question.is_some() || self.before.is_some()
+    }
+
+    pub fn illustration_view(&self, kind: Kind) -> IllustrationView {
+        self.illustration.clone().filter(|view| view.kind() == kind).unwrap_or(kind.into())
+    }
+
+    pub fn sight_name(&self) -> String {
+        match self.sight {
+            ViewKind::Illustration(kind) => self.illustration_view(kind).to_string(),
+            sight => sight.name().to_owned(),
+        }
+    }
+
+    /// Returns this look with its focus adapted to the reader's edits.
+    pub fn for_run(&self, work: &Work) -> Look {
+        let mut look = self.clone();
+        look.view.focus = self.focus_for(work);
+        look.failure = self.failure_of(work);
+        look
+    }
+
+    /// The failure, for as long as its program and its run are unchanged.
+    pub fn failure_of(&self, work: &Work) -> Option<Rc<Evidence>> {
+        self.failure.clone().filter(|failure| failure.is_of(&work.scenario))
+    }
+
+    /// The focus that is both drawn and saved. After an edit it loses its remarks, which may be false of the changed
+    /// run, and gains the messages and calls that the reader has changed or made.
+    pub fn focus_for(&self, work: &Work) -> Option<Focus> {
+        let mut focus = self.view.focus.clone()?;
+        if focus.on.is_empty() || is_same_run(&work.origin, &work.scenario) {
+            return Some(focus);
+        }
+
+        focus.on.iter_mut().for_each(|subject| subject.truncate(split_remark(subject).0.len()));
+        for entry in work.scenario.script.iter().filter(|entry| !work.origin.script.contains(entry)) {
+            let subject = match entry.action.target() {
+                Target::Message(id) => format!("edited {id}"),
+                Target::Copy(id) => id.to_string(),
+                Target::Client(client, _) => format!("call {client}/{}", entry.id),
+                _ => continue,
+            };
+            if !focus.on.contains(&subject) {
+                focus.on.push(subject);
+            }
+        }
+        Some(focus)
+    }
+
+    /// Returns the non-default options, for a link or a file.
+    pub fn to_map(&self) -> Map<String, Value> {
+        let all = |view: &View| match serde_json::to_value(view) {
+            Ok(Value::Object(map)) => map,
+            _ => Map::new(),
+        };
+        let usual = all(&View::default());
+        let mut map = all(&self.view);
+        map.retain(|name, value| name == "flow" || usual.get(name) != Some(value));
+        for own in ["text_px", "lane_gap_px", "hide_future"] {
+            map.remove(own);
+        }
+        if !self.turned {
+            map.remove("flow");
+        }
+        if self.sight != ViewKind::default() || self.illustration.is_some() {
+            map.insert(SIGHT.to_owned(), Value::from(self.sight_name()));
+        }
+        if self.story == Some(true) {
+            map.insert(STORY.to_owned(), Value::Bool(true));
+            map.extend(
+                (self.view.stamps != Stamps::None).then(|| (STORY_STAMPS.to_owned(), Value::Bool(true))),
+            );
+            map.extend(self.states.then(|| (STATES.to_owned(), Value::Bool(true))));
+        }
+        if let Some(question) = self.question {
+            map.insert(ASK.to_owned(), Value::from(question.to_string()));
+        }
+        map.extend(self.before.clone().map(|patch| (BEFORE.to_owned(), patch)));
+        if let Some(failure) = &self.failure {
+            failure.write(&mut map);
+        }
+        if self.bare {
+            map.insert(BARE.to_owned(), Value::Bool(true));
+        }
+        if let Some(panels) = &self.panels {
+            map.insert(PANELS.to_owned(), Value::from(panels.as_slice()));
+        }
+        if let Some(charts) = &self.charts {
+            map.insert(CHARTS.to_owned(), Value::from(charts.clone()));
+        }
+        if let Some(rule) = self.rule {
+            map.insert(RULE.to_owned(), Value::Bool(rule));
+        }
+        if self.board {
+            map.insert(BOARD.to_owned(), Value::Bool(true));
+            map.extend((!self.headings).then(|| (HEADINGS.to_owned(), Value::Bool(false))));
+        }
+        if !self.sign {
+            map.insert(SIGN.to_owned(), Value::Bool(false));
+        }
+        if let Some(lesson) = &self.lesson {
+            map.insert(LESSON.to_owned(), Value::from(lesson.as_str()));
+        }
+        if !self.search.text.trim().is_empty() {
+            map.insert(FIND.to_owned(), Value::from(self.search.text.as_str()));
+        }
+        if let Some(request) = self.search.request {
+            map.insert(REQUEST.to_owned(), Value::from(request.to_string()));
+        }
+        // A fitted zoom depends on the window, so store only the flag.
+        if self.fitted.is_some() {
+            map.insert("fit".to_owned(), Value::Bool(true));
+        } else if self.zoom != 1.0 {
+            map.insert("zoom".to_owned(), Value::from((self.zoom * 1e5).round() / 1e5));
+        }
+        map
+    }
+
+    /// Parses the options of a link or a file, ignoring unknown and invalid ones.
+    pub fn from_map(map: &Map<String, Value>) -> Look {
+        let mut view = View::default();
+        for (name, value) in map {
+            let mut one = match serde_json::to_value(&view) {
+                Ok(Value::Object(one)) => one,
+                _ => continue,
+            };
+            one.insert(name.clone(), value.clone());
+            if let Ok(better) = serde_json::from_value(Value::Object(one)) {
+                view = better;
+            }
+        }
+        let usual = View::default();
+        view.text_px = usual.text_px;
+        view.lane_gap_px = usual.lane_gap_px;
+        view.hide_future = usual.hide_future;
+        // The page draws this highlight itself, from `search.request`.
+        view.request = None;
+        let zoom = map.get("zoom").and_then(Value::as_f64).filter(|zoom| *zoom > 0.0).unwrap_or(1.0);
+        let fits = map.get("fit").and_then(Value::as_bool).unwrap_or(false);
+        let text = |name: &str| map.get(name).and_then(Value::as_str);
+        let states = map.get(STATES) == Some(&Value::Bool(true));
+        let story = map.get(STORY).and_then(Value::as_bool).or(states.then_some(true));
+        let stamps_all_messages =
+            view.stamps != Stamps::None && map.get(STORY_STAMPS) != Some(&Value::Bool(true));
+        let view_name = text(SIGHT);
+        let stop =
+            text("plays").and_then(|stop| stop.parse().ok().or_else(|| stop.parse().ok().map(Key::end_of)));
+        let sight = ViewKind::ALL.into_iter().find(|sight| Some(sight.name()) == view_name);
+        let illustration = view_name.and_then(|name| name.parse::<IllustrationView>().ok());
+        let sight = sight.or(illustration.as_ref().map(|view| ViewKind::Illustration(view.kind())));
+        Look {
+            sight: sight.unwrap_or_default(),
+            story: if stamps_all_messages { Some(false) } else { story },
+            states,
+            is_inspecting: false,
+            before: map.get(BEFORE).cloned(),
+            question: text(ASK)
+                .filter(|_| !map.contains_key(BEFORE))
+                .and_then(|question| question.parse().ok()),
+            failure: Evidence::read(map).map(Rc::new),
+            illustration,
+            view,
+            turned: map.contains_key("flow"),
+            zoom: zoom.clamp(ZOOM.0, ZOOM.1),
+            fitted: fits.then_some(1.0),
+            cramped: false,
+            bare: map.get(BARE).and_then(Value::as_bool).unwrap_or(false),
+            panels: (map.get(PANELS).and_then(Value::as_array))
+                .map(|names| names.iter().filter_map(Value::as_str).map(str::to_owned).collect()),
+            charts: map.get(CHARTS).and_then(Value::as_array).cloned(),
+            rule: map.get(RULE).and_then(Value::as_bool),
+            board: map.get(BOARD) == Some(&Value::Bool(true)),
+            headings: map.get(HEADINGS) != Some(&Value::Bool(false)),
+            sign: map.get(SIGN).and_then(Value::as_bool).unwrap_or(true),
+            other_panels: false,
+            lesson: text(LESSON).map(str::to_owned),
+            opens: Opens {
+                from: text("from").and_then(|from| from.parse().ok()),
+                to: text("to").and_then(|to| to.parse().ok()),
+                pick: text("pick").and_then(Pick::parse),
+                plays: stop.is_some() || map.get("plays").and_then(Value::as_bool).unwrap_or(false),
+                stop,
+            },
+            written: text("explore").map(Rc::from),
+            search: Search {
+                text: text(FIND).unwrap_or_default().to_owned().into(),
+                request: text(REQUEST).and_then(|request| request.parse().ok()),
+                ..Search::default()
+            },
+            replaced: 0,
+        }
+    }
+}
+
+impl Reducer for Look {
+    type Action = LookAction;
+
+    fn reduce(self: Rc<Self>, action: LookAction) -> Rc<Self> {
+        let mut look = (*self).clone();
+        match action {
+            LookAction::Replace(other) => {
+                let other_panels = self.other_panels && self.panels == other.panels;
+                look = Look { replaced: self.replaced + 1, other_panels, ..*other };
+            }
+            LookAction::See(sight) => {
+                // Only the space-time diagram has fog.
+                look.question.take_if(|question| question.viewer().is_some() && sight != ViewKind::SpaceTime);
+                look = Look { sight, before: None, ..look };
+            }
+            LookAction::Story => look = Look { states: false, ..look.into_story() },
+            LookAction::States(states) => look = Look { states, question: None, ..look },
+            LookAction::AllMessages => look.story = Some(false),
+            LookAction::Inspect(on) if on == look.is_inspecting => return self,
+            LookAction::Inspect(on) => look.is_inspecting = on,
+            LookAction::Ask(question) => look = Look { question, before: None, ..look },
+            LookAction::Endings(patch) => look = Look { question: None, before: Some(patch), ..look },
+            LookAction::Failure(failure) => look.failure = Some(failure),
+            LookAction::Illustrate(view) => look.illustration = Some(view),
+            LookAction::Scale(scale) => look.view.scale = scale,
+            LookAction::Turn(flow) => {
+                look.turned = flow.is_some();
+                look.view.flow = flow.unwrap_or_default();
+            }
+            LookAction::Labels(labels) => look.view.labels = labels,
+            LookAction::Stamps(stamps) => {
+                look.view.stamps = stamps;
+                look.states = false;
+            }
+            LookAction::State(names) => look.view.state = Some(names),
+            LookAction::Fold(fold) => look.view.fold_routine = fold,
+            LookAction::Kind(kind, true) => drop(look.view.hidden_kinds.insert(kind)),
+            LookAction::Kind(kind, false) => drop(look.view.hidden_kinds.remove(&kind)),
+            LookAction::Lane(node, true) => drop(look.view.hidden_nodes.insert(node)),
+            LookAction::Lane(node, false) => drop(look.view.hidden_nodes.remove(&node)),
+            LookAction::Group(nodes, is_one) => {
+                // Groups can overlap, such as a shard and a city, but a node can be in only one lane.
+                look.view.groups.retain(|group| !group.iter().any(|node| nodes.contains(node)));
+                look.view.groups.extend(is_one.then_some(nodes));
+            }
+            LookAction::FoldLocal(fold) => {
+                look.view.fold_local = fold;
+                look.view.unfolded = Set::new();
+            }
+            LookAction::Unfold(event) => drop(look.view.unfolded.insert(event)),
+            LookAction::Order(order) => look.view.order = order,
+            LookAction::Zoom(factor) => {
+                // Otherwise the story would come back whenever the zoom passes 1.
+                look.story = Some(false);
+                look.zoom = (look.zoom * factor).clamp(ZOOM.0, ZOOM.1);
+                look.fitted = None;
+            }
+            LookAction::Natural => {
+                let factor = self.zoom.recip();
+                return self.reduce(LookAction::Zoom(factor));
+            }
+            LookAction::Nearer(nearer) => {
+                let step: f64 = if self.zoom < 0.12 { 2.0 } else { 1.25 };
+                return self.reduce(LookAction::Zoom(if nearer { step } else { step.recip() }));
+            }
+            LookAction::Fit => match look.fitted.take() {
+                Some(before) => look.zoom = before,
+                None => look.fitted = Some(look.zoom),
+            },
+            LookAction::Search(action) => look.search = look.search.after(action),
+            LookAction::Show(from, to) => {
+                look.opens =
+                    Opens { from: Some(from), to: Some(to), pick: look.opens.pick, ..Opens::default() };
+                look.replaced += 1;
+            }
+            LookAction::Shown(zoom) => {
+                look.zoom = zoom.clamp(ZOOM.0, ZOOM.1);
+                look.fitted = None;
+                look.opens.to = None;
+            }
+            LookAction::Picked if look.opens.pick.is_some() => look.opens.pick = None,
+            LookAction::Scene(beat) => {
+                look.board = beat.as_ref().is_some_and(|beat| beat.is_board);
+                look.view.state = beat.as_ref().and_then(|beat| beat.state.clone());
+                look.view.focus = beat.map(|beat| beat.focus);
+                look.zoom = 1.0;
+            }
+            LookAction::Charts(charts) => look.charts = Some(charts),
+            LookAction::Rule(rule) => look.rule = rule,
+            LookAction::Focus(focus) => {
+                (look.view.focus, look.zoom, look.fitted) = (focus, 1.0, None);
+                (look.opens, look.replaced) = (Opens::default(), look.replaced + 1);
+            }
+            LookAction::OtherPanels => look.other_panels = !look.other_panels,
+            LookAction::EndLesson => {
+                look.lesson = None;
+                look.sign = true;
+            }
+            LookAction::Fitted(zoom, fits) if look.fitted.is_some() => {
+                look.zoom = zoom;
+                look.cramped = !fits;
+            }
+            LookAction::Picked | LookAction::Fitted(..) => return self,
+        }
+        Rc::new(look)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+
+    use super::*;
+
+    #[test]
+    fn as_what_a_run_is_shown_travels_in_its_link_unless_it_is_the_diagram() {
+        assert!(Look::default().to_map().is_empty());
+        for sight in ViewKind::ALL {
+            let map = Look { sight, ..Look::default() }.to_map();
+            assert_eq!(map.len(), usize::from(sight != ViewKind::SpaceTime));
+            assert_eq!(Look::from_map(&map).sight, sight);
+        }
+        let unknown = Map::from_iter([(SIGHT.to_owned(), Value::from("hologram"))]);
+        assert_eq!(Look::from_map(&unknown).sight, ViewKind::SpaceTime);
+    }
+}

@@ -1,0 +1,134 @@
+//! Requests to open documents, and the playhead, view and selection with which a document opens.
+
+use std::rc::Rc;
+
+use implicit_clone::unsync::IString;
+use lightcone_formats::link::{Document, is_quiet};
+use lightcone_sim::order::Key;
+use lightcone_sim::scenario::Scenario;
+use lightcone_sim::time::Ns;
+
+use crate::look::{Look, ViewKind};
+use crate::pick::Pick;
+use crate::run::{Clock, is_program, protocol};
+use crate::work::Work;
+use crate::{link, words};
+
+/// A link may put the playhead this far past the end of its run, which is then extended.
+const BEYOND: Ns = Ns::s(60);
+
+/// Tracks the documents that a route has asked the sandbox to show.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Scenes {
+    /// The number of scenes opened so far.
+    pub count: u32,
+    /// The scenario of the last scene. Any other run on the screen is the reader's edit.
+    pub scenario: Option<Scenario>,
+    /// The last scene, to which a detour returns.
+    pub document: Option<Rc<Document>>,
+    pub detour: Option<Detour>,
+    /// The number of the latest request to show a document. A download for an older request is discarded.
+    pub request: u32,
+    /// Whether the latest request waits for its protocol's code.
+    pub is_loading: bool,
+}
+
+/// A lecturer's excursion from a presented beat.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Detour {
+    /// The beat's playhead.
+    pub from: Key,
+    /// The beat's open question, until the lecturer asks for the explanations that could answer it.
+    pub question: Option<IString>,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub enum Opening {
+    Document(Box<Document>),
+    /// A document, a scenario to compare it with, and the names of both.
+    Compared(Box<Document>, Box<Scenario>, [String; 2]),
+    /// A URL or fragment, which may be just a protocol's name.
+    Link(String),
+    /// The name of a protocol that the reader chose from the menu.
+    Protocol(String),
+    /// The contents of a file.
+    File(String),
+    /// The error from reading a file.
+    Unreadable(String),
+}
+
+impl Opening {
+    pub fn document(&self) -> Result<Document, String> {
+        match self {
+            Opening::Document(document) | Opening::Compared(document, ..) => Ok((**document).clone()),
+            Opening::Link(text) => link::from_link(text),
+            Opening::Protocol(name) => {
+                link::from_link(&protocol(name).ok_or("there is no such protocol")?.menu_link())
+            }
+            Opening::File(text) => link::from_file(text),
+            Opening::Unreadable(why) => Err(why.clone()),
+        }
+    }
+}
+
+/// Starts a document's run, and reads its view. The protocol's code must be loaded. `is_still` says that the reader
+/// prefers reduced motion.
+pub fn start(number: u32, document: &Document, clock: Clock, is_still: bool) -> Result<(Work, Look), String> {
+    let mut document = document.clone();
+    if let Some(entry) = protocol(&document.scenario.protocol) {
+        document.complete_sketch(entry);
+    }
+    let end = document.scenario.until;
+    let wild = document.playhead.filter(|now| now.at > end && now.at.since(end) > BEYOND);
+    let now = if wild.is_some() { Some(Key::end_of(end)) } else { document.playhead };
+    let mut work = Work::open(number, document.scenario.clone(), now, document.quiz, clock)?;
+    if let Some(wild) = wild {
+        let (wild, end) = (words::clock(wild.at), words::clock(end));
+        work.complain(format!(
+            "This run ends at {end}, so the playhead is there. The link asks for {wild}, which is too far past the end."
+        ));
+    }
+
+    let mut look = Look::of(&document);
+    if document.playhead.is_none() {
+        if let Some(still) = link::still_moment(&work.run) {
+            work.now = still;
+        } else if is_quiet(&work.scenario) && work.scenario.script.is_empty() {
+            work.now = work.quiet_start();
+            if let Some(kind) = work.opening_illustration().filter(|_| document.view.is_empty()) {
+                look.sight = ViewKind::Illustration(kind);
+            }
+        } else if is_still || is_program(&work.scenario) {
+            work.now = link::representative_moment(&work.run, work.scenario.until);
+        } else {
+            work.now = link::first_moment(&work.run);
+            work.playing = true;
+        }
+    }
+    if let Some(differs) = link::verdict(&document, &work.run) {
+        work.complain(differs);
+    }
+    work.playing |= look.opens.plays;
+    if let Some(stop) = look.opens.stop {
+        work.play_to(stop, is_still);
+    }
+    Ok((work, look))
+}
+
+/// Returns the document's initial selection, unless it is missing from the run, is hidden by a quiz, or playback has
+/// yet to reach its stop.
+pub fn picked(work: &Work, look: &Look) -> Option<Pick> {
+    let session = work.run.session();
+    let is_seen = |pick: &Pick| {
+        pick.exists(session.trace()) && (!work.quiz || pick.happened(session.trace(), work.now))
+    };
+    look.opens.pick.filter(is_seen).filter(|_| work.stop.is_none())
+}
+
+pub fn not_opened(what: &str, why: &str) -> String {
+    let mut why = why.trim_end_matches('.').to_owned();
+    if why.is_empty() {
+        why.push_str("it cannot be read");
+    }
+    format!("{what} could not be opened: {why}. Nothing else has changed.")
+}

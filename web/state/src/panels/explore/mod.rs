@@ -1,0 +1,4 @@
+//! The question that the panel *Explore* asks, and its answer in words.
+
+pub mod form;
+pub mod outcome;

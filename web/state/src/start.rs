@@ -1,0 +1,64 @@
+//! The quiet start of a protocol: the moment and the view at which it opens, and its first sentence.
+
+use lightcone_formats::link::is_quiet;
+use lightcone_sim::illustration::Kind;
+use lightcone_sim::order::Key;
+use lightcone_sim::scenario::Action;
+use lightcone_sim::time::Ns;
+
+use crate::run::protocol;
+use crate::work::Work;
+use crate::{calls, gesture};
+
+/// The protocols whose illustration tells more than their messages. `Look::of` opens any run of `services` as tiers.
+const ILLUSTRATED: [&str; 3] = ["sharding", "plumtree", "itc"];
+
+impl Work {
+    /// The moment at which a quiet run opens: when it is ready for calls. Without calls, the set-up is the subject.
+    pub fn quiet_start(&self) -> Key {
+        let has_calls = !calls::verbs(&self.scenario).is_empty();
+        let ready = self.run.story().end_of_setup(self.run.session().trace()).filter(|_| has_calls);
+        ready.unwrap_or(Key::START).max(Key::end_of(Ns::ZERO))
+    }
+
+    /// The illustration with which a quiet run opens, in place of its story.
+    pub fn opening_illustration(&self) -> Option<Kind> {
+        self.run
+            .session()
+            .illustration_kind()
+            .filter(|_| ILLUSTRATED.contains(&self.scenario.protocol.as_str()))
+    }
+
+    /// Whether the run is quiet, and has no call or fault yet.
+    fn is_untouched(&self) -> bool {
+        is_quiet(&self.scenario)
+            && self.scenario.script.iter().all(|entry| matches!(entry.action, Action::HoldAll { .. }))
+    }
+
+    /// Whether a quiet run is past its set-up, so that a call is the next thing to try.
+    pub fn awaits_call(&self) -> bool {
+        self.is_untouched() && self.now >= self.quiet_start()
+    }
+
+    /// Says what the protocol is for and what to try. `None` unless a quiet run stands at its start.
+    pub fn invitation(&self) -> Option<String> {
+        if !self.is_untouched() {
+            return None;
+        }
+
+        let is_at_zero = self.now.at == Ns::ZERO;
+        let is_ready = self.now == self.quiet_start();
+        let is_held = gesture::holds_all(&*self.run.session(), self.now);
+        let advice = match calls::verbs(&self.scenario).first() {
+            _ if is_at_zero && is_held => "Choose what happens next.".to_owned(),
+            _ if is_held => return None,
+            Some(call) if is_ready => format!("Press {} and click a server.", call.name),
+            _ if !is_at_zero => return None,
+            _ if self.run.story().is_empty() => "Press Crash and click a server, then Next.".to_owned(),
+            _ => "Press Next to let it begin.".to_owned(),
+        };
+
+        let entry = protocol(&self.scenario.protocol).filter(|entry| !entry.is_program());
+        Some([entry.map_or("The run waits for you", |entry| entry.summary), ". ", &advice].concat())
+    }
+}

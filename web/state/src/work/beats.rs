@@ -1,0 +1,117 @@
+//! *Next* and *Back*: the moves from beat to beat. The page calls a beat a highlight.
+
+use lightcone_sim::order::Key;
+use lightcone_sim::time::Ns;
+
+use crate::gesture;
+use crate::run::Run;
+use crate::work::Work;
+
+const END: &str = "Nothing notable follows.";
+
+/// One press of *Next*. It may have begun between two beats.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(super) struct Move {
+    from: Key,
+    to: Key,
+}
+
+impl Work {
+    /// The moments at which *Next* stops, in order.
+    pub fn beats(&self) -> Vec<Key> {
+        self.beats_in(&self.run)
+    }
+
+    /// The beats of this run or a longer copy of it. An author's scenes replace the run's own beats between them.
+    fn beats_in(&self, run: &Run) -> Vec<Key> {
+        let mut beats = run.story().beats(&*run.session());
+        if run.story().is_empty() {
+            beats.extend(run.session().trace().notable());
+        }
+
+        let scenes = self.scenes();
+        if let Some((first, last)) = scenes.first().zip(scenes.last()) {
+            beats.retain(|beat| beat.at < first.at.at || *beat > last.at);
+            beats.extend(scenes.iter().map(|scene| scene.at));
+        }
+
+        beats.sort();
+        beats.dedup();
+        beats
+    }
+
+    /// The story plays to the next beat, and a second press jumps there.
+    pub(super) fn next_beat(&mut self) {
+        if let Some(stop) = self.stop.take().filter(|_| self.is_story()) {
+            return self.finish_at(stop);
+        }
+
+        let from = self.now;
+        let beats = self.beats();
+        self.playing = false;
+
+        // Most logs have no beats.
+        let goes_by_messages =
+            beats.is_empty() && !self.is_story() || gesture::holds_all(&*self.run.session(), from);
+        if goes_by_messages {
+            self.step();
+        } else if let Some(next) = beats.into_iter().find(|&beat| beat > from).or_else(|| self.further_beat())
+        {
+            self.reach(next.at);
+            if self.is_story() { self.play_to(next, false) } else { self.arrive(next) }
+        } else if self.run.is_done() {
+            self.notify_of_end();
+        } else {
+            self.step_past_end();
+        }
+        self.record_move(from);
+    }
+
+    /// A press too many must not take the story's last heading out of the caption.
+    fn notify_of_end(&mut self) {
+        self.notify(END);
+        if self.is_story()
+            && !self.awaits_call()
+            && let Some(last) = self.run.story().episodes(self.now).last()
+        {
+            self.notice =
+                Some(format!("{END} The last outcome was “{}”.", last.heading(&*self.run.session())).into());
+        }
+    }
+
+    /// The first beat beyond the run's end. Among all messages, the run's last event comes before that.
+    fn further_beat(&self) -> Option<Key> {
+        let last = self.last_moment().filter(|&last| last > self.now.at && !self.is_story());
+        last.map(Key::end_of)
+            .or_else(|| self.beyond(|run| self.beats_in(run).into_iter().find(|&beat| beat > self.now)))
+    }
+
+    pub(super) fn record_move(&mut self, from: Key) {
+        let to = self.stop.unwrap_or(self.now);
+        self.moves.extend((to > from).then_some(Move { from, to }));
+    }
+
+    /// Undoes the *Next* that led here, or else goes to the previous beat.
+    pub(super) fn previous_beat(&mut self) {
+        self.playing = false;
+        let here = self.stop.unwrap_or(self.now);
+        if let Some(last) = self.moves.pop_if(|last| last.to == here) {
+            return self.arrive(last.from);
+        }
+
+        let beats = self.beats();
+        if beats.is_empty() {
+            return self.step_back();
+        }
+
+        // Right after a beat's event the picture is the same, so go further back. A stall has no event.
+        let before = self.run.session().trace().step_back(self.now);
+        let is_on_beat = beats.contains(&self.now);
+        let is_earlier = |&beat: &Key| if is_on_beat { beat < self.now } else { Some(beat) <= before };
+        match beats.into_iter().rfind(is_earlier) {
+            Some(now) => self.arrive(now),
+            None if self.is_story() => self.now = self.now.min(Key::end_of(Ns::ZERO)),
+            None => self.now = Key::START,
+        }
+    }
+}

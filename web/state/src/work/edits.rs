@@ -1,0 +1,221 @@
+//! User edits: an intervention becomes a script entry, and the run is recomputed.
+
+use std::rc::Rc;
+
+use lightcone_sim::cone::Cone;
+use lightcone_sim::ids::{EntryId, MsgId, NodeId};
+use lightcone_sim::scenario::{Action, Entry, Scenario};
+use lightcone_sim::time::Ns;
+use lightcone_sim::trace::Instant;
+
+use crate::run::{Run, fitted};
+use crate::work::{Fault, Intervention, Moment, Touch, Work};
+use crate::{gesture, words};
+
+impl Work {
+    /// Applies a changed scenario as an undoable edit. If it is invalid, shows the error and returns `false`.
+    pub(super) fn edit(&mut self, scenario: Scenario) -> bool {
+        match self.edited(scenario) {
+            Ok(()) => true,
+            Err(bad) => {
+                self.complain(bad);
+                false
+            }
+        }
+    }
+
+    fn edited(&mut self, scenario: Scenario) -> Result<(), String> {
+        let scenario = fitted(scenario);
+        let mut run = self.run.edited(&scenario)?;
+        if self.now.at > scenario.until {
+            run = run.until(self.now.at);
+        }
+        let moment = Moment { scenario: self.scenario.clone(), now: self.now };
+        Rc::make_mut(&mut self.history.past).push(moment);
+        self.history.future = Rc::default();
+        self.highest = self.highest.max(scenario.next_entry().0 - 1);
+        self.take(Rc::new(scenario), run, false);
+        Ok(())
+    }
+
+    pub(super) fn take(&mut self, scenario: Rc<Scenario>, run: Run, back: bool) {
+        self.touched = touch(self, &scenario, &run, back);
+        self.traced = false;
+        self.left = None;
+        self.moves.clear();
+        self.scenario = scenario;
+        self.run = run;
+    }
+
+    pub(super) fn act(&mut self, intervention: Intervention) {
+        let words = words::intervention(&intervention, &self.scenario, &*self.run.session());
+        let is_removal = matches!(intervention, Intervention::Remove(_));
+        let loss = match intervention {
+            Intervention::Now(Action::Drop { message }) | Intervention::At(_, Action::Drop { message }) => {
+                Some(message)
+            }
+            _ => None,
+        };
+
+        let (scenario, goal) = self.resolve(intervention);
+        if self.edit(scenario) {
+            match goal {
+                Some(goal) => {
+                    self.now = gesture::after(goal).max(self.now);
+                    if goal.0 > self.scenario.until {
+                        self.reach(goal.0);
+                    }
+                }
+                None if is_removal => {}
+                None => self.go_to_effect(),
+            }
+            self.say(words);
+            self.notice = loss.and_then(|message| words::loss(message, &*self.run.session())).map(Into::into);
+        }
+    }
+
+    /// Moves the playhead to where the last edit first takes effect, so that its cause and effect are in view. Never
+    /// moves into a hidden future.
+    fn go_to_effect(&mut self) {
+        let Some(touch) = &self.touched else { return };
+        let nodes = self.run.session().trace().nodes();
+        let begins = nodes.iter().filter_map(|node| touch.cone.from(node)).min();
+        let Some(begins) = begins.filter(|begins| begins.0 <= self.scenario.until) else { return };
+        let there = gesture::after(begins);
+        if !self.hides() || there < self.now {
+            self.now = there;
+            self.gone += 1;
+        }
+    }
+
+    /// The scenario with an intervention applied, and the instant that the playhead moves to.
+    pub(super) fn resolve(&self, intervention: Intervention) -> (Scenario, Option<Instant>) {
+        let mut scenario = (*self.scenario).clone();
+        let session = self.run.session();
+        let here = gesture::here(&*session, &scenario.script, self.now);
+        let goal = match intervention {
+            Intervention::Now(action) => Some((here, action)),
+            Intervention::Deliver(message) => {
+                forget_arrivals(&mut scenario, message, self.now.at);
+                Some((self.next_instant(here), Action::Deliver { message }))
+            }
+            Intervention::Fire(timer) => Some((self.next_instant(here), Action::Fire { timer })),
+            Intervention::Delay(message, by) => {
+                let due = match session.trace().message(message) {
+                    Some(record) if record.fate.at.0 != Ns::NEVER => record.fate.at.0,
+                    Some(held) => held.natural.0.max(self.now.at),
+                    None => self.now.at,
+                };
+                self.reschedule(&mut scenario, message, due + by);
+                None
+            }
+            Intervention::Arrive(message, at) => {
+                self.reschedule(&mut scenario, message, at);
+                None
+            }
+            Intervention::At(at, action) => {
+                self.add(&mut scenario, gesture::at(session.trace(), at, &action), action);
+                None
+            }
+            Intervention::Span(node, fault, from, to) => {
+                for (at, action) in befalls(&scenario, node, fault, (from, to)) {
+                    self.add(&mut scenario, (at, 0), action);
+                }
+                None
+            }
+            Intervention::Change(changed) => {
+                for entry in scenario.script.iter_mut().filter(|entry| entry.id == changed.id) {
+                    *entry = changed.clone();
+                }
+                None
+            }
+            Intervention::Remove(id) => {
+                // Also remove the hold of a delayed message, or it would never arrive.
+                let late = scenario.script.iter().find(|entry| entry.id == id);
+                if let Some(Action::Deliver { message }) = late.map(|entry| entry.action.clone()) {
+                    self.forget_wait(&mut scenario, message);
+                }
+                scenario.script.retain(|entry| entry.id != id);
+                None
+            }
+            Intervention::Rename(node, name) => {
+                let name = name.trim();
+                if name.is_empty() || name == node.to_string() {
+                    scenario.names.remove(&node);
+                } else {
+                    scenario.names.insert(node, name.to_owned());
+                }
+                None
+            }
+        };
+        let instant = goal.map(|(instant, action)| {
+            self.add(&mut scenario, instant, action);
+            instant
+        });
+        (scenario, instant)
+    }
+
+    /// Makes a message arrive at `at`. To arrive later than it naturally would, it must be held from the moment it is
+    /// sent.
+    fn reschedule(&self, scenario: &mut Scenario, message: MsgId, at: Ns) {
+        forget_arrivals(scenario, message, Ns::ZERO);
+        // An earlier release would let the message arrive before its new time.
+        scenario.script.retain(|entry| entry.action != Action::Release { message });
+        self.forget_wait(scenario, message);
+        let session = self.run.session();
+        if let Some(record) = session.trace().message(message).filter(|record| at > record.natural.0) {
+            self.add(scenario, (record.sent.0, record.sent.1 + 1), Action::Hold { message });
+        }
+        self.add(scenario, (at, 0), Action::Deliver { message });
+    }
+
+    /// Removes the hold that `reschedule` puts on a message at its send time.
+    fn forget_wait(&self, scenario: &mut Scenario, message: MsgId) {
+        let session = self.run.session();
+        let sent = session.trace().message(message).map(|record| record.sent.0);
+        let waits = |entry: &Entry| entry.action == Action::Hold { message } && Some(entry.at) == sent;
+        scenario.script.retain(|entry| !waits(entry));
+    }
+
+    pub(super) fn next_instant(&self, here: Instant) -> Instant {
+        let session = self.run.session();
+        if gesture::holds_all(&*session, self.now) {
+            gesture::soon(&*session, &self.scenario.script, self.now)
+        } else {
+            here
+        }
+    }
+
+    pub(super) fn add(&self, scenario: &mut Scenario, (at, rank): Instant, action: Action) -> EntryId {
+        // Extend the run beyond the burst, so that it shows whether the system recovers.
+        if let Action::Load { until: Some(until), .. } = action {
+            scenario.until = scenario.until.max(until + until.since(at));
+        }
+        let id = EntryId(scenario.next_entry().0.max(self.highest + 1));
+        scenario.script.push(Entry { id, at, rank, action });
+        id
+    }
+}
+
+/// Returns the timed script actions that implement a temporary fault.
+fn befalls(scenario: &Scenario, node: NodeId, fault: Fault, (from, to): (Ns, Ns)) -> Vec<(Ns, Action)> {
+    match fault {
+        Fault::Crash => vec![(from, Action::Crash { node }), (to, Action::Recover { node })],
+        Fault::Amnesia => vec![(from, Action::Amnesia { node }), (to, Action::Recover { node })],
+        Fault::Pause => vec![(from, Action::Pause { node, vm: false }), (to, Action::Resume { node })],
+        Fault::CutOff => vec![(from, gesture::cut_off(scenario, node, Some(to)))],
+    }
+}
+
+fn forget_arrivals(scenario: &mut Scenario, message: MsgId, from: Ns) {
+    let concerns = |entry: &Entry| entry.action == Action::Deliver { message } && entry.at >= from;
+    scenario.script.retain(|entry| !concerns(entry));
+}
+
+/// Computes the light cone of the edit from the current scenario to `scenario`.
+fn touch(work: &Work, scenario: &Scenario, run: &Run, back: bool) -> Option<Touch> {
+    let (old, new) = (work.run.session(), run.session());
+    let cone = Cone::of_edit((&work.scenario, old.trace()), (scenario, new.trace()))?;
+    let count = work.touched.as_ref().map_or(0, |touch| touch.count) + 1;
+    Some(Touch { count, cone: Rc::new(cone), back })
+}

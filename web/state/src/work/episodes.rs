@@ -1,0 +1,88 @@
+//! The run as a story of episodes: its steps and its sentences.
+
+use std::iter::successors;
+use std::rc::Rc;
+
+use lightcone_sim::order::Key;
+use lightcone_sim::time::Ns;
+use lightcone_sim::trace::Cause;
+
+use crate::run::Run;
+use crate::words;
+use crate::work::Work;
+
+/// Cutting a longer run into episodes takes too long for a mere sentence.
+const MANY_EVENTS: usize = 20_000;
+
+impl Work {
+    pub(super) fn wanting_story(&self, wants_story: bool) -> Rc<Work> {
+        let coming = self.coming.as_ref().map(|coming| coming.wanting_story(wants_story));
+        Rc::new(Work { wants_story, coming, ..self.clone() })
+    }
+
+    /// The step after `now` in this run or a longer copy of it. The story passes over routine.
+    pub fn step_in(&self, run: &Run, now: Key) -> Option<Key> {
+        let session = run.session();
+        if self.is_story() { run.story().step(&*session, now) } else { session.trace().step(now) }
+    }
+
+    /// The outcomes and faults of a run. A run without outcomes has its changes of role and clock instead.
+    pub fn stops(&self) -> Vec<Key> {
+        let run = &self.run;
+        if run.story().is_empty() { run.session().trace().notable() } else { run.story().stops() }
+    }
+
+    /// The steps after the playhead, as far as the run is computed.
+    pub fn steps_ahead(&self) -> impl Iterator<Item = Key> {
+        successors(self.step_in(&self.run, self.now), |&now| self.step_in(&self.run, now))
+    }
+
+    pub(super) fn previous_step(&self) -> Option<Key> {
+        let session = self.run.session();
+        if self.is_story() {
+            self.run.story().step_back(&*session, self.now)
+        } else {
+            session.trace().step_back(self.now)
+        }
+    }
+
+    /// Describes the stall at `at`, if there is one.
+    pub fn stall_at(&self, at: Key) -> Option<String> {
+        let session = self.run.session();
+        let trace = session.trace();
+        let is_at_event = trace.event(trace.last_event(at)?)?.key == at;
+        if is_at_event || (!self.is_story() && self.run.events() >= MANY_EVENTS) {
+            return None;
+        }
+        Some(words::outcome(&*session, &self.run.story().heading_at(&*session, at)?, at, None))
+    }
+
+    /// Describes a moment. In the story, its outcome comes first. A stall has no event, so both views name it.
+    pub fn sentence_at(&self, at: Key) -> String {
+        if let Some(sentence) = self.scene_caption(at) {
+            return sentence.to_owned();
+        }
+
+        let session = self.run.session();
+        let trace = session.trace();
+        let last = trace.last_event(at).and_then(|id| Some((id, trace.event(id)?.key)));
+        let outcome = |at, event| {
+            Some(words::outcome(&*session, &self.run.story().heading_at(&*session, at)?, at, event))
+        };
+
+        let is_story = self.is_story();
+        let start = || {
+            let (id, key) = last.filter(|&(_, key)| is_story && key.at == Ns::ZERO)?;
+            let is_idle_boot = trace.event(id)?.cause == Cause::Start && trace.sends(id).is_empty();
+            is_idle_boot.then(|| format!("{}: The run begins.", words::moment(trace, key.at)))
+        };
+        self.stall_at(at)
+            .or_else(|| last.filter(|_| is_story).and_then(|(id, key)| outcome(key, Some(id))))
+            .or_else(start)
+            .unwrap_or_else(|| {
+                let others =
+                    last.filter(|_| is_story).and_then(|(id, _)| words::other_receivers(id, &*session));
+                words::happened(&*session, &self.scenario, at) + &others.unwrap_or_default()
+            })
+    }
+}

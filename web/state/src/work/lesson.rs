@@ -1,0 +1,61 @@
+//! A lesson: an author's beats for one run, and notes for the presenter.
+
+use lightcone_diagram::Focus;
+use lightcone_sim::order::Key;
+use lightcone_sim::scenario::Scenario;
+
+use crate::work::Work;
+
+#[derive(Debug, PartialEq)]
+pub struct Lesson {
+    pub scenario: Scenario,
+    /// In order.
+    pub scenes: Vec<LessonBeat>,
+    /// The moment at which the run answers the lesson's question.
+    pub answered: Key,
+    /// The presenter's notes: the thing to point at, the question, and its answer.
+    pub notes: [String; 3],
+}
+
+/// A beat with an author's caption and picture.
+#[derive(Clone, Debug, PartialEq)]
+pub struct LessonBeat {
+    pub at: Key,
+    pub caption: String,
+    pub focus: Focus,
+    /// The names of the state pictures to show.
+    pub state: Option<Vec<String>>,
+    pub is_board: bool,
+}
+
+impl Work {
+    /// Returns the open lesson's notes, even if its run has been edited.
+    pub fn lesson_notes(&self) -> Option<&[String; 3]> {
+        Some(&self.lesson.as_ref()?.notes)
+    }
+
+    /// Whether the run has answered the lesson's question. In an edited run, any moment after the first scene counts.
+    pub fn is_answered(&self) -> bool {
+        self.lesson.as_ref().is_some_and(|lesson| match self.scenes() {
+            [] => lesson.scenes.first().is_some_and(|first| self.now > first.at),
+            _ => self.now >= lesson.answered,
+        })
+    }
+
+    /// The open lesson's scenes. An edited run has none, since their captions may be wrong.
+    pub fn scenes(&self) -> &[LessonBeat] {
+        let until = self.scenario.until;
+        let is_unedited = |lesson: &&Lesson| Scenario { until, ..lesson.scenario.clone() } == *self.scenario;
+        self.lesson.as_deref().filter(is_unedited).map_or(&[], |lesson| &lesson.scenes)
+    }
+
+    /// Returns the next scene, once the playhead has entered its time span.
+    pub fn scene(&self) -> Option<&LessonBeat> {
+        let next = self.scenes().iter().find(|scene| scene.at >= self.now);
+        next.filter(|scene| scene.focus.from.is_none_or(|from| from <= self.now.at))
+    }
+
+    pub fn scene_caption(&self, at: Key) -> Option<&str> {
+        Some(&self.scenes().iter().find(|scene| scene.at == at)?.caption)
+    }
+}

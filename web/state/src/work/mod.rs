@@ -1,0 +1,480 @@
+//! The current document: a scenario, its run, the playhead, and the undo and redo history.
+//!
+//! Stepping and playing move the playhead. A user's intervention becomes a script entry at a time resolved here, and
+//! the run is recomputed. An edit that makes the scenario invalid is rejected.
+
+mod beats;
+pub mod branches;
+mod clients;
+pub mod computing;
+mod edits;
+mod episodes;
+mod lesson;
+mod steps;
+mod travel;
+mod trials;
+
+use std::rc::Rc;
+
+use implicit_clone::unsync::IString;
+use lightcone_sim::cone::Cone;
+use lightcone_sim::ids::{EntryId, EventId, MsgId, NodeId, TimerId};
+use lightcone_sim::order::Key;
+use lightcone_sim::scenario::{Action, Entry, Scenario};
+use lightcone_sim::time::Ns;
+
+pub use self::lesson::{Lesson, LessonBeat};
+use crate::opening::Opening;
+use crate::run::{Clock, Run, fitted};
+use crate::store::Reducer;
+use crate::work::branches::Branches;
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct Work {
+    /// The sequence number among the documents that this page has opened.
+    pub number: u32,
+    pub scenario: Rc<Scenario>,
+    pub run: Run,
+    /// The playhead. Events at or before it have happened.
+    pub now: Key,
+    /// Counts playhead jumps, so that even a jump to the current position scrolls it into view.
+    pub gone: u32,
+    pub playing: bool,
+    /// Whether the last action dragged the playhead.
+    pub is_dragged: bool,
+    /// The moment at which playback stops, such as the answer to a question.
+    pub stop: Option<Key>,
+    /// Hides events after the playhead. Unlike `is_veiled`, this is saved in links.
+    pub quiz: bool,
+    /// Temporarily hides events after the playhead.
+    pub is_veiled: bool,
+    pub(super) lesson: Option<Rc<Lesson>>,
+    /// The presses of *Next* since the last edit, for *Back* to undo.
+    moves: Vec<beats::Move>,
+    /// A copy of `Look::wants_story`, because steps and playback depend on the view.
+    pub wants_story: bool,
+    /// Describes the last action, for screen readers.
+    pub announcement: Announcement,
+    /// A sentence that replaces the caption until the playhead moves or the run changes.
+    pub notice: Option<IString>,
+    /// The error to display.
+    pub trouble: Option<Announcement>,
+    /// The title of a protocol that is downloading for another document.
+    pub awaited: Option<&'static str>,
+    /// The document that failed to open because its protocol's download failed, kept for a retry.
+    pub missed: Option<Rc<Opening>>,
+    /// Whether `trouble` is about a failed download.
+    pub is_unloaded: bool,
+    /// The protocol title of the edited document that this one replaced, to offer a way back.
+    pub left: Option<&'static str>,
+    /// The light cone of the last edit.
+    pub touched: Option<Touch>,
+    /// Whether `touched` stays highlighted.
+    pub traced: bool,
+    /// The scenario as it was opened.
+    pub origin: Rc<Scenario>,
+    pub branches: Branches,
+    /// The document that will replace this one once enough of its run is computed.
+    coming: Option<Rc<Work>>,
+    /// The document to restore if the computation in progress is cancelled.
+    before: Option<Rc<Work>>,
+    /// The wall-clock time in ms at which computation started.
+    began: f64,
+    history: History,
+    /// The highest script entry id used so far. Ids are never reused.
+    highest: u32,
+}
+
+/// A message with a sequence number, so that a repeated message is announced again.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Announcement {
+    pub text: IString,
+    pub count: u32,
+}
+
+impl Announcement {
+    fn then(&self, text: impl Into<IString>) -> Announcement {
+        Announcement { text: text.into(), count: self.count + 1 }
+    }
+}
+
+/// The light cone of an edit.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Touch {
+    /// The edit's sequence number.
+    pub count: u32,
+    pub cone: Rc<Cone>,
+    /// Whether the change was an undo or a branch switch.
+    pub back: bool,
+}
+
+/// An undo or redo entry: a scenario and its playhead.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Moment {
+    pub scenario: Rc<Scenario>,
+    pub now: Key,
+}
+
+/// The undo and redo stacks, with the next entry last. A change can be detected by comparing pointers.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct History {
+    pub past: Rc<Vec<Moment>>,
+    pub future: Rc<Vec<Moment>>,
+}
+
+/// A user's edit to a run.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Intervention {
+    /// Applies the action at the playhead.
+    Now(Action),
+    At(Ns, Action),
+    /// The message arrives next.
+    Deliver(MsgId),
+    /// The timer fires next.
+    Fire(TimerId),
+    /// Delays the message's arrival by this duration.
+    Delay(MsgId, Ns),
+    /// The message arrives at this time.
+    Arrive(MsgId, Ns),
+    /// Replaces the script entry that has the same id.
+    Change(Entry),
+    Remove(EntryId),
+    /// Applies a fault to a node between two times.
+    Span(NodeId, Fault, Ns, Ns),
+    Rename(NodeId, String),
+}
+
+impl Intervention {
+    pub fn at(at: Option<Ns>, action: Action) -> Intervention {
+        match at {
+            Some(at) => Intervention::At(at, action),
+            None => Intervention::Now(action),
+        }
+    }
+}
+
+/// A temporary node fault.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Fault {
+    /// The node crashes, and recovers from its disk.
+    Crash,
+    /// The node crashes, and recovers with an empty disk.
+    Amnesia,
+    Pause,
+    /// The node is partitioned from all other servers.
+    CutOff,
+}
+
+#[derive(Clone, Debug)]
+pub enum WorkAction {
+    Replace(Box<Work>),
+    Step,
+    StepBack,
+    /// Goes to the next (`true`) or previous beat. The story plays to the next one.
+    Highlight(bool),
+    ToStart,
+    ToEnd,
+    Go(Key),
+    /// Extends the run to at least this time. The playhead stays.
+    Reach(Ns),
+    /// Pauses, and moves the playhead with the pointer. Any other action ends the drag.
+    Drag(Key),
+    TogglePlay,
+    Pause,
+    /// Advances playback by this much simulated time.
+    Tick(Ns),
+    /// Advances the playback of a story by this many steps.
+    Advance(usize),
+    WantStory(bool),
+    Do(Intervention),
+    /// Has a spare client make a call. The story plays to the call's first beat, and other views to its outcome.
+    Call {
+        op: String,
+        server: NodeId,
+        is_still: bool,
+    },
+    ToggleTraffic,
+    /// Replaces the scenario as an undoable edit, such as a change of seed or parameter.
+    Apply(Box<Scenario>),
+    Undo,
+    Redo,
+    /// Creates a branch, and switches to it.
+    Branch,
+    Switch(u32),
+    RenameBranch(u32, String),
+    /// Replaces the scenario of an inactive branch.
+    EditBranch(u32, Rc<Scenario>),
+    DropBranch(u32),
+    /// Sets or clears the branch to compare with.
+    Beside(Option<u32>),
+    /// Compares the run with another scenario. Holds two branch names: one for this run (used only if it has none yet;
+    /// empty means the log's title), and one for the other scenario.
+    CompareWith([String; 2], Box<Scenario>),
+    /// Restores the scenario as it was opened, and restarts playback.
+    Reset,
+    /// Restarts playback from just before the first event.
+    Restart,
+    /// Computes the next slice of a long run.
+    Continue,
+    /// Cancels the computation in progress.
+    Cancel,
+    /// Resumes a stopped computation.
+    GoOn,
+    /// Toggles the highlight on the last edit's light cone.
+    Trace,
+    /// Shows events after the playhead, even in a quiz.
+    Reveal,
+    /// Sets `is_veiled`.
+    Veil(bool),
+    /// Starts a lesson, which hides the future, or ends it.
+    Teach(Option<Rc<Lesson>>),
+    /// Starts or ends a presentation, which hides the future from the audience.
+    Present(bool),
+    /// Displays an error.
+    Complain(String),
+    /// Reports that the protocol with this title is downloading.
+    Await(&'static str),
+    /// Displays an error about a chunk that failed to download.
+    NotLoaded(String),
+    /// Reports a failed protocol download: the protocol's title, and the document to retry.
+    Miss(&'static str, Rc<Opening>),
+    /// Clears the error.
+    Dismiss,
+    /// Clears `left`, the notice about the previous document.
+    Forget,
+}
+
+impl Work {
+    pub fn open(
+        number: u32,
+        scenario: Scenario,
+        now: Option<Key>,
+        quiz: bool,
+        clock: Clock,
+    ) -> Result<Work, String> {
+        let scenario = fitted(scenario);
+        let mut run = Run::start(&scenario, clock)?;
+        if let Some(now) = now.filter(|now| now.at > scenario.until) {
+            run = run.until(now.at);
+        }
+        let scenario = Rc::new(scenario);
+        Ok(Work {
+            number,
+            highest: scenario.next_entry().0 - 1,
+            origin: scenario.clone(),
+            scenario,
+            run,
+            now: now.unwrap_or(Key::START),
+            gone: 0,
+            playing: false,
+            is_dragged: false,
+            stop: None,
+            quiz,
+            is_veiled: false,
+            lesson: None,
+            moves: Vec::new(),
+            notice: None,
+            wants_story: false,
+            announcement: Announcement::default(),
+            trouble: None,
+            awaited: None,
+            missed: None,
+            is_unloaded: false,
+            left: None,
+            touched: None,
+            traced: false,
+            branches: Branches::default(),
+            coming: None,
+            before: None,
+            began: clock(),
+            history: History::default(),
+        })
+    }
+
+    /// Returns a copy without the fields that a step changes, for subscribers that ignore steps.
+    pub fn without_playhead(&self) -> Work {
+        Work {
+            now: Key::START,
+            gone: 0,
+            moves: Vec::new(),
+            notice: None,
+            announcement: Announcement::default(),
+            ..self.clone()
+        }
+    }
+
+    /// Whether events after the playhead are hidden.
+    pub fn hides(&self) -> bool {
+        self.quiz || self.is_veiled
+    }
+
+    pub fn can_undo(&self) -> bool {
+        !self.history.past.is_empty()
+    }
+
+    pub fn can_redo(&self) -> bool {
+        !self.history.future.is_empty()
+    }
+
+    /// Returns (events up to the playhead, events in the run).
+    pub fn place(&self) -> (usize, usize) {
+        let session = self.run.session();
+        let trace = session.trace();
+        (trace.count_until(self.now), trace.count_until(Key::end_of(self.scenario.until)))
+    }
+
+    /// Whether the last edit's light cone stays highlighted. `None` if there is nothing to highlight: the cone is
+    /// absent or empty, the edit was an undo, or the future is hidden.
+    pub fn changed(&self) -> Option<bool> {
+        let touch =
+            self.touched.as_ref().filter(|touch| !touch.back && !touch.cone.is_empty() && !self.hides());
+        touch.map(|_| self.traced)
+    }
+
+    /// The last event at or before the playhead.
+    pub fn last_event(&self) -> Option<EventId> {
+        self.run.session().trace().last_event(self.now)
+    }
+
+    pub fn complain(&mut self, text: impl Into<IString>) {
+        (self.awaited, self.missed, self.is_unloaded) = (None, None, false);
+        let before = self.trouble.clone().unwrap_or_else(|| self.announcement.clone());
+        self.trouble = Some(before.then(text));
+    }
+
+    fn notify(&mut self, text: &'static str) {
+        self.notice = Some(text.into());
+        self.say(text);
+    }
+
+    fn say(&mut self, text: impl Into<IString>) {
+        self.announcement = self.announcement.then(text);
+    }
+}
+
+impl Reducer for Work {
+    type Action = WorkAction;
+
+    fn reduce(self: Rc<Self>, action: WorkAction) -> Rc<Self> {
+        // While a new run is pending, actions apply to its document.
+        let base = match (&self.coming, &action) {
+            (_, WorkAction::Continue) => return self.continued(),
+            (_, WorkAction::Cancel) => return Rc::new(self.cancelled()),
+            (_, &WorkAction::WantStory(on)) => return self.wanting_story(on),
+            (Some(_), WorkAction::Tick(_) | WorkAction::Advance(_)) => return self,
+            (Some(coming), _) => coming.clone(),
+            (None, _) => self,
+        };
+        let mut work = (*base).clone();
+        let old_notice = work.notice.take();
+        work.is_dragged = matches!(action, WorkAction::Drag(_));
+        match action {
+            WorkAction::Continue | WorkAction::Cancel | WorkAction::WantStory(_) => {}
+            WorkAction::GoOn => work.resume(),
+            WorkAction::Replace(other) => {
+                let Work { is_veiled, lesson, .. } = work;
+                return Rc::new(Work { is_veiled, lesson, moves: Vec::new(), notice: None, ..*other });
+            }
+            WorkAction::Step => work.step(),
+            WorkAction::StepBack => work.step_back(),
+            WorkAction::Highlight(true) => work.next_beat(),
+            WorkAction::Highlight(false) => work.previous_beat(),
+            WorkAction::ToStart => {
+                work.playing = false;
+                work.now = Key::START;
+                work.gone += 1;
+                work.say("At the beginning.");
+            }
+            WorkAction::ToEnd => {
+                work.playing = false;
+                work.now = Key::end_of(work.scenario.until);
+                work.gone += 1;
+                work.say("At the end.");
+            }
+            WorkAction::Go(now) | WorkAction::Drag(now) => {
+                work.playing &= !work.is_dragged;
+                let now = if work.reach(now.at) { now } else { Key::end_of(work.scenario.until) };
+                work.now = now;
+                work.gone += 1;
+            }
+            WorkAction::Reach(until) => {
+                work.reach(until);
+            }
+            WorkAction::TogglePlay if work.playing => work.playing = false,
+            WorkAction::TogglePlay => work.play(),
+            WorkAction::Pause => work.playing = false,
+            WorkAction::Tick(passed) if work.playing => work.tick(passed),
+            WorkAction::Advance(steps) if work.playing => work.advance(steps),
+            WorkAction::Tick(_) | WorkAction::Advance(_) => return base,
+            WorkAction::Do(intervention) => work.act(intervention),
+            WorkAction::Call { op, server, is_still } => work.call(op, server, is_still),
+            WorkAction::ToggleTraffic => work.toggle_traffic(),
+            WorkAction::Apply(scenario) => {
+                work.edit(*scenario);
+            }
+            WorkAction::Undo => work.travel(false),
+            WorkAction::Redo => work.travel(true),
+            WorkAction::Branch => work.branch(),
+            WorkAction::Switch(id) => work.switch(id),
+            WorkAction::RenameBranch(id, name) => work.rename_branch(id, &name),
+            WorkAction::EditBranch(id, scenario) => work.edit_branch(id, scenario),
+            WorkAction::DropBranch(id) => work.drop_branch(id),
+            WorkAction::Beside(id) => work.show_beside(id),
+            WorkAction::CompareWith(names, scenario) => {
+                let title = work.scenario.params.get("title").and_then(|title| title.as_str());
+                let title = title.unwrap_or("The first log").to_owned();
+                let first = if names[0].is_empty() { &title } else { &names[0] };
+                work.compare_with([first, &names[1]], *scenario);
+            }
+            WorkAction::Reset => {
+                if work.scenario.script != work.origin.script
+                    || *work.scenario != (Scenario { until: work.scenario.until, ..(*work.origin).clone() })
+                {
+                    work.edit((*work.origin).clone());
+                }
+                work.restart();
+                work.say("The run is back as you opened it.");
+            }
+            WorkAction::Restart => work.restart(),
+            WorkAction::Trace => match work.changed() {
+                None => work.say("No edit has changed anything yet."),
+                Some(traced) => {
+                    work.traced = !traced;
+                    work.say(if traced {
+                        "The last edit is no longer highlighted."
+                    } else {
+                        "The lanes highlight what the last edit may have changed."
+                    });
+                }
+            },
+            WorkAction::Reveal => (work.quiz, work.is_veiled) = (false, false),
+            WorkAction::Veil(on) => {
+                work.is_veiled = on;
+                work.say(if on { "Future events are hidden." } else { "Future events are shown." });
+            }
+            WorkAction::Teach(lesson) => {
+                work.is_veiled = lesson.is_some();
+                work.lesson = lesson;
+            }
+            WorkAction::Present(on) => work.is_veiled = on || work.lesson.is_some(),
+            WorkAction::Complain(text) => work.complain(text),
+            WorkAction::Await(title) => work.awaited = Some(title),
+            WorkAction::Miss(title, opening) => {
+                work.complain(format!(
+                    "{title} could not be loaded: a download failed. Nothing else has changed."
+                ));
+                (work.missed, work.is_unloaded) = (Some(opening), true);
+            }
+            WorkAction::NotLoaded(text) => {
+                work.complain(text);
+                work.is_unloaded = true;
+            }
+            WorkAction::Dismiss => (work.trouble, work.missed) = (None, None),
+            WorkAction::Forget => work.left = None,
+        }
+        let has_changed = work.now != base.now || !work.run.is_of(&base.run);
+        work.notice = work.notice.or(old_notice.filter(|_| !has_changed));
+        work.stop = work.stop.filter(|_| work.playing);
+        work.settled(&base)
+    }
+}

@@ -1,0 +1,240 @@
+//! Stepping and playback, which extend the run when the playhead reaches its end.
+
+use std::rc::Rc;
+
+use lightcone_sim::monitor::Violation;
+use lightcone_sim::order::Key;
+use lightcone_sim::recorded::is_recorded;
+use lightcone_sim::scenario::Scenario;
+use lightcone_sim::session::{Pending, PendingWhat};
+use lightcone_sim::time::Ns;
+
+use crate::run::Run;
+use crate::work::{Intervention, Work};
+use crate::{gesture, words};
+
+/// The amount by which a run is extended at a time.
+const MORE: Ns = Ns::s(5);
+/// The maximum time that a step looks ahead for the next event.
+const FAR: Ns = Ns::s(60);
+
+const ONLY_ROUTINE: &str = "Only routine messages follow. Change the run, or open All messages.";
+const ENDS: &str = "The run ends here. Press Play to extend it.";
+
+impl Work {
+    /// Extends the run to at least `until`. Returns `false` if it is a recording, or would become invalid.
+    pub(super) fn reach(&mut self, until: Ns) -> bool {
+        if until > self.scenario.until {
+            if is_recorded(&self.scenario) {
+                return false;
+            }
+            let longer = Scenario { until, ..(*self.scenario).clone() };
+            if lightcone_sim::validate::check(&longer).is_err() {
+                return false;
+            }
+            self.scenario = Rc::new(longer);
+        }
+        if until > self.run.wanted() {
+            self.run = self.run.until(until);
+        }
+        true
+    }
+
+    pub(super) fn step(&mut self) {
+        self.playing = false;
+        if let Some(next) = self.step_in(&self.run, self.now) {
+            if next.at > self.scenario.until {
+                self.reach(next.at);
+            }
+            return self.arrive(next);
+        }
+        if let Some(intervention) = self.waiting() {
+            return self.act(intervention);
+        }
+        if !self.run.is_done() {
+            return self.step_past_end();
+        }
+        let far = self.now.at + FAR;
+        while self.run.is_done() && self.run.wanted() < far {
+            // Heartbeats never end, so a story gives up sooner.
+            if self.last_moment().is_some_and(|last| last > self.now.at + MORE) {
+                return self.notify(ONLY_ROUTINE);
+            }
+            if !self.reach(self.run.wanted() + MORE) {
+                break;
+            }
+            if let Some(next) = self.step_in(&self.run, self.now) {
+                return self.arrive(next);
+            }
+        }
+        self.notify("Nothing more happens by itself.");
+    }
+
+    /// Applies `find` to a slightly longer copy of the run, without extending the run itself.
+    pub(super) fn beyond(&self, find: impl FnOnce(&Run) -> Option<Key>) -> Option<Key> {
+        if is_recorded(&self.scenario) || !self.run.is_done() {
+            return None;
+        }
+        let until = self.scenario.until.max(self.now.at) + MORE;
+        let longer = Run::start(&Scenario { until, ..(*self.scenario).clone() }, self.run.clock()).ok()?;
+        find(&longer)
+    }
+
+    /// While all messages are held, returns the intervention that triggers the first deliverable message or timer.
+    fn waiting(&self) -> Option<Intervention> {
+        let session = self.run.session();
+        if !gesture::holds_all(&*session, self.now) {
+            return None;
+        }
+        let pending = gesture::pending(&*session, self.now);
+        let can_happen = |pending: &&Pending| match pending.what {
+            PendingWhat::Message { id, .. } => !pending.doomed && !gesture::is_cut(&*session, id, self.now),
+            PendingWhat::Timer(_) => true,
+        };
+        pending.iter().find(can_happen).map(|first| match first.what {
+            PendingWhat::Message { id, .. } => Intervention::Deliver(id),
+            PendingWhat::Timer(id) => Intervention::Fire(id),
+        })
+    }
+
+    pub(super) fn arrive(&mut self, now: Key) {
+        let before = self.now;
+        self.now = now;
+        let description = self.sentence_at(now);
+        let broke = self.broke_since(before).unwrap_or_default();
+        self.say(format!("{description} {broke}").trim_end().to_owned());
+    }
+
+    /// Describes the first invariant violation between `before` and the playhead.
+    fn broke_since(&self, before: Key) -> Option<String> {
+        let session = self.run.session();
+        let trace = session.trace();
+        let key = |violation: &Violation| trace.event(violation.event).map(|event| event.key);
+        let is_new =
+            |violation: &&Violation| key(violation).is_some_and(|key| before < key && key <= self.now);
+        trace.violations().iter().find(is_new).map(words::violation)
+    }
+
+    pub(super) fn step_back(&mut self) {
+        self.playing = false;
+        match self.previous_step() {
+            Some(now) => self.arrive(now),
+            None => self.now = Key::START,
+        }
+    }
+
+    /// The moment of the last event, if the run has been computed to its end.
+    pub(super) fn last_moment(&self) -> Option<Ns> {
+        let session = self.run.session();
+        let trace = session.trace();
+        let last = trace.last_event(Key::end_of(self.scenario.until)).and_then(|id| trace.event(id));
+        self.run.is_done().then(|| last.map_or(Ns::ZERO, |last| last.at()))
+    }
+
+    /// Explains why the run cannot continue, if it is a recording or all messages are held.
+    fn standstill(&self) -> Option<&'static str> {
+        if is_recorded(&self.scenario) {
+            Some("The log ends here.")
+        } else {
+            gesture::holds_all(&*self.run.session(), self.now).then_some("Everything waits for you.")
+        }
+    }
+
+    /// Starts playback. At the end of the run, extends it if more events follow soon.
+    pub(super) fn play(&mut self) {
+        self.playing = true;
+        let has_steps = || {
+            !self.is_story() || self.steps_ahead().next().is_some_and(|next| next.at <= self.scenario.until)
+        };
+        if self.last_moment().is_none_or(|end| self.now.at < end && has_steps()) {
+            return;
+        }
+        if self.beyond(|run| self.step_in(run, self.now)).is_some() {
+            self.reach(self.scenario.until.max(self.now.at) + MORE);
+        } else {
+            self.playing = false;
+            match self.standstill() {
+                None if self.is_story() && self.run.session().trace().step(self.now).is_some() => {
+                    self.notify(ONLY_ROUTINE)
+                }
+                reason => self.say(reason.unwrap_or("Nothing more happens by itself.")),
+            }
+        }
+    }
+
+    /// Plays up to `stop`, or jumps there if `is_still` (the user prefers reduced motion).
+    pub fn play_to(&mut self, stop: Key, is_still: bool) {
+        let stop = stop.min(Key::end_of(self.scenario.until));
+        self.playing = !is_still && stop > self.now;
+        self.stop = self.playing.then_some(stop);
+        if !self.playing {
+            self.now = stop;
+        }
+    }
+
+    pub(super) fn tick(&mut self, passed: Ns) {
+        // At the usual speed, a sketch's unit of time takes half a second.
+        let passed = if self.run.session().trace().is_sketch() { Ns(passed.0 / 5) } else { passed };
+        let mut at = self.now.at + passed;
+        if let Some(stop) = self.stop {
+            self.now = Key::end_of(at).min(stop);
+            if self.now == stop {
+                self.finish_at(stop);
+            }
+            return;
+        }
+        if let Some(end) = self.last_moment().filter(|&end| at >= end) {
+            at = end;
+            self.playing = false;
+            self.say(self.standstill().unwrap_or(ENDS));
+        }
+        if !self.run.is_done() {
+            let drawn_to = self.run.drawn_to();
+            if at > drawn_to && !self.run.is_going_on() {
+                self.playing = false;
+                self.say("The run is computed up to here.");
+            }
+            at = at.min(if self.run.hides(at) { self.run.reached() } else { drawn_to });
+        }
+        let before = self.now;
+        self.now = Key::end_of(at.max(self.now.at)).max(self.now);
+        self.pause_at_violation(before);
+    }
+
+    /// Plays a story on by some steps.
+    pub(super) fn advance(&mut self, steps: usize) {
+        let before = self.now;
+        let end = self.stop.unwrap_or(Key::end_of(self.scenario.until));
+        let next = self.steps_ahead().take(steps).take_while(|&step| step <= end).last();
+
+        match (next.or(self.stop), self.stop) {
+            (Some(next), Some(stop)) if next == stop => self.finish_at(stop),
+            (Some(next), _) => {
+                self.now = next;
+                self.pause_at_violation(before);
+            }
+            (None, _) if self.run.is_going_on() => {}
+            (None, _) => {
+                self.playing = false;
+                self.say(self.standstill().unwrap_or(ENDS));
+            }
+        }
+    }
+
+    pub(super) fn finish_at(&mut self, stop: Key) {
+        self.playing = false;
+        self.arrive(stop);
+    }
+
+    fn pause_at_violation(&mut self, before: Key) {
+        if let Some(broke) = self.broke_since(before) {
+            self.playing = false;
+            self.say(broke);
+        }
+    }
+
+    pub(super) fn restart(&mut self) {
+        self.now = crate::link::first_moment(&self.run);
+        self.playing = !self.quiz;
+    }
+}

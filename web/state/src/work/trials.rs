@@ -1,0 +1,84 @@
+//! Finds out whether a delivery or a skew has any effect, by trying it on a copy of the run.
+
+use lightcone_sim::ids::{EventId, MsgId, NodeId};
+use lightcone_sim::order::Key;
+use lightcone_sim::scenario::{Action, Scenario};
+use lightcone_sim::session::Session;
+
+use crate::run::Run;
+use crate::work::{Intervention, Work};
+use crate::{gesture, words};
+
+/// Trials on a longer run would block the page.
+const MOST_EVENTS: usize = 20_000;
+
+impl Work {
+    /// Those of the held `messages` that would change nothing if they arrived next. Tries as many as time allows.
+    pub fn futile(&self, messages: impl Iterator<Item = MsgId>) -> Vec<MsgId> {
+        let trials = MOST_EVENTS / self.run.events().max(100);
+        messages.take(trials).filter(|&id| self.is_futile(id) == Some(true)).collect()
+    }
+
+    fn is_futile(&self, id: MsgId) -> Option<bool> {
+        let (scenario, at) = self.resolve(Intervention::Deliver(id));
+        let run = self.run.edited(&Scenario { until: at?.0, ..scenario }).ok()?;
+        let session = run.session();
+        let message = session.trace().message(id)?;
+        let node = message.to;
+        if message.fate.event == 0 {
+            // It is lost, unless it waits for a paused or busy receiver.
+            return Some(!message.is_under_way(at?) && message.waits_from().is_none());
+        }
+
+        let event = EventId { node, index: message.fate.event };
+        let state = |now| {
+            (session.node(node, now).map(|state| (state.status, state.view)), session.pictures(node, now))
+        };
+        let is_silent = session.explain(event)?.effects.is_empty() && session.headlines(event).is_empty();
+        Some(is_silent && state(self.now) == state(gesture::after(at?)))
+    }
+
+    /// Explains why the last change of a node's clock up to the playhead has no effect. `None` if it may have one.
+    pub fn why_skew_is_idle(&self, node: NodeId) -> Option<String> {
+        let skews = self.scenario.script.iter().filter(|entry| {
+            matches!(entry.action, Action::Clock { node: own, .. } if own == node)
+                && (entry.at, entry.rank) <= self.now.instant()
+        });
+        let skew = skews.max_by_key(|entry| (entry.at, entry.rank))?;
+        if self.quiz || !self.run.is_done() || self.run.events() > MOST_EVENTS {
+            return None;
+        }
+
+        let session = self.run.session();
+        let events = (1..).zip(&session.trace().lane(node)?.events);
+        let mut later = events.filter(|(_, event)| event.key.instant() >= (skew.at, skew.rank));
+        if later
+            .any(|(index, event)| event.kind.is_activation() && session.reads_clock(EventId { node, index }))
+        {
+            return None;
+        }
+
+        let name = words::name(&self.scenario, node);
+        if matches!(skew.action, Action::Clock { drift_ppm: None, .. }) {
+            return Some(format!(
+                "No effect: {name} does not read its wall clock in the rest of this run. Timers use the monotonic clock, so change how fast it runs."
+            ));
+        }
+
+        let (without, _) = self.resolve(Intervention::Remove(skew.id));
+        let without = Run::whole(&Scenario { until: self.run.wanted(), ..without }).ok()?;
+        let is_same = steps(&*session, node) == steps(&*without.session(), node);
+        is_same.then(|| {
+            format!("No effect yet: it moves no timer of {name} that fires in this run, and {name} does not read its wall clock. Try a larger skew, or make a call.")
+        })
+    }
+}
+
+/// The moment and the effects of each of a node's steps.
+fn steps(session: &dyn Session, node: NodeId) -> Vec<(Key, Vec<String>)> {
+    let events = (1..).zip(session.trace().lane(node).into_iter().flat_map(|lane| &lane.events));
+    let steps = events.filter(|(_, event)| event.kind.is_activation());
+    steps
+        .filter_map(|(index, event)| Some((event.key, session.explain(EventId { node, index })?.effects)))
+        .collect()
+}

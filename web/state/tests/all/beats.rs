@@ -1,0 +1,135 @@
+//! *Next* and *Back* in a story: phases, repeats, and the captions between beats.
+
+use std::rc::Rc;
+
+use lightcone_sim::ids::{MsgId, NodeId};
+use lightcone_sim::order::Key;
+use lightcone_sim::scenario::{Action, Scenario};
+use lightcone_sim::time::Ns;
+use lightcone_web_state::calls::verbs;
+use lightcone_web_state::link;
+use lightcone_web_state::run::protocol;
+use lightcone_web_state::store::Reducer;
+use lightcone_web_state::work::{Intervention, Work, WorkAction};
+
+const A: NodeId = NodeId::server(0);
+const C: NodeId = NodeId::server(2);
+
+fn story(scenario: Scenario, ms: u64) -> Rc<Work> {
+    let work = Work::open(1, scenario, Some(Key::end_of(Ns::ms(ms))), false, || 0.0).expect("it runs");
+    Rc::new(work).reduce(WorkAction::WantStory(true))
+}
+
+fn quiet(name: &str) -> Scenario {
+    link::from_link(&format!("{name}?quiet")).expect("a link").scenario
+}
+
+fn call(work: Rc<Work>, server: NodeId) -> Rc<Work> {
+    let op = verbs(&work.scenario)[0].fresh_op(&*work.run.session());
+    work.reduce(WorkAction::Call { op, server, is_still: true })
+}
+
+fn act(work: Rc<Work>, action: Action) -> Rc<Work> {
+    work.reduce(WorkAction::Do(Intervention::Now(action)))
+}
+
+fn next(work: &Rc<Work>) -> Rc<Work> {
+    let playing = work.clone().reduce(WorkAction::Highlight(true));
+    if playing.playing { playing.reduce(WorkAction::Highlight(true)) } else { playing }
+}
+
+/// `start`, and the document after each press of *Next* that moves the playhead.
+fn presses(start: Rc<Work>) -> Vec<Rc<Work>> {
+    std::iter::successors(Some(start), |work| Some(next(work)).filter(|next| next.notice.is_none()))
+        .take(40)
+        .collect()
+}
+
+fn sentence(work: &Rc<Work>) -> String {
+    work.sentence_at(work.now)
+}
+
+fn just_sent(work: &Work) -> Vec<MsgId> {
+    let event = work.last_event().expect("an event");
+    work.run.session().trace().sends(event).map(|seq| MsgId::new(event.node, seq)).collect()
+}
+
+#[test]
+fn a_write_waits_at_the_leaders_appends_and_goes_on_by_phases() {
+    let sent = call(story(quiet("raft"), 500), C);
+    let appends = just_sent(&sent);
+    assert_eq!(appends.iter().map(|id| id.node).collect::<Vec<_>>(), [C; 4]);
+
+    let arrived = next(&sent);
+    let arrival = |&id: &MsgId| sent.run.session().trace().message(id).expect("it is sent").fate.at;
+    assert_eq!(appends.iter().map(arrival).max(), Some(arrived.now.instant()));
+    assert!(sentence(&next(&arrived)).contains("x=1 is committed"));
+}
+
+#[test]
+fn back_undoes_next_and_no_beat_repeats() {
+    for name in ["raft", "paxos", "2pc", "session"] {
+        for seed in 1..=6 {
+            let called = call(story(Scenario { seed, ..quiet(name) }, 500), A);
+            let later = called.reduce(WorkAction::Go(Key::end_of(Ns::ms(500 + 13 * seed))));
+            let path = presses(act(later, Action::Crash { node: NodeId::server(seed as u16 % 3) }));
+
+            let mut back = path[path.len() - 1].clone();
+            for pair in path.windows(2).rev() {
+                assert!(pair[0].now < pair[1].now, "{name}, seed {seed}");
+                assert_ne!(sentence(&pair[0]), sentence(&pair[1]), "{name}, seed {seed}");
+                back = back.reduce(WorkAction::Highlight(false));
+                assert_eq!(back.now, pair[0].now, "{name}, seed {seed}");
+            }
+        }
+    }
+}
+
+#[test]
+fn figure_8_heals_in_one_beat() {
+    let examples = (protocol("raft").expect("raft is registered").examples)();
+    let (_, scenario) =
+        examples.into_iter().find(|(title, _)| title.starts_with("Figure 8")).expect("it exists");
+    let sentences: Vec<String> = presses(story(scenario, 0)).iter().map(sentence).collect();
+    assert_eq!(sentences[0], "0.000 s: The run begins.");
+    assert_eq!(sentences.iter().filter(|it| it.contains("The partition is over")).count(), 1);
+}
+
+#[test]
+fn next_passes_over_idle_timers_and_ends_without_an_error() {
+    let path = presses(act(call(story(quiet("session"), 0), A), Action::Crash { node: A }));
+    assert!(!path.iter().any(|work| sentence(work).contains("nothing to pass on")));
+
+    let last = &path[path.len() - 1];
+    let over = next(last);
+    assert_eq!((over.now, &over.trouble), (last.now, &None));
+    assert!(over.notice.as_deref().is_some_and(|it| it.starts_with("Nothing notable follows.")));
+    assert_eq!(over.reduce(WorkAction::Highlight(false)).notice, None);
+}
+
+#[test]
+fn the_caption_names_a_dropped_message_until_the_playhead_moves() {
+    let sent = call(story(quiet("raft"), 500), C);
+    let dropped = act(sent.clone(), Action::Drop { message: just_sent(&sent)[0] });
+    let notice = dropped.notice.as_deref().expect("a notice");
+    assert!(notice.starts_with("C's ") && notice.ends_with(" to A is lost."), "{notice}");
+    assert_eq!(dropped.now.at, sent.now.at);
+    assert_eq!(next(&dropped).notice, None);
+}
+
+#[test]
+fn next_does_not_end_while_a_decision_is_on_its_way() {
+    for (seed, op) in (1..=12).zip(["run", "run no=C"].into_iter().cycle()) {
+        let start =
+            story(Scenario { seed, ..link::from_link("2pc?quiet&p.phases=true").unwrap().scenario }, 0);
+        let path = presses(start.reduce(WorkAction::Call { op: op.to_owned(), server: A, is_still: true }));
+        let last = &path[path.len() - 1];
+        for node in [NodeId::server(1), C] {
+            assert_ne!(
+                last.run.session().trace().status(node, last.now).unwrap().role,
+                "uncertain",
+                "seed {seed}"
+            );
+        }
+    }
+}

@@ -1,0 +1,44 @@
+//! Runs that take several slices to compute.
+
+use std::cell::Cell;
+
+use lightcone_sim::scenario::Action;
+use lightcone_web_state::link;
+use lightcone_web_state::work::WorkAction;
+
+use crate::reader::{C, D, Reader};
+
+/// Each reading is 100 ms after the last, so every slice ends as early as it may.
+fn slow_machine() -> f64 {
+    thread_local!(static MS: Cell<f64> = const { Cell::new(0.0) });
+    MS.replace(MS.get() + 100.0)
+}
+
+fn long_run() -> Reader {
+    let reader = Reader::with_clock(&link::from_link("raft?t=1s&until=120s").unwrap(), slow_machine);
+    assert!(reader.work.under_way().is_some());
+    reader
+}
+
+fn wait(reader: &mut Reader) {
+    while reader.work.under_way().is_some() {
+        reader.press(WorkAction::Continue);
+    }
+    assert_eq!(reader.work.computing(), None);
+}
+
+#[test]
+fn edits_during_a_computation_add_up_and_can_be_undone() {
+    let mut reader = long_run();
+    reader.act(Action::Crash { node: C });
+    assert!(reader.script().is_empty(), "the old run stays on the screen meanwhile");
+    reader.act(Action::Crash { node: D });
+    wait(&mut reader);
+    assert_eq!(reader.script(), ["C crashes", "D crashes"]);
+    assert!(reader.is_down(C) && reader.is_down(D));
+
+    reader.press(WorkAction::Undo);
+    reader.press(WorkAction::Undo);
+    wait(&mut reader);
+    assert!(reader.script().is_empty() && !reader.is_down(C));
+}

@@ -1,0 +1,16 @@
+//! Stories of the page's state, told by the actions that keys and buttons send.
+
+#![allow(clippy::unwrap_used)]
+
+mod beats;
+mod by_hand;
+mod challenges;
+mod explore;
+mod long_runs;
+mod opening;
+mod panels;
+mod picture;
+mod reader;
+mod stage;
+mod undo;
+mod work;
