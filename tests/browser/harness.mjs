@@ -20,6 +20,7 @@ import test, { after } from "node:test";
 
 import { address, inFirefox, newContext, root, stop } from "./browser.mjs";
 import { cleanUp } from "./clean-up.mjs";
+import { borrow, giveBack } from "./shared-page.mjs";
 
 export { address };
 
@@ -39,9 +40,14 @@ const areWanted = Boolean(process.env.SCREENS);
 /** How long the page may take to do what a test waits for: generous, since the machine may be compiling meanwhile. */
 const PATIENCE = 30_000;
 
+/** For each profile, the problems of the test that is using it. */
+const logs = new WeakMap();
+
 /**
- * Opens the page in a fresh profile, and fails the test if anything goes wrong in it: an exception that nobody caught,
+ * Opens the page with empty storage, and fails the test if anything goes wrong in it: an exception that nobody caught,
  * an error in the console, a file that did not come.
+ *
+ * The tab may be one that an earlier test of the file has used. Start at "about:blank" to get a fresh profile with an empty cache.
  *
  * @param t the test's own context
  * @param options.url where to go, relative to the page, such as "#lab/raft" or "?embed". The default is the sandbox; "" is the welcome
@@ -59,29 +65,45 @@ export async function open(
   t,
   { url = "#raft", viewport = { width: 1280, height: 800 }, colorScheme = "light", expect = [], routed = false, story = false, context: more = {} } = {},
 ) {
+  const base = await address();
+  const { href } = new URL(url, base);
   // What the service worker fetches ahead would be told from what the page wants only with pains.
-  const options = { viewport, colorScheme, serviceWorkers: "block", ...more };
-  const [context, base] = await Promise.all([newContext(options), address()]);
-  context.setDefaultTimeout(PATIENCE);
-  if (routed) await context.route("**/no-such-file", (route) => route.continue());
-  if (!inFirefox) await context.addInitScript(pinOrderOfChoices);
-  if (!story) await context.addInitScript(preferAllMessages, new URL(base).origin);
+  const options = { colorScheme, serviceWorkers: "block", ...more };
+  const create = () => freshPage({ viewport, ...options }, { base, routed, story });
+  const isShared = !inFirefox && !routed && options.serviceWorkers === "block" && href.startsWith(base);
+  const profile = JSON.stringify([options, story]);
+
+  const page = await (isShared ? borrow(profile, create) : create());
+  const context = page.context();
   const problems = [];
   const frameFailures = [];
-  context.on("page", (page) => watch(page, problems, frameFailures));
+  logs.set(context, { problems, frameFailures });
   cleanUp(t, async () => {
     for (const { frame, problem } of frameFailures) {
       if (!frame.isDetached() && !frame.page().isClosed()) problems.push(problem);
     }
-    await context.close();
+    // Leaving the page breaks off its downloads, which is no fault of the page.
+    logs.delete(context);
+    await (isShared && problems.length === 0 ? giveBack(profile, page, base) : context.close());
     const unexpected = problems.filter((problem) => !expect.some((pattern) => pattern.test(problem)));
     if (unexpected.length > 0) throw new Error(`went wrong in the page:\n  ${unexpected.join("\n  ")}`);
   });
 
-  const page = await context.newPage();
-  await page.goto(new URL(url, base).href);
+  if (isShared) await page.setViewportSize(viewport);
+  await page.goto(href);
   const shot = (name) => screenshot(page, name);
   return { page, context, shot, problems };
+}
+
+/** An empty tab in a profile of its own. */
+async function freshPage(options, { base, routed, story }) {
+  const context = await newContext(options);
+  context.setDefaultTimeout(PATIENCE);
+  if (routed) await context.route("**/no-such-file", (route) => route.continue());
+  if (!inFirefox) await context.addInitScript(pinOrderOfChoices);
+  if (!story) await context.addInitScript(preferAllMessages, new URL(base).origin);
+  context.on("page", watch);
+  return context.newPage();
 }
 
 after(stop);
@@ -107,17 +129,18 @@ function preferAllMessages(origin) {
   }
 }
 
-function watch(page, problems, frameFailures) {
+function watch(page) {
+  const log = () => logs.get(page.context());
   page.on("pageerror", (error) => {
     // Firefox 140 reports this of frames of other origins, and names no place. The frames work all the same.
     if (inFirefox && /^Error: Permission denied to access property "length"\s+undefined$/.test(error.stack)) return;
-    problems.push(`exception: ${error.stack ?? error}`);
+    log()?.problems.push(`exception: ${error.stack ?? error}`);
   });
-  page.on("crash", () => problems.push("the page crashed"));
+  page.on("crash", () => log()?.problems.push("the page crashed"));
   page.on("console", (message) => {
     // In Firefox a page that is left before it has started still says so. One that cannot start is seen not to.
     if (inFirefox && /\/early-\w+\.js$/.test(message.location().url)) return;
-    if (message.type() === "error") problems.push(`console: ${message.text()} (${message.location().url})`);
+    if (message.type() === "error") log()?.problems.push(`console: ${message.text()} (${message.location().url})`);
   });
   page.on("requestfailed", (request) => {
     // A page that goes away drops what it was still fetching.
@@ -126,8 +149,8 @@ function watch(page, problems, frameFailures) {
     const problem = `not fetched: ${request.url()} (${why})`;
     // Firefox also gives this error when a frame is removed while it loads, as when reveal.js moves a slide. The removal may be
     // reported later, so the error counts only if the frame is still there when the test ends.
-    if (why === "NS_ERROR_FAILURE" && request.frame() !== page.mainFrame()) frameFailures.push({ frame: request.frame(), problem });
-    else problems.push(problem);
+    if (why === "NS_ERROR_FAILURE" && request.frame() !== page.mainFrame()) log()?.frameFailures.push({ frame: request.frame(), problem });
+    else log()?.problems.push(problem);
   });
 }
 
