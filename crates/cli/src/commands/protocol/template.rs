@@ -1,7 +1,7 @@
 //! My protocol: each server votes once, and a majority of votes makes a leader. A split vote elects no leader.
 //!
 //! Replace this example part by part. Say here what your protocol guarantees, and which paper it follows.
-//! Run its test with `cargo test --lib my_protocol`.
+//! Run its test with `cargo test -p lightcone-features -p lightcone-consensus --lib my_protocol`.
 
 use lightcone_kit::{declare::numbered, operations, params, variants, words::TextOr};
 use lightcone_sim::explored::{Explored, Milestone, Modelled, Setting, System, monitors};
