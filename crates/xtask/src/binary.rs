@@ -1,10 +1,12 @@
 //! The project's own programs that a build of the page runs. They share the tests' build.
 
-use std::env;
+use std::ffi::OsString;
 use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::process::{Command, ExitCode, ExitStatus};
+use std::{env, io};
 
 use crate::command;
+use crate::failure::Failure;
 use crate::project::Project;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -42,6 +44,25 @@ pub fn compiler(project: &Project, binaries: &[Binary]) -> Command {
     cargo.args(["build", "--locked", "--features", "lightcone-sim/planted"]);
     cargo.args(binaries.iter().flat_map(|binary| ["--bin", binary.name()])).current_dir(project.root());
     cargo
+}
+
+/// Compiles the command line, and runs it in the current folder.
+pub fn run_command_line(
+    project: &Project,
+    words: impl Iterator<Item = OsString>,
+) -> Result<ExitCode, Failure> {
+    command::run(compiler(project, &[Binary::Lightcone]).arg("--quiet"))?;
+
+    let mut lightcone = Command::new(Binary::Lightcone.path(project));
+    lightcone.args(words);
+    // As with `cargo run`, the program takes this process over, so that it gets its signals.
+    #[cfg(unix)]
+    let status: io::Result<ExitStatus> = Err(std::os::unix::process::CommandExt::exec(&mut lightcone));
+    #[cfg(not(unix))]
+    let status: io::Result<ExitStatus> = lightcone.status();
+
+    let status = status.map_err(|source| Failure::NotStarted { command: "lightcone".to_owned(), source })?;
+    Ok(status.code().map_or(ExitCode::FAILURE, |code| ExitCode::from(code as u8)))
 }
 
 /// Whether both exist, and `output` was written after `input`.

@@ -61,6 +61,11 @@ fn main() -> ExitCode {
 }
 
 fn run() -> Result<ExitCode, Failure> {
+    // The alias `cargo lightcone` passes on words that are not xtask's to parse.
+    if std::env::args_os().nth(1).is_some_and(|word| word == "lightcone") {
+        return binary::run_command_line(&Project::find()?, std::env::args_os().skip(2));
+    }
+
     let task = args::parse(std::env::args().skip(1))?;
     if let Task::Help(help) = task {
         print!("{help}");
