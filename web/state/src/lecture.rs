@@ -95,5 +95,5 @@ impl Work {
 fn broken(session: &dyn Session, now: Key) -> Option<String> {
     let last = session.trace().last_event(now)?;
     let violation = session.trace().violations().iter().find(|violation| violation.event == last)?;
-    Some(words::violation(violation))
+    Some(words::violation_caption(violation))
 }

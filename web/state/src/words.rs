@@ -49,6 +49,21 @@ pub fn violation(violation: &Violation) -> String {
     format!("{}. This violates “{}”.", violation.text.trim_end_matches('.'), violation.monitor)
 }
 
+/// A [`violation`] in two lines: with as many of its sentences and clauses as fit. *Why?* tells all of it.
+pub fn violation_caption(violation: &Violation) -> String {
+    const MAX_CHARS: usize = 160;
+    let text = violation.text.trim_end_matches('.');
+    let breaks =
+        text.rmatch_indices(['.', ';']).map(|(at, _)| at).filter(|&at| text[at + 1..].starts_with(' '));
+    let mut captions = [text.len()].into_iter().chain(breaks).map(|end| {
+        let stop = if end == text.len() { "." } else { " …" };
+        format!("{}{stop} This violates “{}”.", &text[..end], violation.monitor)
+    });
+    captions
+        .find(|caption| caption.chars().count() <= MAX_CHARS)
+        .unwrap_or_else(|| format!("This step violates “{}”. “Why?” tells how.", violation.monitor))
+}
+
 /// The heading for a violated property. "Violated: no stale read" would read as if no read was stale.
 pub fn violated(name: &str) -> String {
     format!("A run violates “{name}”.")

@@ -69,7 +69,7 @@ fn two_phase_commit_has_two_named_phases() {
 #[test]
 fn three_phase_commit_has_three_named_phases() {
     let story = play("3pc", "phases", &[("run", A)]);
-    assert_tells(&story, &["yes in phase 1", "A pre-commits A1 in phase 2", "A commits A1 in phase 3"]);
+    assert_tells(&story, &["yes in phase 1", "A pre-commits t1 in phase 2", "A commits t1 in phase 3"]);
 }
 
 #[test]

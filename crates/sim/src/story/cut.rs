@@ -550,7 +550,8 @@ fn still_stands(trace: &Trace, event: EventId, now: Key) -> bool {
     let is_timer =
         !event.node.is_client() && trace.event(event).is_some_and(|it| it.kind == EventKind::Timer);
     let change = trace.lane(event.node).filter(|_| is_timer).and_then(|lane| change_at(lane, event.index));
+    let awaits_nothing = headlines_at(trace, event).last().is_some_and(|it| it.role == Role::End);
     change.is_some_and(|(_, after)| {
-        after.weight == Weight::Dashed && trace.status(event.node, now) == Some(after)
+        !awaits_nothing && after.weight == Weight::Dashed && trace.status(event.node, now) == Some(after)
     })
 }

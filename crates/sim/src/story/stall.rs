@@ -1,8 +1,9 @@
 //! Finds the reason for a stall, in words that are true at its moment.
 
 use super::cut::{headlines_until, input};
-use super::exchange::{Leg, is_cut, receiver};
+use super::exchange::{Leg, is_cut, receiver, sent_in};
 use super::headings::nodes;
+use super::round::{latest_headlines, progress};
 use super::{Outcome, Part, Story, Tally};
 use crate::ids::{MsgId, NodeId};
 use crate::order::Key;
@@ -89,6 +90,22 @@ impl Outcome {
         is_lost(id) && self.messages.iter().copied().filter(is_twin).all(is_lost)
     }
 
+    /// Whether a broadcast has only missed a voter that is down, while enough others are up for the latest count.
+    fn is_tolerated(&self, session: &dyn Session, id: MsgId) -> Option<bool> {
+        let trace = session.trace();
+        let is_up = |&node: &NodeId| trace.status(node, self.at).is_some();
+        let down = receiver(trace, id).filter(|to| !is_up(to))?;
+
+        let of_step = sent_in(trace, trace.sender(id)?, self.at).filter_map(|id| receiver(trace, id));
+        let other = of_step.filter(|to| !to.is_client()).find(is_up)?;
+        let count = [id.node, other].into_iter().find_map(|node| {
+            let (step, latest) = latest_headlines(trace, node, self.at).find(|(_, it)| it.is_progress())?;
+            progress(session, step, latest.topic)?.count
+        })?;
+        let up = count.voters.iter().copied().filter(is_up).count();
+        Some(!count.has_shape && count.voters.contains(&down) && up >= count.needed)
+    }
+
     /// Names a lost message to the caller, or else one whose sender has got no further.
     fn loss(&self, session: &dyn Session) -> Option<String> {
         let trace = session.trace();
@@ -103,7 +120,8 @@ impl Outcome {
         let answers = lost.clone().filter(|(_, it)| self.call().is_some_and(|call| call.client == it.to));
         let mut blamed: Vec<MsgId> = answers.map(|(id, _)| id).collect();
         if blamed.is_empty() {
-            blamed.extend(lost.filter(|(id, it)| !has_outcome_after(id.node, it.event)).map(|(id, _)| id));
+            let open = lost.filter(|(id, it)| !has_outcome_after(id.node, it.event)).map(|(id, _)| id);
+            blamed.extend(open.filter(|&id| self.is_tolerated(session, id) != Some(true)));
         }
 
         let loss = Loss::of(trace, *blamed.last()?, self.at)?;

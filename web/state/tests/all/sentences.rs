@@ -84,6 +84,21 @@ fn a_run_has_the_true_words_and_not_the_false_ones() {
 }
 
 #[test]
+fn a_wait_is_blamed_on_the_fault_that_causes_it() {
+    for (name, right, wrong) in [
+        ("pbft-lost-prepare", "not prepared it. B's “prepare 1” to C was lost", "not prepared it. D is down"),
+        ("pbft-tolerated-crash", "put x 1 has to wait", "has to wait: D is down"),
+        ("chain-paused-head", "D removes A", "D's chain is"),
+        ("zab-one-way", "D heard nothing from B: the link from B to D was cut", "D had crashed"),
+        ("raft-deposed", "“put x 1” waits. A took the call, and then crashed", "stepped down"),
+    ] {
+        let file = lightcone_test_data::input_text(&format!("sentences/{name}.json"));
+        let text = transcript(&Reader::of_file(&file.parse().unwrap()));
+        assert!(text.contains(right) && !text.contains(wrong), "{name}: {text}");
+    }
+}
+
+#[test]
 fn an_answer_does_not_blame_another_attempt_or_another_fault() {
     for (name, ms, wrong) in [
         ("lease-later-grant", 1_499, "“yours, 1” to c1 was lost"),

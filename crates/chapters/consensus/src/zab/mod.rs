@@ -60,7 +60,7 @@ use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, LogView, MsgView, Protocol, Status, View};
+use lightcone_sim::protocol::{Awaited, Ctx, Event, LogView, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 
@@ -275,6 +275,14 @@ impl Protocol for Zab {
             Timer::Retry => "ask again",
         }
         .to_owned()
+    }
+
+    fn awaited(&self, timer: &Timer) -> Option<Awaited> {
+        match timer {
+            Timer::Election => Some(Awaited::Message),
+            Timer::Retry => Some(Awaited::Answers),
+            Timer::Ping => None,
+        }
     }
 
     fn typed_answer(&self, ret: &Ret) -> Option<call::Answer> {

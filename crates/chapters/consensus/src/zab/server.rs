@@ -275,6 +275,7 @@ impl Step<'_, '_> {
             // Ignore pings from a deposed leader.
             Role::Following { is_synced: true, .. } if epoch <= self.disk().accepted => self.ignore(outdated),
             Role::Leading(leading) if epoch <= leading.epoch => self.ignore(outdated),
+            // This keeps a promise of a later epoch: the server only reports it, and accepts nothing yet.
             _ => {
                 self.tell_step_down(|| format!("{from} leads epoch {epoch}"));
                 self.follow(from);

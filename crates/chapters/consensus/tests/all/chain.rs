@@ -132,7 +132,6 @@ fn the_story_tells_how_the_chain_is_mended() {
             "D removes B: the chain is A → C",
             "A resends x=1 to its new successor, C",
             "C commits x=1: it acts as the tail",
-            "D's chain is A → C: without B",
         ]
     );
 }

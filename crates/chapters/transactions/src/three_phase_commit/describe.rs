@@ -49,7 +49,9 @@ pub(super) fn view(state: &State, disk: &Disk) -> View {
             let phases = disk.phases.iter().rev().take(5);
             let view = View::default().field("without decision", all.len());
             let last = disk.phases.iter().next_back().map_or("none", |(_, phase)| phase.name());
-            let listed = phases.map(|(txn, phase)| format!("{txn} {}", phase.name())).join(", ");
+            // Saved labs compare this field, so it names `t1` by its coordinator: `A1`.
+            let listed =
+                phases.map(|(txn, phase)| format!("{}{} {}", txn.by, txn.number, phase.name())).join(", ");
             view.durable("last", last).durable("transactions", listed)
         }
     }

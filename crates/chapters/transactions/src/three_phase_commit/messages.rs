@@ -168,6 +168,11 @@ impl fmt::Display for CommitResult {
 
 impl fmt::Display for Txn {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}{}", self.by, self.number)
+        // Any server may coordinate, and each numbers its own transactions.
+        if self.by == NodeId::server(0) {
+            write!(f, "t{}", self.number)
+        } else {
+            write!(f, "t{}.{}", self.number, self.by)
+        }
     }
 }

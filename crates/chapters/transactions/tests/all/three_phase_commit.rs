@@ -119,10 +119,10 @@ fn the_story_tells_how_the_others_terminate() {
     assert_eq!(
         story.headings(),
         [
-            "B, C and D vote yes on A1 and are uncertain",
+            "B, C and D vote yes on t1 and are uncertain",
             "the call “run” has to wait: A is down",
-            "B takes over A1: A seems down",
-            "B aborts A1: all reports are uncertain; then C and D abort A1"
+            "B takes over t1: A seems down",
+            "B aborts t1: all reports are uncertain; then C and D abort t1"
         ]
     );
 }

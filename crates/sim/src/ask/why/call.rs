@@ -7,6 +7,7 @@ use super::count::only_up;
 use super::parts::Stage;
 use crate::ask::{Answer, Tone};
 use crate::ids::{EventId, MsgId, NodeId, OpId};
+use crate::protocol::Weight;
 use crate::protocol::headline::Role;
 use crate::sorted::{Map, Set};
 use crate::story::exchange::{Exchange, Leg, causes, receiver};
@@ -155,8 +156,51 @@ impl Inquiry<'_> {
         let (step, topic) = open.max_by_key(|&(step, _)| (reached.contains(&step.node), self.key(step)))?;
         self.shortfall(step, topic).or_else(|| {
             let wait = Heading::from(progress(self.session, step, topic)?);
-            Some(self.ends(&self.named(wait.to_string()), steps))
+            Some(self.wait_of(step.node, &self.named(wait.to_string()), steps))
         })
+    }
+
+    /// Explains a node's wait without a count. A message that it has missed says more than the others' fates.
+    pub(super) fn wait_of(self, node: NodeId, opening: &str, steps: &[EventId]) -> Answer {
+        let sent = steps.iter().rev().take(FOLLOWED).flat_map(|&step| self.sent_at(step));
+        let legs: Vec<Leg> = sent
+            .filter_map(|id| Leg::of(self.trace, id, self.now))
+            .filter(|leg| leg.to == node && !leg.id.node.is_client())
+            .collect();
+        let is_resent =
+            |lost: &Leg| legs.iter().any(|it| !it.is_lost() && self.owned(it.id) == self.owned(lost.id));
+        let Some(&missed) = legs.iter().rfind(|leg| leg.is_lost() && !is_resent(leg)) else {
+            return self.ends(opening, steps);
+        };
+
+        let mut answer = Answer::why_not(opening);
+        self.add_missing(&mut answer, missed);
+        self.last_exchanges(steps).iter().for_each(|exchange| self.add_part(&mut answer, exchange));
+        answer
+    }
+
+    fn add_missing(self, answer: &mut Answer, leg: Leg) {
+        answer.add_sentence(&format!("{} to {} {}", self.owned(leg.id), self.name(leg.to), self.fate(leg)));
+        self.add_part(answer, &Exchange { reply: Some(leg), ..Exchange::empty(leg.id.node) });
+        answer.events.extend(self.trace.sender(leg.id));
+    }
+
+    /// Names the leader that took a call and then lost its role. Later refusals only follow from that.
+    fn add_deposed(self, answer: &mut Answer, steps: &[EventId]) -> Option<()> {
+        let client = steps.first()?.node;
+        let leads = |node, at| self.trace.status(node, at).is_some_and(|it| it.weight == Weight::Thick);
+        let &taken = steps.iter().rfind(|&&step| {
+            input(self.trace, step).is_some_and(|id| id.node == client)
+                && self.key(step).is_some_and(|at| leads(step.node, at))
+                && headlines_at(self.trace, step).iter().any(|it| it.is_progress())
+        })?;
+
+        if !leads(taken.node, self.now) {
+            let since = if self.has_crashed_since(taken) { "crashed" } else { "stepped down" };
+            answer.add_sentence(&format!("{} took the call, and then {since}", self.name(taken.node)));
+            answer.events.push(taken);
+        }
+        Some(())
     }
 
     fn sent_at(self, step: EventId) -> impl DoubleEndedIterator<Item = MsgId> {
@@ -186,14 +230,9 @@ impl Inquiry<'_> {
             .filter(|it| it.handler.is_none());
         let result = missing.last().filter(|&it| !self.is_superseded(it, steps));
         if let Some(result) = result {
-            answer.add_sentence(&format!(
-                "{} to {} {}",
-                self.owned(result.id),
-                self.name(result.to),
-                self.fate(result)
-            ));
-            self.add_part(&mut answer, &Exchange { reply: Some(result), ..Exchange::empty(result.id.node) });
-            answer.events.extend(self.trace.sender(result.id));
+            self.add_missing(&mut answer, result);
+        } else if exchanges.iter().any(|it| self.stage(it) == Stage::Refused) {
+            self.add_deposed(&mut answer, steps);
         }
         for exchange in &exchanges {
             self.add_part(&mut answer, exchange);

@@ -117,7 +117,9 @@ impl<'a> Inquiry<'a> {
                         None => {
                             then.unanswered(lead.event, &episode.heading(self.session), progress.is_some())
                         }
-                        Some(call) if progress.is_some() => then.ends(&heading(), &then.steps_of(call)?),
+                        Some(call) if progress.is_some() => {
+                            then.wait_of(lead.event.node, &heading(), &then.steps_of(call)?)
+                        }
                         Some(call) if self.return_of(call).is_some() => then.call(call)?,
                         Some(call) => return self.call(call),
                     };

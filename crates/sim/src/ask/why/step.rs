@@ -91,13 +91,14 @@ impl Inquiry<'_> {
         then.add_fault(&mut answer, step);
         then.add_trigger(&mut answer, step);
 
-        // The decision of a step with several outcomes may tell only the last of them.
-        if headlines_at(self.trace, step).iter().filter(|it| it.rank.is_some()).count() > 1
-            && !is_chosen
+        // The decision of a step with several outcomes tells only the first or the last of them.
+        if !is_chosen
             && self.note(step).is_some()
-            && self.outcome_decision(step) != Some(decision)
+            && self.outcome_decision(step).as_ref() != Some(&decision)
+            && let [first, .., last] = &self.outcomes(step)[..]
         {
-            answer.add_sentence(&self.named(Heading::from(self.outcome(step)?).to_string()));
+            let other = if last.decision.is_some() || first.decision.is_some() { first } else { last };
+            answer.add_sentence(&self.named(Heading::from(other.clone()).to_string()));
         }
         Some(answer)
     }
@@ -124,8 +125,19 @@ impl Inquiry<'_> {
     }
 
     fn outcome(self, step: EventId) -> Option<Phrase> {
-        let place = headlines_at(self.trace, step).iter().position(|it| it.rank.is_some())?;
-        self.session.phrases(step).into_iter().nth(place)
+        self.outcomes(step).into_iter().next()
+    }
+
+    fn outcomes(self, step: EventId) -> Vec<Phrase> {
+        let headlines = headlines_at(self.trace, step);
+        if headlines.iter().all(|it| it.rank.is_none()) {
+            return Vec::new();
+        }
+        headlines
+            .iter()
+            .zip(self.session.phrases(step))
+            .filter_map(|(it, phrase)| it.rank.and(Some(phrase)))
+            .collect()
     }
 
     /// A step's decision, or else its trigger and what it sends.

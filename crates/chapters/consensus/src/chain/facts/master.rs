@@ -66,11 +66,8 @@ impl Fact<Chain> for MasterFact<'_> {
                     Phrase::new(me, verb, changed).because(format!("the chain is {}", chain()))
                 });
             }
-            // The failed server misses the announcement. Without this heading, the story would call that a lost
-            // election.
-            Self::GoesOnWithout { node } => to.waits(("announcement", node), || {
-                Phrase::new(format!("{me}'s chain"), "is", chain()).because(format!("without {node}"))
-            }),
+            // The failed server misses the announcement, and the master does not wait for it.
+            Self::GoesOnWithout { node } => to.stops_waiting(("announcement", node)),
         }
     }
 }
