@@ -262,6 +262,7 @@ impl Protocol for Reconcile {
         "Keeps the wanted number of workers running: controllers look at the cluster, and close the gap";
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
+    const SPOKEN: &'static [(&'static str, &'static str)] = &[("want {}", "want {} workers")];
     const OPS: &'static [&'static str] = &["want 6", "stop 2", "start 1"];
     const BUTTONS: &'static [&'static str] = &["want 6", "stop 1"];
 

@@ -6,7 +6,7 @@
 
 mod deeds;
 
-use lightcone_sim::ids::{EventId, MsgId, NodeId, TimerId};
+use lightcone_sim::ids::{EventId, MsgId, NodeId, OpSource, TimerId};
 use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::moves::{MAX_MOVES, MOVES, PlayedMove};
@@ -189,7 +189,31 @@ impl<'a> Player<'a> {
             own: one,
             messages: Vec::new(),
         });
-        self.advance(until)
+        self.advance(until)?;
+        self.record_call();
+        Ok(())
+    }
+
+    /// Records the spoken form of the call that the last move has begun. If its client picks the servers itself, the
+    /// title names the client.
+    fn record_call(&mut self) -> Option<()> {
+        let OpenMove { place, own, .. } = self.open.last()?;
+        let Deed::Call { op, server, .. } = &own.deed else { return None };
+        let trace = self.session.trace();
+        let source = OpSource::Entry(*self.played[*place].entries.first()?);
+        let call = trace.ops().find(|call| call.id.source == source)?;
+        let client = call.id.client;
+
+        let requests = trace.sends(EventId { node: client, index: call.invoked });
+        if requests.filter_map(|seq| trace.message(MsgId::new(client, seq))).any(|it| Some(it.to) != *server)
+        {
+            let deed = Deed::Call { op: op.clone(), server: None, client: Some(client) };
+            self.played[*place].title = self.language().title(&Move { deed, ..own.clone() });
+        }
+
+        let forms = [self.session.op(call.id)?.0, self.language().spoken(op)];
+        self.played[*place].call = (forms[0] != forms[1]).then_some(forms);
+        Some(())
     }
 
     /// Returns the number of rounds that are over.

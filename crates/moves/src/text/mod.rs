@@ -1,5 +1,6 @@
 //! The text of moves: its lines, and the words that reading and writing share.
 
+mod calls;
 mod messages;
 mod read;
 mod write;

@@ -215,6 +215,7 @@ impl Language<'_> {
         let own = if typed.contains(char::is_lowercase) { typed } else { &lower };
         let (verb, rest) = own.split_at(own.find(' ').unwrap_or(own.len()));
         let verb = verb.to_ascii_lowercase();
+        let written = self.written(&[&verb, rest].concat()).or_else(|| self.written(&lower));
 
         let capital = |word: &str| {
             let is_server =
@@ -236,10 +237,17 @@ impl Language<'_> {
             [usual_verb, &plain(&rest.replace('=', " "))].join(" "),
             typed.to_owned(),
         ];
-        spellings.into_iter().find(|op| (self.entry.check_op)(op).is_ok()).ok_or_else(|| {
-            let why = (self.entry.check_op)(typed).err().unwrap_or_default();
-            format!("{} is no call of {}: {why}", quoted(typed), self.entry.name)
-        })
+        let with_capitals =
+            written.as_ref().map(|op| op.split_inclusive([' ', '=', ',']).map(capital).collect());
+        spellings
+            .into_iter()
+            .chain(written)
+            .chain(with_capitals)
+            .find(|op| (self.entry.check_op)(op).is_ok())
+            .ok_or_else(|| {
+                let why = (self.entry.check_op)(typed).err().unwrap_or_default();
+                format!("{} is no call of {}: {why}", quoted(typed), self.entry.name)
+            })
     }
 
     fn clause(self, one: &mut Move, words: &str) -> Result<(), String> {

@@ -34,6 +34,12 @@ impl Language<'_> {
             Deed::Wait(Some(time)) if time > Ns::ms(1) => {
                 format!("{} later", Ns::ms(time.0.div_ceil(Ns::ms(1).0)))
             }
+            Deed::Call { ref op, server: None, client: Some(client) } => {
+                format!("{} by {}", self.spoken(op), self.name(client))
+            }
+            Deed::Call { ref op, server, client } => {
+                self.deed(&Deed::Call { op: self.spoken(op), server, client })
+            }
             _ => self.deed(&one.deed),
         };
         deed + &self.clauses(one)

@@ -220,7 +220,8 @@ impl Session for Engine {
 
     fn op(&self, id: OpId) -> Option<(String, Option<String>)> {
         let (index, place) = self.find_call(id)?;
-        self.machine.op(index, place, self.trace().has_moves())
+        let (request, answer) = self.machine.op(index, place, self.trace().has_moves())?;
+        Some((self.scenario.with_spoken_calls(request), answer))
     }
 
     fn typed_call(&self, id: OpId) -> Option<TypedCall> {

@@ -88,6 +88,9 @@ pub trait Protocol: Sized + Send + Sync + 'static {
     /// The calls that the page offers as buttons, with a workload's placeholders: `put x {n}`. If empty, the buttons
     /// follow from the workload and [`Protocol::OPS`].
     const BUTTONS: &'static [&'static str] = &[];
+    /// Calls as they are written, and as a run of moves says them. Each `{}` is one word: `("pay {} {}", "pay from {} to {}")`.
+    /// `put`, `get` and `run` need no entry.
+    const SPOKEN: &'static [(&'static str, &'static str)] = &[];
     /// The verbs of administrative operations, such as `rollout`. Measurements do not count these as user calls.
     const OPERATOR_OPS: &'static [&'static str] = &[];
     /// Whether [`Protocol::status`] describes only servers. Clients then have the role `client`.

@@ -130,6 +130,11 @@ impl ProtocolEntry {
         self.factory().map_or(&[], |factory| factory.buttons)
     }
 
+    /// See [`Protocol::SPOKEN`].
+    pub fn spoken(&self) -> &'static [(&'static str, &'static str)] {
+        self.factory().map_or(&[], |factory| factory.spoken)
+    }
+
     /// See [`Protocol::OPENS_WITH`]. A placeholder has no settings.
     pub fn opens_with(&self) -> &'static [&'static str] {
         self.factory().map_or(&[], |factory| factory.opens_with)

@@ -132,12 +132,13 @@ impl Scenario {
     }
 
     fn with_names(&self, text: String, somebody_speaks: bool) -> String {
+        let text = self.with_spoken_calls(text);
         if self.names.is_empty() {
             return text;
         }
         let is_end = |c: char| !c.is_ascii_alphanumeric();
         let (mut named, mut before) = (String::with_capacity(text.len() + 16), ' ');
-        // The node in a ballot such as `2.E` keeps its letter, as it does on lanes and in pictures of state.
+        // The node in a ballot such as `2.E` keeps its letter, which saved labs quote. A run of moves names it.
         let mut follows_round = false;
         let mut pieces = text.split_inclusive(is_end).peekable();
         while let Some(piece) = pieces.next() {
@@ -147,7 +148,7 @@ impl Scenario {
             let is_id = word == "I" && somebody_speaks
                 || digit && matches!(after, ':' | '#' | '@')
                 || matches!(before, '=' | '`')
-                || follows_round;
+                || follows_round && !self.has_moves();
             // Skip words that cannot be node IDs, because each failed parse builds an error message.
             let may_be_node = word.bytes().skip(1).all(|byte| !byte.is_ascii_lowercase());
             let node = if is_id || !may_be_node { None } else { word.parse().ok() };

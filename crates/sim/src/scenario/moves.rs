@@ -4,6 +4,7 @@
 //! changes no event. It gives a story its columns, and lets the moves be played again.
 
 use serde::{Deserialize, Serialize};
+use serde_json::Value;
 
 use crate::ids::EntryId;
 use crate::scenario::Scenario;
@@ -16,6 +17,9 @@ use crate::validate::{BadScenario, MAX_UNTIL};
 pub const MOVES: &str = "played-moves";
 
 pub const MAX_MOVES: usize = 300;
+
+/// A longer call stays as it is written.
+const MAX_SPOKEN_BYTES: usize = 120;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -31,6 +35,9 @@ pub struct PlayedMove {
     /// Whether it only lets time pass.
     pub is_wait: bool,
     pub entries: Vec<EntryId>,
+    /// Its call as the protocol writes it, and as a teacher says it, if the two differ.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub call: Option<[String; 2]>,
 }
 
 impl Scenario {
@@ -51,6 +58,34 @@ impl Scenario {
             return Err(BadScenario(format!("a run has at most {MAX_MOVES} moves, in the order of time")));
         }
         Ok(Some(moves))
+    }
+
+    /// Replaces each of the moves' calls in `text` by its spoken form. A call of one word, such as `run`, may also be a
+    /// word of a sentence, so it is replaced only if it stands alone.
+    pub(crate) fn with_spoken_calls(&self, text: String) -> String {
+        let moves = self.params.get(MOVES).and_then(Value::as_array).into_iter().flatten();
+        let calls: Vec<(&str, &str)> = moves
+            .filter_map(|one| one["call"][0].as_str().zip(one["call"][1].as_str()))
+            .filter(|&(written, spoken)| !written.is_empty() && spoken.len() <= MAX_SPOKEN_BYTES)
+            .filter(
+                |&(written, _)| if written.contains(' ') { text.contains(written) } else { text == written },
+            )
+            .collect();
+        if calls.is_empty() {
+            return text;
+        }
+
+        let mut result = String::new();
+        let mut rest = text.as_str();
+        while let Some(word) = rest.split_inclusive(|c: char| !c.is_alphanumeric()).next() {
+            let is_next = |call: &&(&str, &str)| {
+                rest.strip_prefix(call.0).is_some_and(|after| !after.starts_with(char::is_alphanumeric))
+            };
+            let (written, spoken) = calls.iter().filter(is_next).max().copied().unwrap_or((word, word));
+            result += spoken;
+            rest = &rest[written.len()..];
+        }
+        result
     }
 
     /// Makes this a plain run with the same events.

@@ -284,6 +284,8 @@ impl Protocol for Immutable {
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
     const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
+    const SPOKEN: &'static [(&'static str, &'static str)] =
+        &[("put {} {}", "write key {}={}"), ("get {}", "read key {}")];
     const OPS: &'static [&'static str] = &["put 1 5", "get 1"];
     const BUTTONS: &'static [&'static str] = &["put 1 {n}", "get 1"];
 

@@ -194,6 +194,7 @@ impl Protocol for Saga {
     const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
     const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
     const OPENS_WITH: &'static [&'static str] = &["tidy"];
+    const SPOKEN: &'static [(&'static str, &'static str)] = &[("book no={}", "book ({} against)")];
     const OPS: &'static [&'static str] = &["book", "book no=D", "look"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Saga, String> {

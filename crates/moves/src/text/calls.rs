@@ -1,0 +1,44 @@
+//! Translates between a call as its protocol takes it, and as a teacher says it.
+
+use super::Language;
+
+/// The page's buttons have these verbs.
+const USUAL: &[(&str, &str)] = &[
+    ("put {} {}", "write {}={}"),
+    ("get {}", "read {}"),
+    ("run", "transact"),
+    ("run no={}", "transact ({} against)"),
+];
+
+impl Language<'_> {
+    pub fn spoken(self, op: &str) -> String {
+        let mut patterns = self.entry.spoken().iter().chain(USUAL);
+        patterns.find_map(|(written, spoken)| translate(op, written, spoken)).unwrap_or_else(|| op.to_owned())
+    }
+
+    pub(super) fn written(self, words: &str) -> Option<String> {
+        self.entry
+            .spoken()
+            .iter()
+            .chain(USUAL)
+            .find_map(|(written, spoken)| translate(words, spoken, written))
+    }
+}
+
+/// Fills the gaps of `to` with the words that `text` has in the gaps of `from`.
+fn translate(text: &str, from: &str, to: &str) -> Option<String> {
+    let mut pieces = from.split("{}").zip(to.split("{}"));
+    let (start, result) = pieces.next()?;
+    let mut result = result.to_owned();
+    let mut rest = text.strip_prefix(start)?;
+
+    for (old, new) in pieces {
+        let (word, after) = if old.is_empty() { (rest, "") } else { rest.split_once(old)? };
+        if word.is_empty() || word.contains(' ') {
+            return None;
+        }
+        result.extend([word, new]);
+        rest = after;
+    }
+    rest.is_empty().then_some(result)
+}
