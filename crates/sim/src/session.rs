@@ -198,7 +198,10 @@ pub trait Session {
     /// Formats a role with its epoch, if any: `leader 2`.
     fn role_words(&self, status: Status) -> String {
         let epoch = status.epoch.map(|epoch| self.epoch_name(epoch)).filter(|name| !name.is_empty());
-        epoch.map_or_else(|| status.role.to_owned(), |epoch| [status.role, " ", &epoch].concat())
+        epoch.map_or_else(
+            || status.role.to_owned(),
+            |epoch| [status.role, " ", &self.scenario().named_of_all(epoch)].concat(),
+        )
     }
 
     /// Names of the invariants that are watched.

@@ -6,6 +6,7 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::{Action, Scenario, fill_op};
 use lightcone_sim::session::Session;
 use lightcone_sim::sorted::Set;
+use lightcone_sim::time::Ns;
 
 use crate::run::protocol;
 
@@ -108,6 +109,30 @@ impl Verb {
         let fresh = worded.map(|&op| op.to_owned()).chain(counted).find(|op| !used.contains(op));
         fresh.unwrap_or_else(|| numbered(&self.template, 1))
     }
+}
+
+/// Whether the client sends this call to the same servers, whichever of them the reader names.
+pub fn ignores_server(scenario: &Scenario, op: &str) -> bool {
+    const MAX_TRIED: u16 = 9;
+    let client = NodeId::client(0);
+    let receivers = |server| {
+        let mut trial = Scenario { script: Vec::new(), faults: Vec::new(), ..scenario.clone() };
+        trial.workload.count = Some(0);
+        trial.push(Ns(1), Action::Op { client, op: op.to_owned(), node: Some(NodeId::server(server)) });
+
+        let mut run = (protocol(&scenario.protocol)?.start)(trial).ok()?;
+        run.run_until(Ns(1), 1_000);
+        let sent: Vec<NodeId> = run
+            .trace()
+            .messages()
+            .filter(|(id, it)| id.node == client && it.event > 1)
+            .map(|(_, it)| it.to)
+            .collect();
+        Some(sent).filter(|sent| !sent.is_empty())
+    };
+    (2..=MAX_TRIED).contains(&scenario.nodes)
+        && receivers(0)
+            .is_some_and(|first| (1..scenario.nodes).all(|server| receivers(server).as_ref() == Some(&first)))
 }
 
 /// Fills a template in. A value that would combine client and count, such as `{c}.{n}`, becomes `number` alone.

@@ -219,7 +219,7 @@ impl BenOr {
             Some(value) => {
                 ctx.note(|| format!("Some process proposed {value}, but too few to decide: {me} adopts it."));
                 ctx.headline(Rank::Step, (round, Phase::Propose, Some(value)), || {
-                    format!("{me} adopts {value}: it saw too few proposals")
+                    format!("{me} adopts {value}: proposed, but by too few to decide")
                 });
             }
             None => {}

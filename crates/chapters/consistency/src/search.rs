@@ -181,6 +181,7 @@ impl Protocol for Search {
         "Searches many shards within a deadline: if one is late, the answer is partial, or there is none";
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
+    const OPENS_WITH: &'static [&'static str] = &["tidy"];
     const OPS: &'static [&'static str] = &["search consensus", "search paxos", "search the"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Search, String> {

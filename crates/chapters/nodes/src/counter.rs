@@ -146,6 +146,7 @@ impl Protocol for Counter {
     const SUMMARY: &'static str = "A server adds what clients ask it to add, one message at a time";
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
+    const OPENS_WITH: &'static [&'static str] = &["tidy"];
     const OPS: &'static [&'static str] = &["add 3", "get"];
 
     fn new(params: Params, _: Nodes) -> Result<Counter, String> {

@@ -43,6 +43,9 @@ pub struct Probe {
     trips: TreeMap<LocalNs, u32>,
 }
 
+/// So many rounds without an echo are an outcome.
+const SILENT_ROUNDS: u32 = 5;
+
 impl Probe {
     /// Returns a percentile of the round-trip time (nearest rank), or `None` before the first echo.
     pub fn quantile(&self, percent: u32) -> Option<LocalNs> {
@@ -198,6 +201,11 @@ impl Protocol for Ping {
                 });
                 let at = ctx.now();
                 for (&peer, probe) in measured {
+                    if probe.sent.saturating_sub(probe.last) == SILENT_ROUNDS * self.params.burst {
+                        ctx.headline(Rank::Turn, ("silent", peer), || {
+                            format!("{me} hears nothing from {peer}: it cannot tell down from slow")
+                        });
+                    }
                     for _ in 0..self.params.burst {
                         probe.sent += 1;
                         probe.open.insert(probe.sent);

@@ -133,7 +133,7 @@ impl TwoGenerals {
         match missing {
             _ if general.number() == 0 && !self.params.plan => "it has no plan".to_owned(),
             _ if self.expected(general) == 0 => "it expects no messenger".to_owned(),
-            0 => "no messenger is missing".to_owned(),
+            0 => "every messenger to it has come".to_owned(),
             1 => "1 messenger is missing".to_owned(),
             _ => format!("{missing} messengers are missing"),
         }

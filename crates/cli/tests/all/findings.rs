@@ -103,7 +103,7 @@ fn stories_say_what_happened_and_who_knows_it() {
         ("kafka-reason", "send a has to wait: A cannot reach B and C"),
         ("raft-batch", "x=1, y=2 and z=3 are committed"),
         ("mutex-order", "B requests the lock, and cannot enter"),
-        ("paxos-steps-down", "A times out, and tries ballot 2.A"),
+        ("paxos-steps-down", "A tries ballot 2.A: 1.A has timed out"),
         ("3pc-who-decides", "Partition … A has not decided … B commits t1: no report is uncertain"),
         ("2pc-commit-after-crash", "0.150 s   A commits t1 … A crashes"),
         ("crdt-after-heal", "0.110 s   C adds milk … heals"),

@@ -23,7 +23,7 @@ fn moves_are_told_drawn_and_linked() {
     let text = input_text("moves/figure-8.moves");
     let story = output(&text, &["story", "-"]);
     assert!(
-        story.contains("> put x 1 at A, reaching B\n") && story.contains("B and C delete x=1"),
+        story.contains("> write x=1 at A, reaching B\n") && story.contains("B and C delete x=1"),
         "{story}"
     );
     assert_eq!(lightcone(&["story", output(&text, &["link", "-"]).trim()]).out, story);

@@ -25,11 +25,16 @@ pub(super) fn is_start(run: &dyn Session, now: Key) -> bool {
 }
 
 pub(super) fn time(run: &dyn Session, now: Key) -> String {
-    moment(run.trace(), now.at)
+    let trace = run.trace();
+    match trace.moves().partition_point(|it| it.at <= now.at) {
+        _ if !trace.has_moves() => moment(trace, now.at),
+        0 => "Start".to_owned(),
+        count => format!("Move {count}"),
+    }
 }
 
 pub(super) fn entry(run: &dyn Session, entry: &Entry) -> String {
-    format!("{}: {}.", moment(run.trace(), entry.at), entry.action.sentence(&Names(run)))
+    format!("{}: {}.", time(run, Key::end_of(entry.at)), entry.action.sentence(&Names(run)))
 }
 
 /// A slide whose title and notes tell the last event. In a sketch, that is the last one of its time that has words.

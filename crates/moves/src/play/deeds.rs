@@ -16,6 +16,9 @@ use crate::text::{kind_of, quoted};
 /// The times within which "time passes" looks for an outcome, one after the other.
 const HORIZONS: [Ns; 3] = [Ns::ms(400), Ns::s(2), Ns::s(10)];
 
+/// The entries of a log in which to look for a change.
+const MAX_ENTRIES: u64 = 512;
+
 /// An error lists at most this many names.
 const MAX_LISTED: usize = 12;
 
@@ -209,7 +212,15 @@ impl Player<'_> {
 
             let story = Story::of(trial.session.trace());
             let outcome = story.stops().into_iter().find(|stop| stop.at > self.now);
-            let news = outcome.or_else(|| story.step(trial.session(), Key::end_of(self.now)));
+            // Retries go on for ever, and are news only if they change a state.
+            let session = trial.session();
+            let state = |node, at| {
+                (session.pictures(node, Key::end_of(at)), session.log(node, Key::end_of(at), 0, MAX_ENTRIES))
+            };
+            let has_changed =
+                || session.trace().nodes().iter().any(|node| state(node, self.now) != state(node, trial.now));
+            let news =
+                outcome.or_else(|| story.step(session, Key::end_of(self.now)).filter(|_| has_changed()));
             time = news.map(|news| {
                 Ns::ms(news.at.since(trial.played[earlier.len()].at).0.div_ceil(Ns::ms(1).0).max(1))
             });

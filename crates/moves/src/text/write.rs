@@ -42,7 +42,13 @@ impl Language<'_> {
             }
             _ => self.deed(&one.deed),
         };
-        deed + &self.clauses(one)
+
+        // A label such as `written` would read as a word of the title.
+        let mut one = one.clone();
+        for kind in one.exceptions.iter_mut().filter_map(|(messages, _)| messages.kind.as_mut()) {
+            *kind = format!("“{kind}”");
+        }
+        deed + &self.clauses(&one)
     }
 
     fn clauses(self, one: &Move) -> String {

@@ -43,6 +43,9 @@ fn a_demo_tells_the_story_of_its_script_written_by_hand() {
         let mut expected = titles(&validate::parse(&std::fs::read_to_string(path).unwrap()).unwrap());
         // Without moves, the second refusal counts as a repeat.
         expected.extend((name == "longer-log").then(|| "A has not won term 3".to_owned()));
+        for title in &mut expected {
+            *title = title.replace("“run”", "“transact”").replace("put x ", "write x=");
+        }
         assert_eq!(titles(&read(&text(name))), expected, "{name}");
     }
 }
@@ -89,7 +92,7 @@ fn a_client_retries_only_when_it_is_told_to() {
 fn a_crash_between_two_rounds_cuts_a_write_short() {
     let told =
         |round| titles(&read(&format!("raft; A times out; put x 1 at A; A crashes after round {round}")));
-    assert_eq!(told(2)[1], "put x 1 has to wait");
+    assert_eq!(told(2)[1], "write x=1 has to wait");
     assert_eq!(told(3)[1], "x=1 is committed");
 }
 

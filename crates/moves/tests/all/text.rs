@@ -143,3 +143,30 @@ fn a_transaction_reads_as_it_is_spoken() {
         );
     }
 }
+
+#[test]
+fn a_call_has_one_name_in_its_title_its_bar_and_the_text() {
+    for (protocol, written, spoken, place) in [
+        ("vr", "put x 12", "write x=12", "at A"),
+        ("abd", "get x", "read x", "by c1"),
+        ("2pc", "run no=C", "transact (C against)", "at A"),
+        ("index", "search 0 2", "search the best 2", "at A"),
+        ("restore", "pay 1 3", "pay from account 1 to 3", "at A"),
+    ] {
+        let scenario = read(&format!("{protocol}; {written} at A"));
+        let run = crate::run(&scenario);
+        assert_eq!(run.trace().moves()[0].title, format!("{spoken} {place}"));
+        assert_eq!(run.op(run.trace().ops().next().unwrap().id).unwrap().0, spoken);
+        for typed in [spoken.to_owned(), spoken.to_uppercase()] {
+            assert_eq!(read(&format!("{protocol}; {typed} at A")), scenario, "{typed}");
+        }
+    }
+}
+
+#[test]
+fn arrows_and_headings_have_the_spoken_calls_and_the_lanes_names() {
+    let run = crate::run(&read("single_writer; transfer 1 from x to y at B"));
+    assert!(run.trace().messages().any(|(id, _)| run.message(id).unwrap().label == "transfer 1 from x to y"));
+    assert_eq!(crate::titles(&read("raft; A times out; get x at A"))[1], "read x is committed");
+    assert_eq!(crate::titles(&read("spanner"))[1], "y2 leads ballot 1.y2");
+}

@@ -32,6 +32,12 @@ impl Heading {
     pub fn of(text: &str) -> Heading {
         Heading::from(Phrase::of_text(NodeId::server(0), text.to_owned()))
     }
+
+    /// The heading without its reason: `x=1 is on a majority, but A may not commit it`.
+    pub fn statement(&self) -> Heading {
+        let rest = self.detail.split(": ").next().filter(|_| self.joint == Joint::Comma);
+        Heading { detail: rest.unwrap_or_default().to_owned(), ..self.clone() }
+    }
 }
 
 impl From<Phrase> for Heading {

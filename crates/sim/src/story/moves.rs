@@ -50,17 +50,23 @@ impl Story {
 
     /// The caption of the outcome for which a move stops at `now`. The last event there may be mere routine.
     pub fn caption_of_move(&self, session: &dyn Session, now: Key) -> Option<String> {
+        let episode = self.outcome_of_move(session, now)?;
+        let moment = episode.moment(session);
+        if moment == episode.lead().at {
+            return self.caption_at(session, moment);
+        }
+        Some(words::outcome_caption(session, &episode.heading(session), moment, None))
+    }
+
+    /// The outcome for which a move stops at `now`.
+    pub fn outcome_of_move(&self, session: &dyn Session, now: Key) -> Option<Episode<'_>> {
         let last =
             session.trace().moves().iter().rfind(|it| it.at <= now.at && now == Key::end_of(now.at))?;
         let episodes = self.between(last.at, now.at);
         let episode = episodes.max_by_key(|it| (it.moment(session).at, it.bare_answer().is_none()))?;
 
         let is_conclusion = last.end <= now.at && !episode.has_sequel(session);
-        let moment = Some(episode.moment(session)).filter(|it| it.at == now.at || is_conclusion)?;
-        if moment == episode.lead().at {
-            return self.caption_at(session, moment);
-        }
-        Some(words::outcome_caption(session, &episode.heading(session), moment, None))
+        (is_conclusion || episode.moment(session).at == now.at).then_some(episode)
     }
 
     fn between(&self, from: Ns, to: Ns) -> impl Iterator<Item = Episode<'_>> {

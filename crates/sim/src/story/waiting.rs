@@ -9,6 +9,7 @@ use crate::order::Key;
 use crate::protocol::{Rank, Weight};
 use crate::session::{Condition, PendingItem, Session};
 use crate::sorted::Set;
+use crate::trace::Trace;
 use crate::{why, words};
 
 impl Story {
@@ -25,37 +26,76 @@ impl Story {
             let event = EventId { node: call?.id.client, index: call?.invoked };
             Some(Question::Why(Subject::Event(event)).answer(session, self, end)?.sentence)
         };
-        let last_outcome = || {
-            let episodes = self.episodes(end);
-            let violation = episodes.iter().find(|it| it.rank() == Rank::Violation);
-            let heading = violation.or(episodes.last())?.heading(session);
-            Some(format!(
-                "{}{}: {}.",
-                if trace.ops().next().is_some() { "No call waits. " } else { "" },
-                if violation.is_some() { "The result" } else { "The last outcome" },
-                heading.title
-            ))
-        };
         let text = match waiting_servers(session, end) {
             Some(servers) => Some(format!("{servers}. {}", unanswered.unwrap_or_default())),
             None if let Some((call, text)) = call.zip(unanswered.as_ref()).filter(|_| trace.has_moves()) => {
-                Some(format!(
-                    "{text} {} waits until you let it time out.",
-                    words::name(session.scenario(), call.id.client)
-                ))
+                let last = self
+                    .episodes(end)
+                    .pop()
+                    .map(|it| words::with_full_stop(&it.heading(session).to_string()));
+                let client = words::name(session.scenario(), call.id.client);
+                let has_timer = session
+                    .pending(end)
+                    .iter()
+                    .any(|it| matches!(it.what, PendingItem::Timer(id) if id.node == call.id.client));
+                let until = if has_timer { "waits until you let it time out" } else { "still waits" };
+                Some(format!("{} {client} {until}.", last.as_ref().unwrap_or(text)))
             }
-            None => why_not().or(unanswered).or_else(last_outcome),
+            None => why_not().or(unanswered).or_else(|| self.result(session, end)),
         };
         let start = if trace.has_moves() { "Your move. " } else { "The end. " };
         words::abridged(start, text.as_deref().unwrap_or("No call waits."))
     }
+
+    /// A violation, or else the last outcome with the faults that remain.
+    fn result(&self, session: &dyn Session, end: Key) -> Option<String> {
+        let episodes = self.episodes(end);
+        if let Some(violation) = episodes.iter().find(|it| it.rank() == Rank::Violation) {
+            return Some(format!("The result: {}.", violation.heading(session)));
+        }
+
+        let trace = session.trace();
+        let servers = || trace.nodes().iter().filter(|node| !node.is_client());
+        let down: Set<NodeId> = servers().filter(|&node| trace.status(node, end).is_none()).collect();
+        let last = episodes.last()?;
+        let outcome = words::with_full_stop(&last.heading(session).to_string());
+        if down.is_empty() {
+            return Some(outcome);
+        }
+
+        let named = |group| session.scenario().named_of_all(nodes(group));
+        let stuck: Set<NodeId> = servers().filter(|&node| is_stuck(trace, node, end, last.end())).collect();
+        let are_down = format!("{} {} down", named(&down), if down.len() == 1 { "is" } else { "are" });
+        Some(if !stuck.is_empty() {
+            format!(
+                "{are_down}, and {} {} no further.",
+                named(&stuck),
+                if stuck.len() == 1 { "gets" } else { "get" }
+            )
+        } else {
+            format!("{outcome} {are_down}.")
+        })
+    }
+}
+
+/// Whether a server has been in one waiting role since the last outcome. In a run with calls, a dashed lane from the
+/// start is a helper's, such as a master's.
+fn is_stuck(trace: &Trace, node: NodeId, end: Key, since: Key) -> bool {
+    let first = trace.lane(node).and_then(|lane| lane.statuses.iter().find_map(|it| it.1));
+    let is_helper =
+        first.is_some_and(|it| it.weight == Weight::Dashed) && trace.nodes().iter().any(NodeId::is_client);
+    let status = trace.status(node, end);
+    !is_helper && status.is_some_and(|it| it.weight == Weight::Dashed) && status == trace.status(node, since)
 }
 
 /// `B and C still wait for A, which is down`. Tells of the first waiting server, and of those that wait for the same.
 pub(crate) fn waiting_servers(session: &dyn Session, now: Key) -> Option<String> {
-    // A leader goes on probing a lost server, and needs no answer.
+    // A leader goes on probing a lost server, and needs no answer. Nor does a replica once all calls have theirs.
+    let trace = session.trace();
+    let is_all_answered = trace.ops().next().is_some() && trace.ops().all(|call| call.returned.is_some());
     let can_wait = |node: NodeId| {
-        !node.is_client() && session.trace().status(node, now).is_some_and(|it| it.weight != Weight::Thick)
+        let weight = trace.status(node, now).filter(|_| !node.is_client()).map(|it| it.weight);
+        weight == Some(Weight::Dashed) || weight == Some(Weight::Thin) && !is_all_answered
     };
     let waits = session.pending(now).into_iter().filter_map(|pending| {
         let PendingItem::Timer(timer) = pending.what else { return None };

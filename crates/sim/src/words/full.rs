@@ -133,8 +133,16 @@ fn consequence(session: &dyn Session, id: EventId) -> Option<String> {
 pub fn outcome_caption(session: &dyn Session, heading: &Heading, at: Key, event: Option<EventId>) -> String {
     let outcome = with_full_stop(&heading.to_string());
     let event = event.filter(|_| heading.detail.is_empty());
-    let text = match event.and_then(|id| session.explain(id)).unwrap_or_default().notes.into_iter().next() {
-        Some(note) if note.contains(&heading.title) => note,
+    let notes = event.and_then(|id| session.explain(id)).unwrap_or_default().notes;
+
+    // A node's only note tells its only outcome in other words.
+    let is_retold = |id: EventId| {
+        let node = name(session.scenario(), id.node);
+        matches!(&notes[..], [note] if undeclared::is_about(note, &node))
+            && matches!(&session.phrases(id)[..], [only] if session.scenario().named_of_all(only.title()) == heading.title)
+    };
+    let text = match notes.first().cloned() {
+        Some(note) if note.contains(&heading.title) || event.is_some_and(is_retold) => note,
         Some(note) => format!("{outcome} {note}"),
         None => outcome,
     };

@@ -29,7 +29,7 @@ pub fn first_grouping(
 
 /// Isolates `first` if given, otherwise a minority that includes the leader (the most
 /// instructive case), otherwise the largest minority. Clients other than `first` keep all their links.
-fn proposal(scenario: &Scenario, first: Option<NodeId>, leader: Option<NodeId>) -> Grouping {
+pub fn proposal(scenario: &Scenario, first: Option<NodeId>, leader: Option<NodeId>) -> Grouping {
     let minority = scenario.nodes.saturating_sub(1) / 2;
     let (mut apart, room) = match (first, leader) {
         (Some(first), _) => (vec![first], 1),

@@ -157,7 +157,7 @@ fn both_endings_replay_the_moves_without_a_fault() {
     let mut reader = Reader::of_moves("raft; A times out; put x 1 at A, reaching B; A crashes; C times out");
     reader.press(WorkAction::Reach(Ns::s(2)));
     let changes = reader.work.changes();
-    assert_eq!(changes[1].0, "put x 1 at A, reaching B");
+    assert_eq!(changes[1].0, "write x=1 at A, reaching B");
     assert_says(
         &reader.work.run.endings(&changes[1].1).unwrap().sentence,
         "With “put x 1 at A”: C wins term 2",

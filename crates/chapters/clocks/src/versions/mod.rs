@@ -94,6 +94,7 @@ impl Protocol for Versions {
         "A replicated store keeps concurrent writes as siblings, and finds them with version vectors";
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
+    const OPENS_WITH: &'static [&'static str] = &["tidy"];
     const OPS: &'static [&'static str] = &["get x", "put x a", "update x b", "blind x c", "update y d"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Versions, String> {

@@ -90,7 +90,7 @@ pub(super) fn on_put(
 fn heading(me: NodeId, key: &str, before: Option<&Object>, after: &Object) -> String {
     let values = after.values();
     if values.len() > 1 {
-        return format!("{me} keeps {} siblings: {}", values.len(), listed(values));
+        return format!("{me} keeps {} siblings: {} are concurrent", values.len(), listed(values));
     }
 
     let replaced =

@@ -239,7 +239,7 @@ fn headings_tell_of_siblings_and_their_replacement() {
         story.headings(),
         [
             "A, B and C store x=a",
-            "A, B and C keep 2 siblings: b, a",
+            "A, B and C keep 2 siblings: b, a are concurrent",
             "A, B and C store x=c: in place of b, a"
         ]
     );

@@ -167,6 +167,7 @@ impl Protocol for Fast {
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
     const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
+    const OPENS_WITH: &'static [&'static str] = &["tidy"];
     const OPS: &'static [&'static str] = &["propose tea", "propose coffee"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Fast, String> {

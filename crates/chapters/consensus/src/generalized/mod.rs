@@ -123,6 +123,7 @@ impl Protocol for Generalized {
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
     const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
+    const OPENS_WITH: &'static [&'static str] = &["tidy"];
     const OPS: &'static [&'static str] = &["put x 1", "put y 2", "get x", "append x 2"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Generalized, String> {

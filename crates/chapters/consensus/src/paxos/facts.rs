@@ -129,7 +129,9 @@ impl Fact<Paxos> for ProposerFact<'_> {
                     format!("{me} tries a higher ballot: too few answers to {ballot} have come in time.")
                 });
                 to.after_effects(1).outcome(Rank::Step, ("timeout", me), || {
-                    Phrase::new(me, "times", "out").clause(format!("and tries ballot {next}")).singular()
+                    Phrase::new(me, "tries", format!("ballot {next}"))
+                        .because(format!("{ballot} has timed out"))
+                        .singular()
                 });
             }
             Self::Settles => _ = to.line("settle"),
@@ -203,6 +205,7 @@ pub(super) fn quorum_in_words(paxos: &Paxos) -> String {
 
 /// `promised` is the acceptor's promise before the step.
 pub(super) enum AcceptorFact<'a> {
+    Remembers { promised: Ballot },
     RejectsPrepare { ballot: Ballot, promised: Ballot },
     Promises { ballot: Ballot, promised: Option<Ballot>, variant: Variant },
     RejectsProposal { proposal: &'a Proposal, promised: Ballot },
@@ -220,6 +223,12 @@ impl Fact<Paxos> for AcceptorFact<'_> {
         };
 
         match self {
+            Self::Remembers { promised } => to.decision(|| match accepted {
+                Some(Proposal { ballot, value }) => {
+                    format!("{me} reads from its disk that it has promised {promised}, and accepted {value} in {ballot}.")
+                }
+                None => format!("{me} reads from its disk that it has promised {promised}."),
+            }),
             Self::RejectsPrepare { ballot, promised } => {
                 to.condition("may-promise", false, || format!("{ballot} ≥ {promised}")).line("nack-prepare");
                 to.decision(|| format!("{me} rejects prepare {ballot}: it has promised ballot {promised}."));

@@ -307,6 +307,9 @@ impl Protocol for Paxos {
             acceptor: self.is_acceptor(me).then(|| Acceptor::boot(ctx.stable())),
             learner: Learner::default(),
         };
+        if let Some(promised) = ctx.stable().promised.filter(|_| !ctx.is_first_step()) {
+            ctx.report(facts::AcceptorFact::Remembers { promised });
+        }
         if Self::plays(&self.learners, me) {
             self.boot_learner(&mut server, ctx);
         }

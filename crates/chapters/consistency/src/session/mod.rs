@@ -102,6 +102,7 @@ impl Protocol for Session {
         "Lets a client move between servers that lag, with guarantees such as reading its own writes";
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
+    const OPENS_WITH: &'static [&'static str] = &["tidy"];
     const OPS: &'static [&'static str] = &["put x 1", "put y 1", "get x", "get y"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Session, String> {

@@ -160,6 +160,7 @@ impl Protocol for Deposits {
         "A connection delivers messages once and in order, but after a reconnect they may arrive again";
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
+    const OPENS_WITH: &'static [&'static str] = &["tidy"];
     const OPS: &'static [&'static str] = &["deposit 10", "deposit 25"];
 
     fn new(params: Params, _: Nodes) -> Result<Deposits, String> {

@@ -245,7 +245,7 @@ fn the_story_of_the_generals_shows_one_attack_alone() {
     let lose_the_last = Action::Drop { message: MsgId::new(A, 2) };
     let story = play::<TwoGenerals>(with_script(TwoGenerals::scenario(None), [(Ns::ms(45), lose_the_last)]));
     let headings = story.headings();
-    for words in ["A attacks: no messenger is missing", "agreement"] {
+    for words in ["A attacks: every messenger to it has come", "agreement"] {
         assert!(headings.iter().any(|heading| heading.contains(words)), "{words}: {headings:?}");
     }
 }

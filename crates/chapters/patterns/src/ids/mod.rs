@@ -290,6 +290,7 @@ impl Protocol for Ids {
     const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
     const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
     const SPOKEN: &'static [(&'static str, &'static str)] = &[("new {}", "add a row for user {}")];
+    const OPENS_WITH: &'static [&'static str] = &["tidy"];
     const OPS: &'static [&'static str] = &["new 1", "find"];
     const BUTTONS: &'static [&'static str] = &["new 1", "find"];
 

@@ -258,6 +258,7 @@ impl Protocol for Migration {
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
     const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
+    const OPENS_WITH: &'static [&'static str] = &["tidy"];
     const OPS: &'static [&'static str] = &["put k1 7", "get k1", "migrate"];
     const BUTTONS: &'static [&'static str] = &["put k1 {n}", "migrate", "get k1"];
     const OPERATOR_OPS: &'static [&'static str] = &["migrate"];

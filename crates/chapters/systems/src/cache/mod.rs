@@ -163,6 +163,7 @@ impl Protocol for Cache {
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
     const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
+    const OPENS_WITH: &'static [&'static str] = &["tidy"];
     const OPS: &'static [&'static str] = &["get x", "put x 1", "put x 2"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Cache, String> {

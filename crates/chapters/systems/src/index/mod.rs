@@ -357,6 +357,7 @@ impl Protocol for Index {
     const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
     const SPOKEN: &'static [(&'static str, &'static str)] =
         &[("search 0 {}", "search the best {}"), ("search {} {}", "search past {} for {} more")];
+    const OPENS_WITH: &'static [&'static str] = &["tidy"];
     const OPS: &'static [&'static str] = &["index m95", "find m95", "search 0 2", "search 2 2"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Index, String> {

@@ -160,6 +160,7 @@ impl Protocol for Queue {
         "Hands work from producers to consumers, which should apply each message once and in order";
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
+    const OPENS_WITH: &'static [&'static str] = &["tidy"];
     const OPS: &'static [&'static str] = &["send x 1", "send y 1", "send x 2 200ms"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Queue, String> {

@@ -315,6 +315,7 @@ impl Protocol for Tso {
     const SUMMARY: &'static str = "Shows why x86 needs fences: a core buffers its stores to the memory, A, so a later load can overtake them";
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
+    const OPENS_WITH: &'static [&'static str] = &["tidy"];
     const OPS: &'static [&'static str] = &["store x 1", "load y", "fence"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Tso, String> {

@@ -119,6 +119,7 @@ impl Protocol for Windows {
     const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
     const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
     const SPOKEN: &'static [(&'static str, &'static str)] = &[("event {} {}", "add {} from {}")];
+    const OPENS_WITH: &'static [&'static str] = &["tidy"];
     const OPS: &'static [&'static str] = &["event 5 0:26", "event 7 2:24", "watermark 2:00"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Windows, String> {

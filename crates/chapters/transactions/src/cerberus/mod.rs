@@ -91,9 +91,10 @@ impl Protocol for Cerberus {
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
     const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
+    const OPENS_WITH: &'static [&'static str] = &["tidy"];
     const OPS: &'static [&'static str] =
         &["txn r ann1, r ann2", "txn w ann1 1", "txn r ann1, append ann2 7", "txn r ann*"];
-    const BUTTONS: &'static [&'static str] = &["txn w ann1 {n}", "txn r ann1, r ann2"];
+    const BUTTONS: &'static [&'static str] = &["write ann1={n}", "read ann1, read ann2"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Cerberus, String> {
         let groups = Groups::new(nodes.servers, 1, HEARTBEAT)?;

@@ -57,6 +57,10 @@ pub(super) fn answer(session: &dyn Session, story: &Story, subject: Subject, now
 
 impl<'a> Inquiry<'a> {
     fn present(self) -> Option<Answer> {
+        if let Some(outcome) = self.story.outcome_of_move(self.session, self.now) {
+            return self.episode(outcome);
+        }
+
         let last = self.trace.last_event(self.now)?;
         let episode = self.story.episodes(self.now).pop();
         let end = episode.map(Episode::end);
