@@ -6,9 +6,10 @@
 
 use std::fmt::Write;
 
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::session::Session;
+use lightcone_sim::sorted::Set;
 
 /// The number of epoch hues. Later epochs reuse them.
 pub const EPOCHS: u64 = 8;
@@ -24,6 +25,32 @@ pub enum Theme {
 
 pub fn hue(epoch: u64) -> u8 {
     (epoch % EPOCHS) as u8
+}
+
+/// The number that gives an epoch its [`hue`]. Ballots leave gaps, so two in a row could look alike. A run of moves
+/// therefore counts them in the order in which they begin.
+pub fn ordinal(session: &dyn Session, epoch: Option<u64>) -> Option<u64> {
+    const STATUSES: usize = 64;
+    let trace = session.trace();
+    if !trace.has_moves() || epoch? == 0 || session.epoch_name(epoch?) == epoch?.to_string() {
+        return epoch;
+    }
+
+    let changes = || {
+        trace.lanes().flat_map(|(node, lane)| {
+            let first = lane.statuses.iter().take(STATUSES);
+            first.filter_map(move |&(index, status)| {
+                Some((trace.event(EventId { node, index })?.key, status?.epoch?))
+            })
+        })
+    };
+    let Some(begin) = changes().filter(|it| Some(it.1) == epoch).min() else { return epoch };
+    let so_far: Set<u64> = changes().filter(|&it| it <= begin && it.1 > 0).map(|it| it.1).collect();
+    Some(so_far.len() as u64)
+}
+
+pub(crate) fn hue_in(session: &dyn Session, epoch: Option<u64>) -> Option<u8> {
+    ordinal(session, epoch).map(hue)
 }
 
 /// The hue of a host in a recorded log. `None` in a simulated run, where colour shows the epoch.

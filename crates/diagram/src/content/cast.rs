@@ -13,6 +13,7 @@ use lightcone_sim::trace::{EventKind, Trace};
 use lightcone_sim::words::earliness;
 
 use crate::content::focus::phases;
+use crate::content::rivals::is_split_vote;
 use crate::content::state;
 
 /// An episode brings at most this many messages, and this many outcomes: the latest.
@@ -71,6 +72,13 @@ impl Thread {
             episode.rank() != Rank::Setup
                 && (refuses(id) || handler(trace, id, NEVER).is_some_and(|event| changes_role(trace, event)))
         }));
+
+        // In a split vote, each vote matters.
+        if trace.has_moves() && is_split_vote(trace, episode) {
+            let voters: Vec<EventId> = strong.iter().filter_map(|&id| handler(trace, id, NEVER)).collect();
+            strong.extend(voters.into_iter().flat_map(|id| sent(trace, id)));
+            strong.retain(|&id| !refuses(id));
+        }
 
         let senders: Set<EventId> = strong.iter().filter_map(|&id| trace.sender(id)).collect();
         let broadcasts = senders.into_iter().flat_map(|id| sent(trace, id));

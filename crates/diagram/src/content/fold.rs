@@ -16,7 +16,7 @@ use lightcone_sim::session::Session;
 use lightcone_sim::sorted::Map;
 use lightcone_sim::trace::{Cause, EventKind, FateKind, Instant, Lane, MessageRecord};
 
-use crate::base::palette::host_hue;
+use crate::base::palette::{host_hue, ordinal};
 use crate::base::scene::Target;
 use crate::base::view::View;
 use crate::content::focus::Marks;
@@ -42,7 +42,7 @@ fn colour(session: &dyn Session, id: MsgId, epoch: Option<u64>) -> Option<u64> {
         Some(epoch) => campaign_hue(session.trace(), id, epoch),
         None => host_hue(session, id.node),
     };
-    own.map(u64::from).or(epoch)
+    own.map(u64::from).or_else(|| ordinal(session, epoch))
 }
 
 /// A series of folded messages from one node.

@@ -4,10 +4,13 @@
 //! hue depends only on earlier events, so neither a step nor an edit changes it.
 
 use lightcone_sim::ids::{EventId, MsgId};
-use lightcone_sim::protocol::Status;
+use lightcone_sim::protocol::{Status, Weight};
+use lightcone_sim::session::Session;
+use lightcone_sim::story::Episode;
 use lightcone_sim::trace::{Cause, Trace};
 
 use crate::base::palette::hue;
+use crate::content::cast::{key_of, sent};
 
 /// The rivals' distances from their epoch's hue. They avoid the hues of the previous and the next epoch.
 const OFFSETS: [u64; 5] = [2, 3, 5, 6, 4];
@@ -24,8 +27,56 @@ fn candidacy(trace: &Trace, event: EventId) -> Option<(EventId, u64)> {
     Some((EventId { index, ..event }, stands_for(status?)?))
 }
 
-/// The hue of a node that is a rival after `event`.
-pub(crate) fn rival_hue(trace: &Trace, event: EventId) -> Option<u8> {
+/// Whether an episode ends with rivals, and with no leader of their epoch.
+pub(crate) fn is_split_vote(trace: &Trace, episode: Episode<'_>) -> bool {
+    let status = |node| trace.status(node, episode.end());
+    let Some(epoch) = status(episode.event().node).and_then(|it| it.epoch) else { return false };
+    let of_epoch = || trace.nodes().iter().filter_map(status).filter(|it| it.epoch == Some(epoch));
+    of_epoch().filter_map(stands_for).count() > 1 && of_epoch().all(|it| it.weight != Weight::Thick)
+}
+
+/// Whether a node is a candidate before or after `event`.
+pub(crate) fn is_of_election(trace: &Trace, event: EventId) -> bool {
+    [event.index.saturating_sub(1), event.index]
+        .into_iter()
+        .any(|index| candidacy(trace, EventId { index, ..event }).is_some())
+}
+
+/// The hue of a node that is a rival after `event`, or has voted for one and has not heard of a leader since.
+pub(crate) fn rival_hue(session: &dyn Session, event: EventId) -> Option<u8> {
+    let trace = session.trace();
+    if candidacy(trace, event).is_some() {
+        return candidate_hue(trace, event);
+    }
+
+    let statuses = &trace.lane(event.node)?.statuses;
+    let &(index, status) = statuses[..statuses.partition_point(|it| it.0 <= event.index)].last()?;
+    let vote = EventId { index, ..event };
+    let asking = trace.sender(trace.received_at(vote).next()?)?;
+    candidacy(trace, asking).filter(|it| status.is_some_and(|own| own.epoch == Some(it.1)))?;
+    let hue = candidate_hue(trace, asking)?;
+
+    let answer = session.message(sent(trace, vote).next()?)?;
+    let is_over = end_of_support(trace, vote).is_some_and(|end| end.index <= event.index);
+    (!is_over && !session.legend().is_refusal(&answer.label)).then_some(hue)
+}
+
+/// The first event after a vote at which its node hears a leader of that epoch, or changes its status.
+pub(crate) fn end_of_support(trace: &Trace, vote: EventId) -> Option<EventId> {
+    let status = |id: EventId| trace.status(id.node, key_of(trace, id));
+    let own = status(vote)?;
+    let is_from_leader = |id| {
+        trace
+            .sender(id)
+            .and_then(status)
+            .is_some_and(|it| it.weight == Weight::Thick && it.epoch == own.epoch)
+    };
+    let mut later =
+        (vote.index + 1..=trace.lane(vote.node)?.events.len() as u32).map(|index| EventId { index, ..vote });
+    later.find(|&id| status(id) != Some(own) || trace.received_at(id).any(is_from_leader))
+}
+
+fn candidate_hue(trace: &Trace, event: EventId) -> Option<u8> {
     let (first, epoch) = candidacy(trace, event)?;
     let since = trace.event(first)?.key;
 
@@ -49,5 +100,5 @@ pub(crate) fn campaign_hue(trace: &Trace, id: MsgId, epoch: u64) -> Option<u8> {
         _ => sending,
     };
     candidacy(trace, asking).filter(|it| it.1 == epoch)?;
-    rival_hue(trace, asking)
+    candidate_hue(trace, asking)
 }

@@ -5,7 +5,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 use lightcone_sim::trace::Trace;
 
-use crate::base::palette::hue;
+use crate::base::palette::{hue, hue_in};
 use crate::base::place::{PlacedText, at};
 use crate::base::scene::{Anchor, Shape, Target};
 use crate::base::text::{BOLD, bold_width, shorten, shorten_middle, width};
@@ -180,10 +180,10 @@ fn summary(layout: &Layout, session: &dyn Session, node: NodeId, now: Key) -> Su
         }
         None => String::new(),
     };
-    let rival = rival_hue(trace, EventId { node, index: trace.node_count_until(node, now) });
+    let rival = rival_hue(session, EventId { node, index: trace.node_count_until(node, now) });
     Summary {
         role,
-        hue: rival.or(status.and_then(|status| status.epoch).map(hue)),
+        hue: rival.or(hue_in(session, status.and_then(|status| status.epoch))),
         condition,
         clock_error: if tells_clocks(trace, &layout.view) {
             clock_error(trace, node, now)

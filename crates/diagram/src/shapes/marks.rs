@@ -5,7 +5,7 @@ use lightcone_sim::protocol::Weight;
 use lightcone_sim::trace::{EventKind, EventRecord, Instant};
 use lightcone_sim::words::tooltip;
 
-use crate::base::palette::{host_hue, hue};
+use crate::base::palette::{host_hue, hue, hue_in};
 use crate::base::place::{Place, PlacedText, at};
 use crate::base::scene::{Anchor, Shape, Target};
 use crate::base::text::{grouped, width};
@@ -92,7 +92,8 @@ pub(crate) fn event_mark(
     };
     let key = id.to_string();
     let status = moment.trace.status(id.node, event.key);
-    let epoch = status.and_then(|status| status.epoch).map(hue).or(host_hue(moment.session, id.node));
+    let epoch =
+        hue_in(moment.session, status.and_then(|status| status.epoch)).or(host_hue(moment.session, id.node));
     let sends = !moment.trace.sends(id).is_empty();
     let client = if id.node.is_client() { " client" } else { "" };
     let class = |class: &str| format!("{class}{client}{more}");
@@ -138,7 +139,7 @@ pub(crate) fn event_mark(
         _ => bar(pen, key, class("pause-edge"), place, 7.0 * u),
     };
     shape
-        .hue(rival_hue(moment.trace, id).or(epoch))
+        .hue(rival_hue(moment.session, id).or(epoch))
         .target(Target::Event(id))
         .title(tooltip(moment.session, id));
 }

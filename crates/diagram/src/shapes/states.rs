@@ -6,7 +6,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Weight;
 use lightcone_sim::session::Session;
 
-use crate::base::palette::hue;
+use crate::base::palette::hue_in;
 use crate::base::place::at;
 use crate::base::scene::{Anchor, Layer, Shape, Target};
 use crate::base::text::{bold_width, width};
@@ -102,7 +102,7 @@ impl Painter<'_> {
         let (x, y) = states.role;
         signs
             .text(class, (row.x + x, row.y + y), Anchor::Start, &words)
-            .hue(epoch.map(hue))
+            .hue(hue_in(session, epoch))
             .title(format!("{}: {words}", name_of(session.scenario(), row.node)));
         bold_width(&words, 1.0) + GAP
     }

@@ -3,7 +3,7 @@
 use lightcone_sim::order::Key;
 use lightcone_sim::words::clock;
 
-use crate::base::palette::hue;
+use crate::base::palette::hue_in;
 use crate::base::place::{PlacedText, at};
 use crate::base::scene::Anchor;
 use crate::base::text::{LEADING, grouped, width};
@@ -76,7 +76,7 @@ fn band(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, column: &Column, (n
     let one = at(column.from + margin / 2.0, near - margin);
     let other = at(column.to - margin / 2.0, far + margin);
     pen.rect(format!("{}-mesh", column.first), "episode-mesh", one, other, margin)
-        .hue(epoch(moment, column).map(hue));
+        .hue(hue_in(moment.session, epoch(moment, column)));
 }
 
 fn epoch(moment: &Moment<'_>, column: &Column) -> Option<u64> {
@@ -132,14 +132,12 @@ pub(crate) fn headings(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
 fn recap(pen: &mut Pen, layout: &Layout, strip: &Column, pill: &Area) {
     let em = layout.view.text_px;
     let x = strip.from + INSET * em;
-    let Some((last, others)) = strip.recap.split_last() else { return };
-    let wording = |first: usize, last: &str| {
+    let mut wordings = (0..strip.recap.len()).map(|first| {
         let more = if strip.recap.len() - first < strip.episodes { "… " } else { "" };
-        let titles: Vec<&str> = others[first..].iter().map(|it| it.title.as_str()).chain([last]).collect();
-        format!("Earlier: {more}{}", titles.join(" · "))
-    };
-    let mut wordings =
-        (0..=others.len()).flat_map(|first| [wording(first, &last.to_string()), wording(first, &last.title)]);
+        let statements: Vec<String> =
+            strip.recap[first..].iter().map(|it| it.statement().to_string()).collect();
+        format!("Earlier: {more}{}", statements.join(" · "))
+    });
 
     let fits =
         |text: &String| pen.flow == Flow::LeftToRight && x + width(text, em) + em < pill.x - pill.half.0;

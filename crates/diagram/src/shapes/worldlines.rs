@@ -7,11 +7,11 @@ use lightcone_sim::protocol::Weight;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Lane;
 
-use crate::base::palette::{host_hue, hue};
+use crate::base::palette::{host_hue, hue_in};
 use crate::base::place::at;
 use crate::base::scene::{Shape, Target};
 use crate::base::view::View;
-use crate::content::rivals::rival_hue;
+use crate::content::rivals::{end_of_support, rival_hue};
 use crate::content::stale::Stale;
 use crate::content::status::status_text;
 use crate::layout::event_layout::EventLayout;
@@ -48,12 +48,25 @@ pub(crate) fn chunk(
         }
         for (place, span) in spans(line, event_layout, lane, (from, to)).into_iter().enumerate() {
             let (class, epoch) = look(line, span.status);
-            let rival = rival_hue(moment.trace, EventId { node, index: line.statuses[span.status].0 });
             let class = if node.is_client() { format!("{class} client") } else { class.to_owned() };
-            pen.line(format!("{node}-{place}"), class, at(span.from, across), at(span.to, across))
-                .hue(rival.or(epoch).or(host_hue(moment.session, node)))
-                .target(Target::Lane(node))
-                .title(status_text(moment.session, &node.to_string(), line, span.status));
+            let usual = hue_in(moment.session, epoch).or(host_hue(moment.session, node));
+
+            let first = EventId { node, index: line.statuses[span.status].0 };
+            let rival = rival_hue(moment.session, first);
+            let end =
+                rival.and_then(|_| event_layout.event(lane, end_of_support(moment.trace, first)?.index));
+            let middle = end.unwrap_or(span.to).clamp(span.from, span.to);
+            for (key, from, to, hue) in
+                [("", span.from, middle, rival.or(usual)), ("-led", middle, span.to, usual)]
+            {
+                if from < to {
+                    pen.line(format!("{node}-{place}{key}"), class.clone(), at(from, across), at(to, across))
+                        .hue(hue)
+                        .target(Target::Lane(node))
+                        .title(status_text(moment.session, &node.to_string(), line, span.status));
+                }
+            }
+
             let stale = stales.iter().find(|stale| stale.lane == lane && stale.status == span.status);
             if let Some(stale) = stale {
                 let from = event_layout.axis.x_on(lane, stale.since).max(span.from);
@@ -119,7 +132,7 @@ pub(crate) fn spans(
     spans
 }
 
-pub(crate) fn look(line: &Lane, status: usize) -> (&'static str, Option<u8>) {
+pub(crate) fn look(line: &Lane, status: usize) -> (&'static str, Option<u64>) {
     match line.statuses[status].1 {
         None => ("lane down", None),
         Some(status) => {
@@ -128,7 +141,7 @@ pub(crate) fn look(line: &Lane, status: usize) -> (&'static str, Option<u8>) {
                 Weight::Dashed => "lane dashed",
                 Weight::Thick => "lane thick",
             };
-            (class, status.epoch.map(hue))
+            (class, status.epoch)
         }
     }
 }

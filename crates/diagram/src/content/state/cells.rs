@@ -1,15 +1,16 @@
 //! Converts a state picture into drawable pieces and a text description.
 
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::pictures::{Deadline, Form, Item, Picture, Standing};
 use lightcone_sim::protocol::{self, LogItem};
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 
-use crate::base::palette::hue;
+use crate::base::palette::{hue, ordinal};
 use crate::base::text::brief;
 use crate::content::names::name_of;
+use crate::content::rivals::rival_hue;
 use crate::content::state::after;
 
 pub(crate) const DELETED: &str = "deleted";
@@ -142,7 +143,11 @@ pub(super) fn log_piece(session: &dyn Session, item: &LogItem, changed: bool) ->
     // The logs of a few moves are short, and have room for each entry's term.
     let has_terms = session.trace().has_moves() && session.legend().sentence("term").is_some();
     let version = item.epoch.filter(|_| has_terms).map(|term| format!("t{term}")).unwrap_or_default();
-    Piece::new(Sign::Chip(Item::new(text).version(version).standing(standing)), item.epoch, changed)
+    Piece::new(
+        Sign::Chip(Item::new(text).version(version).standing(standing)),
+        ordinal(session, item.epoch),
+        changed,
+    )
 }
 
 /// Converts a node's picture into a cell, and marks the pieces that differ from `before`.
@@ -154,7 +159,8 @@ pub(crate) fn cell(
 ) -> Cell {
     let (scenario, before) = (session.scenario(), before.map(|before| &before.form));
     let named = |text: &str| scenario.named_of_all(text.to_owned());
-    let piece = |sign, changed| Piece::new(sign, picture.epoch, changed);
+    let colour = colour(session, (node, now), picture.epoch);
+    let piece = |sign, changed| Piece::new(sign, colour, changed);
     let chip = |item: &Item, changed| {
         let item = Item::new(named(&item.text)).version(named(&item.version)).standing(item.standing);
         piece(Sign::Chip(item), changed)
@@ -212,11 +218,20 @@ pub(crate) fn cell(
     };
     if pieces.is_empty() && !matches!(order, Order::Log(_, 1..)) {
         let changed = differs && before.is_some();
-        (pieces, order) =
-            (vec![Piece::new(Sign::Text("empty".to_owned(), ASIDE), None, changed)], Order::Flow);
+        let word = if matches!(picture.form, Form::Value(_)) { "none" } else { "empty" };
+        (pieces, order) = (vec![Piece::new(Sign::Text(word.to_owned(), ASIDE), None, changed)], Order::Flow);
     }
     let title = format!("{}, {}: {}", name_of(scenario, node), picture.name, in_words(&pieces, &order));
     Cell { pieces, order, title }
+}
+
+/// A picture of the node's present epoch has the colour of its lane.
+fn colour(session: &dyn Session, (node, now): (NodeId, Key), epoch: Option<u64>) -> Option<u64> {
+    let trace = session.trace();
+    let present = trace.status(node, now).filter(|status| epoch.is_some() && status.epoch == epoch);
+    let rival =
+        present.and_then(|_| rival_hue(session, EventId { node, index: trace.node_count_until(node, now) }));
+    rival.map(u64::from).or_else(|| ordinal(session, epoch))
 }
 
 /// Shows progress towards a quorum as dots and a verdict, such as `too few` or `a majority`.

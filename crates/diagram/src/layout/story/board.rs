@@ -143,7 +143,9 @@ impl Board {
             step.is_none_or(|id| self.stops().any(|stop| stop.event == id) || story.is_routine(session, id));
 
         let part = self.place_of(session, now).map(|place| &self.parts[place]);
-        now < self.expires && has_step && part.is_some_and(|part| part.fold() == Fold::Open)
+        now < self.expires
+            && has_step
+            && part.is_some_and(|part| part.fold() == Fold::Open && part.after <= now)
     }
 }
 
@@ -161,8 +163,9 @@ impl<'a> Writer<'a> {
     /// The board at the playhead. `known` is the board that the reader has seen, with the moment up to which its marks
     /// must stay.
     pub fn board(&self, known: Option<(&Board, Key)>) -> Board {
-        let mut board =
-            known.and_then(|(board, drawn)| self.continued(board, drawn)).unwrap_or_else(|| self.fresh());
+        let continued = known
+            .and_then(|(old, drawn)| self.continued(old, drawn).filter(|it| !self.may_slide_back(old, it)));
+        let mut board = continued.unwrap_or_else(|| self.fresh());
         let begun = &self.episodes[..self.begun()];
         let Some(wanted) = self.telling.unfolded.and_then(|at| begun.iter().position(|it| it.first() == at))
         else {
@@ -178,6 +181,12 @@ impl<'a> Writer<'a> {
             }
             None => self.slid_back(wanted),
         }
+    }
+
+    /// Whether making room has moved the marks anyway, and has left space for columns that had slid off.
+    fn may_slide_back(&self, old: &Board, new: &Board) -> bool {
+        let has_moved = old.parts.iter().zip(&new.parts).any(|(old, new)| old.width != new.width);
+        has_moved && new.parts[0].subject == Subject::Earlier && new.length() < self.room * 0.7
     }
 
     /// The moment up to which the board's marks and texts get places.
@@ -217,7 +226,9 @@ impl<'a> Writer<'a> {
         let closed = &known.parts[..place];
         let open = &known.parts[place];
         let drawn = open.stops.iter().map(|stop| stop.at).rfind(|&at| at <= drawn).unwrap_or(open.after);
-        let is_near = open.fold() == Fold::Open && self.begun() < open.episodes.start + IN_SIGHT;
+        let is_near = open.fold() == Fold::Open
+            && open.after <= self.telling.now
+            && self.begun() < open.episodes.start + IN_SIGHT;
         let is_one_column =
             self.episodes.get(open.episodes.start + 1).is_none_or(|next| next.first() > drawn);
         if !is_near || !is_one_column || !closed.iter().all(|part| self.has_heading_of(part)) {

@@ -187,6 +187,8 @@ pub(super) fn lines(heading: &Heading, column: Width, flow: Flow, length: f64) -
         && detail.iter().all(|(line, _)| width(line, 1.0) <= room);
     if column < Width::Least || has_room {
         lines.append(&mut detail);
+    } else if !heading.detail.is_empty() && heading.statement() != *heading && flow == Flow::LeftToRight {
+        return self::lines(&heading.statement(), column, flow, length);
     }
 
     if lines.len() > most {

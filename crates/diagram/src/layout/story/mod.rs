@@ -32,7 +32,7 @@ use crate::base::view::{Flow, Space, Stamps, TimeScale, View};
 use crate::content::focus::Marks;
 use crate::content::sides::{lane_order_for, partitions_until};
 use crate::content::stale::stales;
-use crate::content::state::decisions::{counts_of_viewer, decisions_at};
+use crate::content::state::decisions::{counts_of_candidates, counts_of_viewer, decisions_at};
 use crate::layout::bands::{bands, stop_at_bands};
 use crate::layout::bars::bars;
 use crate::layout::event_layout::EventLayout;
@@ -290,6 +290,11 @@ impl Layout {
         let mut counts: Vec<_> = counts.chain(open).collect();
         // A stall may be told at the event of the outcome before it.
         counts.dedup();
+        for part in board.parts.iter().filter(|part| trace.has_moves() && !part.episodes.is_empty()) {
+            let mut of_rivals = counts_of_candidates(session, part.stops.iter().map(|stop| stop.event));
+            of_rivals.retain(|count| !counts.contains(count));
+            counts.extend(of_rivals);
+        }
         if self.is_board() {
             let of_subjects = self.counts_of_subjects(session, board);
             counts.retain(|(id, _)| of_subjects.iter().all(|(other, _)| other != id));

@@ -9,6 +9,7 @@ use crate::base::view::Flow;
 use crate::layout::Layout;
 use crate::layout::story::board::{Part, Writer};
 use crate::layout::story::headings::{INSET, MARGIN, WIDEST, with_ellipsis};
+use crate::layout::story::spacing::Width;
 use crate::layout::story::{Column, Fold, Telling};
 
 /// The lines of a move's title above horizontal lanes.
@@ -44,6 +45,15 @@ fn begun(trace: &Trace, at: Ns) -> usize {
 }
 
 impl Writer<'_> {
+    /// The messages of nodes that act at once cross each other, and need more room.
+    pub(super) fn stretch_of(&self, part: &Part) -> f64 {
+        let has_rivals = part
+            .moves(self.session.trace())
+            .windows(2)
+            .any(|pair| pair[0].at == pair[1].at && pair[0].at < pair[0].end);
+        if has_rivals && part.width <= Width::Tight { 2.0 } else { 1.0 }
+    }
+
     /// The `length` of a column's heading, with its share of the move's title.
     pub(super) fn with_room_for_move(&self, part: &Part, length: f64) -> f64 {
         let trace = self.session.trace();
@@ -81,6 +91,7 @@ impl Layout {
         for own in parts.chunk_by(|one, next| {
             one.fold() != Fold::Strip
                 && next.fold() != Fold::Strip
+                && one.end == next.after
                 && next.moves(trace).iter().all(|it| it.title.is_empty())
         }) {
             let moves = own[0].titled_moves(trace);

@@ -11,6 +11,7 @@ use lightcone_sim::time::Ns;
 use lightcone_sim::trace::EventKind;
 
 use crate::content::cast::{holds_all, key_of};
+use crate::content::rivals::is_of_election;
 use crate::layout::Layout;
 use crate::layout::geometry::Area;
 use crate::layout::placer::Caption;
@@ -198,7 +199,6 @@ impl Layout {
         let end = own.last().map_or(part.end.min(now), |last| last.end());
         let to = if own.is_empty() { part.playhead(now) } else { part.to };
         let has_recap = part.subject == Subject::Earlier && has_headings && session.trace().has_moves();
-        let recapped = own.iter().skip(own.len().saturating_sub(if has_recap { RECAP } else { 0 }));
         Column {
             from: part.from * self.view.text_px,
             to: to * self.view.text_px,
@@ -210,7 +210,7 @@ impl Layout {
             after: part.after,
             move_lines: Vec::new(),
             move_goes_on: false,
-            recap: recapped.map(|episode| episode.heading(session)).collect(),
+            recap: if has_recap { recap(session, own) } else { Vec::new() },
             lines: headings::lines(&words, self.heading_width(part), self.view.flow, part.to - part.from),
             is_violation: own
                 .iter()
@@ -220,4 +220,12 @@ impl Layout {
             mesh: lanes.clone().reduce(f64::min).zip(lanes.reduce(f64::max)),
         }
     }
+}
+
+/// The headings of the latest episodes. Among many, the elections are left out.
+fn recap(session: &dyn Session, episodes: &[Episode<'_>]) -> Vec<Heading> {
+    let mut recalled = episodes.to_vec();
+    recalled.retain(|it| !is_of_election(session.trace(), it.event()));
+    let recalled = if recalled.len() > 1 { &recalled } else { episodes };
+    recalled[recalled.len().saturating_sub(RECAP)..].iter().map(|it| it.heading(session)).collect()
 }

@@ -4,6 +4,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Rank;
 
 use crate::content::cast::Reason;
+use crate::content::rivals::is_of_election;
 use crate::layout::story::Fold;
 use crate::layout::story::board::{Board, Part, Subject, Writer};
 use crate::layout::story::spacing::Width;
@@ -25,6 +26,8 @@ enum Change {
     To(Width),
     /// The column joins the one before it, which it repeats.
     Merge,
+    /// The column of states is left out. Those after an election show who has won.
+    Skip,
     Slide,
 }
 
@@ -48,9 +51,14 @@ impl Writer<'_> {
             return;
         }
 
+        let is_past = board.parts[last].is_over(self.session, self.telling.now);
         let is_full = board.length() > self.room;
         while board.length() > self.room {
             let Some((place, change)) = self.next_change(board, 0) else { break };
+            // A past column shrinks once the next one is written, so nothing slides off for it.
+            if change == Change::Slide && is_past {
+                return;
+            }
             if change == Change::Slide
                 && board.parts[place].rank > Rank::Setup
                 && self.has_room_to_go_on(board)
@@ -63,7 +71,8 @@ impl Writer<'_> {
         self.end_at_edge(board);
 
         // The marks move anyway, so the older columns make room for the next ones too.
-        while is_full && !self.telling.fills && board.length() > self.room * (1.0 - RESERVE) {
+        let reserve = if self.session.trace().has_moves() { RESERVE / 2.0 } else { RESERVE };
+        while is_full && !self.telling.fills && board.length() > self.room * (1.0 - reserve) {
             let Some((place, change)) = self.next_change(board, 2) else { break };
             if !matches!(change, Change::Shed | Change::To(Width::Tight | Width::Narrow))
                 && (change, board.parts[place].rank) != (Change::Merge, Rank::Background)
@@ -140,6 +149,12 @@ impl Writer<'_> {
                 && !self.session.trace().has_moves()
         });
 
+        let is_skippable = self.telling.states
+            && self.session.trace().has_moves()
+            && self.episodes[part.episodes.clone()]
+                .iter()
+                .all(|it| is_of_election(self.session.trace(), it.event()));
+
         let order = [
             (is_figure, Change::To(Width::Tight)),
             (is_figure && has_extras, Change::Shed),
@@ -154,8 +169,11 @@ impl Writer<'_> {
             (is_old && is_call, Change::Merge),
             (is_old && has_extras, Change::Shed),
             (is_old && is_repeat, Change::Merge),
+            (is_old && is_skippable && before.is_some(), Change::Skip),
+            (is_old && is_skippable, Change::Slide),
             (is_old, Change::To(Width::Least)),
             (!is_figure && part.to - part.from > self.room / 2.0, Change::To(Width::Crowded)),
+            (!is_figure && self.session.trace().has_moves(), Change::To(Width::Crowded)),
             (is_old && before.is_none(), Change::Slide),
             (!is_figure, Change::To(Width::Crowded)),
             (has_extras, Change::Shed),
@@ -185,6 +203,7 @@ impl Writer<'_> {
                 parts[place - 1].absorb(repeat);
                 parts[place - 1].head = self.head_of(&parts[place - 1]);
             }
+            Change::Skip => drop(parts.remove(place)),
             Change::Slide => {
                 let strip =
                     Part::new(Subject::Earlier, 0..parts[place].episodes.end, Key::START, parts[place].end);

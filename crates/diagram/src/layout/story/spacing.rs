@@ -175,7 +175,7 @@ impl Writer<'_> {
             let least = self.least_length(&board.parts[place]);
             board.parts[place].from = from;
 
-            let mut to = self.place_stops(board, place, 1.0);
+            let mut to = self.place_stops(board, place, self.stretch_of(&board.parts[place]));
             // The short arrows of a narrow column, and all of a focus, take the room that their heading leaves them.
             if (board.parts[place].fold() == Fold::Narrow || self.stage.is_board()) && to - from < least - 1.0
             {

@@ -33,6 +33,9 @@ const NAMES: f64 = 2.7;
 /// The space between two rows, in which a leader's box ends.
 const BETWEEN: f64 = 0.5;
 
+/// So many moves have room for all pictures.
+const FEW_MOVES: usize = 3;
+
 /// The parts of a column that a tail lacks.
 #[derive(Clone, Debug)]
 pub(crate) struct States {
@@ -211,7 +214,13 @@ fn named(view: &View) -> Option<&[String]> {
 fn survey(session: &dyn Session, view: &View) -> Survey {
     let whole = (Ns::ZERO, Ns::NEVER);
     if let Some(names) = named(view) {
-        return Survey::new(session, Some(names), whole);
+        let mut survey = Survey::new(session, Some(names), whole);
+        // Many moves fit side by side only with their logs alone, as in the Raft paper's Figure 8.
+        let has_entries = |subject: &Subject| subject.within.iter().any(|cell| cell.log_length() > 0);
+        if session.trace().move_columns().count() > FEW_MOVES && survey.subjects.iter().any(has_entries) {
+            survey.subjects.retain(has_entries);
+        }
+        return survey;
     }
 
     let is_countdown = |subject: &Subject| {

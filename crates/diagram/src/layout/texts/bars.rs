@@ -3,7 +3,7 @@
 use lightcone_sim::order::Key;
 use lightcone_sim::pictures::Form;
 
-use crate::base::palette::hue;
+use crate::base::palette::hue_in;
 use crate::base::place::{Place, at};
 use crate::base::scene::Target;
 use crate::base::text::{width, wordings};
@@ -158,7 +158,7 @@ impl Collector<'_> {
             self.texts.push(Text {
                 need: if self.is_figure { Need::Wanted } else { Need::Optional },
                 is_bold: true,
-                hue: span.picture.epoch.map(hue),
+                hue: hue_in(self.session, span.picture.epoch),
                 from: begin.key.instant(),
                 ..Text::new(key, "state-text", Topic::Duration, name, owner)
             });

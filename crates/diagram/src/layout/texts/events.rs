@@ -12,7 +12,7 @@ use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Cause, EventKind, EventRecord};
 use lightcone_sim::words::earliness;
 
-use crate::base::palette::hue;
+use crate::base::palette::hue_in;
 use crate::base::place::at;
 use crate::base::scene::Target;
 use crate::base::text::shorten;
@@ -344,7 +344,12 @@ impl Collector<'_> {
             (None, Weight::Thin) if is_same => Need::Optional,
             _ => Need::Wanted,
         };
-        Some(Text { need, is_bold: true, hue: rival_hue(trace, id).or(after.epoch.map(hue)), ..text })
+        Some(Text {
+            need,
+            is_bold: true,
+            hue: rival_hue(self.session, id).or(hue_in(self.session, after.epoch)),
+            ..text
+        })
     }
 
     /// The writes to slow disks. Those of one step share a label.

@@ -11,7 +11,7 @@ use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::session::Session;
 use lightcone_sim::trace::FateKind;
 
-use crate::base::palette::hue;
+use crate::base::palette::hue_in;
 use crate::base::place::{Place, at};
 use crate::base::scene::{Layer, Target};
 use crate::base::view::{Flow, Frame, Selected, View};
@@ -236,7 +236,7 @@ impl Painter<'_> {
     fn flight(&self, pen: &mut Pen, flight: &Flight, Track { shaft, here }: &Track) {
         let (shaft, here, key, unit) = (*shaft, *here, flight.id.to_string(), self.unit());
         let content = self.session.message(flight.id);
-        let epoch = content.as_ref().and_then(|content| content.epoch).map(hue);
+        let epoch = hue_in(self.session, content.as_ref().and_then(|content| content.epoch));
         let routine = content.as_ref().is_some_and(|content| content.routine);
         let client = flight.id.node.is_client() || flight.to.is_client();
         let mut more = String::new();

@@ -5,7 +5,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::protocol::{Status, Weight};
 use lightcone_sim::session::Session;
 
-use crate::base::palette::hue;
+use crate::base::palette::hue_in;
 use crate::base::place::{Place, PlacedText, at};
 use crate::base::scene::{Anchor, Shape, Target};
 use crate::base::text::{BOLD, bold_width, shorten, width};
@@ -113,7 +113,7 @@ impl Painter<'_> {
             None => "down",
         };
         let still = if summary.condition == Condition::Paused { " still" } else { "" };
-        let epoch = summary.status.and_then(|status| status.epoch).map(hue);
+        let epoch = hue_in(self.session, summary.status.and_then(|status| status.epoch));
         let client = if node.is_client() { " client" } else { "" };
         self.outline(pen, (node, place), node.to_string(), format!("node {weight}{still}{client}"), 0.0)
             .hue(epoch)
@@ -262,7 +262,13 @@ impl Painter<'_> {
             self.tie(pen, own, label.area, &format!("{key}-tie"));
         }
         let epoch = summary.status.and_then(|status| status.epoch).filter(|_| is_role);
-        pen.label(&format!("{node}-{key}"), class, &label, epoch.map(hue), Some(Target::Lane(node)));
+        pen.label(
+            &format!("{node}-{key}"),
+            class,
+            &label,
+            hue_in(self.session, epoch),
+            Some(Target::Lane(node)),
+        );
     }
 
     fn has_violated(&self, node: NodeId) -> bool {

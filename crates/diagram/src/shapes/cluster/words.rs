@@ -1,6 +1,6 @@
 //! The cluster's texts that belong to no node, and the obstacles that all texts avoid.
 
-use crate::base::palette::hue;
+use crate::base::palette::hue_in;
 use crate::base::place::{Place, PlacedText};
 use crate::base::scene::{Anchor, Target};
 use crate::base::text::{shorten, width};
@@ -105,7 +105,13 @@ impl Painter<'_> {
                     let client = flight.id.node.is_client() || flight.to.is_client();
                     let class = if client { "label client" } else { "label" };
                     let target = Some(Target::Message(flight.id));
-                    pen.label(&format!("{}l", flight.id), class, &label, content.epoch.map(hue), target);
+                    pen.label(
+                        &format!("{}l", flight.id),
+                        class,
+                        &label,
+                        hue_in(self.session, content.epoch),
+                        target,
+                    );
                 }
             }
         }

@@ -4,7 +4,7 @@ use lightcone_sim::ids::MsgId;
 use lightcone_sim::sorted::Map;
 use lightcone_sim::trace::{EventKind, Lane};
 
-use crate::base::palette::host_hue;
+use crate::base::palette::{host_hue, hue};
 use crate::base::place::{Place, at};
 use crate::base::scene::Target;
 use crate::base::view::Selected;
@@ -32,7 +32,8 @@ pub(super) fn lanes(pen: &mut Pen, viewport: &Viewport<'_>) {
         for (status, from, to) in changes(line, viewport) {
             let (from, to) = (from.max(viewport.window.0), to.min(known));
             if from < to {
-                spans.or_default(worldlines::look(line, status)).push((at(from, across), at(to, across)));
+                let (class, epoch) = worldlines::look(line, status);
+                spans.or_default((class, epoch.map(hue))).push((at(from, across), at(to, across)));
             }
         }
         for ((class, hue), lines) in spans.iter() {
