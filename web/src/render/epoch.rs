@@ -1,11 +1,16 @@
 //! CSS classes for the diagram's epoch and host colours.
 
-use lightcone_diagram::palette::{host_hue, hue};
+use lightcone_diagram::palette::{host_hue, hue, ordinal};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::session::Session;
 
 pub fn class(epoch: Option<u64>) -> Option<String> {
     epoch.map(|epoch| format!("e{}", hue(epoch)))
+}
+
+/// Like [`class`], for an epoch of a run.
+pub fn class_in(session: &dyn Session, epoch: Option<u64>) -> Option<String> {
+    class(ordinal(session, epoch))
 }
 
 /// The colour class of a host in an imported log. `None` in a simulated run.

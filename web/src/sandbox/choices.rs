@@ -38,7 +38,7 @@ pub fn choices(actions: &Actions, work: &Work) -> Html {
             ),
         };
         html! {
-            <li {key} class={classes!(epoch::class(pending.epoch), matches!(pending.what, PendingWhat::Timer(_)).then_some("timer"))}>
+            <li {key} class={classes!(epoch::class_in(&*session, pending.epoch), matches!(pending.what, PendingWhat::Timer(_)).then_some("timer"))}>
                 <button type="button" class="next-choice" disabled={is_cut} onclick={actions.acting(happen)}>
                     <b translate="no">{ &way }</b>{ " " }<bdi>{ &pending.label }</bdi>
                 </button>

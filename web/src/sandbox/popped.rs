@@ -104,10 +104,15 @@ fn overlay(
         }
         Some(Pop::Partition(first, when)) => {
             let now = when.map_or(work.now, Key::end_of);
-            let title = format!("Partition at {}", words::clock(now.at));
+            let takes_lanes = scenario.has_moves();
+            let title = if takes_lanes {
+                "Partition: click the nodes to cut off".to_owned()
+            } else {
+                format!("Partition at {}", words::clock(now.at))
+            };
             let with = PartitionProps { scenario, run: work.run.clone(), now, when, first };
             html! {
-                <Sheet key="partition" {title} name="partition">
+                <Sheet key="partition" {title} name="partition" {takes_lanes}>
                     <Lazy part={PARTITION.with(with)} />
                 </Sheet>
             }

@@ -15,7 +15,7 @@ use crate::base::parts::button::Button;
 use crate::sandbox::diagram::menu::{clock_form, crash_or_recover};
 use crate::sandbox::parts::pop::Sheet;
 use crate::state::actions::Actions;
-use crate::state::calls::{Verb, suggestions};
+use crate::state::calls::{Verb, ignores_server, suggestions};
 use crate::state::requests::{Request, use_requests};
 use crate::state::run::protocol;
 use crate::state::words;
@@ -120,8 +120,12 @@ pub fn Call(CallProps { run, verb }: &CallProps) -> Html {
     let choices: Vec<_> = run.servers().chain(callers).collect();
     let participants = run.servers().filter(|(node, _)| *node != NodeId::server(0));
 
+    let is_chosen_by_client = use_memo(verb.clone(), |_| ignores_server(scenario, &op));
+    let advice =
+        if *is_chosen_by_client { "click any server (the client picks its own)" } else { "click a server" };
+
     html! {
-        <Sheet title={format!("{}: click a server", verb.name)} name="call" aims=true>
+        <Sheet title={format!("{}: {advice}", verb.name)} name="call" aims=true>
             <Nodes run={run.clone()} {choices} {onchoose} />
             <input type="text" list="operations" aria-label="Operation" value={(*op).clone()} {oninput} />
             <>{ for participants.filter_map(no_vote) }</>
@@ -138,7 +142,14 @@ pub fn crash(run: &RunProps) -> Html {
         let word = if matches!(action(node), Action::Recover { .. }) { "Recover" } else { "Crash" };
         (node, format!("{word} {name}"))
     };
-    let choices: Vec<_> = run.servers().map(choice).collect();
+    // A client may hold a lock, or be in the middle of a write.
+    let has_open_call = |(node, _): &(NodeId, String)| {
+        let session = run.work.run.session();
+        let count = session.trace().node_count_until(*node, run.work.now);
+        let mut calls = session.trace().ops().filter(|call| call.id.client == *node && call.invoked <= count);
+        run.work.scenario.has_moves() && calls.any(|call| call.returned.is_none_or(|end| end > count))
+    };
+    let choices: Vec<_> = run.servers().chain(run.nodes().filter(has_open_call)).map(choice).collect();
     let onchoose = Callback::from(move |node| {
         actions.pop.set(None);
         actions.act(Intervention::Now(action(node)));

@@ -366,7 +366,7 @@ fn card(actions: &Actions, work: &Work, message: &Message, onpoint: &Callback<Ve
     let title = if message.is_cut { "The link is cut, so this message cannot arrive" } else { "Deliver" };
     let lose = choosing(actions, Intervention::Now(Action::Drop { message: id }));
     html! {
-        <li key={id.to_string()} class={classes!("inbox-card", epoch::class(message.epoch))}
+        <li key={id.to_string()} class={classes!("inbox-card", epoch::class_in(&*work.run.session(), message.epoch))}
             onpointerenter={pointing::<PointerEvent>(onpoint, vec![id])} onpointerleave={pointing::<PointerEvent>(onpoint, Vec::new())}
             onfocusin={pointing::<FocusEvent>(onpoint, vec![id])} onfocusout={pointing::<FocusEvent>(onpoint, Vec::new())}>
             <button type="button" class="inbox-choice" aria-label={format!("Deliver {name}")} {title} disabled={message.is_cut} onclick={choosing(actions, Intervention::Deliver(id))}>
@@ -382,7 +382,7 @@ fn way(layout: &Layout, work: &Work, message: &Message) -> Option<Html> {
     let (sender, sent) = (message.id.node, work.run.session().trace().message(message.id)?.sent);
     let (x, y) = (layout.x_on(sender, sent), layout.lane_y(sender)?);
     let d = format!("M{x} {y}L{} {}", layout.x_of(work.now.instant()) + 8.0, layout.lane_y(message.to)?);
-    Some(html! { <path class={epoch::class(message.epoch)} {d} /> })
+    Some(html! { <path class={epoch::class_in(&*work.run.session(), message.epoch)} {d} /> })
 }
 
 fn message_menu(actions: &Actions, work: &Work, node: Option<NodeId>, at: (f64, f64)) -> Html {

@@ -151,7 +151,7 @@ impl Row<'_> {
         let class = classes!(
             "next-row",
             kind,
-            epoch::class(pending.epoch),
+            epoch::class_in(&*actions.work.get().run.session(), pending.epoch),
             self.held.then_some("held"),
             doomed.then_some("doomed"),
             self.is_picked.then_some("picked")

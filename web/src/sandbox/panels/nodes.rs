@@ -64,7 +64,7 @@ fn Card(props: &CardProps) -> Html {
         Condition::Down if props.last.is_none() => ("unborn", "not started yet"),
         Condition::Down => ("down", "is down"),
     };
-    let colour = epoch::class(epoch).or_else(|| epoch::host_class(&*session, node));
+    let colour = epoch::class_in(&*session, epoch).or_else(|| epoch::host_class(&*session, node));
     let epoch_name = epoch.map(|epoch| session.epoch_name(epoch)).unwrap_or_default();
     let epoch = epoch.map(|epoch| epoch.to_string());
     let programmed = (is_program(session.scenario()) && !node.is_client()).then_some(node);
@@ -87,7 +87,7 @@ fn Card(props: &CardProps) -> Html {
             <div class="card-body">
                 if let Some(view) = &state.view {
                     { fields(view, old.as_ref(), programmed) }
-                    { log(view, old.as_ref()) }
+                    { log(&*session, view, old.as_ref()) }
                 }
             </div>
         </article>
@@ -130,12 +130,12 @@ fn shown(value: &str) -> String {
     if value.is_empty() { "–".to_owned() } else { value.to_owned() }
 }
 
-fn log(view: &View, old: Option<&View>) -> Html {
+fn log(session: &dyn Session, view: &View, old: Option<&View>) -> Html {
     let item = |item: &LogItem| {
         let is_new = old.is_some_and(|old| !old.log.contains(item));
         let committed = if item.committed { "committed" } else { "not known to be committed" };
         html! {
-            <li key={item.index.to_string()} class={classes!("log-item", epoch::class(item.epoch), item.committed.then_some("committed"), is_new.then_some("changed"), (item.text.len() > SHORT_ENTRY).then_some("long"))}
+            <li key={item.index.to_string()} class={classes!("log-item", epoch::class_in(session, item.epoch), item.committed.then_some("committed"), is_new.then_some("changed"), (item.text.len() > SHORT_ENTRY).then_some("long"))}
                 title={format!("entry {}{}: {}, {committed}", item.index, item.epoch.map(|epoch| format!(", epoch {epoch}")).unwrap_or_default(), item.text)}
                 data-index={item.index.to_string()} data-committed={item.committed.to_string()}>
                 { &item.text }

@@ -16,9 +16,9 @@ use crate::base::{dom, lazy, style};
 use crate::render::epoch;
 use crate::state::actions::{Actions, use_actions};
 use crate::state::panels::partition::{
-    GROUPS, Grouping, NONE, cut_links, first_grouping, groups, in_force, outlook,
+    GROUPS, Grouping, NONE, cut_links, first_grouping, groups, in_force, outlook, proposal,
 };
-use crate::state::requests::{Request, use_request};
+use crate::state::requests::{Request, use_request, use_requests};
 use crate::state::run::Run;
 use crate::state::words;
 use crate::state::work::Intervention;
@@ -63,6 +63,7 @@ fn Partition(props: &PartitionProps) -> Html {
         })
     };
     use_request(&actions.requests, Request::Cut, cuts.then(|| cut.clone()));
+    use_clicked_lanes(&actions, &props.scenario, &grouping);
 
     let row = |node: NodeId| {
         let grouping = grouping.clone();
@@ -104,6 +105,21 @@ fn Partition(props: &PartitionProps) -> Html {
             { one_link }
         </>
     }
+}
+
+/// The first click on a lane sets that node apart, and each further one moves a node to the other side.
+#[hook]
+fn use_clicked_lanes(actions: &Actions, scenario: &Rc<Scenario>, grouping: &UseStateHandle<Grouping>) {
+    let is_first = use_mut_ref(|| true);
+    let (scenario, grouping) = (scenario.clone(), grouping.clone());
+    let handler = move |request| {
+        let Request::Aim(node) = request else { return false };
+        let mut changed = (*grouping).clone();
+        changed.insert(node, usize::from(grouping.get(&node) == Some(&0)));
+        grouping.set(if is_first.replace(false) { proposal(&scenario, Some(node), None) } else { changed });
+        true
+    };
+    use_requests(&actions.requests, Rc::new(handler));
 }
 
 /// Renders a button for each network location, which puts its servers and clients in a group of their own.

@@ -21,6 +21,9 @@ pub struct SheetProps {
     /// Whether the sheet asks for a click on a node. It is then a strip below the diagram.
     #[prop_or_default]
     pub aims: bool,
+    /// Whether a click on a lane leaves a sheet open that is no strip.
+    #[prop_or_default]
+    pub takes_lanes: bool,
     pub children: Html,
 }
 
@@ -29,7 +32,7 @@ pub struct SheetProps {
 pub fn Sheet(props: &SheetProps) -> Html {
     let actions = use_actions();
     let node = use_node_ref();
-    use_effect_with(props.aims, {
+    use_effect_with(props.aims || props.takes_lanes, {
         let (node, close, root) = (node.clone(), actions.pop.clone(), actions.root.clone());
         move |&aims| {
             // On close, give the focus back only to an element that had keyboard focus. A button clicked with the mouse

@@ -9,11 +9,15 @@ use crate::state::actions::Actions;
 use crate::state::pick::Pick;
 use crate::state::work::Work;
 
-/// The last event, except during playback, when events pass too quickly to read. In a node's view, that node's last.
+/// A move's outcome or the last event, except during playback, when events pass too quickly to read. In a node's view, that node's last.
 fn resting_event(work: &Work, viewer: Option<NodeId>) -> Option<EventId> {
     let own = viewer
         .map(|node| EventId { node, index: work.run.session().trace().node_count_until(node, work.now) });
-    own.or(work.last_event()).filter(|id| id.index > 0 && !work.playing)
+    let of_move = || {
+        let story = work.scenario.has_moves().then(|| work.run.story())?;
+        Some(story.outcome_of_move(&*work.run.session(), work.now)?.event())
+    };
+    own.or_else(of_move).or(work.last_event()).filter(|id| id.index > 0 && !work.playing)
 }
 
 /// The selected event, or the one that handled the selected message, unless a question still hides it.

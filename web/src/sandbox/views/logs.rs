@@ -163,7 +163,7 @@ fn html_of_row(
     let session = work.run.session();
     let status = session.trace().status(node, work.now);
     let role = status.map_or_else(|| "is down".to_owned(), |status| session.role_words(status));
-    let hue = epoch::class(status.and_then(|status| status.epoch));
+    let hue = epoch::class_in(&*session, status.and_then(|status| status.epoch));
     let (so_far, more) = match (row.shared, status) {
         (Some(shared), Some(_)) => {
             (format!("committed {}", shared.committed), format!(", executed {}", shared.applied))
@@ -215,7 +215,7 @@ fn cell(actions: &Actions, work: &Work, row: &LogRow, entry: &LogEntry, is_new: 
     );
     let class = classes!(
         "log-entry",
-        epoch::class(item.epoch),
+        epoch::class_in(&*session, item.epoch),
         item.committed.then_some("committed"),
         entry.conflicts.then_some("conflicts"),
         is_new.then_some("fresh"),

@@ -325,7 +325,7 @@ impl Row {
         let status = trace.status(id.node, event.key).and_then(|status| status.epoch);
         let class = classes!(
             "event-row",
-            epoch::class(status).or(epoch::host_class(&*session, id.node)),
+            epoch::class_in(&*session, status).or(epoch::host_class(&*session, id.node)),
             is_now.then_some("now"),
             is_ahead.then_some("ahead"),
             is_picked.then_some("picked")
