@@ -66,6 +66,7 @@ pub mod run;
 pub mod runaway;
 pub mod scenario;
 pub mod session;
+pub mod skew;
 #[cfg(feature = "planted")]
 #[doc(hidden)]
 pub mod skipped;

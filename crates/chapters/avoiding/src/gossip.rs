@@ -23,7 +23,6 @@ impl Protocol for Gossip {
     const TITLE: &'static str = "Gossip";
     const CHAPTER: &'static str = "Avoiding consensus";
     const SUMMARY: &'static str = "A rumour spreads at random, until everybody has heard it";
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
     const OPS: &'static [&'static str] = &["it's spring"];
 
     fn new(_: Self::Params, _: Nodes) -> Result<Gossip, String> {

@@ -174,7 +174,7 @@ impl Protocol for LastWriteWins {
         let (kind, label, sentence) = match msg {
             Msg::Ask(_, op) => ("ask", op.to_string(), format!("Please {op}.")),
             Msg::Ok(_, stamp) => {
-                ("ok", "ok".to_owned(), format!("Your write has the timestamp {}.", ms(stamp.0)))
+                ("ok", "ok".to_owned(), format!("Your write has the timestamp {}.", whole_ms(stamp.0)))
             }
             Msg::Value(_, value) => {
                 let value = value.as_deref().unwrap_or("nil");
@@ -183,7 +183,7 @@ impl Protocol for LastWriteWins {
             Msg::Write(key, (stamp, value)) => (
                 "write",
                 format!("{key}={value}"),
-                format!("{key}={value} was written, with the timestamp {}.", ms(stamp.0)),
+                format!("{key}={value} was written, with the timestamp {}.", whole_ms(stamp.0)),
             ),
             Msg::All(all) => ("all", "all".to_owned(), format!("These are all my registers: {}.", all.len())),
         };
@@ -292,7 +292,7 @@ fn keep(key: &str, stamped: &Stamped, source: Source, dropped: &mut u32, ctx: &m
             ctx.note(|| {
                 format!(
                     "{me} drops {key}={value} with timestamp {}: it has {key}={old} with the later timestamp {}.",
-                    ms(stamp.0),
+                    whole_ms(stamp.0),
                     ms(had)
                 )
             });
@@ -311,9 +311,12 @@ fn keep(key: &str, stamped: &Stamped, source: Source, dropped: &mut u32, ctx: &m
             ctx.note(|| match source {
                 Source::Client => format!(
                     "{me} stamps {key}={value} with {}, acknowledges it at once, and sends it to the others.",
-                    ms(stamp.0)
+                    whole_ms(stamp.0)
                 ),
-                _ => format!("{me} stores {key}={value}: it has no timestamp later than {}.", ms(stamp.0)),
+                _ => format!(
+                    "{me} stores {key}={value}: it has no timestamp later than {}.",
+                    whole_ms(stamp.0)
+                ),
             });
             ctx.headline(Rank::Step, ("write", key, stamp), || {
                 format!("{me} stores {key}={value}: stamped {}", whole_ms(stamp.0))
@@ -324,6 +327,11 @@ fn keep(key: &str, stamped: &Stamped, source: Source, dropped: &mut u32, ctx: &m
 
 pub(crate) fn whole_ms(time: LocalNs) -> String {
     ms(time - time % 1_000_000)
+}
+
+/// A timestamp in whole ms, unless the `other` would read the same.
+fn told_from(time: LocalNs, other: LocalNs) -> String {
+    if whole_ms(time) == whole_ms(other) { ms(time) } else { whole_ms(time) }
 }
 
 impl Client {
@@ -339,7 +347,9 @@ impl Client {
                     return ctx.note(|| format!("{me} ignores the answer: that call is over."));
                 }
 
-                ctx.note(|| format!("{me}'s write is acknowledged, with the timestamp {}.", ms(stamp.0)));
+                ctx.note(|| {
+                    format!("{me}'s write is acknowledged, with the timestamp {}.", whole_ms(stamp.0))
+                });
                 if let Some(Call { op: Op::Put(key, value), .. }) = self.calls.current().cloned() {
                     ctx.headline(Rank::Step, ("write", &key, stamp), || {
                         format!("{key}={value} is acknowledged: stamped {}", whole_ms(stamp.0))
@@ -404,8 +414,8 @@ impl Monitor<LastWriteWins> for LaterWriteKept {
             if let Some(((earlier, first), event)) = before.filter(|((earlier, _), _)| earlier > stamp) {
                 let text = format!(
                     "The later write {key}={value} is lost: {key}={first} has the timestamp {}, and {key}={value} only {}.",
-                    ms(earlier.0),
-                    ms(stamp.0)
+                    told_from(earlier.0, stamp.0),
+                    told_from(stamp.0, earlier.0)
                 );
                 report.violated(text, [event]);
             }

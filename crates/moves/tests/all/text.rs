@@ -148,7 +148,7 @@ fn a_transaction_reads_as_it_is_spoken() {
 fn a_call_has_one_name_in_its_title_its_bar_and_the_text() {
     for (protocol, written, spoken, place) in [
         ("vr", "put x 12", "write x=12", "at A"),
-        ("abd", "get x", "read x", "by c1"),
+        ("ids", "new 1", "add a row for user 1", "by c1"),
         ("2pc", "run no=C", "transact (C against)", "at A"),
         ("index", "search 0 2", "search the best 2", "at A"),
         ("restore", "pay 1 3", "pay from account 1 to 3", "at A"),

@@ -1,5 +1,6 @@
 //! Questions that a reader asks about a run, and their answers. Each answer is computed from the trace.
 
+mod clocks;
 mod edit;
 mod endings;
 mod knowledge;
@@ -18,7 +19,7 @@ use crate::order::Key;
 use crate::session::Session;
 use crate::story::Story;
 
-/// A question has a text for links and labs: `why`, `why A:12`, `as A` or `order A:3 B:2`.
+/// A question has a text for links and labs: `why`, `why A:12`, `as A`, `clocks` or `order A:3 B:2`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Question {
@@ -28,6 +29,8 @@ pub enum Question {
     AsSeenBy(NodeId),
     /// The causal order of two events.
     Order(EventId, EventId),
+    /// The order of the latest events by their nodes' own clocks.
+    Clocks,
 }
 
 /// The subject of [`Question::Why`].
@@ -96,6 +99,7 @@ impl Question {
             Question::Why(subject) => why::answer(session, story, subject, now),
             Question::AsSeenBy(node) => sees::answer(session, node, now),
             Question::Order(one, other) => order::answer(session, one, other),
+            Question::Clocks => clocks::answer(session, story, now),
         }
     }
 }
@@ -109,6 +113,7 @@ impl fmt::Display for Question {
             Question::Why(Subject::Message(id)) => write!(f, "why {id}"),
             Question::AsSeenBy(node) => write!(f, "as {node}"),
             Question::Order(one, other) => write!(f, "order {one} {other}"),
+            Question::Clocks => f.write_str("clocks"),
         }
     }
 }
@@ -118,7 +123,7 @@ impl FromStr for Question {
 
     fn from_str(text: &str) -> Result<Question, String> {
         parse(text).ok_or_else(|| {
-            format!("“{text}” is not a question. Write one like “why”, “why A:12”, “why A#7”, “as A” or “order A:3 B:2”")
+            format!("“{text}” is not a question. Write one like “why”, “why A:12”, “why A#7”, “as A”, “clocks” or “order A:3 B:2”")
         })
     }
 }
@@ -134,6 +139,7 @@ fn parse(text: &str) -> Option<Question> {
         }
         ("as", [node]) => Question::AsSeenBy(node.parse().ok()?),
         ("order", [one, other]) => Question::Order(one.parse().ok()?, other.parse().ok()?),
+        ("clocks", []) => Question::Clocks,
         _ => return None,
     })
 }

@@ -48,7 +48,12 @@ struct Cutter<'a> {
 pub(super) fn cut(trace: &Trace) -> Story {
     let mut cutter = Cutter {
         trace,
-        story: Story { outcomes: Vec::new(), faults: Vec::new(), waves: Waves::new(trace.nodes()) },
+        story: Story {
+            outcomes: Vec::new(),
+            faults: Vec::new(),
+            waves: Waves::new(trace.nodes()),
+            true_runs: OnceCell::new(),
+        },
         since_fault: 0,
         moves: 0,
         since_move: 0,

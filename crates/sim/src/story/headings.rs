@@ -74,7 +74,10 @@ impl Story {
         let mut declared = episode.outcomes.iter().filter(|it| matches!(it.kind, Kind::Declared(_)));
 
         Some(match episode.decision(session) {
-            Some(text) if declared.all(|it| decision(it) == decision(lead)) => {
+            Some(text)
+                if declared.all(|it| decision(it) == decision(lead))
+                    && episode.named_clock(session).is_none() =>
+            {
                 words::dated(session, at.at, &text)
             }
             _ => {
@@ -138,7 +141,11 @@ impl Story {
 
 impl<'a> Episode<'a> {
     pub fn heading(self, session: &dyn Session) -> Heading {
-        let Heading { title, detail, joint } = self.joined(session).0.into();
+        let phrase = self.joined(session).0;
+        let Heading { title, detail, joint } = match self.named_clock(session) {
+            Some(skew) => appended(phrase, skew.in_short()).into(),
+            None => phrase.into(),
+        };
         let named = |text| session.scenario().named_of_all(text);
 
         // A call's text is the user's, and a value in it may look like a node.
@@ -158,7 +165,7 @@ impl<'a> Episode<'a> {
         Some(session.scenario().named(self.phrase(session, lead).decision.clone()?))
     }
 
-    fn phrase(self, session: &dyn Session, outcome: &'a Outcome) -> &'a Phrase {
+    pub(super) fn phrase(self, session: &dyn Session, outcome: &'a Outcome) -> &'a Phrase {
         outcome.phrase.get_or_init(|| self.story.words(session, outcome).unwrap_or_default())
     }
 

@@ -7,6 +7,7 @@
 //! Each outcome depends only on its past, so one [`Story`] serves every position of the playhead.
 
 mod beats;
+pub(crate) mod clocks;
 pub(crate) mod contrast;
 mod cut;
 pub(crate) mod exchange;
@@ -40,6 +41,7 @@ pub struct Story {
     /// The moment and an event of each fault, and of each fault's end.
     faults: Vec<(Key, EventId)>,
     waves: Waves,
+    true_runs: OnceCell<Vec<clocks::TrueRun>>,
 }
 
 #[derive(Debug)]

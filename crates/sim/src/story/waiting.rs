@@ -41,7 +41,10 @@ impl Story {
                 let until = if has_timer { "waits until you let it time out" } else { "still waits" };
                 Some(format!("{} {client} {until}.", last.as_ref().unwrap_or(text)))
             }
-            None => why_not().or(unanswered).or_else(|| self.result(session, end)),
+            None => why_not()
+                .or(unanswered)
+                .or_else(|| self.idle_skew(session, end))
+                .or_else(|| self.result(session, end)),
         };
         let start = if trace.has_moves() { "Your move. " } else { "The end. " };
         words::abridged(start, text.as_deref().unwrap_or("No call waits."))
@@ -59,6 +62,10 @@ impl Story {
         let down: Set<NodeId> = servers().filter(|&node| trace.status(node, end).is_none()).collect();
         let last = episodes.last()?;
         let outcome = words::with_full_stop(&last.heading(session).to_string());
+        if let Some(blame) = last.blame(session).filter(|it| it.otherwise.is_none()) {
+            let cause = session.scenario().named_of_all(blame.skew.in_full());
+            return Some(format!("{}, because {cause}.", last.heading(session).title));
+        }
         if down.is_empty() {
             return Some(outcome);
         }

@@ -120,7 +120,9 @@ impl Fact<Paxos> for ProposerFact<'_> {
                             .because(format!("{promised} is higher"))
                     }
                 });
-                to.setback(("lost", ballot), || Phrase::new(me, "has", format!("given up {ballot}")));
+                to.setback(("lost", ballot), || {
+                    Phrase::new(me, "has", format!("given up {ballot}, as {from} has promised {promised}"))
+                });
             }
             Self::Retries { unanswered: None, .. } => _ = to.line("retry"),
             Self::Retries { unanswered: Some(ballot), next } => {

@@ -202,7 +202,7 @@ impl Ground<'_> {
             Self::VoteMissing => decision.because("a vote is missing"),
             Self::PreCommitSkipped => decision.because("it skips the pre-commit").singular(),
             Self::AllAcks => decision.because("it has all acks").singular(),
-            Self::AcksMissing(_) => decision.because("although an ack is missing"),
+            Self::AcksMissing(_) => decision.because("although not all have acked"),
             Self::OneAborted => decision.because("a server has aborted"),
             Self::OneCommitted => decision.because("a server has committed"),
             Self::AllUncertain => decision.because("all reports are uncertain"),
@@ -321,13 +321,17 @@ impl Fact<ThreePhaseCommit> for TerminationFact<'_> {
                 });
             }
             Self::TakesOver { txn, down } => {
+                let others = peers.filter(|peer| !down.contains(peer)).count();
                 to.line("ask-states").decision(|| {
+                    if others == 0 {
+                        return format!("{me} takes all others for down, so its own state alone decides.");
+                    }
                     format!(
                         "{me} is the lowest server that seems up. As the new coordinator, it asks the rest for \
                          their states."
                     )
                 });
-                to.after_effects(peers.filter(|peer| !down.contains(peer)).count() as u32);
+                to.after_effects(others as u32);
                 to.outcome(Rank::Turn, ("election", txn), || {
                     let takes_over = Phrase::new(me, "takes", format!("over {txn}"));
                     if down.is_empty() {

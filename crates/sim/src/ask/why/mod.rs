@@ -3,6 +3,7 @@
 //! Something that still waits is explained as of the playhead, and anything else as of its own moment.
 
 mod call;
+mod chain;
 mod count;
 mod monitor;
 mod parts;
@@ -13,7 +14,7 @@ use crate::ids::{EventId, MsgId, NodeId};
 use crate::order::Key;
 use crate::session::Session;
 use crate::story::{Episode, Kind, Story};
-use crate::trace::Trace;
+use crate::trace::{EventKind, Trace};
 use crate::words;
 
 /// A further sentence is left out if the answer would have more characters than these.
@@ -99,6 +100,11 @@ impl<'a> Inquiry<'a> {
     fn fault(self, event: EventId) -> Option<Answer> {
         self.trace.event(event).filter(|it| !it.kind.is_activation() && it.at() == self.now.at)?;
         let mut answer = self.step(event)?;
+        if self.trace.event(event)?.kind == EventKind::Clock
+            && let Some(sentence) = self.story.idle_skew(self.session, self.now)
+        {
+            return Some(Answer { sentence, ..answer });
+        }
         answer.add_sentence("The scenario causes this");
         answer.add_sentence(&self.session.explain(event)?.sentence);
         Some(answer)
@@ -135,11 +141,13 @@ impl<'a> Inquiry<'a> {
             Kind::Answer(call) => self.call(self.record_of(call)?),
             Kind::Declared(_) | Kind::Leads | Kind::StepsDown => None,
         };
-        answer.or_else(|| {
+        let mut answer = answer.or_else(|| {
             let mut answer = self.step_with(lead.event, episode.decision(self.session))?;
             self.add_like_deeds(&mut answer, episode);
             Some(answer)
-        })
+        })?;
+        self.add_chain(&mut answer, episode);
+        Some(answer)
     }
 
     fn at(self, now: Key) -> Inquiry<'a> {

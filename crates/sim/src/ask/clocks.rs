@@ -1,0 +1,81 @@
+//! As the clocks tell it: picks a few events, and says where their timestamps contradict their true order.
+
+use super::Answer;
+use crate::ids::{EventId, MsgId};
+use crate::order::Key;
+use crate::session::Session;
+use crate::skew::{Skew, reading, timestamp};
+use crate::story::Story;
+use crate::trace::EventKind;
+use crate::words;
+
+/// A picture has room for the readings of so many events, and for the senders of their messages.
+const MAX_EVENTS: usize = 8;
+const SEARCHED: usize = 2_000;
+
+pub(super) fn answer(session: &dyn Session, story: &Story, now: Key) -> Option<Answer> {
+    let trace = session.trace();
+    let stamp = |id: EventId| reading(trace, id.node, trace.event(id)?.key);
+
+    // A client's true clock adds nothing to those of several servers.
+    let is_shown = |id: &EventId| {
+        (!id.node.is_client() || trace.nodes().servers == 1 || Skew::of(trace, id.node, now).is_some())
+            && trace
+                .event(*id)
+                .is_some_and(|it| it.kind.is_activation() && (it.kind != EventKind::Boot || it.sent > 0))
+    };
+    let arrivals = |id: EventId| {
+        trace
+            .received_at(id)
+            .filter_map(move |message| Some((message, trace.sender(message).filter(is_shown)?, id)))
+    };
+    let is_backward = |&(_, from, to): &(MsgId, EventId, EventId)| stamp(to) < stamp(from);
+
+    let past =
+        || trace.order()[..trace.count_until(now)].iter().rev().take(SEARCHED).copied().filter(is_shown);
+    let news = || past().filter(|&id| !story.is_routine(session, id));
+    let backward =
+        news().flat_map(arrivals).find(is_backward).or_else(|| past().flat_map(arrivals).find(is_backward));
+
+    let mut events: Vec<EventId> = news().take(MAX_EVENTS).collect();
+    if let Some((_, _, arrival)) = backward.filter(|it| !events.contains(&it.2)) {
+        events = past().skip_while(|&id| id != arrival).take(MAX_EVENTS).collect();
+    }
+    let (messages, senders): (Vec<MsgId>, Vec<EventId>) = events
+        .iter()
+        .flat_map(|&id| arrivals(id))
+        .map(|(id, from, _)| (id, from))
+        .take(2 * MAX_EVENTS)
+        .unzip();
+    events.extend(senders);
+    events.sort_by_key(|&id| trace.event(id).map(|it| it.key));
+    events.dedup();
+
+    let name = |id: EventId| words::name(session.scenario(), id.node);
+    let swapped = events.windows(2).rfind(|pair| stamp(pair[1]) < stamp(pair[0]));
+    let sentence = match (backward, swapped) {
+        (Some((_, from, to)), _) => format!(
+            "By the clocks, a message arrives before it was sent: it leaves {} at {}, and reaches {} at {}.",
+            name(from),
+            timestamp(stamp(from)?),
+            name(to),
+            timestamp(stamp(to)?)
+        ),
+        (None, Some(&[first, second])) => format!(
+            "{}'s event at {} comes after {}'s at {}. By the clocks, it stands first.",
+            name(second),
+            timestamp(stamp(second)?),
+            name(first),
+            timestamp(stamp(first)?)
+        ),
+        _ if events.is_empty() => "No event has a timestamp yet.".to_owned(),
+        _ => "The clocks put these events in their true order.".to_owned(),
+    };
+    Some(Answer {
+        title: "As the clocks tell it".to_owned(),
+        sentence,
+        events,
+        messages,
+        ..Answer::default()
+    })
+}

@@ -1,0 +1,97 @@
+//! Wrong clocks: which they are, by how much, and their readings in words.
+
+use crate::ids::NodeId;
+use crate::order::Key;
+use crate::time::LocalNs;
+use crate::trace::Trace;
+
+const MS: i64 = 1_000_000;
+
+/// Smaller errors are those of any real clock.
+const MIN_OFFSET: u64 = 10_000_000;
+const MIN_DRIFT_PPM: u64 = 10_000;
+
+/// The error of a node's clock at a moment.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Skew {
+    pub node: NodeId,
+    /// The reading minus true time.
+    pub ahead: LocalNs,
+    pub drift_ppm: i64,
+}
+
+impl Skew {
+    /// `None` if the clock is within 10 ms and 1 % of true time.
+    pub fn of(trace: &Trace, node: NodeId, now: Key) -> Option<Skew> {
+        let ahead = reading(trace, node, now)?.saturating_sub_unsigned(now.at.0);
+        let skew = Skew { node, ahead, drift_ppm: trace.lane(node)?.clock.drift_ppm(now.at, now.rank) };
+        (skew.drifts() || ahead.unsigned_abs() >= MIN_OFFSET).then_some(skew)
+    }
+
+    pub fn all(trace: &Trace, now: Key) -> impl Iterator<Item = Skew> {
+        trace.nodes().iter().filter_map(move |node| Skew::of(trace, node, now))
+    }
+
+    /// The first moment at which a node's clock is set wrong.
+    pub fn onset(trace: &Trace, node: NodeId) -> Option<Key> {
+        let mut changes = trace.lane(node)?.clock.segments().iter().map(|segment| Key::end_of(segment.from));
+        changes.find(|&at| Skew::of(trace, node, at).is_some())
+    }
+
+    /// Whether any clock has been set wrong by `now`.
+    pub fn has_begun(trace: &Trace, now: Key) -> bool {
+        trace.nodes().iter().any(|node| Skew::onset(trace, node).is_some_and(|onset| onset.at <= now.at))
+    }
+
+    /// Whether the node's timers are wrong too. They use the monotonic clock, which no offset moves.
+    pub fn drifts(self) -> bool {
+        self.drift_ppm.unsigned_abs() >= MIN_DRIFT_PPM
+    }
+
+    /// `C's clock is fast`.
+    pub(crate) fn in_short(self) -> String {
+        let word = match self.drifts() {
+            true if self.drift_ppm > 0 => "fast",
+            true => "slow",
+            false if self.ahead > 0 => "ahead",
+            false => "behind",
+        };
+        format!("{}'s clock is {word}", self.node)
+    }
+
+    /// `C's clock runs 6 times as fast`.
+    pub(crate) fn in_full(self) -> String {
+        let Skew { node, ahead, drift_ppm } = self;
+        let error = match drift_ppm {
+            _ if !self.drifts() => format!(
+                "is {} {}",
+                timestamp(ahead.saturating_abs()),
+                if ahead > 0 { "ahead" } else { "behind" }
+            ),
+            1.. if drift_ppm % 1_000_000 == 0 => format!("runs {} times as fast", drift_ppm / 1_000_000 + 1),
+            _ => format!(
+                "runs {} % {}",
+                drift_ppm.unsigned_abs() / 10_000,
+                if drift_ppm > 0 { "fast" } else { "slow" }
+            ),
+        };
+        format!("{node}'s clock {error}")
+    }
+}
+
+/// A node's wall clock, with the correction that the node itself applies.
+pub fn reading(trace: &Trace, node: NodeId, now: Key) -> Option<LocalNs> {
+    Some(
+        trace
+            .lane(node)?
+            .clock
+            .wall(now.at, now.rank)
+            .saturating_add(trace.correction(node, now).unwrap_or(0)),
+    )
+}
+
+/// A clock's reading in whole ms: `1018 ms`.
+pub fn timestamp(reading: LocalNs) -> String {
+    format!("{}{} ms", if reading <= -MS { "−" } else { "" }, (reading / MS).unsigned_abs())
+}
