@@ -60,6 +60,7 @@ pub use layout::bar_scale::Scale;
 pub use layout::story::focused::NoBoard;
 pub use layout::story::{Column, Fold, Telling};
 pub use layout::walk::Direction;
+pub use shapes::by_clocks::by_clocks;
 pub use shapes::cluster::{Cluster, cluster};
 pub use shapes::endings::BothEndings;
 pub use shapes::illustration::{IllustrationView, illustrate};

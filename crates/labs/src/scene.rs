@@ -110,6 +110,13 @@ impl Scene {
         }
 
         let answer = self.answer();
+        if let Some(answer) = answer.as_ref().filter(|_| self.question == Some(Question::Clocks)) {
+            return (
+                lightcone_diagram::by_clocks(&*self.run, answer, room.text_px, (room.width, room.height)),
+                (0.0, room.width),
+            );
+        }
+
         let view = answer.iter().fold(view, |view, answer| view.asking(answer, self.run.trace()));
         let (layout, frame) = Scene { view, ..self.clone() }.framed(room);
         let mut shapes = layout.scene(&*self.run, &frame);

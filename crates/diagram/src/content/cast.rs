@@ -15,6 +15,7 @@ use lightcone_sim::words::earliness;
 use crate::content::focus::phases;
 use crate::content::rivals::is_split_vote;
 use crate::content::state;
+use crate::content::waits::Wait;
 
 /// An episode brings at most this many messages, and this many outcomes: the latest.
 pub(crate) const MESSAGES: usize = 64;
@@ -177,6 +178,12 @@ impl Cast {
         outcomes.chain([episode.event()]).for_each(|id| self.add(trace, id, Reason::Episode));
         thread.strong.iter().for_each(|&id| self.add_strong(trace, id, Reason::Episode));
         thread.faint.iter().for_each(|&id| self.add_message(trace, id, Reason::Episode));
+    }
+
+    /// Adds the ends of a timer's bar, and the message that has set the timer.
+    pub fn add_wait(&mut self, trace: &Trace, wait: &Wait) {
+        [wait.set, wait.end].into_iter().for_each(|id| self.add(trace, id, Reason::Episode));
+        trace.received_at(wait.set).for_each(|id| self.add_strong(trace, id, Reason::Episode));
     }
 
     /// Adds the events around `now` that are no routine. Returns the first moment that it has not looked at.

@@ -25,3 +25,4 @@ pub(crate) mod status;
 pub mod table;
 pub(crate) mod titles;
 pub(crate) mod two;
+pub(crate) mod waits;

@@ -22,8 +22,8 @@ use crate::shapes::annotations::{Depth, PresentLine};
 use crate::shapes::moment::Moment;
 use crate::shapes::pen::{Pen, TIMER};
 use crate::shapes::{
-    arrows, axis, bands, cones, cut_lines, describe, edges, fog, heads, intervals, last_event, lengths,
-    marks, ops, state, states, story, through, worldlines,
+    arrows, axis, bands, clocks, cones, cut_lines, describe, edges, fog, heads, intervals, last_event,
+    lengths, marks, ops, state, states, story, through, worldlines,
 };
 
 impl Layout {
@@ -140,6 +140,9 @@ impl Painter<'_> {
         let window = self.window;
         if !moment.session.annotations().is_empty() {
             self.now("sketch-annotations", &|pen| cut_lines::annotations(pen, layout, moment, window));
+        }
+        if is_story {
+            self.now("clocks", &|pen| clocks::draw(pen, layout, moment));
         }
         self.now("spans", &|pen| state::lanes::spans(pen, layout, moment, window));
         for chunk in chunks.clone() {

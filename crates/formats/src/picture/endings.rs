@@ -1,8 +1,10 @@
-//! Both endings of an edit as a picture, with their sentence.
+//! The pictures that take the diagram's place, each with its sentence: both endings, and the order by the clocks.
 
-use lightcone_diagram::{BothEndings, Flow, Scene};
-use lightcone_sim::ask::Endings;
+use lightcone_diagram::{BothEndings, Flow, Layout, Scene, View, by_clocks};
+use lightcone_sim::ask::{Endings, Question};
+use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
+use lightcone_sim::story::Story;
 
 use super::screen::Extras;
 use super::sign::Sign;
@@ -16,23 +18,46 @@ impl Screen {
     /// `None` unless the screen has a valid scenario [before an edit](Screen::before).
     pub(super) fn still_endings(&self, session: &dyn Session) -> Option<PictureLayout> {
         let endings = Endings::of(session, self.before.as_ref()?).ok()?;
+        Some(self.still_in_place(session, &endings.sentence, endings.moments[1], |view, size| {
+            let BothEndings { scene, boards: [_, layout], unplaced, .. } =
+                BothEndings::draw(&endings, session, view, size);
+            (scene, layout, unplaced)
+        }))
+    }
+
+    /// `None` unless the screen asks for the order by the clocks.
+    pub(super) fn still_clocks(&self, session: &dyn Session, now: Key) -> Option<PictureLayout> {
+        let question = self.question.filter(|&it| it == Question::Clocks)?;
+        let answer = question.answer(session, &Story::of(session.trace()), now)?;
+        Some(self.still_in_place(session, &answer.sentence, now, |view, size| {
+            (by_clocks(session, &answer, view.text_px, size), self.lay(session).layout, Vec::new())
+        }))
+    }
+
+    /// `draw` gives the scene, a layout of the run, and the texts without room.
+    fn still_in_place(
+        &self,
+        session: &dyn Session,
+        sentence: &str,
+        now: Key,
+        draw: impl FnOnce(&View, (f64, f64)) -> (Scene, Layout, Vec<String>),
+    ) -> PictureLayout {
         let view = self.picture.sized_view();
         let room = self.picture.size.room();
         let (width, height) = if view.flow == Flow::LeftToRight { ACROSS_PX } else { DOWN_PX };
         let wanted = room.map_or((self.picture.size.width().unwrap_or(width), height), |(room, _)| room);
 
         let sign = self.sign(session).map(|text| Sign::new(&text, view.text_px, wanted.0));
-        let sentence_px = Scene::height_of_sentence(&endings.sentence, view.text_px, wanted.0);
+        let sentence_px = Scene::height_of_sentence(sentence, view.text_px, wanted.0);
         let wanted = (wanted.0, wanted.1 - sentence_px - sign.as_ref().map_or(0.0, Sign::height));
-        let BothEndings { mut scene, boards: [_, layout], unplaced, .. } =
-            BothEndings::draw(&endings, session, &view, wanted);
+        let (mut scene, layout, unplaced) = draw(&view, wanted);
 
-        scene.append_sentence(&endings.sentence, view.text_px, wanted.0);
+        scene.append_sentence(sentence, view.text_px, wanted.0);
         let part = (0.0, scene.width);
         sign.iter().for_each(|sign| sign.append(&mut scene));
 
         let size = (scene.width, scene.height);
-        Some(PictureLayout {
+        PictureLayout {
             layout,
             part,
             sheet: Some(match room {
@@ -41,8 +66,8 @@ impl Screen {
                 None => size,
             }),
             theme: self.picture.theme,
-            ends: (endings.moments[1], endings.moments[1]),
+            ends: (now, now),
             extras: Extras { endings: Some((scene, unplaced)), ..Extras::default() },
-        })
+        }
     }
 }

@@ -64,7 +64,7 @@ pub struct Screen {
 pub(super) struct Extras {
     /// The name and size of a view that replaces the diagram.
     pub view: Option<(String, (f64, f64))>,
-    /// The whole picture of both endings, and the texts for which it has no room.
+    /// The whole picture that takes the diagram's place, and the texts for which it has no room.
     pub endings: Option<(Scene, Vec<String>)>,
     /// The room for the rule, in px of the scene.
     pub rule_px: Option<f64>,
@@ -237,7 +237,7 @@ impl Screen {
     /// Computes the layout of a single picture. A slide has no playhead. Without a story, a focus or a time range, it shows
     /// the span that fits.
     pub fn still(&self, session: &dyn Session, now: Key) -> PictureLayout {
-        if let Some(endings) = self.still_endings(session) {
+        if let Some(endings) = self.still_endings(session).or_else(|| self.still_clocks(session, now)) {
             return endings;
         }
 

@@ -5,6 +5,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::pictures::{Deadline, Form, Item, Picture, Standing};
 use lightcone_sim::protocol::{self, LogItem};
 use lightcone_sim::session::Session;
+use lightcone_sim::skew::{Skew, timestamp};
 use lightcone_sim::time::Ns;
 
 use crate::base::palette::{hue, ordinal};
@@ -205,7 +206,10 @@ pub(crate) fn cell(
             (vec![figure.clone(), piece(verdict, false)], Order::Figure(vec![vec![figure], vec![fraction]]))
         }
         form => {
-            let signs = timed(session, (node, now), form);
+            let mut signs = timed(session, (node, now), form);
+            if picture.name == super::READING {
+                signs = signs.into_iter().skip(1).take(1).collect();
+            }
             let pieces: Vec<Piece> = signs.into_iter().map(|sign| piece(sign, false)).collect();
             let shorter = match &pieces[..] {
                 [face, time, ..] if *form == Form::Clock => {
@@ -271,9 +275,9 @@ fn timed(session: &dyn Session, (node, now): (NodeId, Key), form: &Form) -> Vec<
         Form::Countdown(Deadline::Monotonic(end, whole)) => (end.since(reading.monotonic), whole),
         Form::Clock => {
             let wall = reading.wall.saturating_add(trace.correction(node, now).unwrap_or(0));
-            let (sign, ms) = (if wall < 0 { "−" } else { "" }, wall.unsigned_abs() / 1_000_000);
-            let time = format!("{sign}{}.{:03} s", ms / 1_000, ms % 1_000);
-            let mut signs = vec![Sign::Face(wall as f64 / 1e9), Sign::Text(time, SAID)];
+            let class = if Skew::of(trace, node, now).is_some() { "state-text wrong-clock" } else { SAID };
+            // The hand turns once in 4 s, so that a whole second shows.
+            let mut signs = vec![Sign::Face(wall as f64 / 4e9), Sign::Text(timestamp(wall), class)];
             if reading.uncertainty > Ns::ZERO {
                 signs.push(Sign::Text(format!("±{}", brief(reading.uncertainty)), ASIDE));
             }

@@ -4,12 +4,13 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::pictures::{Form, Picture};
 use lightcone_sim::session::Session;
+use lightcone_sim::skew::Skew;
 use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Trace;
 
 use crate::content::state::cells::{Cell, call, cell};
-use crate::content::state::{LOG, Ranking, USUAL, after, described, fields};
+use crate::content::state::{LOG, READING, Ranking, USUAL, after, described, fields};
 
 /// The number of states sampled for a layout. Each costs a replay from a checkpoint.
 const QUICK: usize = 240;
@@ -107,6 +108,28 @@ impl Survey {
         Survey { subjects, blank, progress: legend.progress.len(), is_declared: true, ..survey }
     }
 
+    /// Adds a column for the clocks' readings if one of them is wrong, unless the protocol has its own.
+    pub fn with_clock(mut self, session: &dyn Session) -> Survey {
+        let trace = session.trace();
+        let end = Key::end_of(trace.reached());
+        if !Skew::has_begun(trace, end) || self.subjects.iter().any(|it| it.name == "clock") {
+            return self;
+        }
+
+        let picture = Picture::new(READING, Form::Clock);
+        let holders: Set<NodeId> = trace.nodes().iter().filter(|&node| self.has_reading(node)).collect();
+        let within =
+            holders.iter().map(|&node| cell(session, (node, end), &picture, Some(&picture))).collect();
+        let place = self.columns().len();
+        self.subjects.insert(place, Subject { name: READING, holders, within, ..Subject::default() });
+        self
+    }
+
+    /// A client without pictures has its call in their place.
+    fn has_reading(&self, node: NodeId) -> bool {
+        !node.is_client() || !self.blank.contains(&node)
+    }
+
     /// The subjects that get a column each, space permitting.
     pub fn columns(&self) -> &[Subject] {
         &self.subjects[..self.subjects.len() - self.progress]
@@ -171,6 +194,7 @@ impl Survey {
                 |name| self.subjects.iter().any(|subject| subject.is_field && subject.name == name);
             all.extend(fields(session, node, count).into_iter().filter(|field| is_asked(field.name)));
         }
+        all.extend(self.has_reading(node).then(|| Picture::new(READING, Form::Clock)));
         let find = |subject: &Subject| all.iter().find(|picture| picture.name == subject.name).cloned();
         self.subjects.iter().map(find).collect()
     }

@@ -152,6 +152,9 @@ impl Survey<'_> {
                 None,
             );
         }
+        for (_, (one, other)) in layout.timer_bars() {
+            self.rectangle(Kind::Bar, one, other, None);
+        }
         for stay in layout.stays().iter().filter(|stay| !stay.labels.is_empty()) {
             let end = at(stay.xs[2].min(layout.horizon()), stay.middle + stay.half);
             self.rectangle(

@@ -3,7 +3,7 @@
 
 use std::ops::Range;
 
-use lightcone_sim::ids::{MsgId, NodeId};
+use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Rank;
 use lightcone_sim::session::Session;
@@ -11,8 +11,10 @@ use lightcone_sim::sorted::Set;
 use lightcone_sim::story::{Episode, Story};
 use lightcone_sim::time::Ns;
 
+use crate::base::view::Stamps;
 use crate::content::borders::{after_outcome, before_repeat, end_of_move};
 use crate::content::cast::{Cast, NEVER, Reason, Thread, key_of, sent};
+use crate::content::waits::{Wait, waits};
 use crate::layout::Layout;
 use crate::layout::story::headings::Head;
 use crate::layout::story::spacing::{PlacedEvent, Width};
@@ -76,6 +78,7 @@ pub(super) struct Part {
     pub stops: Vec<PlacedEvent>,
     pub strong: Set<MsgId>,
     pub mesh: Vec<NodeId>,
+    pub waits: Vec<Wait>,
     pub from: f64,
     pub to: f64,
     /// The least `to`, by which another board keeps this one in step.
@@ -96,6 +99,7 @@ impl Part {
             stops: Vec::new(),
             strong: Set::new(),
             mesh: Vec::new(),
+            waits: Vec::new(),
             from: 0.0,
             to: 0.0,
             least_to: 0.0,
@@ -351,6 +355,12 @@ impl<'a> Writer<'a> {
         if let Some(subjects) = self.subjects() {
             cast.keep(self.session.trace(), subjects.events.iter().copied().chain(view.marked));
             cast.strong.extend(subjects.messages.iter().copied());
+        } else if view.stamps != Stamps::None {
+            // Logical clocks count a node's start.
+            cast.keep(
+                self.session.trace(),
+                self.stage.lanes.shown().iter().map(|&node| EventId { node, index: 1 }),
+            );
         }
         cast
     }
@@ -376,6 +386,9 @@ impl<'a> Writer<'a> {
             cast.add_episode(session.trace(), episode, &thread);
             if part.episodes.contains(&place) {
                 part.mesh = thread.mesh;
+                part.waits = waits(session, episode);
+                part.waits.retain(|wait| key_of(session.trace(), wait.end) > part.after);
+                part.waits.iter().for_each(|wait| cast.add_wait(session.trace(), wait));
             }
         }
 
@@ -394,6 +407,7 @@ impl<'a> Writer<'a> {
         cast.strong = evidence.unwrap_or(cast.strong);
         part.stops.extend(self.stops_of(&cast));
         part.strong.extend(cast.strong);
+        part.share_time(session.trace(), begun.map_or(Key::START, |(_, drawn)| drawn));
 
         // A column asks for room only when its first mark or its outcome has come.
         let outcome = self.episodes[part.episodes.clone()].first().map_or(NEVER, |episode| episode.first());

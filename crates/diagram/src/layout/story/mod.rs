@@ -4,6 +4,7 @@
 //! more of it. So places may come from the future, but no word or mark does.
 
 mod board;
+pub(crate) mod clocks;
 mod failure;
 pub(crate) mod focused;
 pub(crate) mod headings;
@@ -301,6 +302,7 @@ impl Layout {
             counts.extend(of_subjects);
         }
         self.tail.decisions = Rc::new(counts);
+        self.tail.clocks = Rc::new(self.clocks_of(trace, board));
 
         let bars = bars(trace, &self.lanes, &self.event_layout, &self.folds, self.view.text_px);
         let bars = bars.filter_map(|bar| (!bar.is_aside).then(|| bar.clone()));

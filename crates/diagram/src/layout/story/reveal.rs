@@ -34,6 +34,9 @@ impl Part {
         let Some(next) = future.first() else { return self.to };
         let (since, x) = past.last().map_or((self.after, self.from), |last| (last.at, last.x));
         let passed = now.at.since(since.at).0 as f64 / next.at.at.since(since.at).0.max(1) as f64;
+        if next.share > 0.0 {
+            return x + ((next.x - x) * passed).max((REST * (next.x - x)).min(2.0));
+        }
         x + (next.x - x) * (REST + (1.0 - REST) * passed)
     }
 }

@@ -50,6 +50,15 @@ impl Width {
         }
     }
 
+    /// The length of a deciding timer.
+    fn timer(self) -> f64 {
+        match self {
+            Width::Wide => 18.0,
+            Width::Tight | Width::Narrow => 16.5,
+            Width::Crowded | Width::Least => 10.5,
+        }
+    }
+
     /// The least distance between two marks of one lane, which is also a column's margin.
     fn gap(self) -> f64 {
         match self {
@@ -74,6 +83,8 @@ pub(super) struct PlacedEvent {
     pub least_x: f64,
     /// The length of the event's logical timestamp, or 0.
     stamp: f64,
+    /// The time since the mark before, as a share of the column's deciding timer. 0 outside that timer.
+    pub share: f64,
     pub x: f64,
 }
 
@@ -163,7 +174,18 @@ impl Writer<'_> {
                     Flow::LeftToRight => text::width(&stamp, 1.0) + CLEAR,
                     Flow::TopToBottom => LEADING + CLEAR,
                 });
-            Some(PlacedEvent { at, event, kind, reason, arrival, room, stamp, least_x: 0.0, x: 0.0 })
+            Some(PlacedEvent {
+                at,
+                event,
+                kind,
+                reason,
+                arrival,
+                room,
+                stamp,
+                share: 0.0,
+                least_x: 0.0,
+                x: 0.0,
+            })
         };
         cast.events.iter().filter(|_| !self.telling.states).filter_map(stop).collect()
     }
@@ -211,6 +233,9 @@ impl Writer<'_> {
                 stop.x = stop.x.max(on_lane.x + gap.max((on_lane.stamp + stop.stamp) / 2.0));
             }
             stop.x = stop.x.max(from + stop.stamp / 2.0).max(stop.least_x);
+            stop.x = stop.x.max(
+                before.last().map_or(from, |last| last.x) + stop.share * width.timer().min(self.room / 2.5),
+            );
             // If time runs down, a timestamp reaches across to the next lane.
             if let Some(last) = before.last().filter(|_| self.stage.view.flow == Flow::TopToBottom) {
                 stop.x = stop.x.max(last.x + stop.stamp);

@@ -25,6 +25,7 @@ use crate::content::state::cells::{Cell, Order, call, cell};
 use crate::content::state::decisions::decisions;
 use crate::content::state::survey::Survey;
 use crate::layout::Layout;
+use crate::layout::story::clocks::Clocks;
 use crate::layout::story::states::States;
 use crate::layout::tail::cells::{LINE, height_of, length, wanted};
 use crate::layout::tail::columns::{Column, divide, inset, progress_widths};
@@ -87,6 +88,8 @@ pub(crate) struct Tail {
     pub spans: RefCell<PicturesByEvent>,
     /// The quorum counts to show at events in focus.
     pub decisions: Rc<Vec<(EventId, Picture)>>,
+    /// A story's ticks and timers.
+    pub clocks: Rc<Clocks>,
     /// Set if each column of a story has the rows. The tail itself then has no size.
     pub states: Option<States>,
 }
@@ -115,18 +118,24 @@ impl Layout {
         let span = marks.map(|(marks, focus)| (marks.span.0, focus.to.unwrap_or(marks.span.1)));
         let is_alike = |known: &&Layout| {
             let own = &known.view;
-            own.state == view.state && own.focus == view.focus && own.overview == view.overview
+            own.state == view.state
+                && own.focus == view.focus
+                && own.overview == view.overview
+                && known.told.is_some() == self.told.is_some()
         };
         let sampled = span.unwrap_or((Ns::ZERO, Ns::NEVER));
+        let with_clock = |survey: Survey| {
+            if self.told.is_some() && view.focus.is_none() { survey.with_clock(session) } else { survey }
+        };
         let (survey, decisions) = match known.filter(is_alike) {
             Some(known) => (known.tail.survey.clone(), known.tail.decisions.clone()),
             None => (
                 Rc::new(if view.has_room_for_answer() {
                     Survey::default()
                 } else if view.has_auto_state() {
-                    Survey::auto(session, sampled)
+                    with_clock(Survey::auto(session, sampled))
                 } else {
-                    Survey::new(session, view.named_state(), sampled)
+                    with_clock(Survey::new(session, view.named_state(), sampled))
                 }),
                 Rc::new(
                     marks

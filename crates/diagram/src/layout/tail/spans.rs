@@ -63,6 +63,14 @@ impl Layout {
             }
             all.extend(spans.into_iter().filter(|span| span.to > window.0));
         }
+        // A timer's bar says more than the protocol's own span for it.
+        let has_bar =
+            |span: &Span| {
+                self.tail.clocks.bars.iter().any(|bar| {
+                    bar.wait.set.node == span.begin.node && bar.from < span.to && span.from < bar.to
+                })
+            };
+        all.retain(|span| !has_bar(span));
         all
     }
 

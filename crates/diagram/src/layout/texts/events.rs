@@ -8,6 +8,7 @@ use lightcone_sim::protocol::Weight;
 use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::scenario::Action;
 use lightcone_sim::session::Session;
+use lightcone_sim::skew::timestamp;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Cause, EventKind, EventRecord};
 use lightcone_sim::words::earliness;
@@ -513,8 +514,7 @@ impl Collector<'_> {
                 continue;
             }
 
-            let reading =
-                format!("its clock: {}", seconds_text(event.local as f64 / 1e9, 2)).replace('-', "−");
+            let reading = format!("its clock: {}", timestamp(event.local));
             let text = self.at_event(id, "clock-reading", Topic::Stamp, &reading);
             self.texts.extend(text.map(|text| Text { need: Need::Wanted, is_bold: true, ..text }));
         }

@@ -1,6 +1,7 @@
 //! Collects the texts of a page as data, before any of them has a place. The placer and the audit both read this list.
 
 mod bars;
+mod clocks;
 mod events;
 mod messages;
 mod sketch;
@@ -177,6 +178,7 @@ impl Layout {
         collector.bands();
         collector.calls();
         collector.state_spans();
+        collector.timers();
         collector.stays();
         collector.sketch_marks();
 
@@ -196,6 +198,7 @@ impl Layout {
             collector.counts();
             collector.pulses();
             collector.clocks();
+            collector.tick_readings();
         }
 
         collector.texts.retain(|text| text.wordings.first().is_some_and(|whole| !whole.trim().is_empty()));

@@ -1,0 +1,118 @@
+//! The timers that a story draws as bars: one that decides an episode, and the one that it has beaten.
+
+use lightcone_sim::ids::{EventId, NodeId, TimerId};
+use lightcone_sim::order::Key;
+use lightcone_sim::pictures::{Deadline, Form, Picture};
+use lightcone_sim::session::{PendingItem, Session};
+use lightcone_sim::skew::Skew;
+use lightcone_sim::story::Episode;
+use lightcone_sim::time::Ns;
+use lightcone_sim::trace::Cause;
+
+use crate::base::text::brief;
+use crate::content::cast::key_of;
+use crate::content::names::name_of;
+use crate::content::state::described;
+
+/// A timer from its setting up to the deciding timeout.
+#[derive(Clone, Debug)]
+pub(crate) struct Wait {
+    pub set: EventId,
+    /// The deciding timeout, which may be another node's.
+    pub end: EventId,
+    /// From long to short.
+    pub wordings: Vec<String>,
+}
+
+/// The deciding timer comes first. Empty unless a clock is wrong, or the timer ends a lease or a commit wait.
+pub(crate) fn waits(session: &dyn Session, episode: Episode<'_>) -> Vec<Wait> {
+    let Some(own) = deciding(session, episode) else { return Vec::new() };
+    let beaten = beaten_timer(session, &own).or_else(|| beaten_countdown(session, own.end));
+    [own].into_iter().chain(beaten).collect()
+}
+
+fn deciding(session: &dyn Session, episode: Episode<'_>) -> Option<Wait> {
+    let trace = session.trace();
+    let end = episode.timeout(session)?;
+    let Cause::Timer(seq) = trace.event(end)?.cause else { return None };
+    let id = TimerId { node: end.node, seq };
+    let is_timeout = session.awaited(id).is_some();
+
+    let is_timed = |picture: &Picture| matches!(picture.form, Form::Span(_) | Form::Countdown(_));
+    let ends_duration = || {
+        let [before, after] =
+            [end.index - 1, end.index].map(|count| described(session, end.node, count, false));
+        !is_timeout && before.iter().any(|it| is_timed(it) && after.iter().all(|own| own.name != it.name))
+    };
+    let is_skewed = Skew::all(trace, key_of(trace, end)).next().is_some();
+    let decides = is_timeout || end == episode.event();
+    if !decides || !is_skewed && !ends_duration() {
+        return None;
+    }
+
+    let timer = trace.timer(id)?;
+    let set = EventId { index: timer.event, ..end };
+    let length = brief(Ns(timer
+        .deadline
+        .saturating_sub(trace.lane(end.node)?.clock.monotonic(key_of(trace, set).at))));
+    let name = session.timer(id)?;
+    let awaited = awaited(session, set).filter(|_| is_timeout).map(|peer| name_of(session.scenario(), peer));
+
+    let mut wordings =
+        vec![format!("{name}: {length} on its clock"), format!("{length} on its clock"), length.clone()];
+    wordings.splice(..0, awaited.map(|peer| format!("waits for {peer}: {length} on its clock")));
+    Some(Wait { set, end, wordings })
+}
+
+/// The server whose message has set a timer.
+fn awaited(session: &dyn Session, set: EventId) -> Option<NodeId> {
+    session.trace().received_at(set).map(|id| id.node).find(|&peer| !peer.is_client() && peer != set.node)
+}
+
+/// The awaited server's next timer, such as its heartbeat.
+fn beaten_timer(session: &dyn Session, wait: &Wait) -> Option<Wait> {
+    let trace = session.trace();
+    let peer = awaited(session, wait.set)?;
+    let now = key_of(trace, wait.end);
+    session.pending(now).into_iter().find_map(|pending| match pending.what {
+        PendingItem::Timer(id) if id.node == peer && session.awaited(id).is_none() => {
+            let timer = trace.timer(id)?;
+            let left = timer.deadline.checked_sub(trace.lane(peer)?.clock.monotonic(now.at))?;
+            Some(still_running(
+                &pending.label,
+                Ns(left),
+                EventId { node: peer, index: timer.event },
+                wait.end,
+            ))
+        }
+        _ => None,
+    })
+}
+
+/// Another node's lease, which has not run out on that node's clock.
+fn beaten_countdown(session: &dyn Session, end: EventId) -> Option<Wait> {
+    const SEARCHED: usize = 64;
+    let trace = session.trace();
+    let now = key_of(trace, end);
+    trace.lanes().filter(|&(node, _)| node != end.node).take(SEARCHED).find_map(|(node, lane)| {
+        let reading = lane.clock.read(now.at, now.rank);
+        let (picture, left) = session.pictures(node, now).into_iter().find_map(|picture| {
+            let left = match picture.form {
+                Form::Countdown(Deadline::Monotonic(end, _)) => end.since(reading.monotonic),
+                Form::Countdown(Deadline::Wall(end, _)) => Ns(end.saturating_sub(reading.wall).max(0) as u64),
+                _ => return None,
+            };
+            (left > Ns::ZERO).then_some((picture, left))
+        })?;
+
+        let past =
+            (1..=trace.node_count_until(node, now)).rev().take(SEARCHED).map(|index| EventId { node, index });
+        let has_it = |at: Key| session.pictures(node, at).iter().any(|it| it.form == picture.form);
+        Some(still_running(picture.name, left, past.take_while(|&id| has_it(key_of(trace, id))).last()?, end))
+    })
+}
+
+fn still_running(name: &str, left: Ns, set: EventId, end: EventId) -> Wait {
+    let left = format!("{} left", brief(left));
+    Wait { set, end, wordings: vec![format!("{name}: {left} on its clock"), format!("{name}: {left}"), left] }
+}

@@ -1,0 +1,278 @@
+//! As the clocks tell it: draws a few events in their true order, and below that with each lane slid to its own clock.
+//!
+//! The order of the dots is exact. Their distances are not, since a skew may be a thousand times a message's delay.
+//! So each dot has its reading. Lengths are in em.
+
+use std::rc::Rc;
+
+use lightcone_sim::ask::Answer;
+use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::recorded::is_recorded;
+use lightcone_sim::session::Session;
+use lightcone_sim::skew::{reading, timestamp};
+use lightcone_sim::sorted::{Map, Set};
+use lightcone_sim::story::Heading;
+use lightcone_sim::time::LocalNs;
+
+use crate::base::place::{Place, PlacedText, at};
+use crate::base::scene::{Layer, Scene};
+use crate::base::text::bold_width;
+use crate::base::view::Flow;
+use crate::content::cast::{NEVER, handler, key_of};
+use crate::content::names::name_of;
+use crate::content::status::clock_error;
+use crate::layout::geometry::{Area, Line};
+use crate::layout::shaft::Shaft;
+use crate::shapes::arrows::head;
+use crate::shapes::pen::Pen;
+
+const TITLE: f64 = 1.8;
+const LANE: f64 = 3.6;
+/// The length of a lane before its first dot, and after its last.
+const OVERHANG: f64 = 2.2;
+
+/// The picture of an answer to [`Question::Clocks`](lightcone_sim::ask::Question::Clocks), with all shapes in its body.
+/// The true order is left out if the size has no room for both.
+pub fn by_clocks(session: &dyn Session, answer: &Answer, text_px: f64, (width, height): (f64, f64)) -> Scene {
+    let nodes: Set<NodeId> = answer.events.iter().map(|id| id.node).collect();
+    let needed = (TITLE + LANE * nodes.len() as f64) * text_px;
+    let panels: &[bool] = if 2.0 * needed <= height { &[false, true] } else { &[true] };
+    let height = height.max(needed).floor();
+    let each = height / panels.len() as f64;
+
+    let layer = |(chunk, &is_slid): (u32, &bool)| {
+        let top = f64::from(chunk) * each;
+        let mut panel = Panel {
+            session,
+            answer,
+            is_slid,
+            em: text_px,
+            top,
+            size: (width, each),
+            pen: Pen::new(Flow::LeftToRight),
+            taken: Vec::new(),
+            lines: Vec::new(),
+        };
+        panel.draw(&nodes);
+        Layer {
+            name: if is_slid { "by-clocks" } else { "true-order" },
+            chunk,
+            shapes: Rc::new(panel.pen.shapes),
+        }
+    };
+    Scene {
+        width,
+        height,
+        gutter: 0.0,
+        flow: Flow::LeftToRight,
+        title: answer.title.clone(),
+        desc: answer.sentence.clone(),
+        heads: Vec::new(),
+        layers: (0..).zip(panels).map(layer).collect(),
+    }
+}
+
+struct Panel<'a> {
+    session: &'a dyn Session,
+    answer: &'a Answer,
+    is_slid: bool,
+    em: f64,
+    top: f64,
+    size: (f64, f64),
+    pen: Pen,
+    /// The texts and the lines so far, which a further text avoids.
+    taken: Vec<Area>,
+    lines: Vec<Line>,
+}
+
+impl Panel<'_> {
+    fn draw(&mut self, nodes: &Set<NodeId>) {
+        let em = self.em;
+        let title = match self.is_slid {
+            true => self.answer.title.as_str(),
+            false if is_recorded(self.session.scenario()) => "In the order of cause and effect",
+            false => "In true order",
+        };
+        self.write(
+            "title",
+            "ending-name",
+            title,
+            &[at(0.9 * em + bold_width(title, em) / 2.0, self.top + em)],
+        );
+        if self.top > 0.0 {
+            self.pen.line("rule", "ending-rule", at(0.0, self.top), at(self.size.0, self.top));
+        }
+
+        let pitch = (self.size.1 - TITLE * em) / nodes.len() as f64;
+        let lanes: Map<NodeId, f64> = nodes
+            .iter()
+            .zip(0..)
+            .map(|(&node, place)| (node, self.top + TITLE * em + pitch * (f64::from(place) + 0.5)))
+            .collect();
+        let gutter = lanes.iter().map(|(&node, &y)| self.name(node, y)).fold(0.0, f64::max);
+        let dots = self.dots(&lanes, gutter + OVERHANG * em);
+
+        for (&node, &y) in lanes.iter() {
+            let xs = dots.iter().filter(|(id, _)| id.node == node).map(|(_, dot)| dot.along);
+            let (from, to) = match self.is_slid {
+                true => xs.fold((f64::MAX, 0.0_f64), |(from, to), x| {
+                    (from.min(x - OVERHANG * em), to.max(x + OVERHANG * em))
+                }),
+                false => (gutter, self.size.0 - em),
+            };
+            self.pen.line(format!("{node}-guide"), "lane down", at(gutter, y), at(from, y));
+            self.pen.line(node.to_string(), "lane thin", at(from, y), at(to, y));
+            self.lines.push(Line { from: (from, y), to: (to, y) });
+        }
+
+        let backward = self.arrows(&dots);
+        self.events(&dots);
+        if let Some(shaft) = backward {
+            let places = [0.5, 0.3, 0.7].map(|part| shaft.after(part)).into_iter().flat_map(|on| {
+                [-9.0, 9.0, -13.0, 13.0, -17.0, 17.0].map(|side| at(on.along + side * em, on.across))
+            });
+            self.write(
+                "backward",
+                "state-text wrong-clock",
+                "arrives before it was sent",
+                &places.collect::<Vec<_>>(),
+            );
+        }
+    }
+
+    /// Writes a lane's name and its clock's error. Returns where they end.
+    fn name(&mut self, node: NodeId, y: f64) -> f64 {
+        let (em, trace) = (self.em, self.session.trace());
+        let last = self.answer.events.last().map_or(NEVER, |&id| key_of(trace, id));
+        let lines = [
+            ("head-name", name_of(self.session.scenario(), node), y),
+            ("head-clock", clock_error(trace, node, last), y + 1.3 * em),
+        ];
+        let ends = lines.map(|(class, text, y)| {
+            let width = bold_width(&text, em);
+            self.write(&format!("{node}-{class}"), class, &text, &[at(0.9 * em + width / 2.0, y)]);
+            width + 1.5 * em
+        });
+        ends[0].max(ends[1]).min(self.size.0 / 2.0)
+    }
+
+    fn reading(&self, id: EventId) -> LocalNs {
+        let trace = self.session.trace();
+        reading(trace, id.node, key_of(trace, id)).unwrap_or_default()
+    }
+
+    /// A third of the width goes by time, and the rest in equal steps.
+    fn dots(&self, lanes: &Map<NodeId, f64>, left: f64) -> Map<EventId, Place> {
+        let time = |id| {
+            if self.is_slid { self.reading(id) } else { key_of(self.session.trace(), id).at.0 as LocalNs }
+        };
+        let mut events = self.answer.events.clone();
+        events.sort_by_key(|&id| time(id));
+        let [first, last] = [events.first(), events.last()].map(|id| id.map_or(0.0, |&id| time(id) as f64));
+
+        let room = self.size.0 - (OVERHANG + 1.0) * self.em - left;
+        let dot = |(place, &id): (usize, &EventId)| {
+            let by_time = (time(id) as f64 - first) / (last - first).max(1.0);
+            let by_step = place as f64 / (events.len() - 1).max(1) as f64;
+            Some((id, at(left + room * (by_time + 2.0 * by_step) / 3.0, *lanes.get(&id.node)?)))
+        };
+        events.iter().enumerate().filter_map(dot).collect()
+    }
+
+    /// Returns an arrow that points back in time.
+    fn arrows(&mut self, dots: &Map<EventId, Place>) -> Option<Shaft> {
+        let (trace, unit) = (self.session.trace(), self.em / 12.0);
+        let mut backward = None;
+        for &id in &self.answer.messages {
+            let [Some(&from), Some(&to)] =
+                [trace.sender(id), handler(trace, id, NEVER)].map(|end| dots.get(&end?))
+            else {
+                continue;
+            };
+            let shaft = Shaft { from, to };
+            let is_backward = to.along < from.along;
+            backward = backward.or(is_backward.then_some(shaft));
+
+            let more = if is_backward { " wrong-clock" } else { "" };
+            let tip = 1.0 - shaft.part(4.0 * unit);
+            self.pen.line(
+                id.to_string(),
+                format!("arrow{more}"),
+                from,
+                shaft.after(tip - shaft.part(7.0 * unit)),
+            );
+            head(&mut self.pen, &format!("{id}h"), &format!("head solid{more}"), shaft, tip, unit);
+            self.lines.push(Line { from: (from.along, from.across), to: (to.along, to.across) });
+        }
+        backward
+    }
+
+    /// The events that read a clock get their words first, and then those that send.
+    fn events(&mut self, dots: &Map<EventId, Place>) {
+        let (session, em) = (self.session, self.em);
+        let mut all: Vec<(EventId, Place)> = dots.iter().map(|(&id, &dot)| (id, dot)).collect();
+        all.sort_by_cached_key(|&(id, _)| (!session.reads_clock(id), session.trace().sends(id).is_empty()));
+
+        for (id, dot) in all {
+            let stamp = timestamp(self.reading(id));
+            self.pen
+                .circle(id.to_string(), "event", dot, 0.3 * em)
+                .hue(Some(1))
+                .title(format!("{id}: {stamp}"));
+
+            let deed = self.deed(id).map(|deed| ("state-text", format!("{stamp}: {deed}")));
+            for (class, text) in deed.into_iter().chain([("tick-number", stamp)]) {
+                let aside = bold_width(&text, em) / 2.0;
+                let places = [0.0, aside - em, em - aside, aside + em, -aside - em]
+                    .map(|x| [-1.1, 1.1].map(|y| at(dot.along + x, dot.across + y * em)));
+                if self.write(&format!("{id}-words"), class, &text, places.as_flattened()) {
+                    break;
+                }
+            }
+        }
+    }
+
+    /// The event's outcome, its line in a log, or the message that it sends.
+    fn deed(&self, id: EventId) -> Option<String> {
+        const MAX_CHARS: usize = 30;
+        let session = self.session;
+        let sending = || {
+            let message = self.answer.messages.iter().find(|&&it| session.trace().sender(it) == Some(id))?;
+            Some(format!("sends {}", session.message(*message)?.label))
+        };
+        let headlines = &session.trace().lane(id.node)?.headlines;
+        let outcome = || {
+            let place =
+                headlines.iter().filter(|it| it.event == id.index).position(|it| it.rank.is_some())?;
+            Some(Heading::of(session.headlines(id).get(place)?).title)
+        };
+        session
+            .caption(id)
+            .map(str::to_owned)
+            .or_else(outcome)
+            .or_else(sending)
+            .filter(|it| it.chars().count() <= MAX_CHARS)
+    }
+
+    /// Writes a text around the first of `places` that is free. Returns whether there is one.
+    fn write(&mut self, key: &str, class: &str, text: &str, places: &[Place]) -> bool {
+        let plain = PlacedText::unplaced(text, self.em, class != "tick-number");
+        let mut options = places.iter().map(|it| PlacedText {
+            x: it.along - plain.width() / 2.0,
+            y: it.across + 0.35 * self.em,
+            ..plain.clone()
+        });
+        let free = options.find(|text| {
+            let area = Area::of(text).padded(0.3 * self.em, 0.0);
+            0.0 <= text.x
+                && text.x + text.width() <= self.size.0
+                && !self.taken.iter().any(|it| it.overlaps(&area))
+                && !self.lines.iter().any(|line| area.is_crossed(line.from, line.to))
+        });
+
+        let Some(placed) = free.filter(|_| !text.is_empty()) else { return false };
+        self.taken.push(Area::of(&placed));
+        self.pen.words(key, class, &placed);
+        true
+    }
+}
