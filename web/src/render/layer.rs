@@ -23,6 +23,14 @@ pub(crate) const SVG: &str = "http://www.w3.org/2000/svg";
 /// ends would cut.
 pub type Edges = Store<Option<(Flow, (f64, f64))>>;
 
+/// The layers of the diagram and of the cluster that show the nodes' state.
+const STATE_LAYERS: [&str; 4] = ["heads", "tail", "nodes", "state"];
+
+/// Keeps the nodes' state as it is drawn, while a message travels to its receiver.
+pub fn hold_state(is_held: bool) {
+    IS_HELD.with(|it| it.set(is_held));
+}
+
 #[derive(Properties, PartialEq)]
 pub struct LayerProps {
     pub layer: LayerData,
@@ -31,11 +39,15 @@ pub struct LayerProps {
 #[component]
 pub fn Layer(props: &LayerProps) -> Html {
     let edges = use_context::<Edges>();
-    let (group, _) = &*use_memo((props.layer.name, edges), |(_, edges)| {
+    let (group, ..) = &*use_memo((props.layer.name, edges), |(name, edges)| {
         let group = Rc::new(RefCell::new(Group::new(props.layer.clone(), edges.clone())));
         // Scrolling patches the group, and renders no component.
         let scrolled = group.clone();
-        (group, edges.as_ref().map(|edges| edges.subscribe(move || scrolled.borrow_mut().draw())))
+        let released = group.clone();
+        let hold = STATE_LAYERS
+            .contains(name)
+            .then(|| IS_HELD.with(|it| it.subscribe(move || released.borrow_mut().draw())));
+        (group, hold, edges.as_ref().map(|edges| edges.subscribe(move || scrolled.borrow_mut().draw())))
     });
 
     let mut group = group.borrow_mut();
@@ -62,6 +74,13 @@ impl Group {
     }
 
     fn draw(&mut self) {
+        if STATE_LAYERS.contains(&self.layer.name)
+            && !self.children.is_empty()
+            && IS_HELD.with(|it| *it.get())
+        {
+            return;
+        }
+
         let mut layer = self.layer.clone();
         if let Some((flow, window)) = self.edges.as_ref().and_then(|edges| *edges.get()) {
             layer.drop_cut_words(flow, window);
@@ -219,6 +238,7 @@ extern "C" {
 }
 
 thread_local! {
+    static IS_HELD: Store<bool> = Store::new(false);
     static DOCUMENT: RawNode = document().unchecked_into();
     static NAMES: RefCell<Map<String, Rc<JsValue>>> = RefCell::default();
 }

@@ -1,11 +1,13 @@
 //! The pictures of the run: the diagram or another view, a compared branch, the sketch editor, and charts.
 
+use lightcone_diagram::Stamps;
+use lightcone_sim::ask::Question;
 use lightcone_sim::recorded::is_recorded;
 use yew::prelude::*;
 
 use crate::base::hooks::store::use_store;
 use crate::base::lazy::Lazy;
-use crate::sandbox::ask::endings;
+use crate::sandbox::ask::{clocks, endings};
 use crate::sandbox::chart::charts;
 use crate::sandbox::diagram::beside::{BESIDE, BesideProps, Lit};
 use crate::sandbox::diagram::fog::FOG;
@@ -62,6 +64,7 @@ pub fn Views(props: &ViewsProps) -> Html {
     let options_open = *use_store(&actions.pop) == Some(Pop::Options);
     use_memo(actions.clone(), Actions::track_selection);
     use_memo(actions.clone(), Actions::track_question);
+    use_memo(actions.clone(), Actions::track_motion);
     let marks = use_marks(&chosen);
     let lit = use_state_eq(|| None::<Lit>);
     let onlit = use_callback(lit.setter(), |lit, set| set.set(lit));
@@ -69,12 +72,20 @@ pub fn Views(props: &ViewsProps) -> Html {
     let (shown, onelsewhere) = (actions.shown.clone(), props.onelsewhere.clone());
 
     let (beside, over) = compared(&work, &look, &preferences);
-    let with = EditorProps { work: work.clone(), shown: shown.clone(), stamps: look.view.stamps, pick };
+    let with = EditorProps {
+        work: work.clone(),
+        shown: shown.clone(),
+        stamps: look.view.stamps,
+        pick,
+        is_presented: props.is_bare,
+    };
     let has_room = !props.is_bare && beside.is_none();
     let editor = if has_room && look.has_text && work.scenario.has_moves() {
         super::moves::editor()
     } else {
-        sketch::editor(&actions.offer, with, has_room)
+        // A lecturer draws logical clocks in front of the class.
+        let has_clocks = matches!(look.view.stamps, Stamps::Lamport | Stamps::Vector);
+        sketch::editor(&actions.offer, with, has_room || props.is_bare && has_clocks)
     };
     let charts = charts(&work, &look, text_px, props.has_own_charts);
     let beside = beside.map(|branch| {
@@ -101,6 +112,10 @@ pub fn Views(props: &ViewsProps) -> Html {
         _ if look.before.is_some() => {
             shown.clear();
             endings::boards(&look, text_px, narrow)
+        }
+        _ if look.question == Some(Question::Clocks) => {
+            shown.clear();
+            clocks::picture(text_px, narrow)
         }
         (Picture::Other(sight), _) => {
             shown.clear();

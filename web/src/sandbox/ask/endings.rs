@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use lightcone_diagram::{BothEndings, Flow, View};
+use lightcone_diagram::{BothEndings, Flow, Scene, View};
 use lightcone_sim::ask::{Endings, patch_between};
 use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::scenario::{Action, Entry, Scenario};
@@ -144,8 +144,15 @@ fn Boards(BoardsProps { view }: &BoardsProps) -> Html {
     let endings = use_endings(&actions);
     use_effect_with(actions.work.clone(), |work| work.dispatch(WorkAction::Pause));
 
-    let picture = endings.as_deref().ok().zip(size).map(|(endings, size)| {
-        let scene = BothEndings::draw(endings, &*actions.work.get().run.session(), view, size).scene;
+    let scene = endings.as_deref().ok().zip(size).map(|(endings, size)| {
+        BothEndings::draw(endings, &*actions.work.get().run.session(), view, size).scene
+    });
+    pane("Both endings", node, scene)
+}
+
+/// A still picture in the diagram's place.
+pub(super) fn pane(label: &'static str, node: NodeRef, scene: Option<Scene>) -> Html {
+    let picture = scene.map(|scene| {
         html! {
             <svg class="body lightcone" width={scene.width.to_string()} height={scene.height.to_string()} role="img" aria-label={scene.desc}>
                 { for scene.layers.iter().map(|layer| html! { <Layer key={format!("{} {}", layer.name, layer.chunk)} layer={layer.clone()} /> }) }
@@ -153,7 +160,7 @@ fn Boards(BoardsProps { view }: &BoardsProps) -> Html {
         }
     });
     html! {
-        <section class="pane" aria-label="Both endings">
+        <section class="pane" aria-label={label}>
             <div ref={node} class="endings" translate="no" tabindex="0" role="group" aria-label="Picture">{ picture }</div>
         </section>
     }

@@ -1,5 +1,6 @@
 //! Questions to the run: the buttons beside the caption, and the answer that takes the caption's place.
 
+pub mod clocks;
 pub mod endings;
 pub mod order;
 
@@ -135,7 +136,9 @@ pub fn AnswerLine(props: &AnswerLineProps) -> Html {
     let pick = *use_store(&actions.pick);
     let work = use_store_by(&actions.work, {
         let look = actions.look.clone();
-        move |work| (work.run.clone(), work.quiz, look.get().question.map(|_| work.now))
+        move |work| {
+            (work.run.clone(), work.quiz, clocks::has_subject(work), look.get().question.map(|_| work.now))
+        }
     });
     let answer = use_answer(&work, &look);
 
@@ -158,7 +161,7 @@ pub fn AnswerLine(props: &AnswerLineProps) -> Html {
         let actions = actions.clone();
         button("Why?", "Why this, or why not yet? (y)", Callback::from(move |_| actions.ask_why()))
     });
-    html! { <div class="ask-buttons" hidden={!props.offers}>{ endings::offer(&actions) }{ order::offer(&actions).filter(|_| has_subject) }{ why }</div> }
+    html! { <div class="ask-buttons" hidden={!props.offers}>{ endings::offer(&actions) }{ order::offer(&actions).filter(|_| has_subject) }{ clocks::offer(&actions) }{ why }</div> }
 }
 
 pub fn line(sentence: &str, buttons: Html) -> Html {

@@ -165,13 +165,16 @@ pub fn crash(run: &RunProps) -> Html {
 #[component]
 pub fn Skew(run: &RunProps) -> Html {
     let RunProps { actions, work, lanes } = run;
-    // The clock of a leader or a lease's holder is the likeliest to matter.
+    let has_only_timers = !*use_memo((), |()| work.reads_wall_clocks());
+
+    // The likeliest clock to matter is that of a lease's holder, of a leader that stamps, or of a follower that waits.
     let chosen = use_state_eq(|| {
         let session = work.run.session();
-        let leads = |&&node: &&NodeId| {
-            session.trace().status(node, work.now).is_some_and(|it| it.weight == Weight::Thick)
-        };
-        lanes.iter().find(leads).or(lanes.first()).copied().unwrap_or(NodeId::server(0))
+        let weight = |node| session.trace().status(node, work.now).map(|it| it.weight);
+        let leader = lanes.iter().rfind(|&&node| weight(node) == Some(Weight::Thick));
+        let follower = lanes.iter().rfind(|&&node| !node.is_client() && weight(node) == Some(Weight::Thin));
+        let follower = follower.filter(|_| has_only_timers && leader.is_some_and(|it| !it.is_client()));
+        follower.or(leader).or(lanes.first()).copied().unwrap_or(NodeId::server(0))
     });
     let node = *chosen;
     let why_idle = use_memo((work.run.clone(), work.now, node), |_| work.why_skew_is_idle(node));
@@ -181,10 +184,11 @@ pub fn Skew(run: &RunProps) -> Html {
     let skew = if skew.is_empty() { "true time" } else { &skew };
     html! {
         <Sheet title="Skew a clock" name="skew" aims=true>
-            <Nodes run={run.clone()} choices={run.nodes().collect::<Vec<_>>()} chosen={node} {onchoose} />
-            { clock_form(actions, node, (&work.run, work.now.at), None) }
+            <Nodes run={run.clone()} choices={run.nodes().collect::<Vec<_>>()} chosen={node} {onchoose} has_roles={lanes.len() <= 3} />
+            { clock_form(actions, node, (&work.run, work.now.at), None, has_only_timers) }
             <p role="status">
                 { format!("{}'s clock: {skew}. ", words::name(&work.scenario, node)) }<b>{ (*why_idle).clone() }</b>
+                { (has_only_timers && why_idle.is_none()).then_some("Timers use the monotonic clock, so change how fast it runs.") }
             </p>
         </Sheet>
     }

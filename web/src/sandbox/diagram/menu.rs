@@ -112,7 +112,7 @@ pub fn LaneMenu(props: &LaneMenuProps) -> Html {
                 if node.is_client() && !props.scenario.workload.ops.is_empty() {
                     <div class="menu-life">{ Button::new(Sign::Chart, "Change the load…", actions.popping(Some(Pop::Load))).worded().html() }</div>
                 }
-                { clock_form(&actions, node, (&props.run, now.at), when) }
+                { clock_form(&actions, node, (&props.run, now.at), when, false) }
                 { models(&actions, node, (&props.run, now), when) }
                 <div class="menu-life">{ explore_from(&actions, when) }</div>
                 { lane_form(&actions, node, &name, &props.lanes) }
@@ -216,7 +216,13 @@ fn use_request(actions: &Actions, node: NodeId, scenario: &Scenario, when: Optio
     }
 }
 
-pub fn clock_form(actions: &Actions, node: NodeId, (run, now): (&Run, Ns), when: Option<Ns>) -> Html {
+pub fn clock_form(
+    actions: &Actions,
+    node: NodeId,
+    (run, now): (&Run, Ns),
+    when: Option<Ns>,
+    is_drift_first: bool,
+) -> Html {
     let session = run.session();
     let offset = |ms: i64| {
         let ahead = ms * 1_000_000;
@@ -225,7 +231,8 @@ pub fn clock_form(actions: &Actions, node: NodeId, (run, now): (&Run, Ns), when:
     };
     let drift = |percent: i64| Action::clock(node, None, Some(percent * 10_000));
     let offsets = [(-500, "−0.5 s"), (0, "true"), (200, "+0.2 s"), (1_000, "+1 s")];
-    // At +200 %, a Raft follower times out between two heartbeats, but not before its votes return.
+    // At +200 %, a Raft follower times out between two heartbeats, but not before its votes return. On the
+    // tidy network, it takes +500 %.
     let drifts = [
         (-90, "−90 %"),
         (-30, "−30 %"),
@@ -233,19 +240,36 @@ pub fn clock_form(actions: &Actions, node: NodeId, (run, now): (&Run, Ns), when:
         (10, "+10 %"),
         (40, "+40 %"),
         (200, "+200 %"),
+        (500, "+500 %"),
         (900, "+900 %"),
     ];
     let button = |(word, action): (&'static str, Action)| {
-        html! { <button key={word} type="button" class="button small-button" onclick={actions.acting(Intervention::at(when, action))}>{ word }</button> }
+        // A move is one gesture, and its outcome is next.
+        let onclick = if session.trace().has_moves() {
+            actions.at_and_close(when, action)
+        } else {
+            actions.acting(Intervention::at(when, action))
+        };
+        html! { <button key={word} type="button" class="button small-button" {onclick}>{ word }</button> }
     };
-    html! {
-        <div class="menu-clock">
-            <span class="menu-label" id="clock-shows">{ "clock shows" }</span>
-            <span class="row" role="group" aria-labelledby="clock-shows">{ for offsets.into_iter().map(|(ms, word)| button((word, offset(ms)))) }</span>
-            <span class="menu-label" id="clock-runs">{ "clock runs" }</span>
-            <span class="row" role="group" aria-labelledby="clock-runs">{ for drifts.into_iter().map(|(percent, word)| button((word, drift(percent)))) }</span>
-        </div>
-    }
+    let row = |id: &'static str, label, buttons: Html| {
+        html! { <><span class="menu-label" {id}>{ label }</span><span class="row" role="group" aria-labelledby={id}>{ buttons }</span></> }
+    };
+
+    let mut rows = [
+        row(
+            "clock-shows",
+            "clock shows",
+            offsets.into_iter().map(|(ms, word)| button((word, offset(ms)))).collect(),
+        ),
+        row(
+            "clock-runs",
+            "clock runs",
+            drifts.into_iter().map(|(percent, word)| button((word, drift(percent)))).collect(),
+        ),
+    ];
+    rows.rotate_left(is_drift_first.into());
+    html! { <div class="menu-clock">{ for rows }</div> }
 }
 
 fn lane_form(actions: &Actions, node: NodeId, name: &str, lanes: &[NodeId]) -> Html {

@@ -58,6 +58,8 @@ pub struct EditorProps {
     pub shown: Shown,
     pub stamps: Stamps,
     pub pick: Option<Pick>,
+    /// A presentation has only the pen, the eraser and the clocks.
+    pub is_presented: bool,
 }
 
 /// The text after the last stroke, and the stroke's line number or error.
@@ -108,7 +110,8 @@ pub fn Editor(props: &EditorProps) -> Html {
     let warnings: Html = warnings
         .map(|warning| html! { <li>{ format!("Line {}: {}.", warning.line, warning.text) }</li> })
         .collect();
-    let tools = TOOLS.map(|(own, sign, name, how)| {
+    let is_offered = |tool| !props.is_presented || matches!(tool, None | Some(Tool::Pen | Tool::Erase));
+    let tools = TOOLS.into_iter().filter(|it| is_offered(it.0)).map(|(own, sign, name, how)| {
         let set = tool.setter();
         Button::new(sign, name, Callback::from(move |_| set.set(own)))
             .worded()
@@ -125,9 +128,10 @@ pub fn Editor(props: &EditorProps) -> Html {
         [(Stamps::Lamport, "lamport", "Lamport clocks"), (Stamps::Vector, "vector", "Vector clocks")];
     let clocks = clocks.map(|(stamps, word, name)| {
         let (is_on, text, look) = (props.stamps == stamps, text.clone(), actions.look.clone());
+        let turns_off = is_on && !props.is_presented;
         let onclick = change.reform(move |_| {
-            look.dispatch(LookAction::Stamps(if is_on { Stamps::None } else { stamps }));
-            set_clocks(&text, if is_on { "" } else { word })
+            look.dispatch(LookAction::Stamps(if turns_off { Stamps::None } else { stamps }));
+            set_clocks(&text, if turns_off { "" } else { word })
         });
         Button::new(Sign::Hourglass, name, onclick)
             .text(name.trim_end_matches(" clocks"))
@@ -135,6 +139,16 @@ pub fn Editor(props: &EditorProps) -> Html {
             .html()
     });
     style::adopt_file("sketch.css");
+    if props.is_presented {
+        return html! {
+            <section class={classes!("sketch-bar", tool.is_some().then_some("drawing"))} aria-label="Sketch">
+                <div role="group" aria-label="Tool">{ for tools }</div>
+                <div role="group" aria-label="Clocks">{ for clocks }</div>
+                <p class="small" role="status">{ status.err().as_deref().or(how) }</p>
+                <Pen tool={*tool} run={work.run.clone()} shown={props.shown.clone()} {onstroke} />
+            </section>
+        };
+    }
     html! {
         <section class={classes!("sketch", tool.is_some().then_some("drawing"))} aria-label="Sketch">
             { chooser }

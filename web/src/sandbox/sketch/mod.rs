@@ -37,6 +37,11 @@ pub fn open_blank(actions: &Actions) {
     actions.open.emit(Opening::Link(SKETCH.to_owned()));
 }
 
+/// Three processes without events, which show Lamport clocks.
+pub fn logical_clocks() -> Opening {
+    opening("sketch 1\ntitle Logical clocks\nnodes P, Q, R\nclocks lamport\n".to_owned())
+}
+
 /// Builds a minimal document from a sketch's text. The sketch code completes it once loaded.
 pub fn opening(text: String) -> Opening {
     let mut scenario = Scenario::new(SKETCH, 1);

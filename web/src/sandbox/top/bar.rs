@@ -23,6 +23,8 @@ use crate::state::work::{Work, WorkAction};
 
 /// The entry in the list of protocols that opens the search. No protocol has this name.
 const SEARCH: &str = "?";
+/// The entry that opens a sketch with logical clocks. It stands among the protocols on clocks.
+const LOGICAL_CLOCKS: &str = "logical-clocks";
 const SPECIFICATIONS: &str = "Specifications, for comparing state counts";
 
 #[derive(Properties, PartialEq)]
@@ -108,6 +110,10 @@ fn chooser(actions: &Actions, scenario: &Rc<Scenario>, origin: &Rc<Scenario>) ->
     let mut choices: Vec<(AttrValue, AttrValue)> =
         entries.iter().map(|entry| (entry.name.into(), entry.title.into())).collect();
     let mut groups: Vec<AttrValue> = entries.iter().map(|entry| group(entry).into()).collect();
+    if let Some(place) = entries.iter().position(|entry| entry.name == "lww") {
+        choices.insert(place, (LOGICAL_CLOCKS.into(), "Logical clocks: Lamport, vector".into()));
+        groups.insert(place, groups[place].clone());
+    }
     if let Some(title) = &recorded {
         choices.insert(0, (scenario.protocol.clone().into(), title.clone()));
         groups.insert(0, if is_sketch(scenario) { "Drawn" } else { "Recorded" }.into());
@@ -119,6 +125,7 @@ fn chooser(actions: &Actions, scenario: &Rc<Scenario>, origin: &Rc<Scenario>) ->
         let actions = actions.clone();
         Callback::from(move |name: String| match name.as_str() {
             SEARCH => actions.pop.set(Some(Pop::Topics)),
+            LOGICAL_CLOCKS => actions.open.emit(crate::sandbox::sketch::logical_clocks()),
             _ => actions.open.emit(Opening::Protocol(name)),
         })
     };

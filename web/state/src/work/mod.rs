@@ -48,6 +48,8 @@ pub struct Work {
     pub playing: bool,
     /// Whether the last action dragged the playhead.
     pub is_dragged: bool,
+    /// Whether the last action was *One message*.
+    pub is_stepped: bool,
     /// The moment at which playback stops, such as the answer to a question.
     pub stop: Option<Key>,
     /// Hides events after the playhead. Unlike `is_veiled`, this is saved in links.
@@ -276,6 +278,7 @@ impl Work {
             gone: 0,
             playing: false,
             is_dragged: false,
+            is_stepped: false,
             stop: None,
             quiz,
             is_veiled: false,
@@ -376,6 +379,7 @@ impl Reducer for Work {
         let mut work = (*base).clone();
         let old_notice = work.notice.take();
         work.is_dragged = matches!(action, WorkAction::Drag(_));
+        work.is_stepped = matches!(action, WorkAction::Step);
         match action {
             WorkAction::Continue | WorkAction::Cancel | WorkAction::WantStory(_) => {}
             WorkAction::GoOn => work.resume(),

@@ -2,12 +2,14 @@
 
 use std::rc::Rc;
 
+use lightcone_sim::ids::MsgId;
 use lightcone_sim::monitor::Violation;
 use lightcone_sim::order::Key;
 use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::{Pending, PendingWhat};
 use lightcone_sim::time::Ns;
+use lightcone_sim::trace::FateKind;
 
 use crate::run::Run;
 use crate::work::{Intervention, Work};
@@ -120,6 +122,29 @@ impl Work {
         let is_new =
             |violation: &&Violation| key(violation).is_some_and(|key| before < key && key <= self.now);
         trace.violations().iter().find(is_new).map(words::violation)
+    }
+
+    /// The messages whose way ends with the step from `before`: the one that arrives, and those that are lost.
+    pub fn travellers(&self, before: Key) -> Vec<MsgId> {
+        const SEARCHED: usize = 64;
+        let session = self.run.session();
+        let trace = session.trace();
+        let past = &trace.order()[..trace.count_until(self.now)];
+
+        let is_lost = |id, at: Key| {
+            trace.message(id).is_some_and(|it| {
+                !matches!(it.fate_at(at.instant()), FateKind::InFlight | FateKind::Delivered)
+            })
+        };
+        let sent = past
+            .iter()
+            .rev()
+            .take(SEARCHED)
+            .flat_map(|&id| trace.sends(id).map(move |seq| MsgId::new(id.node, seq)));
+        let lost = sent.filter(|&id| is_lost(id, self.now) && !is_lost(id, before));
+
+        let last = past.last().filter(|_| trace.count_until(before) < past.len());
+        last.into_iter().flat_map(|&id| trace.received_at(id)).chain(lost).take(SEARCHED).collect()
     }
 
     pub(super) fn step_back(&mut self) {

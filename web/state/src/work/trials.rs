@@ -4,8 +4,9 @@ use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::session::Session;
+use lightcone_sim::time::Ns;
 
-use crate::run::Run;
+use crate::run::{Run, protocol};
 use crate::work::{Intervention, Work};
 use crate::{gesture, words};
 
@@ -48,6 +49,21 @@ impl Work {
         };
         let is_silent = session.explain(event)?.effects.is_empty() && session.headlines(event).is_empty();
         Some(is_silent && state(self.now) == state(gesture::after(at?)))
+    }
+
+    /// Whether the protocol reads wall clocks, as far as the beginning of its usual workload shows.
+    pub fn reads_wall_clocks(&self) -> bool {
+        const SAMPLE: u64 = 400;
+        let mut scenario = Scenario { script: Vec::new(), ..(*self.scenario).clone() };
+        scenario.forget_moves();
+        scenario.workload.count = None;
+
+        let Some(mut run) = protocol(&scenario.protocol).and_then(|entry| (entry.start)(scenario).ok())
+        else {
+            return true;
+        };
+        run.run_until(Ns::s(5), SAMPLE);
+        run.trace().order().iter().any(|&id| run.reads_clock(id))
     }
 
     /// Explains why the last change of a node's clock up to the playhead has no effect. `None` if it may have one.

@@ -1,0 +1,63 @@
+//! As the clocks tell it: the button, and the picture that takes the diagram's place.
+
+use lightcone_diagram::by_clocks;
+use lightcone_sim::ask::Question;
+use lightcone_sim::recorded::is_recorded;
+use lightcone_sim::skew::Skew;
+use yew::prelude::*;
+
+use super::{button, endings, use_answer};
+use crate::base::hooks::measure::use_size;
+use crate::base::hooks::store::use_store;
+use crate::base::lazy::{self, Lazy};
+use crate::state::actions::{Actions, use_actions};
+use crate::state::work::Work;
+
+const MIN_TEXT_PX: f64 = 14.0;
+
+/// Whether a clock has been wrong. A log's clocks are wrong only where its messages prove it, however little.
+pub(super) fn has_subject(work: &Work) -> bool {
+    let session = work.run.session();
+    let trace = session.trace();
+    let mut segments = trace.lanes().flat_map(|(_, lane)| lane.clock.segments());
+    if is_recorded(&work.scenario) {
+        trace.is_timed() && segments.any(|it| it.offset != 0)
+    } else {
+        Skew::has_begun(trace, work.now)
+    }
+}
+
+pub(super) fn offer(actions: &Actions) -> Option<Html> {
+    let hint = "As the clocks tell it: slide each lane to its own clock's readings";
+    (has_subject(&actions.work.get()) && !actions.has_open_question())
+        .then(|| button("By the clocks", hint, actions.asking(Question::Clocks)))
+}
+
+pub fn picture(text_px: f64, is_narrow: bool) -> Html {
+    html! { <Lazy key="clocks" part={CLOCKS.with(if is_narrow { text_px } else { text_px.max(MIN_TEXT_PX) })} /> }
+}
+
+lazy::chunk! {
+    static CLOCKS: clock_order(f64) = |text_px| html! { <Picture text_px={*text_px} /> };
+}
+
+#[derive(Properties, PartialEq)]
+struct PictureProps {
+    text_px: f64,
+}
+
+#[component]
+fn Picture(props: &PictureProps) -> Html {
+    let actions = use_actions();
+    let node = use_node_ref();
+    let size = use_size(&node);
+    let work = use_store(&actions.work);
+    let look = use_store(&actions.look);
+    let answer = use_answer(&work, &look);
+
+    let scene = (*answer)
+        .as_ref()
+        .zip(size)
+        .map(|(answer, size)| by_clocks(&*work.run.session(), answer, props.text_px, size));
+    endings::pane("As the clocks tell it", node, scene)
+}

@@ -1,0 +1,104 @@
+//! At *One message*, a dot travels along the message's arrow, and the nodes' state waits for it.
+//!
+//! The playhead moves at once, and the picture is drawn once. So no press is lost, and nothing is laid out again.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use gloo::render::{AnimationFrame, request_animation_frame};
+use gloo::timers::callback::Timeout;
+use gloo::utils::document;
+use lightcone_diagram::Target;
+use lightcone_sim::ids::MsgId;
+use web_sys::Element;
+
+use super::scene::animate;
+use crate::base::hooks::media::{STILL, matches};
+use crate::base::store::Subscription;
+use crate::render::layer::{SVG, hold_state};
+use crate::render::target;
+use crate::state::actions::Actions;
+
+const TRAVEL_MS: u32 = 320;
+
+/// The attribute of the sandbox while messages travel. It hides the marks of their arrival.
+const TRAVELLING: &str = "data-travelling";
+
+/// Dropping it ends the motion.
+struct Motion {
+    root: Element,
+    dots: Vec<Element>,
+    _start: AnimationFrame,
+    end: Option<Timeout>,
+}
+
+impl Drop for Motion {
+    fn drop(&mut self) {
+        self.dots.iter().for_each(Element::remove);
+        let _ = self.root.remove_attribute(TRAVELLING);
+        hold_state(false);
+    }
+}
+
+type Slot = Rc<RefCell<Option<Motion>>>;
+
+impl Actions {
+    pub(crate) fn track_motion(&self) -> Subscription {
+        let actions = self.clone();
+        let before = RefCell::new(self.work.get());
+        let slot = Slot::default();
+        self.work.subscribe(move || {
+            let work = actions.work.get();
+            let before = before.replace(work.clone());
+            if before.now == work.now && work.run.is_of(&before.run) {
+                return;
+            }
+
+            slot.take();
+            let messages =
+                if work.is_stepped && !matches(STILL) { work.travellers(before.now) } else { Vec::new() };
+            if let Some(root) =
+                actions.root.cast::<Element>().filter(|_| !messages.is_empty() && !document().hidden())
+            {
+                begin(&slot, root, messages);
+            }
+        })
+    }
+}
+
+/// The dots start in the next frame, when their arrows are drawn.
+fn begin(slot: &Slot, root: Element, messages: Vec<MsgId>) {
+    let _ = root.set_attribute(TRAVELLING, "");
+    hold_state(true);
+
+    let weak = Rc::downgrade(slot);
+    let start = request_animation_frame(move |_| {
+        if let Some(slot) = weak.upgrade()
+            && let Some(motion) = slot.borrow_mut().as_mut()
+        {
+            motion.dots = messages.iter().filter_map(|&id| send_dot(&motion.root, id)).collect();
+            let ms = if motion.dots.is_empty() { 0 } else { TRAVEL_MS };
+            motion.end = Some(Timeout::new(ms, move || drop(weak.upgrade().map(|slot| slot.take()))));
+        }
+    });
+    slot.replace(Some(Motion { root, dots: Vec::new(), _start: start, end: None }));
+}
+
+fn send_dot(root: &Element, id: MsgId) -> Option<Element> {
+    let selector = format!("line.arrow[{}='{}']", target::ATTRIBUTE, target::to_text(&Target::Message(id)));
+    let arrow = root.query_selector(&selector).ok()??;
+    let [x1, y1, x2, y2] = ["x1", "y1", "x2", "y2"].map(|name| arrow.get_attribute(name).unwrap_or_default());
+
+    let dot = document().create_element_ns(Some(SVG), "circle").ok()?;
+    let style = format!("transform: translate({x2}px, {y2}px)");
+    for (name, value) in [("class", "traveller"), ("r", "0.45em"), ("style", &style)] {
+        dot.set_attribute(name, value).ok()?;
+    }
+    arrow.closest("svg").ok()??.append_child(&dot).ok()?;
+
+    let frames = format!(
+        r#"{{"transform":["translate({x1}px,{y1}px)","translate({x2}px,{y2}px)"],"easing":"ease-in-out"}}"#
+    );
+    animate(&dot, &frames, TRAVEL_MS.into());
+    Some(dot)
+}
