@@ -13,6 +13,8 @@ use crate::text::{duration, exact, in_digits, quoted, split_head, split_outside_
 
 /// As within a data centre. A move then ends long before a timer is due.
 pub(crate) const LATENCY: Ns = Ns(100_000);
+/// Where timestamps are the lesson, those of two moves must differ by whole ms.
+const STAMPED_LATENCY: Ns = Ns::ms(20);
 const RANDOM_DELAYS: Latency = Latency::Uniform { min: Ns(50_000), max: Ns(150_000) };
 
 /// A run with these settings, in which no move has been made.
@@ -46,7 +48,9 @@ pub(crate) fn bare(mut scenario: Scenario) -> Scenario {
 fn with_tidy_network(mut scenario: Scenario, entry: &ProtocolEntry) -> Scenario {
     let has_own_axis = entry.opens_with().iter().any(|setting| setting.starts_with("view.scale="));
     if scenario.network == Network::default() && !has_own_axis {
-        scenario.network.latency = Latency::Constant(LATENCY);
+        let has_wrong_clock =
+            scenario.clocks.values().any(|clock| clock.offset.unsigned_abs() > STAMPED_LATENCY.0);
+        scenario.network.latency = Latency::Constant(if has_wrong_clock { STAMPED_LATENCY } else { LATENCY });
     }
     // A late message outlasts a partition.
     scenario.network.cut_rule = CutRule::AtArrival;

@@ -242,7 +242,10 @@ pub(crate) fn timer_deed(session: &dyn Session, timer: TimerId, now: Key) -> Dee
 pub(super) fn is_time_out(session: &dyn Session, id: TimerId) -> bool {
     let trace = session.trace();
     let is_set_with_request = |index| {
-        !trace.sends(EventId { node: id.node, index }).is_empty()
+        let mut sent = trace
+            .sends(EventId { node: id.node, index })
+            .filter_map(|seq| session.message(MsgId::new(id.node, seq)));
+        sent.any(|message| !message.routine)
             && trace.ops().any(|call| {
                 call.id.client == id.node
                     && call.invoked <= index

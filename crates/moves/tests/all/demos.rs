@@ -115,3 +115,15 @@ fn a_program_plays_moves() {
     assert!(scenario.script.iter().any(|entry| entry.action.name() == "drop"));
     assert_eq!(read_over(&write(&scenario), &[*own], Some(&scenario)).unwrap(), scenario);
 }
+
+#[test]
+fn a_core_finishes_its_work_as_time_passes() {
+    let run = run(&read("mesi; inc x at c1; 1 s pass"));
+    assert!(run.trace().ops().next().unwrap().returned.is_some());
+}
+
+#[test]
+fn a_call_whose_client_has_crashed_does_not_wait() {
+    let titles = titles(&read("cache; put x 1 at c1; c1 crashes after round 1"));
+    assert_eq!(titles.last().unwrap(), "write x=1 is cut short", "{titles:?}");
+}

@@ -126,6 +126,10 @@ impl Story {
                     None => Phrase { plural_detail: None, ..phrase },
                 }
             }
+            Kind::Stall { call: Some(call), .. } if trace.status(call.client, outcome.at).is_none() => {
+                Phrase::new(call_as_subject(session.op(call)?.0), "is", "cut short")
+                    .because(format!("{} has crashed", call.client))
+            }
             Kind::Stall { call, progress: setback } => {
                 let reason =
                     setback.and_then(declared).map(|it| it.title()).or_else(|| self.cause(session, outcome));

@@ -160,7 +160,7 @@ fn both_endings_replay_the_moves_without_a_fault() {
     assert_eq!(changes[1].0, "write x=1 at A, reaching B");
     assert_says(
         &reader.work.run.endings(&changes[1].1).unwrap().sentence,
-        "With “put x 1 at A”: C wins term 2",
+        "With “write x=1 at A”: C wins term 2",
     );
 }
 

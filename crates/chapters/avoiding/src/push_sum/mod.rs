@@ -163,7 +163,7 @@ fn report_share(from: NodeId, share: Mass, ctx: &mut Ctx<'_, PushSum>) {
     ctx.note(|| {
         let parts = format!("{} / {}", mass.sum_in_words(), mass.weight_in_words());
         format!(
-            "{me} adds the share to its sum and weight: {parts}. Its estimate is {}.",
+            "{me} adds the share to its sum and weight: about {parts}. Its estimate is {}.",
             mass.estimate_in_words()
         )
     });

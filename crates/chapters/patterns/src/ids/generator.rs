@@ -66,7 +66,7 @@ impl Ids {
             Scheme::Random => format!("{me} draws id {id}: {bits} random bits"),
             Scheme::Flake => {
                 format!(
-                    "{me} makes id {}: from clock ({} ms), name and counter",
+                    "{me} makes id {}: from a time ({} ms), name and counter",
                     self.text(id),
                     id >> TIME_SHIFT
                 )

@@ -47,7 +47,7 @@ impl Step<'_, '_> {
             operation.sent.push((server, change));
         }
         if operation.sent.is_empty() {
-            self.ctx.note(|| format!("{me} has no server left to change."));
+            self.ctx.note(|| format!("{me} is done: no further server needs the change."));
             self.ctx.cancel(Timer::Change(call));
             return self.ctx.reply(call, operation.result);
         }
