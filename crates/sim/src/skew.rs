@@ -22,11 +22,13 @@ pub struct Skew {
 }
 
 impl Skew {
-    /// `None` if the clock is within 10 ms and 1 % of true time.
+    /// `None` if the clock is within 10 ms and 1 % of true time. A clock with an error bound is right within that bound.
     pub fn of(trace: &Trace, node: NodeId, now: Key) -> Option<Skew> {
         let ahead = reading(trace, node, now)?.saturating_sub_unsigned(now.at.0);
-        let skew = Skew { node, ahead, drift_ppm: trace.lane(node)?.clock.drift_ppm(now.at, now.rank) };
-        (skew.drifts() || ahead.unsigned_abs() >= MIN_OFFSET).then_some(skew)
+        let clock = &trace.lane(node)?.clock;
+        let skew = Skew { node, ahead, drift_ppm: clock.drift_ppm(now.at, now.rank) };
+        let bound = clock.read(now.at, now.rank).uncertainty.0;
+        (skew.drifts() || ahead.unsigned_abs() > MIN_OFFSET.max(bound)).then_some(skew)
     }
 
     pub fn all(trace: &Trace, now: Key) -> impl Iterator<Item = Skew> {

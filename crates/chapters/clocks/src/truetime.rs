@@ -132,7 +132,7 @@ impl Protocol for TrueTime {
         "Spanner's servers order transactions by clocks alone, and wait out the clocks' uncertainty";
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPENS_WITH: &'static [&'static str] = &[crate::TRUE_TIME_AXIS];
+    const OPENS_WITH: &'static [&'static str] = &["tidy"];
     const OPS: &'static [&'static str] = &["commit T1", "commit T2"];
 
     fn new(params: Params, _: Nodes) -> Result<TrueTime, String> {
@@ -270,7 +270,7 @@ impl TrueTime {
         for (s, op, commit) in after {
             ctx.note(|| match self.params.commit_wait {
                 true => format!(
-                    "The commit wait is over: the timestamp {} has passed, because TT.now() is [{}, {}].",
+                    "The commit wait is over: by this clock the timestamp {} has passed, as TT.now() is [{}, {}].",
                     ms(s.0),
                     ms(earliest),
                     ms(latest)

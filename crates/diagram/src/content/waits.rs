@@ -27,7 +27,7 @@ pub(crate) struct Wait {
 /// The deciding timer comes first. Empty unless a clock is wrong, or the timer ends a lease or a commit wait.
 pub(crate) fn waits(session: &dyn Session, episode: Episode<'_>) -> Vec<Wait> {
     let Some(own) = deciding(session, episode) else { return Vec::new() };
-    let beaten = beaten_timer(session, &own).or_else(|| beaten_countdown(session, own.end));
+    let beaten = beaten_countdown(session, own.end).or_else(|| beaten_timer(session, &own));
     [own].into_iter().chain(beaten).collect()
 }
 
@@ -45,7 +45,7 @@ fn deciding(session: &dyn Session, episode: Episode<'_>) -> Option<Wait> {
         !is_timeout && before.iter().any(|it| is_timed(it) && after.iter().all(|own| own.name != it.name))
     };
     let is_skewed = Skew::all(trace, key_of(trace, end)).next().is_some();
-    let decides = is_timeout || end == episode.event();
+    let decides = is_timeout || episode.events().any(|id| id == end);
     if !decides || !is_skewed && !ends_duration() {
         return None;
     }
@@ -58,9 +58,9 @@ fn deciding(session: &dyn Session, episode: Episode<'_>) -> Option<Wait> {
     let name = session.timer(id)?;
     let awaited = awaited(session, set).filter(|_| is_timeout).map(|peer| name_of(session.scenario(), peer));
 
-    let mut wordings =
-        vec![format!("{name}: {length} on its clock"), format!("{length} on its clock"), length.clone()];
-    wordings.splice(..0, awaited.map(|peer| format!("waits for {peer}: {length} on its clock")));
+    let name = awaited.map_or(name, |peer| format!("waits for {peer}"));
+    let own = format!("{length} on {}'s clock", name_of(session.scenario(), end.node));
+    let wordings = vec![format!("{name}: {own}"), format!("{name}: {length}"), own, length];
     Some(Wait { set, end, wordings })
 }
 
@@ -69,14 +69,16 @@ fn awaited(session: &dyn Session, set: EventId) -> Option<NodeId> {
     session.trace().received_at(set).map(|id| id.node).find(|&peer| !peer.is_client() && peer != set.node)
 }
 
-/// The awaited server's next timer, such as its heartbeat.
+/// The awaited server's timer, such as its heartbeat, if it has not fired during the wait.
 fn beaten_timer(session: &dyn Session, wait: &Wait) -> Option<Wait> {
     let trace = session.trace();
     let peer = awaited(session, wait.set)?;
     let now = key_of(trace, wait.end);
     session.pending(now).into_iter().find_map(|pending| match pending.what {
         PendingItem::Timer(id) if id.node == peer && session.awaited(id).is_none() => {
-            let timer = trace.timer(id)?;
+            let timer = trace.timer(id).filter(|it| {
+                key_of(trace, EventId { node: peer, index: it.event }) < key_of(trace, wait.set)
+            })?;
             let left = timer.deadline.checked_sub(trace.lane(peer)?.clock.monotonic(now.at))?;
             Some(still_running(
                 &pending.label,
@@ -114,5 +116,5 @@ fn beaten_countdown(session: &dyn Session, end: EventId) -> Option<Wait> {
 
 fn still_running(name: &str, left: Ns, set: EventId, end: EventId) -> Wait {
     let left = format!("{} left", brief(left));
-    Wait { set, end, wordings: vec![format!("{name}: {left} on its clock"), format!("{name}: {left}"), left] }
+    Wait { set, end, wordings: vec![format!("{name}: {left}"), left] }
 }

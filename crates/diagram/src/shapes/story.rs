@@ -105,7 +105,7 @@ pub(crate) fn headings(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
             shape.title = column.event.map(|_| column.heading.to_string());
         }
 
-        if moment.trace.has_moves() {
+        if moment.trace.has_moves() || !layout.columns()[0].recap.is_empty() {
             recap(pen, layout, column, &pill);
             continue;
         }
@@ -128,7 +128,7 @@ pub(crate) fn headings(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
     }
 }
 
-/// Moves have no times below their columns. That line recalls the latest outcomes that have slid off.
+/// Recalls the latest outcomes that have slid off, in place of the columns' times.
 fn recap(pen: &mut Pen, layout: &Layout, strip: &Column, pill: &Area) {
     let em = layout.view.text_px;
     let x = strip.from + INSET * em;

@@ -66,10 +66,10 @@ impl Story {
         let reason = if skew.drifts() {
             "no timer has decided anything"
         } else {
-            "timers use the monotonic clock, which no offset moves"
+            "an offset changes only timestamps, as timers use the monotonic clock"
         };
         is_quiet.then(|| {
-            session.scenario().named_of_all(format!("{}, with no outcome so far: {reason}.", skew.in_full()))
+            session.scenario().named_of_all(format!("{}, with no outcome yet: {reason}.", skew.in_full()))
         })
     }
 }

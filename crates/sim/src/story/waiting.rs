@@ -53,7 +53,7 @@ impl Story {
     /// A violation, or else the last outcome with the faults that remain.
     fn result(&self, session: &dyn Session, end: Key) -> Option<String> {
         let episodes = self.episodes(end);
-        if let Some(violation) = episodes.iter().find(|it| it.rank() == Rank::Violation) {
+        if let Some(violation) = episodes.iter().rfind(|it| it.rank() == Rank::Violation) {
             return Some(format!("The result: {}.", violation.heading(session)));
         }
 

@@ -244,8 +244,8 @@ pub fn clock_form(
         (900, "+900 %"),
     ];
     let button = |(word, action): (&'static str, Action)| {
-        // A move is one gesture, and its outcome is next.
-        let onclick = if session.trace().has_moves() {
+        // The strip covers *Next*, so a choice closes it.
+        let onclick = if *actions.pop.get() == Some(Pop::Skew) {
             actions.at_and_close(when, action)
         } else {
             actions.acting(Intervention::at(when, action))

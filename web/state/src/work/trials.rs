@@ -86,6 +86,10 @@ impl Work {
             return None;
         }
 
+        if session.trace().ops().next().is_none() && self.reads_wall_clocks() {
+            return Some("No effect yet: make a call.".to_owned());
+        }
+
         let name = words::name(&self.scenario, node);
         if matches!(skew.action, Action::Clock { drift_ppm: None, .. }) {
             return Some(format!(

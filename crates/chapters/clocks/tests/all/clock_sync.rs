@@ -252,7 +252,7 @@ fn headings_tell_of_corrections_and_of_a_silent_time_server() {
         story.headings(),
         [
             "B corrects by −150 ms: its error bound is 20 ms",
-            "C corrects by +70 ms: its error bound is 50 ms",
+            "C corrects by +70 ms: its error bound is 50 ms; C's clock is behind",
             "B and C time out: no answer from A"
         ]
     );
@@ -267,7 +267,7 @@ fn headings_tell_of_an_outlier_and_skip_the_idle_rounds() {
     assert_eq!(
         story.headings(),
         [
-            "A averages 3 clocks: D is too far off",
+            "A averages 3 clocks: D is too far off; D's clock is ahead",
             "B corrects by −50 ms: as A tells it to",
             "C corrects by +40 ms: as A tells it to",
             "D corrects by −1990 ms: as A tells it to",

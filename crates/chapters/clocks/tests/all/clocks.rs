@@ -335,8 +335,8 @@ fn headings_tell_of_a_later_write_that_is_dropped() {
         story.headings(),
         [
             "A, B and C store x=1: stamped 510 ms",
-            "A, B and C drop x=2: x=1 is stamped later",
-            "“no later write is lost” is broken: x=2 is acknowledged"
+            "A, B and C drop x=2: x=1 is stamped later; A's clock is ahead",
+            "“no later write is lost” is broken: x=2 is acknowledged; A's clock is ahead"
         ]
     );
 }
@@ -345,7 +345,10 @@ fn headings_tell_of_a_later_write_that_is_dropped() {
 fn headings_tell_of_a_negative_duration() {
     let leap = (Ns::ms(115), Action::clock(A, Some(-1_000_000_000), None));
     let story = play::<Stopwatch>(with_script(quiet::<Stopwatch>(), [op(100, C1, "resolve x.org", A), leap]));
-    assert_eq!(story.headings(), ["“no negative duration” is broken: A measures −980 ms"]);
+    assert_eq!(
+        story.headings(),
+        ["“no negative duration” is broken: A measures −980 ms; A's clock is behind"]
+    );
 }
 
 #[test]

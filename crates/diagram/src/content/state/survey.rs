@@ -112,9 +112,12 @@ impl Survey {
     pub fn with_clock(mut self, session: &dyn Session) -> Survey {
         let trace = session.trace();
         let end = Key::end_of(trace.reached());
-        if !Skew::has_begun(trace, end) || self.subjects.iter().any(|it| it.name == "clock") {
+        if !Skew::has_begun(trace, end)
+            || self.subjects.iter().any(|it| it.name == "clock" && !it.holders.is_empty())
+        {
             return self;
         }
+        self.subjects.retain(|it| it.name != "clock");
 
         let picture = Picture::new(READING, Form::Clock);
         let holders: Set<NodeId> = trace.nodes().iter().filter(|&node| self.has_reading(node)).collect();

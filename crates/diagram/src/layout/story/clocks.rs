@@ -11,6 +11,7 @@ use crate::base::place::{Place, at};
 use crate::content::cast::key_of;
 use crate::content::waits::Wait;
 use crate::layout::Layout;
+use crate::layout::story::Fold;
 use crate::layout::story::board::{Board, Part};
 use crate::layout::ticks::nice_step;
 
@@ -39,6 +40,8 @@ pub(crate) struct Bar {
     pub wait: Wait,
     pub from: f64,
     pub to: f64,
+    /// Whether the timer was set in a column that is not on the board.
+    pub has_slid_off: bool,
     /// The start of the part that is drawn to scale, and its true duration.
     pub scale: Option<(f64, Ns)>,
 }
@@ -70,7 +73,9 @@ impl Part {
             let [from, to] = [wait.set, wait.end].map(|id| board.x_of(key_of(trace, id)) * em);
             let time = self.scaled_time(trace).filter(|_| is_whole && wait.set.node == wait.end.node);
             let scale = time.map(|(start, end)| (from.max(self.from * em), end.at.since(start.at)));
-            Bar { wait: wait.clone(), from, to, scale }
+            let has_slid_off =
+                board.parts[0].fold() == Fold::Strip && key_of(trace, wait.set) <= board.parts[0].end;
+            Bar { wait: wait.clone(), from, to, has_slid_off, scale }
         })
     }
 
@@ -144,6 +149,9 @@ impl Layout {
             };
             let step =
                 nice_step((USUAL_GAP * widest.duration() / widest.length()).clamp(1e6, 1e15)) as LocalNs;
+            if stretches.iter().map(Stretch::duration).sum::<f64>() < step as f64 {
+                continue;
+            }
 
             // Below a client's lane stand its calls.
             for &node in

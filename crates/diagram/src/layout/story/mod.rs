@@ -118,7 +118,7 @@ pub struct Column {
     pub(crate) after: Key,
     /// The title of the move that begins here, above `lines`. Empty lines keep the headings level.
     pub(crate) move_lines: Vec<String>,
-    /// In the strip of a run of moves: the headings of the latest outcomes that have slid off.
+    /// In the strip of a run with moves or a wrong clock: the headings of the latest outcomes that have slid off.
     pub(crate) recap: Vec<Heading>,
     /// Whether the move's title may reach into the next column.
     pub(crate) move_goes_on: bool,

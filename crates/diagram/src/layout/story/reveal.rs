@@ -6,6 +6,7 @@ use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Rank;
 use lightcone_sim::session::Session;
+use lightcone_sim::skew::Skew;
 use lightcone_sim::story::{Episode, Heading, Story};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::EventKind;
@@ -201,7 +202,10 @@ impl Layout {
         let lanes = part.mesh.iter().filter_map(|&node| drawn.and(self.lanes.across(node)));
         let end = own.last().map_or(part.end.min(now), |last| last.end());
         let to = if own.is_empty() { part.playhead(now) } else { part.to };
-        let has_recap = part.subject == Subject::Earlier && has_headings && session.trace().has_moves();
+        let has_recap = part.subject == Subject::Earlier
+            && has_headings
+            && (session.trace().has_moves()
+                || !self.is_planned_whole() && Skew::has_begun(session.trace(), now));
         Column {
             from: part.from * self.view.text_px,
             to: to * self.view.text_px,

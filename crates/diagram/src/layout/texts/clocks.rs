@@ -5,6 +5,7 @@ use lightcone_sim::skew::{Skew, timestamp};
 use super::{Collector, Need, Owner, Text, Topic};
 use crate::base::place::at;
 use crate::base::scene::Target;
+use crate::base::text::bold_width;
 use crate::content::cast::key_of;
 
 impl Collector<'_> {
@@ -15,8 +16,16 @@ impl Collector<'_> {
             let is_wrong = Skew::of(trace, bar.wait.set.node, end).is_some_and(Skew::drifts);
             let class = if is_wrong { "state-text wrong-clock" } else { "state-text" };
             let key = format!("timer-{}-{}", bar.wait.set, bar.wait.end);
+
+            // A short text in the bar is clearer than a long one beside it.
+            let em = self.layout.view.text_px;
+            let start = if bar.has_slid_off { "… " } else { "" };
+            let mut wordings: Vec<String> =
+                bar.wait.wordings.iter().map(|it| format!("{start}{it}")).collect();
+            let fitting = wordings.iter().position(|it| bold_width(it, em) + em <= bar.to - bar.from);
+            wordings.drain(..fitting.unwrap_or(0));
             self.texts.push(Text {
-                wordings: bar.wait.wordings.clone(),
+                wordings,
                 need: Need::Wanted,
                 is_bold: true,
                 from: end.instant(),

@@ -8,7 +8,7 @@ use lightcone_sim::protocol::Weight;
 use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::scenario::Action;
 use lightcone_sim::session::Session;
-use lightcone_sim::skew::timestamp;
+use lightcone_sim::skew::{Skew, timestamp};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Cause, EventKind, EventRecord};
 use lightcone_sim::words::earliness;
@@ -499,7 +499,7 @@ impl Collector<'_> {
         }
     }
 
-    /// The readings of wrong clocks at the events that read them, and then send a message or have an outcome.
+    /// While a clock is wrong: the readings at the events that read a clock, and then send a message or have an outcome.
     fn deciding_readings(&mut self) {
         let Collector { layout, session, .. } = *self;
         let decides = |id| {
@@ -507,7 +507,8 @@ impl Collector<'_> {
         };
         for (_, id) in self.events() {
             let Some(event) = self.session.trace().event(id) else { continue };
-            if event.local.abs_diff(event.at().0 as i64) < Ns::ms(10).0
+            let is_true = event.local.abs_diff(event.at().0 as i64) < Ns::ms(10).0;
+            if is_true && (layout.is_board() || Skew::all(session.trace(), event.key).next().is_none())
                 || !decides(id)
                 || !self.session.reads_clock(id)
             {
@@ -515,7 +516,12 @@ impl Collector<'_> {
             }
 
             let reading = format!("its clock: {}", timestamp(event.local));
-            let text = self.at_event(id, "clock-reading", Topic::Stamp, &reading);
+            let text = self.at_event(
+                id,
+                if is_true { "state-text" } else { "clock-reading" },
+                Topic::Stamp,
+                &reading,
+            );
             self.texts.extend(text.map(|text| Text { need: Need::Wanted, is_bold: true, ..text }));
         }
     }

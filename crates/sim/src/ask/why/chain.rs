@@ -5,7 +5,8 @@ use std::iter::successors;
 use super::Inquiry;
 use crate::ask::{Answer, Tone};
 use crate::ids::{EventId, NodeId, TimerId};
-use crate::skew::{reading, timestamp};
+use crate::order::Key;
+use crate::skew::{Skew, reading, timestamp};
 use crate::story::clocks::Blame;
 use crate::story::exchange::causes;
 use crate::story::{Episode, Kind, input};
@@ -37,8 +38,8 @@ impl Inquiry<'_> {
                 &format!(" {shift} {} than with a true clock", if now.at < at { "sooner" } else { "later" });
         }
 
-        let timeout = episode.timeout(self.session).filter(|_| skew.drifts());
-        if let Some(timeout) = timeout.filter(|&id| id.node == skew.node || id != episode.event()) {
+        let timeout = self.deciding_timeout(episode, skew.node).filter(|_| skew.drifts());
+        if let Some(timeout) = timeout {
             let how = match skew.drift_ppm {
                 _ if timeout.node != skew.node => "",
                 1.. => " early",
@@ -46,6 +47,7 @@ impl Inquiry<'_> {
             };
             clauses.push(format!("{}'s timer ran out{how}", self.name(timeout.node)));
             self.light_way(answer, episode.event());
+            answer.events.push(timeout);
         } else if let Some((step, words)) = self.wrong_reading(skew.node, episode.event()) {
             clauses.push(words);
             answer.events.push(step);
@@ -54,11 +56,14 @@ impl Inquiry<'_> {
         let cause = self.named(skew.in_full());
         clauses.push(cause.clone());
         answer.sentence = clauses.join(", because ") + ".";
-        answer.add_sentence(if otherwise.is_none() {
-            "With a true clock, that does not happen here"
-        } else {
-            ""
-        });
+        if otherwise.is_none() {
+            let is_other = |&(_, id): &(Key, EventId)| {
+                self.trace.event(id).is_some_and(|it| it.kind != EventKind::Clock)
+            };
+            let rest =
+                if self.story.faults(now).iter().any(is_other) { " and the same other faults" } else { "" };
+            answer.add_sentence(&format!("With a true clock{rest}, that does not happen here"));
+        }
 
         answer.lanes.retain(|lane| lane.node != skew.node);
         answer.add_lane(skew.node, Tone::Failed, cause);
@@ -68,12 +73,41 @@ impl Inquiry<'_> {
             .extend(faults.rfind(|&id| self.trace.event(id).is_some_and(|it| it.kind == EventKind::Clock)));
     }
 
-    /// The node's last step before `effect` that has read its clock and sent something, or is the effect itself.
+    /// The timer through which a node's drift has led to an episode: another node's wait for that node, or else the
+    /// node's own first timer in the row of outcomes that its clock has changed.
+    fn deciding_timeout(self, episode: Episode<'_>, node: NodeId) -> Option<EventId> {
+        let waits_for_node = |&id: &EventId| {
+            let setting = self.trace.cause(id).and_then(|set| input(self.trace, set));
+            id != episode.event()
+                && self.is_timeout(id)
+                && setting.is_some_and(|message| message.node == node)
+        };
+        let direct = episode.timeout(self.session).filter(|id| id.node == node || waits_for_node(id));
+        direct.or_else(|| {
+            let latest = self.story.episodes(episode.end()).into_iter().rev().take(SEARCHED);
+            let changed = latest
+                .filter(|it| it.blame(self.session).is_some())
+                .filter_map(|it| it.timeout(self.session));
+            changed.filter(|&id| id.node == node && self.trace.happens_before(id, episode.event())).min()
+        })
+    }
+
+    /// Whether a timer that waits for a message has run out at this event.
+    fn is_timeout(self, id: EventId) -> bool {
+        let Some(Cause::Timer(seq)) = self.trace.event(id).map(|it| it.cause) else { return false };
+        self.session.awaited(TimerId { node: id.node, seq }).is_some()
+            && words::earliness(self.session, id).is_none()
+    }
+
+    /// The node's last step before `effect` that has read its clock for an outcome. A timer may only wait for an earlier
+    /// reading to pass, so a step without one is preferred.
     fn wrong_reading(self, node: NodeId, effect: EventId) -> Option<(EventId, String)> {
         let count = self.trace.node_count_until(node, self.key(effect)?);
-        let mut steps = (1..=count).rev().take(SEARCHED).map(|index| EventId { node, index });
-        let step = steps
-            .find(|&id| (id == effect || !self.trace.sends(id).is_empty()) && self.session.reads_clock(id))?;
+        let steps = (1..=count).rev().take(SEARCHED).map(|index| EventId { node, index });
+        let is_wrong = |&id: &EventId| self.key(id).and_then(|at| Skew::of(self.trace, node, at)).is_some();
+        let readings =
+            steps.filter(|&id| (id == effect || self.concludes(id)) && self.session.reads_clock(id));
+        let step = readings.filter(is_wrong).min_by_key(|&id| input(self.trace, id).is_none())?;
 
         let at = self.key(step)?;
         let [own, real] = [reading(self.trace, node, at)?, at.at.0 as i64].map(timestamp);
@@ -109,14 +143,9 @@ impl Inquiry<'_> {
 
     /// The latest timeout among an event's causes that a fault explains.
     fn timeout_behind(self, effect: EventId) -> Option<(EventId, Silence)> {
-        let is_timeout = |id: &EventId| {
-            let Some(Cause::Timer(seq)) = self.trace.event(*id).map(|it| it.cause) else { return false };
-            self.session.awaited(TimerId { node: id.node, seq }).is_some()
-                && words::earliness(self.session, *id).is_none()
-        };
         let origins = successors(self.story.origin(effect), |&id| self.story.origin(self.trace.cause(id)?));
         origins
-            .take_while(is_timeout)
+            .take_while(|&id| self.is_timeout(id))
             .take(MAX_TIMEOUTS)
             .find_map(|id| Some((id, why::silences(self.session, id)?.into_iter().next()?)))
     }
