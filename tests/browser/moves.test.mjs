@@ -85,3 +85,15 @@ test("an embedded frame plays the text that the element sends", async (t) => {
   await page.locator(".move-title", { hasText: "run no=C at A" }).waitFor();
   await page.locator(".episode-title", { hasText: "A aborts" }).waitFor();
 });
+
+test("Partition takes a click on the lanes to cut off", async (t) => {
+  const { page, press, laneY } = await board(t, "#raft?tidy&nodes=5");
+  await press("Partition…");
+  await page.getByRole("button", { name: "Cut", exact: true }).waitFor();
+  for (const node of ["C", "E"]) {
+    await page.mouse.click(400, await laneY(node));
+    await painted(page);
+  }
+  await press("Cut");
+  await page.locator(".move-title", { hasText: "partition C E | A B D" }).waitFor();
+});

@@ -40,11 +40,11 @@ pub(crate) fn attempt(
     let trace = session.trace();
     let (question, blanks) = match kind {
         ExerciseKind::Lamport => (
-            "Give each event its Lamport clock. Clocks start at 0, and every event adds 1.".to_owned(),
+            "Give each event its Lamport clock. Clocks start at 0, and every event adds 1. Here a start is no event, and a send and a receipt are one event each.".to_owned(),
             clocks(&events, Form::Number, |id| trace.event(id).map(|event| event.lamport).into_iter().collect())?,
         ),
         ExerciseKind::Vector => (
-            "Give each event its vector clock, in the order P, Q, R. Clocks start at 0 0 0, and every event counts.".to_owned(),
+            "Give each event its vector clock, in the order P, Q, R. Clocks start at 0 0 0, and every event counts. Here a start is no event, and a send and a receipt are one event each.".to_owned(),
             clocks(&events, Form::Vector, |id| trace.vector(id))?,
         ),
         ExerciseKind::Concurrent => concurrent(&events, trace, dice)?,
