@@ -3,12 +3,12 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { firstScreen, painted } from "./hands.mjs";
+import { painted } from "./hands.mjs";
 import { open } from "./harness.mjs";
 
 async function board(t, url, reducedMotion = "reduce") {
   const { page } = await open(t, { url, story: true, viewport: { width: 1280, height: 720 }, context: { reducedMotion } });
-  await firstScreen(page);
+  await page.locator(".layer-tail, .layer-nodes").waitFor();
   const press = async (...names) => {
     for (const name of names) {
       await page.getByRole("button", { name, exact: true }).click();
@@ -72,7 +72,6 @@ function framesOfSteps(page, presses) {
 test("a message travels before its receiver's state changes, and no press is lost", async (t) => {
   for (const view of ["view.story=true", "view.story=false", 'view.as="cluster"']) {
     const { page } = await board(t, `${moves("raft with 5 servers; A times out")}&t=1ms&${view}`, "no-preference");
-    await page.locator(".layer-tail, .layer-nodes").waitFor();
     const frames = await framesOfSteps(page, 1);
     const travelling = frames.filter((frame) => frame.way);
     assert.ok(travelling.length > 0 && travelling.every(({ way, state }) => way[0] !== way[1] && state === frames[0].state), view);

@@ -82,7 +82,7 @@ test("a typed comment outlasts closing the text", async (t) => {
 
 test("an embedded frame plays the text that the element sends", async (t) => {
   const { page } = await open(t, { url: `?embed#sketch?p.text=${encodeURIComponent("2pc\nrun no=C at A")}` });
-  await page.locator(".move-title", { hasText: "run no=C at A" }).waitFor();
+  await page.locator(".move-title", { hasText: "transact (C against) at A" }).waitFor();
   await page.locator(".episode-title", { hasText: "A aborts" }).waitFor();
 });
 

@@ -189,8 +189,9 @@ impl<'a> Judge<'a> {
             let Some((text, answer)) = self.session.op(op.id) else { return false };
             let at = |index| trace.event(EventId { node: op.id.client, index }).map(|event| event.at());
             let lasted = || Some(at(op.returned?)?.since(at(op.invoked)?));
-            wanted.is.as_ref().is_none_or(|is| *is == text)
-                && wanted.contains.as_ref().is_none_or(|part| text.contains(part.as_str()))
+            let names = [text.as_str(), trace.written_call(op.id).unwrap_or(&text)];
+            wanted.is.as_deref().is_none_or(|is| names.contains(&is))
+                && wanted.contains.as_deref().is_none_or(|part| names.iter().any(|it| it.contains(part)))
                 && wanted.within.is_none_or(|most| answered && lasted().is_some_and(|lasted| lasted <= most))
                 && wanted.answered.is_none_or(|wanted| wanted == answered)
                 && wanted.answer.as_ref().is_none_or(|is| answered && answer.as_ref() == Some(is))

@@ -131,14 +131,16 @@ struct Wait<'a> {
 }
 
 impl Wait<'_> {
-    /// The fault behind a peer's silence. A crash or a pause explains no message that was due before it.
+    /// The fault behind a peer's silence. A crash or a pause explains no message that was due before it, or was cut off.
     fn silence(&self, peer: NodeId) -> Option<Silence> {
         let missing = self.missing_message(peer);
         let due = missing.as_ref().and_then(|(_, id)| Some(self.trace.message((*id)?)?.natural));
         let is_in_time =
             |id| self.trace.event(id).zip(due).is_none_or(|(stop, due)| stop.key.instant() <= due);
 
-        let stop = self.stop(peer).filter(|&(id, _)| is_in_time(id));
+        let lost = missing.as_ref().and_then(|(_, id)| self.trace.message((*id)?));
+        let is_cut = lost.is_some_and(|it| it.fate_at(self.to.instant()) == FateKind::Cut);
+        let stop = self.stop(peer).filter(|&(id, _)| is_in_time(id) && !is_cut);
         let ((event, fault), message) = stop.map(|stop| (stop, None)).or(missing)?;
         Some(Silence { peer, event, fault: self.session.scenario().named_of_all(fault), message })
     }

@@ -292,8 +292,8 @@ fn keep(key: &str, stamped: &Stamped, source: Source, dropped: &mut u32, ctx: &m
             ctx.note(|| {
                 format!(
                     "{me} drops {key}={value} with timestamp {}: it has {key}={old} with the later timestamp {}.",
-                    whole_ms(stamp.0),
-                    ms(had)
+                    told_from(stamp.0, had),
+                    told_from(had, stamp.0)
                 )
             });
             if source != Source::Gossip {

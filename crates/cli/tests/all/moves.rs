@@ -96,7 +96,7 @@ A wins, and takes a write.
 ## The write
 
 ```shows
-that = { operation = { answer = "ok" } }
+that = { operation = { is = "put x 1", answer = "ok" } }
 ```
 "#;
     let check = |reach| lightcone(&["lab", "check", &file("moves.md", &lab.replace("REACH", reach))]);

@@ -15,6 +15,9 @@ use crate::content::cast::{key_of, sent};
 /// The rivals' distances from their epoch's hue. They avoid the hues of the previous and the next epoch.
 const OFFSETS: [u64; 5] = [2, 3, 5, 6, 4];
 
+/// A voter keeps its candidate's hue for at most so many events, since each mark looks for that end.
+const MAX_SUPPORT: u32 = 32;
+
 /// A dashed lane alone is no candidacy: prepared participants and replicas in a view change work together.
 fn stands_for(status: Status) -> Option<u64> {
     status.epoch.filter(|_| status.role == "candidate")
@@ -73,7 +76,7 @@ pub(crate) fn end_of_support(trace: &Trace, vote: EventId) -> Option<EventId> {
     };
     let mut later =
         (vote.index + 1..=trace.lane(vote.node)?.events.len() as u32).map(|index| EventId { index, ..vote });
-    later.find(|&id| status(id) != Some(own) || trace.received_at(id).any(is_from_leader))
+    later.find(|&id| id.index == vote.index + MAX_SUPPORT || status(id) != Some(own) || trace.received_at(id).any(is_from_leader))
 }
 
 fn candidate_hue(trace: &Trace, event: EventId) -> Option<u8> {

@@ -3,6 +3,7 @@
 use lightcone_sim::ids::{EventId, NodeId, TimerId};
 use lightcone_sim::order::Key;
 use lightcone_sim::pictures::{Deadline, Form, Picture};
+use lightcone_sim::protocol::Weight;
 use lightcone_sim::session::{PendingItem, Session};
 use lightcone_sim::skew::Skew;
 use lightcone_sim::story::Episode;
@@ -27,7 +28,7 @@ pub(crate) struct Wait {
 /// The deciding timer comes first. Empty unless a clock is wrong, or the timer ends a lease or a commit wait.
 pub(crate) fn waits(session: &dyn Session, episode: Episode<'_>) -> Vec<Wait> {
     let Some(own) = deciding(session, episode) else { return Vec::new() };
-    let beaten = beaten_countdown(session, own.end).or_else(|| beaten_timer(session, &own));
+    let beaten = beaten_countdown(session, &own).or_else(|| beaten_timer(session, &own));
     [own].into_iter().chain(beaten).collect()
 }
 
@@ -64,9 +65,12 @@ fn deciding(session: &dyn Session, episode: Episode<'_>) -> Option<Wait> {
     Some(Wait { set, end, wordings })
 }
 
-/// The server whose message has set a timer.
+/// The server whose message has set a timer. A follower that has just started waits for the leader.
 fn awaited(session: &dyn Session, set: EventId) -> Option<NodeId> {
-    session.trace().received_at(set).map(|id| id.node).find(|&peer| !peer.is_client() && peer != set.node)
+    let trace = session.trace();
+    let leads = |&node: &NodeId| set.index == 1 && trace.status(node, key_of(trace, set)).is_some_and(|it| it.weight == Weight::Thick);
+    let mut peers = trace.received_at(set).map(|id| id.node).chain(trace.nodes().iter().filter(leads));
+    peers.find(|&peer| !peer.is_client() && peer != set.node)
 }
 
 /// The awaited server's timer, such as its heartbeat, if it has not fired during the wait.
@@ -91,13 +95,13 @@ fn beaten_timer(session: &dyn Session, wait: &Wait) -> Option<Wait> {
     })
 }
 
-/// Another node's lease, which has not run out on that node's clock.
-fn beaten_countdown(session: &dyn Session, end: EventId) -> Option<Wait> {
+/// The lease of the node whose request has set the timer, if it has not run out on that node's clock.
+fn beaten_countdown(session: &dyn Session, &Wait { set, end, .. }: &Wait) -> Option<Wait> {
     const SEARCHED: usize = 64;
     let trace = session.trace();
     let now = key_of(trace, end);
-    trace.lanes().filter(|&(node, _)| node != end.node).take(SEARCHED).find_map(|(node, lane)| {
-        let reading = lane.clock.read(now.at, now.rank);
+    let node = trace.received_at(set).next()?.node;
+    let reading = trace.lane(node)?.clock.read(now.at, now.rank);
         let (picture, left) = session.pictures(node, now).into_iter().find_map(|picture| {
             let left = match picture.form {
                 Form::Countdown(Deadline::Monotonic(end, _)) => end.since(reading.monotonic),
@@ -111,7 +115,6 @@ fn beaten_countdown(session: &dyn Session, end: EventId) -> Option<Wait> {
             (1..=trace.node_count_until(node, now)).rev().take(SEARCHED).map(|index| EventId { node, index });
         let has_it = |at: Key| session.pictures(node, at).iter().any(|it| it.form == picture.form);
         Some(still_running(picture.name, left, past.take_while(|&id| has_it(key_of(trace, id))).last()?, end))
-    })
 }
 
 fn still_running(name: &str, left: Ns, set: EventId, end: EventId) -> Wait {

@@ -6,6 +6,7 @@ use crate::order::Key;
 use crate::session::Session;
 use crate::skew::{Skew, reading, timestamp};
 use crate::story::Story;
+use crate::time::LocalNs;
 use crate::trace::EventKind;
 use crate::words;
 
@@ -54,20 +55,14 @@ pub(super) fn answer(session: &dyn Session, story: &Story, now: Key) -> Option<A
     let name = |id: EventId| words::name(session.scenario(), id.node);
     let swapped = events.windows(2).rfind(|pair| stamp(pair[1]) < stamp(pair[0]));
     let sentence = match (backward, swapped) {
-        (Some((_, from, to)), _) => format!(
-            "By the clocks, a message arrives before it was sent: it leaves {} at {}, and reaches {} at {}.",
-            name(from),
-            timestamp(stamp(from)?),
-            name(to),
-            timestamp(stamp(to)?)
-        ),
-        (None, Some(&[first, second])) => format!(
-            "{}'s event at {} comes after {}'s at {}. By the clocks, it stands first.",
-            name(second),
-            timestamp(stamp(second)?),
-            name(first),
-            timestamp(stamp(first)?)
-        ),
+        (Some((_, from, to)), _) => {
+            let [sent, received] = in_words(stamp(from)?, stamp(to)?);
+            format!("By the clocks, a message arrives before it was sent: it leaves {} at {sent}, and reaches {} at {received}.", name(from), name(to))
+        }
+        (None, Some(&[first, second])) => {
+            let [earlier, later] = in_words(stamp(first)?, stamp(second)?);
+            format!("{}'s event at {later} comes after {}'s at {earlier}. By the clocks, it stands first.", name(second), name(first))
+        }
         _ if events.is_empty() => "No event has a timestamp yet.".to_owned(),
         _ => "The clocks put these events in their true order.".to_owned(),
     };
@@ -78,4 +73,9 @@ pub(super) fn answer(session: &dyn Session, story: &Story, now: Key) -> Option<A
         messages,
         ..Answer::default()
     })
+}
+
+/// Two readings in whole ms, or with µs if they would read the same.
+fn in_words(one: LocalNs, other: LocalNs) -> [String; 2] {
+    if timestamp(one) == timestamp(other) { [one, other].map(|ns| format!("{} µs", ns / 1_000)) } else { [one, other].map(timestamp) }
 }

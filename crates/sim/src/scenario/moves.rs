@@ -6,7 +6,7 @@
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::ids::EntryId;
+use crate::ids::{EntryId, OpId, OpSource};
 use crate::scenario::Scenario;
 use crate::time::Ns;
 use crate::trace::Trace;
@@ -79,7 +79,7 @@ impl Scenario {
         let mut rest = text.as_str();
         while let Some(word) = rest.split_inclusive(|c: char| !c.is_alphanumeric()).next() {
             let is_next = |call: &&(&str, &str)| {
-                rest.strip_prefix(call.0).is_some_and(|after| !after.starts_with(char::is_alphanumeric))
+                !rest.starts_with(call.1) && rest.strip_prefix(call.0).is_some_and(|after| !after.starts_with(char::is_alphanumeric))
             };
             let (written, spoken) = calls.iter().filter(is_next).max().copied().unwrap_or((word, word));
             result += spoken;
@@ -101,6 +101,12 @@ impl Trace {
 
     pub fn moves(&self) -> &[PlayedMove] {
         self.moves.as_deref().unwrap_or_default()
+    }
+
+    /// A call as its protocol writes it, if a move has given it another name. Labs may quote either.
+    pub fn written_call(&self, id: OpId) -> Option<&str> {
+        let OpSource::Entry(entry) = id.source else { return None };
+        Some(&self.moves().iter().find(|it| it.entries.first() == Some(&entry))?.call.as_ref()?[0])
     }
 
     /// The moves that share a heading. They overlap, or the earlier ones have no messages, as a crash has none.

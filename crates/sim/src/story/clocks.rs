@@ -1,7 +1,8 @@
 //! Finds the outcomes that a wrong clock has caused, by running the scenario again with that clock true.
 //!
 //! An outcome is the clock's doing if the other run lacks it. So is one that the clock's own timer has moved in time.
-//! Any other shift may be chance, since a message's random delay depends on its number.
+//! Any other shift may be chance, since a message's random delay depends on its number. So may a missing outcome, if
+//! messages are lost at random and a drift has renumbered them.
 
 use super::{Episode, Kind, Outcome, Story};
 use crate::engine::Engine;
@@ -60,7 +61,7 @@ impl Story {
         let trace = session.trace();
         let run = self.true_runs(session).first().filter(|run| Ns::ZERO < run.from && now.at < run.until)?;
         let skew = Skew::of(trace, run.node, now)?;
-        let is_quiet = self.outcomes.iter().all(|it| it.at.at < run.from)
+        let is_quiet = self.outcomes.iter().all(|it| it.at.at < run.from || it.at > now)
             && run.titles.iter().all(|&(at, _)| at > now.at);
 
         let reason = if skew.drifts() {
@@ -164,9 +165,11 @@ impl Episode<'_> {
 
                 let has_own_timer =
                     skew.drifts() && self.timeout(session).is_some_and(|id| id.node == run.node);
-                otherwise
-                    .is_none_or(|at| has_own_timer && at.0.abs_diff(now.0) >= MIN_SHIFT.0)
-                    .then_some(Blame { skew, otherwise })
+let is_cause = match otherwise {
+    Some(at) => has_own_timer && at.0.abs_diff(now.0) >= MIN_SHIFT.0 && !matches!(lead.kind, Kind::Stall { .. }),
+    None => has_own_timer || !skew.drifts() || session.scenario().network.loss_ppm == 0,
+};
+is_cause.then_some(Blame { skew, otherwise })
             },
         )
     }

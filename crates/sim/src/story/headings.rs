@@ -146,16 +146,25 @@ impl Story {
 impl<'a> Episode<'a> {
     pub fn heading(self, session: &dyn Session) -> Heading {
         let phrase = self.joined(session).0;
-        let Heading { title, detail, joint } = match self.named_clock(session) {
-            Some(skew) => appended(phrase, skew.in_short()).into(),
-            None => phrase.into(),
-        };
+        match self.named_clock(session) {
+            Some(skew) => self.named(session, appended(phrase, skew.in_short())),
+            None => self.named(session, phrase),
+        }
+    }
+
+    fn named(self, session: &dyn Session, phrase: Phrase) -> Heading {
+        let Heading { title, detail, joint } = phrase.into();
         let named = |text| session.scenario().named_of_all(text);
 
         // A call's text is the user's, and a value in it may look like a node.
         let quotes_call =
             matches!(self.lead().kind, Kind::Answer(_) | Kind::Stall { call: Some(_), progress: None });
         Heading { title: if quotes_call { title } else { named(title) }, detail: named(detail), joint }
+    }
+
+    /// The heading as far as the protocol has declared it, without the clock that is to blame.
+    pub fn declared_heading(self, session: &dyn Session) -> Heading {
+        self.named(session, self.joined(session).0)
     }
 
     /// The moment at which all that the heading says has happened. The episode may end later, with the answer.

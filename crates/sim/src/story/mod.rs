@@ -4,7 +4,8 @@
 //! answers, violations and stalls are derived. An *episode* is an outcome with the messages that led to it. A *wave* is
 //! all that one call, timer or boot sets off.
 //!
-//! Each outcome depends only on its past, so one [`Story`] serves every position of the playhead.
+//! Each outcome depends only on its past, so one [`Story`] serves every position of the playhead. Only the clock that a
+//! heading names comes from a comparison with another run.
 
 mod beats;
 pub(crate) mod clocks;

@@ -1,7 +1,7 @@
 //! Finds the reason for a stall, in words that are true at its moment.
 
 use super::cut::{headlines_until, input};
-use super::exchange::{Leg, is_cut, receiver, sent_in};
+use super::exchange::{Leg, is_cut, receiver, sent_in, sent_since};
 use super::headings::nodes;
 use super::round::{latest_headlines, progress};
 use super::{Outcome, Part, Story, Tally};
@@ -10,6 +10,9 @@ use crate::order::Key;
 use crate::session::Session;
 use crate::sorted::Set;
 use crate::trace::{FateKind, Trace};
+
+/// The number of nodes, and of their latest waits, in which to look for a count.
+const SEARCHED: usize = 8;
 
 impl Tally {
     /// A reason that says more than the count: too many refuse, too few are up, or no request has arrived.
@@ -75,7 +78,7 @@ impl Story {
 }
 
 impl Outcome {
-    /// Whether a message is lost with all its duplicates, and so is each like answer to a duplicate of its request.
+    /// Whether a message is lost with all its duplicates and retries, and so is each like answer to a duplicate of its request.
     fn lacks(&self, session: &dyn Session, id: MsgId) -> bool {
         let trace = session.trace();
         let is_lost = |id| Leg::of(trace, id, self.at).is_some_and(Leg::is_lost);
@@ -87,7 +90,14 @@ impl Outcome {
                 && trigger(other) == trigger(id)
                 && label(other) == label(id)
         };
-        is_lost(id) && self.messages.iter().copied().filter(is_twin).all(is_lost)
+        let is_resent = || {
+            let mut later = trace.sender(id).into_iter().flat_map(|step| sent_since(trace, step, self.at));
+            later.any(|other| {
+                Leg::of(trace, other, self.at).is_some_and(|leg| Some(leg.to) == receiver(trace, id) && leg.handler.is_some())
+                    && label(other) == label(id)
+            })
+        };
+        is_lost(id) && !is_resent() && self.messages.iter().copied().filter(is_twin).all(is_lost)
     }
 
     /// Whether a broadcast has only missed a voter that is down, while enough others are up for the latest count.
@@ -98,9 +108,9 @@ impl Outcome {
 
         let of_step = sent_in(trace, trace.sender(id)?, self.at).filter_map(|id| receiver(trace, id));
         let other = of_step.filter(|to| !to.is_client()).find(is_up)?;
-        let count = [id.node, other].into_iter().find_map(|node| {
-            let (step, latest) = latest_headlines(trace, node, self.at).find(|(_, it)| it.is_progress())?;
-            progress(session, step, latest.topic)?.count
+        let count = [id.node, other].into_iter().chain(trace.nodes().iter().take(SEARCHED)).find_map(|node| {
+            let latest = latest_headlines(trace, node, self.at).filter(|(_, it)| it.is_progress());
+            latest.take(SEARCHED).find_map(|(step, it)| progress(session, step, it.topic)?.count)
         })?;
         let up = count.voters.iter().copied().filter(is_up).count();
         Some(!count.has_shape && count.voters.contains(&down) && up >= count.needed)

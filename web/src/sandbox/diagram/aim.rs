@@ -120,7 +120,7 @@ pub fn Call(CallProps { run, verb }: &CallProps) -> Html {
     let choices: Vec<_> = run.servers().chain(callers).collect();
     let participants = run.servers().filter(|(node, _)| *node != NodeId::server(0));
 
-    let is_chosen_by_client = use_memo(verb.clone(), |_| ignores_server(scenario, &op));
+    let is_chosen_by_client = use_memo((*op).clone(), |op| ignores_server(scenario, op));
     let advice =
         if *is_chosen_by_client { "click any server (the client picks its own)" } else { "click a server" };
 

@@ -88,6 +88,11 @@ fn a_wait_is_blamed_on_the_fault_that_causes_it() {
     for (name, right, wrong) in [
         ("pbft-lost-prepare", "not prepared it. B's “prepare 1” to C was lost", "not prepared it. D is down"),
         ("pbft-tolerated-crash", "put x 1 has to wait", "has to wait: D is down"),
+        ("raft-cut-and-crash", "timed out, because the link", "timed out, because B had crashed"),
+        ("vr-old-pause", "refused", "A timed out, because B was paused"),
+        ("pbft-overtaken", "put x 1 has to wait", "A timed out, because D had crashed"),
+        ("pbft-resent", "Several messages to A were lost", "has to wait: c1's message to B is lost"),
+        ("paxos-two-faults", "because B had crashed and C was paused", "because B had crashed."),
         ("chain-paused-head", "D removes A", "D's chain is"),
         ("zab-one-way", "D heard nothing from B: the link from B to D was cut", "D had crashed"),
         ("raft-deposed", "“put x 1” waits. A took the call, and then crashed", "stepped down"),

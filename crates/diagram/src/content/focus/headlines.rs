@@ -25,6 +25,12 @@ const REWORDED: &[(&[&str], &str)] = &[
     (&["its term is older", "term is older"], "from an older term"),
     (&["higher node is up"], "a higher node answered"),
     (&["has lost to #.@", "has lost to"], "has given up"),
+    (&["times out, and tries", "and tries", "times out"], "has timed out"),
+    (&["saw too few proposals", "too few proposals"], "too few to decide"),
+    (&["no messenger is missing", "no messenger"], "every messenger"),
+    (&["from clock"], "from a time"),
+    (&["ack is missing"], "not all have acked"),
+    (&["'s chain is"], "removes"),
     (&["is open"], "waits for checkpoint"),
     (&["histories agree", "agree on its place"], "matching histories"),
     (&["shards answered"], "answers"),
@@ -88,6 +94,17 @@ fn reworded_parts(words: &str) -> Option<Vec<String>> {
     Some(parts)
 }
 
+/// Released headings of three-phase commit call `t1` `A1`, and `t1.B` `B1`.
+fn with_transaction_names(words: &str) -> String {
+    let renamed = |piece: &str| {
+        let word = piece.trim_end_matches([' ', ':', ',']);
+        let (node, number) = word.split_at_checked(1).filter(|(node, _)| node.chars().all(|it| it.is_ascii_uppercase()))?;
+        let coordinator = if node == "A" { String::new() } else { format!(".{node}") };
+        Some(format!("t{}{coordinator}{}", number.parse::<u32>().ok()?, &piece[word.len()..]))
+    };
+    words.split_inclusive(' ').map(|piece| renamed(piece).unwrap_or_else(|| piece.to_owned())).collect()
+}
+
 impl Search<'_> {
     /// Adds the events whose heading contains `words`, and writes each heading once a node. With words, progress toward
     /// an outcome counts too.
@@ -96,8 +113,9 @@ impl Search<'_> {
             self.events(|id, _| node.is_none_or(|node| node == id.node) && !self.declared(id).is_empty());
 
         let headings = |id| self.session.headlines(id).into_iter().map(|text| Heading::of(&text).to_string());
+        let words = &if self.session.scenario().protocol == "3pc" { with_transaction_names(words) } else { words.to_owned() };
         let parts = reworded_parts(words)
-            .filter(|_| !declaring.iter().any(|&id| headings(id).any(|text| text.contains(words))))
+            .filter(|_| !declaring.iter().any(|&id| headings(id).any(|text| text.contains(words.as_str()))))
             .unwrap_or_else(|| vec![words.to_owned()]);
 
         let mut found = Vec::new();

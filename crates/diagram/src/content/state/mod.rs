@@ -20,7 +20,7 @@ use crate::content::state::survey::{THOROUGH, samples};
 /// The name of the picture that every protocol with a log gets automatically.
 pub(crate) const LOG: &str = "log";
 
-/// The name of the column that a story adds while a clock is wrong.
+/// The name of the column that a story adds to a run with a wrong clock.
 pub(crate) const READING: &str = "its clock";
 
 /// The default number of pictures in a view with a focus.

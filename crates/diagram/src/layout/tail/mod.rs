@@ -21,6 +21,7 @@ use lightcone_sim::time::Ns;
 use crate::base::text::{LEADING, bold_width, width};
 use crate::base::view::{Flow, View};
 use crate::content::names::name_of;
+use crate::content::state::READING;
 use crate::content::state::cells::{Cell, Order, call, cell};
 use crate::content::state::decisions::decisions;
 use crate::content::state::survey::Survey;
@@ -52,6 +53,8 @@ const ALL_ROWS_SHARE: f64 = 0.56;
 const STRIP: f64 = 1.6;
 /// The maximum number of nodes side by side below vertical lanes.
 const ABREAST: usize = 3;
+/// The width in em that the clocks' readings add, so that they push no picture out.
+const READING_WIDTH: f64 = 5.5;
 /// The width in em of an answer beside horizontal lanes.
 const ANSWER_WIDTH: f64 = 15.0;
 
@@ -207,7 +210,8 @@ impl Tail {
         let pictured = layout.single_lanes().filter(|node| !self.survey.blank.contains(node));
         let gap = pictured.map(|node| layout.lanes.gap_of(node)).fold(layout.lanes.gap, f64::min);
         let mut height = (gap / text - 0.3).min(8.0);
-        let room = layout.tail_room() - 2.0 * EDGE;
+        let has_reading = self.survey.subjects.iter().any(|it| it.name == READING);
+        let room = layout.tail_room() - 2.0 * EDGE + if has_reading { READING_WIDTH } else { 0.0 };
         // A story shows the counts at its outcomes, so they take no width from the columns.
         self.hides_progress = layout.told.is_some() && height < LINE.0 + LINE.1;
         let wide = self.divide(session, &layout.view, (room, height));

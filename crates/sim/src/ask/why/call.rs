@@ -162,19 +162,28 @@ impl Inquiry<'_> {
 
     /// Explains a node's wait without a count. A message that it has missed says more than the others' fates.
     pub(super) fn wait_of(self, node: NodeId, opening: &str, steps: &[EventId]) -> Answer {
-        let sent = steps.iter().rev().take(FOLLOWED).flat_map(|&step| self.sent_at(step));
-        let legs: Vec<Leg> = sent
-            .filter_map(|id| Leg::of(self.trace, id, self.now))
-            .filter(|leg| leg.to == node && !leg.id.node.is_client())
+        let since = steps.first().and_then(|&first| self.key(first)).map_or(0, |at| self.trace.count_until(at));
+        let latest = self.trace.order()[since..self.trace.count_until(self.now)].iter().rev().take(FOLLOWED);
+        let legs = latest.flat_map(|&step| self.sent_at(step).rev()).filter_map(|id| Leg::of(self.trace, id, self.now));
+
+        // Only the last attempt at each message counts.
+        let mut seen = Set::new();
+        let missed: Vec<Leg> = legs
+            .filter(|leg| leg.to == node && !leg.id.node.is_client() && seen.insert(self.owned(leg.id)))
+            .filter(|leg| leg.is_lost() && self.session.message(leg.id).is_some_and(|it| !it.routine))
             .collect();
-        let is_resent =
-            |lost: &Leg| legs.iter().any(|it| !it.is_lost() && self.owned(it.id) == self.owned(lost.id));
-        let Some(&missed) = legs.iter().rfind(|leg| leg.is_lost() && !is_resent(leg)) else {
-            return self.ends(opening, steps);
-        };
 
         let mut answer = Answer::why_not(opening);
-        self.add_missing(&mut answer, missed);
+        match missed[..] {
+            [] => return self.ends(opening, steps),
+            [only] => self.add_missing(&mut answer, only),
+            _ => {
+                answer.add_sentence(&format!("Several messages to {} were lost", self.name(node)));
+                for leg in missed {
+                    self.add_part(&mut answer, &Exchange { reply: Some(leg), ..Exchange::empty(leg.id.node) });
+                }
+            }
+        }
         self.last_exchanges(steps).iter().for_each(|exchange| self.add_part(&mut answer, exchange));
         answer
     }

@@ -1,8 +1,7 @@
 //! Follows an outcome back to the fault behind it: to the timeout that set it off, and to that timeout's cause.
 
-use std::iter::successors;
-
 use super::Inquiry;
+use super::step::MOST_EVENTS;
 use crate::ask::{Answer, Tone};
 use crate::ids::{EventId, NodeId, TimerId};
 use crate::order::Key;
@@ -13,9 +12,6 @@ use crate::story::{Episode, Kind, input};
 use crate::trace::{Cause, EventKind};
 use crate::why::{self, Silence};
 use crate::words;
-
-/// One timeout may only follow from another, as a new coordinator's does.
-const MAX_TIMEOUTS: usize = 3;
 
 /// The number of a node's latest events in which to look for a reading of its clock. Each costs a replay.
 const SEARCHED: usize = 40;
@@ -31,12 +27,15 @@ impl Inquiry<'_> {
     /// `A steps down, because C's timer ran out early, because C's clock runs 6 times as fast.`
     fn blame_clock(self, answer: &mut Answer, episode: Episode<'_>, Blame { skew, otherwise }: Blame) {
         let now = episode.lead().at;
-        let mut clauses = vec![episode.heading(self.session).title];
-        if let Some(at) = otherwise {
+        let mut faults = self.story.faults(now).iter().copied().filter(|(_, id)| id.node == skew.node);
+        let setting = faults.rfind(|&(_, id)| self.trace.event(id).is_some_and(|it| it.kind == EventKind::Clock));
+        answer.events.extend(setting.map(|(_, id)| id));
+
+        // With a true clock, a shifted outcome has the same reason.
+        let mut clauses = vec![otherwise.map_or_else(|| episode.heading(self.session).title, |at| {
             let shift = timestamp(at.0.abs_diff(now.at.0) as i64);
-            clauses[0] +=
-                &format!(" {shift} {} than with a true clock", if now.at < at { "sooner" } else { "later" });
-        }
+            format!("{} It comes {shift} {}", answer.sentence, if now.at < at { "sooner" } else { "later" })
+        })];
 
         let timeout = self.deciding_timeout(episode, skew.node).filter(|_| skew.drifts());
         if let Some(timeout) = timeout {
@@ -54,7 +53,9 @@ impl Inquiry<'_> {
         }
 
         let cause = self.named(skew.in_full());
-        clauses.push(cause.clone());
+        let start = self.story.origin(episode.event()).and_then(|id| self.key(id));
+        let has_jumped = !skew.drifts() && setting.is_some_and(|(at, _)| start < Some(at));
+        clauses.push(if has_jumped { format!("{}'s clock jumped in between", self.name(skew.node)) } else { cause.clone() });
         answer.sentence = clauses.join(", because ") + ".";
         if otherwise.is_none() {
             let is_other = |&(_, id): &(Key, EventId)| {
@@ -65,12 +66,8 @@ impl Inquiry<'_> {
             answer.add_sentence(&format!("With a true clock{rest}, that does not happen here"));
         }
 
-        answer.lanes.retain(|lane| lane.node != skew.node);
+        answer.lanes.retain(|lane| lane.node != skew.node || lane.tone != Tone::Plain);
         answer.add_lane(skew.node, Tone::Failed, cause);
-        let mut faults = self.story.faults(now).iter().map(|&(_, id)| id).filter(|id| id.node == skew.node);
-        answer
-            .events
-            .extend(faults.rfind(|&id| self.trace.event(id).is_some_and(|it| it.kind == EventKind::Clock)));
     }
 
     /// The timer through which a node's drift has led to an episode: another node's wait for that node, or else the
@@ -122,37 +119,52 @@ impl Inquiry<'_> {
             Kind::Violation(place) => &self.trace.violations()[place].evidence[..],
             _ => &[],
         };
-        let (effect, (timeout, silence)) = [lead.event]
+        let (effect, (timeout, silences)) = [lead.event]
             .iter()
-            .chain(evidence.iter().take(MAX_TIMEOUTS))
+            .chain(evidence.iter().take(MOST_EVENTS))
             .find_map(|&id| Some((id, self.timeout_behind(id)?)))?;
-        if answer.events.contains(&silence.event) {
+        if silences.iter().any(|it| answer.events.contains(&it.event)) {
             return None;
         }
 
-        let chain = format!("{} timed out, because {}", self.name(timeout.node), silence.fault);
-        answer.sentence += &format!(" Before that, {chain}.");
+        let faults = match &silences[..] {
+            [one] => one.fault.clone(),
+            [one, other] => format!("{} and {}", one.fault, other.fault),
+            all => format!("faults kept it from hearing {} servers", all.len()),
+        };
+        answer.sentence += &format!(" Before that, {} timed out, because {faults}.", self.name(timeout.node));
         self.light_way(answer, effect);
-        answer.events.extend([timeout, silence.event]);
-        if !answer.has_lane(silence.peer) {
-            answer.messages.extend(silence.message);
-            answer.add_lane(silence.peer, Tone::Failed, silence.fault);
-        }
+        answer.events.push(timeout);
+        answer.add_silences(silences);
         Some(())
     }
 
-    /// The latest timeout among an event's causes that a fault explains.
-    fn timeout_behind(self, effect: EventId) -> Option<(EventId, Silence)> {
-        let origins = successors(self.story.origin(effect), |&id| self.story.origin(self.trace.cause(id)?));
-        origins
-            .take_while(|&id| self.is_timeout(id))
-            .take(MAX_TIMEOUTS)
-            .find_map(|id| Some((id, why::silences(self.session, id)?.into_iter().next()?)))
+    /// The timeout that has set an event off, if faults explain it. A node that asks again although it has heard from
+    /// somebody may have other reasons.
+    fn timeout_behind(self, effect: EventId) -> Option<(EventId, Vec<Silence>)> {
+        let timeout = self.story.origin(effect).filter(|&id| self.is_timeout(id))?;
+        let mut meanwhile = (self.trace.cause(timeout)?.index + 1..timeout.index).map(|index| EventId { index, ..timeout });
+        if timeout != effect && meanwhile.any(|id| input(self.trace, id).is_some_and(|it| !it.node.is_client())) {
+            return None;
+        }
+        Some((timeout, why::silences(self.session, timeout).filter(|all| !all.is_empty())?))
     }
 
     /// Lights the messages from the timeout to its effect, and the timeout itself.
     fn light_way(self, answer: &mut Answer, effect: EventId) {
         answer.messages.extend(causes(self.trace, effect).filter_map(|id| input(self.trace, id)));
         answer.events.extend(causes(self.trace, effect).last());
+    }
+}
+
+impl Answer {
+    pub(super) fn add_silences(&mut self, silences: Vec<Silence>) {
+        for silence in silences {
+            self.events.push(silence.event);
+            if !self.has_lane(silence.peer) {
+                self.messages.extend(silence.message);
+                self.add_lane(silence.peer, Tone::Failed, silence.fault);
+            }
+        }
     }
 }

@@ -245,13 +245,7 @@ impl Inquiry<'_> {
             answer.sentence += &format!(" Before that, {}{others}.", silences[0].fault);
         }
 
-        for silence in silences {
-            answer.events.push(silence.event);
-            if !answer.has_lane(silence.peer) {
-                answer.messages.extend(silence.message);
-                answer.add_lane(silence.peer, Tone::Failed, silence.fault);
-            }
-        }
+        answer.add_silences(silences);
         Some(())
     }
 
