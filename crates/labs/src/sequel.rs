@@ -89,7 +89,8 @@ impl<'a> Sequel<'a> {
             let event = episode.event();
             subjects.push(event.to_string());
             subjects.extend(
-                (!is_board).then(|| format!("headline {} \"{}\"", event.node, episode.declared_heading(self.run))),
+                (!is_board)
+                    .then(|| format!("headline {} \"{}\"", event.node, episode.declared_heading(self.run))),
             );
             subjects.extend(episode.calls().take(1).map(|call| format!("call {call}")));
             subjects.extend(episode.messages().take(MOST_MESSAGES).map(|id| id.to_string()));

@@ -95,5 +95,7 @@ pub fn reading(trace: &Trace, node: NodeId, now: Key) -> Option<LocalNs> {
 
 /// A clock's reading in whole ms: `1018 ms`.
 pub fn timestamp(reading: LocalNs) -> String {
+    // A log's import moves an event by a few ns, to put it after its cause.
+    let reading = if reading < 0 { reading.saturating_sub(100) } else { reading };
     format!("{}{} ms", if reading <= -MS { "−" } else { "" }, (reading / MS).unsigned_abs())
 }

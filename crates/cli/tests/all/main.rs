@@ -7,6 +7,7 @@ mod binary;
 mod brought;
 mod check;
 mod class;
+mod clocks;
 mod common;
 mod directions;
 mod draw;

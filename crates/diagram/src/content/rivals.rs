@@ -76,7 +76,11 @@ pub(crate) fn end_of_support(trace: &Trace, vote: EventId) -> Option<EventId> {
     };
     let mut later =
         (vote.index + 1..=trace.lane(vote.node)?.events.len() as u32).map(|index| EventId { index, ..vote });
-    later.find(|&id| id.index == vote.index + MAX_SUPPORT || status(id) != Some(own) || trace.received_at(id).any(is_from_leader))
+    later.find(|&id| {
+        id.index == vote.index + MAX_SUPPORT
+            || status(id) != Some(own)
+            || trace.received_at(id).any(is_from_leader)
+    })
 }
 
 fn candidate_hue(trace: &Trace, event: EventId) -> Option<u8> {

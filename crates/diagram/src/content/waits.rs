@@ -68,7 +68,9 @@ fn deciding(session: &dyn Session, episode: Episode<'_>) -> Option<Wait> {
 /// The server whose message has set a timer. A follower that has just started waits for the leader.
 fn awaited(session: &dyn Session, set: EventId) -> Option<NodeId> {
     let trace = session.trace();
-    let leads = |&node: &NodeId| set.index == 1 && trace.status(node, key_of(trace, set)).is_some_and(|it| it.weight == Weight::Thick);
+    let leads = |&node: &NodeId| {
+        set.index == 1 && trace.status(node, key_of(trace, set)).is_some_and(|it| it.weight == Weight::Thick)
+    };
     let mut peers = trace.received_at(set).map(|id| id.node).chain(trace.nodes().iter().filter(leads));
     peers.find(|&peer| !peer.is_client() && peer != set.node)
 }
@@ -102,19 +104,19 @@ fn beaten_countdown(session: &dyn Session, &Wait { set, end, .. }: &Wait) -> Opt
     let now = key_of(trace, end);
     let node = trace.received_at(set).next()?.node;
     let reading = trace.lane(node)?.clock.read(now.at, now.rank);
-        let (picture, left) = session.pictures(node, now).into_iter().find_map(|picture| {
-            let left = match picture.form {
-                Form::Countdown(Deadline::Monotonic(end, _)) => end.since(reading.monotonic),
-                Form::Countdown(Deadline::Wall(end, _)) => Ns(end.saturating_sub(reading.wall).max(0) as u64),
-                _ => return None,
-            };
-            (left > Ns::ZERO).then_some((picture, left))
-        })?;
+    let (picture, left) = session.pictures(node, now).into_iter().find_map(|picture| {
+        let left = match picture.form {
+            Form::Countdown(Deadline::Monotonic(end, _)) => end.since(reading.monotonic),
+            Form::Countdown(Deadline::Wall(end, _)) => Ns(end.saturating_sub(reading.wall).max(0) as u64),
+            _ => return None,
+        };
+        (left > Ns::ZERO).then_some((picture, left))
+    })?;
 
-        let past =
-            (1..=trace.node_count_until(node, now)).rev().take(SEARCHED).map(|index| EventId { node, index });
-        let has_it = |at: Key| session.pictures(node, at).iter().any(|it| it.form == picture.form);
-        Some(still_running(picture.name, left, past.take_while(|&id| has_it(key_of(trace, id))).last()?, end))
+    let past =
+        (1..=trace.node_count_until(node, now)).rev().take(SEARCHED).map(|index| EventId { node, index });
+    let has_it = |at: Key| session.pictures(node, at).iter().any(|it| it.form == picture.form);
+    Some(still_running(picture.name, left, past.take_while(|&id| has_it(key_of(trace, id))).last()?, end))
 }
 
 fn still_running(name: &str, left: Ns, set: EventId, end: EventId) -> Wait {

@@ -396,6 +396,9 @@ fn a_released_reason_finds_the_same_events_as_its_present_words() {
         ("pbft", "3 of 4 agree", "prepares"),
         ("abd", "2 of 5 confirm x=2.1", "2 of 5 for x=2.1"),
         ("2pc", "A has 1 of 2 votes", "it has 1 of 2 votes"),
+        ("3pc", "A pre-commits A1:", "A pre-commits t1:"),
+        ("ids", "from clock", "from a time"),
+        ("benor", "it saw too few proposals", "too few to decide"),
         ("3pc", "2 of 4 voted yes", "it has 2 of 4 votes"),
     ] {
         let entry = lightcone_protocols::find(protocol).expect("a protocol");

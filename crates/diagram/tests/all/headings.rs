@@ -197,7 +197,7 @@ fn a_clock_that_is_set_back_breaks_a_lease() {
     scenario.params.insert("fencing".into(), json!(true));
     assert_eq!(
         headings(&*run(scenario.clone())).last().unwrap(),
-        "c1's write is refused: token 1 is older than 2"
+        "c1's write is refused: token 1 is older than 2; c1's clock is behind"
     );
 
     scenario.params.insert("clock".into(), json!("monotonic"));

@@ -35,7 +35,7 @@ fn the_link_carries_the_declared_settings() {
     let link = |protocol| find(protocol).unwrap().menu_link();
     assert_eq!(link("lease"), "lease?quiet");
     assert_eq!(link("3pc"), "3pc?tidy&nodes=3&p.phases=true");
-    assert_eq!(link("truetime"), r#"truetime?quiet&view.scale="true""#);
+    assert_eq!(link("cristian"), r#"cristian?quiet&view.scale="true""#);
 }
 
 #[test]

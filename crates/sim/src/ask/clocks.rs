@@ -57,11 +57,19 @@ pub(super) fn answer(session: &dyn Session, story: &Story, now: Key) -> Option<A
     let sentence = match (backward, swapped) {
         (Some((_, from, to)), _) => {
             let [sent, received] = in_words(stamp(from)?, stamp(to)?);
-            format!("By the clocks, a message arrives before it was sent: it leaves {} at {sent}, and reaches {} at {received}.", name(from), name(to))
+            format!(
+                "By the clocks, a message arrives before it was sent: it leaves {} at {sent}, and reaches {} at {received}.",
+                name(from),
+                name(to)
+            )
         }
         (None, Some(&[first, second])) => {
             let [earlier, later] = in_words(stamp(first)?, stamp(second)?);
-            format!("{}'s event at {later} comes after {}'s at {earlier}. By the clocks, it stands first.", name(second), name(first))
+            format!(
+                "{}'s event at {later} comes after {}'s at {earlier}. By the clocks, it stands first.",
+                name(second),
+                name(first)
+            )
         }
         _ if events.is_empty() => "No event has a timestamp yet.".to_owned(),
         _ => "The clocks put these events in their true order.".to_owned(),
@@ -77,5 +85,9 @@ pub(super) fn answer(session: &dyn Session, story: &Story, now: Key) -> Option<A
 
 /// Two readings in whole ms, or with µs if they would read the same.
 fn in_words(one: LocalNs, other: LocalNs) -> [String; 2] {
-    if timestamp(one) == timestamp(other) { [one, other].map(|ns| format!("{} µs", ns / 1_000)) } else { [one, other].map(timestamp) }
+    if timestamp(one) == timestamp(other) {
+        [one, other].map(|ns| format!("{} µs", ns / 1_000))
+    } else {
+        [one, other].map(timestamp)
+    }
 }

@@ -79,7 +79,10 @@ impl Scenario {
         let mut rest = text.as_str();
         while let Some(word) = rest.split_inclusive(|c: char| !c.is_alphanumeric()).next() {
             let is_next = |call: &&(&str, &str)| {
-                !rest.starts_with(call.1) && rest.strip_prefix(call.0).is_some_and(|after| !after.starts_with(char::is_alphanumeric))
+                !rest.starts_with(call.1)
+                    && rest
+                        .strip_prefix(call.0)
+                        .is_some_and(|after| !after.starts_with(char::is_alphanumeric))
             };
             let (written, spoken) = calls.iter().filter(is_next).max().copied().unwrap_or((word, word));
             result += spoken;

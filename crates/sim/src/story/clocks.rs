@@ -165,11 +165,15 @@ impl Episode<'_> {
 
                 let has_own_timer =
                     skew.drifts() && self.timeout(session).is_some_and(|id| id.node == run.node);
-let is_cause = match otherwise {
-    Some(at) => has_own_timer && at.0.abs_diff(now.0) >= MIN_SHIFT.0 && !matches!(lead.kind, Kind::Stall { .. }),
-    None => has_own_timer || !skew.drifts() || session.scenario().network.loss_ppm == 0,
-};
-is_cause.then_some(Blame { skew, otherwise })
+                let is_cause = match otherwise {
+                    Some(at) => {
+                        has_own_timer
+                            && at.0.abs_diff(now.0) >= MIN_SHIFT.0
+                            && !matches!(lead.kind, Kind::Stall { .. })
+                    }
+                    None => has_own_timer || !skew.drifts() || session.scenario().network.loss_ppm == 0,
+                };
+                is_cause.then_some(Blame { skew, otherwise })
             },
         )
     }

@@ -93,7 +93,8 @@ impl Outcome {
         let is_resent = || {
             let mut later = trace.sender(id).into_iter().flat_map(|step| sent_since(trace, step, self.at));
             later.any(|other| {
-                Leg::of(trace, other, self.at).is_some_and(|leg| Some(leg.to) == receiver(trace, id) && leg.handler.is_some())
+                Leg::of(trace, other, self.at)
+                    .is_some_and(|leg| Some(leg.to) == receiver(trace, id) && leg.handler.is_some())
                     && label(other) == label(id)
             })
         };
@@ -108,10 +109,11 @@ impl Outcome {
 
         let of_step = sent_in(trace, trace.sender(id)?, self.at).filter_map(|id| receiver(trace, id));
         let other = of_step.filter(|to| !to.is_client()).find(is_up)?;
-        let count = [id.node, other].into_iter().chain(trace.nodes().iter().take(SEARCHED)).find_map(|node| {
-            let latest = latest_headlines(trace, node, self.at).filter(|(_, it)| it.is_progress());
-            latest.take(SEARCHED).find_map(|(step, it)| progress(session, step, it.topic)?.count)
-        })?;
+        let count =
+            [id.node, other].into_iter().chain(trace.nodes().iter().take(SEARCHED)).find_map(|node| {
+                let latest = latest_headlines(trace, node, self.at).filter(|(_, it)| it.is_progress());
+                latest.take(SEARCHED).find_map(|(step, it)| progress(session, step, it.topic)?.count)
+            })?;
         let up = count.voters.iter().copied().filter(is_up).count();
         Some(!count.has_shape && count.voters.contains(&down) && up >= count.needed)
     }

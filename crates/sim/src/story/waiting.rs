@@ -30,7 +30,10 @@ impl Story {
             Some(servers) => Some(format!("{servers}. {}", unanswered.unwrap_or_default())),
             None if let Some((call, text)) = call.zip(unanswered.as_ref()).filter(|_| trace.has_moves()) => {
                 let last = self
-                    .episodes(end).into_iter().rfind(|it| it.calls().any(|own| own == call.id)).map(|it| words::with_full_stop(&it.heading(session).to_string()));
+                    .episodes(end)
+                    .into_iter()
+                    .rfind(|it| it.calls().any(|own| own == call.id))
+                    .map(|it| words::with_full_stop(&it.heading(session).to_string()));
                 let client = words::name(session.scenario(), call.id.client);
                 let has_timer = session
                     .pending(end)

@@ -1,6 +1,6 @@
 //! Wrong clocks in pictures and answers, held against the events' own readings.
 
-use lightcone_diagram::{Geometry, by_clocks};
+use lightcone_diagram::{Geometry, Selected, Shape, by_clocks};
 use lightcone_sim::ask::{Answer, Question, Subject};
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::session::Session;
@@ -42,7 +42,7 @@ fn ticks_and_bars_agree_with_the_events_readings() {
         let (layout, scene) = board(&*session, &[], false);
         let drawn = shapes(&scene, "").filter_map(|shape| shape.key.parse::<EventId>().ok());
         let dots: Vec<(EventId, f64)> = drawn
-            .filter(|&id| layout.draws(trace, lightcone_diagram::Selected::Event(id)))
+            .filter(|&id| layout.draws(trace, Selected::Event(id)))
             .filter_map(|id| Some((id, layout.event_at(id)?.0)))
             .collect();
 
@@ -102,7 +102,7 @@ fn slid_lanes_put_the_events_in_the_order_of_their_readings() {
         let mut scene = by_clocks(&*session, &answer, 18.0, (1_264.0, 570.0));
         scene.layers.retain(|layer| layer.name == "by-clocks");
 
-        let dot = |shape: &lightcone_diagram::Shape| match shape.geometry {
+        let dot = |shape: &Shape| match shape.geometry {
             Geometry::Circle { cx, .. } => {
                 (cx as i64, session.trace().event(shape.key.parse().unwrap()).unwrap().local)
             }

@@ -38,7 +38,11 @@ impl Search<'_> {
         let named = self.trace.ops().filter(began).find(|op| op.id.to_string() == words);
         for op in named.map_or_else(|| self.ops(), |&op| vec![op]) {
             let asks = self.session.op(op.id).map(|(asks, _)| asks).unwrap_or_default();
-            let is_meant = [Some(asks.as_str()), self.trace.written_call(op.id)].into_iter().flatten().any(|it| split(it).starts_with(&split(words))) || named.is_some();
+            let is_meant = [Some(asks.as_str()), self.trace.written_call(op.id)]
+                .into_iter()
+                .flatten()
+                .any(|it| split(it).starts_with(&split(words)))
+                || named.is_some();
             if client.is_none_or(|client| client == op.id.client) && is_meant {
                 found.push(op);
             } else if others.len() < 8 && words.contains('/') {

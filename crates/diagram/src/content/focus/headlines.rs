@@ -98,7 +98,8 @@ fn reworded_parts(words: &str) -> Option<Vec<String>> {
 fn with_transaction_names(words: &str) -> String {
     let renamed = |piece: &str| {
         let word = piece.trim_end_matches([' ', ':', ',']);
-        let (node, number) = word.split_at_checked(1).filter(|(node, _)| node.chars().all(|it| it.is_ascii_uppercase()))?;
+        let (node, number) =
+            word.split_at_checked(1).filter(|(node, _)| node.chars().all(|it| it.is_ascii_uppercase()))?;
         let coordinator = if node == "A" { String::new() } else { format!(".{node}") };
         Some(format!("t{}{coordinator}{}", number.parse::<u32>().ok()?, &piece[word.len()..]))
     };
@@ -113,7 +114,11 @@ impl Search<'_> {
             self.events(|id, _| node.is_none_or(|node| node == id.node) && !self.declared(id).is_empty());
 
         let headings = |id| self.session.headlines(id).into_iter().map(|text| Heading::of(&text).to_string());
-        let words = &if self.session.scenario().protocol == "3pc" { with_transaction_names(words) } else { words.to_owned() };
+        let words = &if self.session.scenario().protocol == "3pc" {
+            with_transaction_names(words)
+        } else {
+            words.to_owned()
+        };
         let parts = reworded_parts(words)
             .filter(|_| !declaring.iter().any(|&id| headings(id).any(|text| text.contains(words.as_str()))))
             .unwrap_or_else(|| vec![words.to_owned()]);

@@ -518,7 +518,11 @@ impl Collector<'_> {
             let reading = format!("its clock: {}", timestamp(event.local));
             let text = self.at_event(
                 id,
-                if Skew::of(session.trace(), id.node, event.key).is_none() { "state-text" } else { "clock-reading" },
+                if Skew::of(session.trace(), id.node, event.key).is_none() {
+                    "state-text"
+                } else {
+                    "clock-reading"
+                },
                 Topic::Stamp,
                 &reading,
             );

@@ -162,9 +162,12 @@ impl Inquiry<'_> {
 
     /// Explains a node's wait without a count. A message that it has missed says more than the others' fates.
     pub(super) fn wait_of(self, node: NodeId, opening: &str, steps: &[EventId]) -> Answer {
-        let since = steps.first().and_then(|&first| self.key(first)).map_or(0, |at| self.trace.count_until(at));
+        let since =
+            steps.first().and_then(|&first| self.key(first)).map_or(0, |at| self.trace.count_until(at));
         let latest = self.trace.order()[since..self.trace.count_until(self.now)].iter().rev().take(FOLLOWED);
-        let legs = latest.flat_map(|&step| self.sent_at(step).rev()).filter_map(|id| Leg::of(self.trace, id, self.now));
+        let legs = latest
+            .flat_map(|&step| self.sent_at(step).rev())
+            .filter_map(|id| Leg::of(self.trace, id, self.now));
 
         // Only the last attempt at each message counts.
         let mut seen = Set::new();
@@ -180,7 +183,10 @@ impl Inquiry<'_> {
             _ => {
                 answer.add_sentence(&format!("Several messages to {} were lost", self.name(node)));
                 for leg in missed {
-                    self.add_part(&mut answer, &Exchange { reply: Some(leg), ..Exchange::empty(leg.id.node) });
+                    self.add_part(
+                        &mut answer,
+                        &Exchange { reply: Some(leg), ..Exchange::empty(leg.id.node) },
+                    );
                 }
             }
         }

@@ -28,14 +28,22 @@ impl Inquiry<'_> {
     fn blame_clock(self, answer: &mut Answer, episode: Episode<'_>, Blame { skew, otherwise }: Blame) {
         let now = episode.lead().at;
         let mut faults = self.story.faults(now).iter().copied().filter(|(_, id)| id.node == skew.node);
-        let setting = faults.rfind(|&(_, id)| self.trace.event(id).is_some_and(|it| it.kind == EventKind::Clock));
+        let setting =
+            faults.rfind(|&(_, id)| self.trace.event(id).is_some_and(|it| it.kind == EventKind::Clock));
         answer.events.extend(setting.map(|(_, id)| id));
 
         // With a true clock, a shifted outcome has the same reason.
-        let mut clauses = vec![otherwise.map_or_else(|| episode.heading(self.session).title, |at| {
-            let shift = timestamp(at.0.abs_diff(now.at.0) as i64);
-            format!("{} It comes {shift} {}", answer.sentence, if now.at < at { "sooner" } else { "later" })
-        })];
+        let mut clauses = vec![otherwise.map_or_else(
+            || episode.heading(self.session).title,
+            |at| {
+                let shift = timestamp(at.0.abs_diff(now.at.0) as i64);
+                format!(
+                    "{} It comes {shift} {}",
+                    answer.sentence,
+                    if now.at < at { "sooner" } else { "later" }
+                )
+            },
+        )];
 
         let timeout = self.deciding_timeout(episode, skew.node).filter(|_| skew.drifts());
         if let Some(timeout) = timeout {
@@ -55,7 +63,11 @@ impl Inquiry<'_> {
         let cause = self.named(skew.in_full());
         let start = self.story.origin(episode.event()).and_then(|id| self.key(id));
         let has_jumped = !skew.drifts() && setting.is_some_and(|(at, _)| start < Some(at));
-        clauses.push(if has_jumped { format!("{}'s clock jumped in between", self.name(skew.node)) } else { cause.clone() });
+        clauses.push(if has_jumped {
+            format!("{}'s clock jumped in between", self.name(skew.node))
+        } else {
+            cause.clone()
+        });
         answer.sentence = clauses.join(", because ") + ".";
         if otherwise.is_none() {
             let is_other = |&(_, id): &(Key, EventId)| {
@@ -143,8 +155,11 @@ impl Inquiry<'_> {
     /// somebody may have other reasons.
     fn timeout_behind(self, effect: EventId) -> Option<(EventId, Vec<Silence>)> {
         let timeout = self.story.origin(effect).filter(|&id| self.is_timeout(id))?;
-        let mut meanwhile = (self.trace.cause(timeout)?.index + 1..timeout.index).map(|index| EventId { index, ..timeout });
-        if timeout != effect && meanwhile.any(|id| input(self.trace, id).is_some_and(|it| !it.node.is_client())) {
+        let mut meanwhile =
+            (self.trace.cause(timeout)?.index + 1..timeout.index).map(|index| EventId { index, ..timeout });
+        if timeout != effect
+            && meanwhile.any(|id| input(self.trace, id).is_some_and(|it| !it.node.is_client()))
+        {
             return None;
         }
         Some((timeout, why::silences(self.session, timeout).filter(|all| !all.is_empty())?))
