@@ -50,21 +50,25 @@ test("logical clocks are in the list of protocols, and are drawn under Present",
   await page.locator("svg.body text.stamp", { hasText: /^2/ }).waitFor();
 });
 
-/** Presses One message so many times at once, and reads the picture in each frame until it rests. */
+/** Presses One message so many times at once, and reads the picture at each change until it rests. */
 function framesOfSteps(page, presses) {
-  return page.getByRole("button", { name: /^(One message|Step)$/ }).evaluate(async (button, presses) => {
+  return page.getByRole("button", { name: /^(One message|Step|Forward)$/ }).evaluate(async (button, presses) => {
     const frames = [];
     const read = () => ({
       way: document.querySelector(".traveller")?.getAnimations()[0]?.effect.getKeyframes().map((frame) => frame.transform),
       state: document.querySelector(".layer-tail, .layer-nodes").textContent,
     });
     frames.push(read());
+
+    // A busy machine may paint no frame within the motion.
+    const observer = new MutationObserver(() => frames.push(read()));
+    observer.observe(document.body, { childList: true, characterData: true, subtree: true });
     for (let press = 0; press < presses; press++) button.click();
     do {
-      await Promise.resolve();
       await new Promise(requestAnimationFrame);
       frames.push(read());
     } while (document.querySelector("[data-travelling]"));
+    observer.disconnect();
     return frames;
   }, presses);
 }
@@ -78,9 +82,15 @@ test("a message travels before its receiver's state changes, and no press is los
     assert.notEqual(frames.at(-1).state, frames[0].state, view);
 
     await framesOfSteps(page, 2);
-    assert.match(await page.locator(".last-event").textContent(), /^D /, view);
+    await page.locator(".last-event", { hasText: /^D / }).waitFor();
 
     await page.emulateMedia({ reducedMotion: "reduce" });
+    await painted(page);
     assert.ok((await framesOfSteps(page, 1)).every((frame) => !frame.way), view);
   }
+});
+
+test("a message travels in an embed", async (t) => {
+  const { page } = await board(t, `?embed${moves("raft; A times out")}&t=1ms&view.story=false`, "no-preference");
+  assert.ok((await framesOfSteps(page, 1)).some((frame) => frame.way));
 });

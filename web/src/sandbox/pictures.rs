@@ -11,6 +11,7 @@ use crate::sandbox::ask::{clocks, endings};
 use crate::sandbox::chart::charts;
 use crate::sandbox::diagram::beside::{BESIDE, BesideProps, Lit};
 use crate::sandbox::diagram::fog::FOG;
+use crate::sandbox::diagram::motion::use_travellers;
 use crate::sandbox::diagram::other::Elsewhere;
 use crate::sandbox::diagram::over::{OVER, OverProps};
 use crate::sandbox::diagram::pane::{Pane, PaneProps};
@@ -64,7 +65,7 @@ pub fn Views(props: &ViewsProps) -> Html {
     let options_open = *use_store(&actions.pop) == Some(Pop::Options);
     use_memo(actions.clone(), Actions::track_selection);
     use_memo(actions.clone(), Actions::track_question);
-    use_memo(actions.clone(), Actions::track_motion);
+    use_travellers(&actions);
     let marks = use_marks(&chosen);
     let lit = use_state_eq(|| None::<Lit>);
     let onlit = use_callback(lit.setter(), |lit, set| set.set(lit));

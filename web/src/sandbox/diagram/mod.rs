@@ -19,7 +19,7 @@ pub mod menus;
 pub mod message_menu;
 pub mod minimap;
 pub mod model_menu;
-mod motion;
+pub mod motion;
 pub mod other;
 pub mod over;
 pub mod overview;

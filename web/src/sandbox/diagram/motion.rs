@@ -5,12 +5,12 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use gloo::render::{AnimationFrame, request_animation_frame};
 use gloo::timers::callback::Timeout;
 use gloo::utils::document;
 use lightcone_diagram::Target;
 use lightcone_sim::ids::MsgId;
 use web_sys::Element;
+use yew::prelude::*;
 
 use super::scene::animate;
 use crate::base::hooks::media::{STILL, matches};
@@ -27,8 +27,9 @@ const TRAVELLING: &str = "data-travelling";
 /// Dropping it ends the motion.
 struct Motion {
     root: Element,
+    messages: Vec<MsgId>,
     dots: Vec<Element>,
-    _start: AnimationFrame,
+    /// `None` until the dots have started.
     end: Option<Timeout>,
 }
 
@@ -42,46 +43,43 @@ impl Drop for Motion {
 
 type Slot = Rc<RefCell<Option<Motion>>>;
 
-impl Actions {
-    pub(crate) fn track_motion(&self) -> Subscription {
-        let actions = self.clone();
-        let before = RefCell::new(self.work.get());
-        let slot = Slot::default();
-        self.work.subscribe(move || {
-            let work = actions.work.get();
-            let before = before.replace(work.clone());
-            if before.now == work.now && work.run.is_of(&before.run) {
-                return;
-            }
+/// The calling component must render at each change of the work, and contain the picture.
+#[hook]
+pub fn use_travellers(actions: &Actions) {
+    let slot: Slot = use_mut_ref(|| None);
+    use_memo(actions.clone(), |actions| track_steps(actions, slot.clone()));
 
-            slot.take();
-            let messages =
-                if work.is_stepped && !matches(STILL) { work.travellers(before.now) } else { Vec::new() };
-            if let Some(root) =
-                actions.root.cast::<Element>().filter(|_| !messages.is_empty() && !document().hidden())
-            {
-                begin(&slot, root, messages);
-            }
-        })
-    }
-}
-
-/// The dots start in the next frame, when their arrows are drawn.
-fn begin(slot: &Slot, root: Element, messages: Vec<MsgId>) {
-    let _ = root.set_attribute(TRAVELLING, "");
-    hold_state(true);
-
-    let weak = Rc::downgrade(slot);
-    let start = request_animation_frame(move |_| {
-        if let Some(slot) = weak.upgrade()
-            && let Some(motion) = slot.borrow_mut().as_mut()
-        {
-            motion.dots = messages.iter().filter_map(|&id| send_dot(&motion.root, id)).collect();
+    // The dots start once their arrows are drawn, which on a slow device may take several frames.
+    use_effect(move || {
+        if let Some(motion) = slot.borrow_mut().as_mut().filter(|it| it.end.is_none()) {
+            motion.dots = motion.messages.iter().filter_map(|&id| send_dot(&motion.root, id)).collect();
             let ms = if motion.dots.is_empty() { 0 } else { TRAVEL_MS };
+            let weak = Rc::downgrade(&slot);
             motion.end = Some(Timeout::new(ms, move || drop(weak.upgrade().map(|slot| slot.take()))));
         }
     });
-    slot.replace(Some(Motion { root, dots: Vec::new(), _start: start, end: None }));
+}
+
+/// Holds the state before a step is drawn. Any further move of the playhead ends the motion.
+fn track_steps(actions: &Actions, slot: Slot) -> Subscription {
+    let (store, root) = (actions.work.clone(), actions.root.clone());
+    let before = RefCell::new(store.get());
+    actions.work.subscribe(move || {
+        let work = store.get();
+        let before = before.replace(work.clone());
+        if before.now == work.now && work.run.is_of(&before.run) {
+            return;
+        }
+
+        slot.take();
+        let messages =
+            if work.is_stepped && !matches(STILL) { work.travellers(before.now) } else { Vec::new() };
+        if let Some(root) = root.cast::<Element>().filter(|_| !messages.is_empty()) {
+            let _ = root.set_attribute(TRAVELLING, "");
+            hold_state(true);
+            slot.replace(Some(Motion { root, messages, dots: Vec::new(), end: None }));
+        }
+    })
 }
 
 fn send_dot(root: &Element, id: MsgId) -> Option<Element> {
@@ -90,8 +88,8 @@ fn send_dot(root: &Element, id: MsgId) -> Option<Element> {
     let [x1, y1, x2, y2] = ["x1", "y1", "x2", "y2"].map(|name| arrow.get_attribute(name).unwrap_or_default());
 
     let dot = document().create_element_ns(Some(SVG), "circle").ok()?;
-    let style = format!("transform: translate({x2}px, {y2}px)");
-    for (name, value) in [("class", "traveller"), ("r", "0.45em"), ("style", &style)] {
+    let end = format!("translate({x2} {y2})");
+    for (name, value) in [("class", "traveller"), ("r", "0.45em"), ("transform", &end)] {
         dot.set_attribute(name, value).ok()?;
     }
     arrow.closest("svg").ok()??.append_child(&dot).ok()?;

@@ -194,3 +194,16 @@ fn only_a_link_with_moves_has_version_2_and_it_can_be_played_on() {
     other.does("lane C");
     assert_eq!(other.text(), "paxos with 3 servers\npropose tea at A, reaching B\n");
 }
+
+#[test]
+fn each_message_travels_once_also_a_lost_one() {
+    let mut reader = Reader::of_moves("raft; A times out, reaching B");
+    reader.press(WorkAction::Go(Key::end_of(Ns::ms(1))));
+    let mut step = || {
+        let before = reader.work.now;
+        reader.press(WorkAction::Step);
+        reader.work.travellers(before).iter().map(ToString::to_string).collect::<Vec<_>>()
+    };
+    assert_eq!(step(), ["A#1", "A#2"]);
+    assert_eq!(step(), ["B#1"]);
+}
