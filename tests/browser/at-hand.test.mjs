@@ -37,8 +37,8 @@ for (const [place, sentence] of [["sandbox", ".last-event"], ["presentation", ".
     const before = await height();
     await click("Partition…", "Cut", "Crash…", /^Crash C/, "Crash…", /^Crash D/, "Skew a clock…", "+200 %");
     await shot(`at-hand-${place}`);
-    const skew = await page.locator('[data-sheet="skew"]').boundingBox();
-    assert.ok(skew.y + skew.height <= (await page.locator(sentence).boundingBox()).y, "the sentence is in sight");
+    await page.locator('[data-sheet="skew"]').waitFor({ state: "detached" });
+    assert.ok(await page.locator(sentence).isVisible(), "the sentence is in sight");
     assert.equal(await height(), before);
 
     await click("Recover C");

@@ -75,7 +75,8 @@ test("a newcomer crashes the leader, skews a clock and chooses a message, with l
   await button(page, /^D\b/).click();
   await skew.getByText("D's clock: true time").waitFor();
   await telling(page, () => button(page, "+40 %").click());
-  assert.match(await skew.getByRole("status").innerText(), /^D's clock: .*40/);
+  await skew.waitFor({ state: "detached" });
+  await page.locator(".head-clock", { hasText: "+40 %" }).waitFor();
 
   assert.deepEqual(await panels(page), []);
   await telling(page, () => chooser(page).click());

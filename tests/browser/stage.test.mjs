@@ -159,7 +159,7 @@ test("an offset leaves a lease alone and the page says why; a slow clock breaks 
   await click("Skew a clock…", "−0.5 s");
   await page.getByText("No effect: c1 does not read its wall clock").waitFor();
   await shot("stage-skew");
-  await click("−90 %");
+  await click("Skew a clock…", "−90 %");
   assert.equal(await page.getByText("No effect").count(), 0);
   await at("Write", "A");
   await goTo(/at most one holder/);

@@ -1,6 +1,6 @@
 //! Wrong clocks in pictures and answers, held against the events' own readings.
 
-use lightcone_diagram::{Geometry, Selected, Shape, by_clocks};
+use lightcone_diagram::{Frame, Geometry, Layout, Selected, Shape, Space, Stamps, Telling, View, by_clocks};
 use lightcone_sim::ask::{Answer, Question, Subject};
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::session::Session;
@@ -12,7 +12,7 @@ use rand_xoshiro::Xoshiro256PlusPlus;
 use crate::moves::{board, end, play, shapes, words};
 
 fn ask(session: &dyn Session, question: Question) -> Answer {
-    question.answer(session, &Story::of(session.trace()), end(session)).unwrap()
+    question.answer(session, &Story::of(session.trace()), end(session)).expect("an answer")
 }
 
 fn skewed_runs() -> impl Iterator<Item = (String, Box<dyn Session>)> {
@@ -166,5 +166,21 @@ fn why_follows_the_chain_to_the_fault_that_made_the_difference() {
             sentence.contains(right) && sentence.contains("'s clock") == names_clock,
             "{moves}: {sentence}"
         );
+    }
+}
+
+#[test]
+fn a_story_marks_each_event_that_a_logical_clock_counts() {
+    let session = &*play("raft; A times out; 120 ms pass");
+    let view = View { stamps: Stamps::Vector, ..View::default() };
+    let space = Space { along_px: 1_264.0, across_px: 570.0, px_per_s: Layout::natural_zoom(session) };
+    let layout =
+        Layout::story(None, session, &Story::of(session.trace()), &Telling::at(end(session)), &view, space);
+    let scene = layout.scene(session, &Frame::at(end(session)));
+
+    assert!(words(&scene).contains("[1 0 0"), "{}", words(&scene));
+    assert!(shapes(&scene, "counted-event").count() > 4);
+    for id in session.trace().order().iter().filter(|id| !id.node.is_client()) {
+        assert!(shapes(&scene, "").any(|shape| shape.key == id.to_string()), "{id}");
     }
 }

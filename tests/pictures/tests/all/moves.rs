@@ -7,7 +7,7 @@ use lightcone_sim::story::Story;
 use lightcone_test_data::input_text;
 
 pub fn play(text: &str) -> Box<dyn Session> {
-    lightcone_tests::run::run(&lightcone_moves::read(text, lightcone_protocols::all()).unwrap())
+    lightcone_tests::run::run(&lightcone_moves::read(text, lightcone_protocols::all()).expect("valid moves"))
 }
 
 pub fn end(session: &dyn Session) -> Key {

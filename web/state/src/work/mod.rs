@@ -48,7 +48,7 @@ pub struct Work {
     pub playing: bool,
     /// Whether the last action dragged the playhead.
     pub is_dragged: bool,
-    /// Whether the last action was *One message*.
+    /// Whether the last action was *One message*, or went to the next event, as an embed's step does.
     pub is_stepped: bool,
     /// The moment at which playback stops, such as the answer to a question.
     pub stop: Option<Key>,
@@ -379,7 +379,10 @@ impl Reducer for Work {
         let mut work = (*base).clone();
         let old_notice = work.notice.take();
         work.is_dragged = matches!(action, WorkAction::Drag(_));
-        work.is_stepped = matches!(action, WorkAction::Step);
+        work.is_stepped = match action {
+            WorkAction::Go(now) => work.run.session().trace().step(work.now) == Some(now),
+            _ => matches!(action, WorkAction::Step),
+        };
         match action {
             WorkAction::Continue | WorkAction::Cancel | WorkAction::WantStory(_) => {}
             WorkAction::GoOn => work.resume(),
@@ -425,6 +428,10 @@ impl Reducer for Work {
             WorkAction::Tick(passed) if work.playing => work.tick(passed),
             WorkAction::Advance(steps) if work.playing => work.advance(steps),
             WorkAction::Tick(_) | WorkAction::Advance(_) => return base,
+            WorkAction::Do(skew @ Intervention::Now(Action::Clock { node, .. })) => {
+                work.act(skew);
+                work.notice = work.why_skew_is_idle(node).map(Into::into);
+            }
             WorkAction::Do(intervention) => work.act(intervention),
             WorkAction::Move(gesture) => _ = work.make_move(gesture),
             WorkAction::Call { op, server, .. } if work.scenario.has_moves() => {
