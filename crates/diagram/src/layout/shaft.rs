@@ -35,8 +35,7 @@ impl Shaft {
     /// The fractions at which the segment enters and leaves a lane's clearance, if `part` lies between them.
     fn lane_around(self, part: f64, lanes: &Lanes) -> Option<(f64, f64)> {
         let span = Some(self.to.across - self.from.across).filter(|span| span.abs() > lanes.clearance)?;
-        // Close lanes must leave a place between their zones.
-        let margin = lanes.clearance.min(0.45 * lanes.gap) / span.abs();
+        let margin = lanes.clearance / span.abs();
         let crossings =
             lanes.shown().iter().filter_map(|&node| Some((lanes.across(node)? - self.from.across) / span));
         let mut zones = crossings.map(|crossing| (crossing - margin, crossing + margin));
