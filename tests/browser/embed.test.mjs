@@ -65,6 +65,7 @@ async function around(t, frames, { host = "localhost", ...options } = {}) {
 
 /** What is in sight of a frame's diagram, once it has come to rest. */
 async function picture(frame) {
+  await frame.locator("[data-travelling]").waitFor({ state: "detached" });
   const look = () =>
     frame.evaluate(() => {
       const scroll = document.querySelector(".scroll");

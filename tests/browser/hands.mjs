@@ -294,6 +294,7 @@ export async function openExample(page, title) {
  * scrolled to its beginning and to the playhead first.
  */
 export async function drawing(page) {
+  await page.locator("[data-travelling]").waitFor({ state: "detached" });
   // What an edit may have changed glows for a moment.
   await page.waitForFunction(() => !document.querySelector("svg.body .glow"));
   await effects(page);

@@ -104,7 +104,8 @@ sweep("such a file has every protocol, view and part in it, and saves itself", a
   await page.keyboard.press("1");
   for (const name of ["paxos", "2pc", "gossip"]) {
     await openProtocol(page, name);
-    await page.getByRole("switch", { name: "Traffic" }).click();
+    // The first two open as runs of moves, which have no traffic.
+    if (name === "gossip") await page.getByRole("switch", { name: "Traffic" }).click();
     await ready(page);
     await pause(page);
     await press(page, "ArrowRight", "ArrowRight");
