@@ -142,7 +142,8 @@ impl Panel<'_> {
 
     /// Writes a lane's name and its clock's error. Returns where they end.
     fn name(&mut self, node: NodeId, y: f64) -> f64 {
-        let (em, trace) = (self.em, self.session.trace());
+        let em = self.em;
+        let trace = self.session.trace();
         let last = self.answer.events.last().map_or(NEVER, |&id| key_of(trace, id));
         let lines = [
             ("head-name", name_of(self.session.scenario(), node), y),
@@ -181,7 +182,8 @@ impl Panel<'_> {
 
     /// Returns an arrow that points back in time.
     fn arrows(&mut self, dots: &Map<EventId, Place>) -> Option<Shaft> {
-        let (trace, unit) = (self.session.trace(), self.em / 12.0);
+        let trace = self.session.trace();
+        let unit = self.em / 12.0;
         let mut backward = None;
         for &id in &self.answer.messages {
             let [Some(&from), Some(&to)] =
@@ -209,7 +211,7 @@ impl Panel<'_> {
 
     /// The events that read a clock get their words first, and then those that send.
     fn events(&mut self, dots: &Map<EventId, Place>) {
-        let (session, em) = (self.session, self.em);
+        let Panel { session, em, .. } = *self;
         let mut all: Vec<(EventId, Place)> = dots.iter().map(|(&id, &dot)| (id, dot)).collect();
         all.sort_by_cached_key(|&(id, _)| (!session.reads_clock(id), session.trace().sends(id).is_empty()));
 

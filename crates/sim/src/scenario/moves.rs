@@ -35,7 +35,7 @@ pub struct PlayedMove {
     /// Whether it only lets time pass.
     pub is_wait: bool,
     pub entries: Vec<EntryId>,
-    /// Its call as the protocol writes it, and as a teacher says it, if the two differ.
+    /// The move's call as the protocol writes it, and as a teacher says it, if the two differ.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub call: Option<[String; 2]>,
 }

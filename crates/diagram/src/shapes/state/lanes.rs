@@ -17,7 +17,8 @@ pub(crate) fn spans(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, window:
     let (text, scenario) = (layout.view.text_px, moment.session.scenario());
     for span in layout.spans(moment.session, window, moment.hides_future.then_some(moment.now)) {
         let Form::Span(words) = &span.picture.form else { continue };
-        let (node, hue) = (span.begin.node, hue_in(moment.session, span.picture.epoch));
+        let node = span.begin.node;
+        let hue = hue_in(moment.session, span.picture.epoch);
         let time = |index: u32| after(moment.trace, node, index).at;
         let lasts = span.end.map(|end| format!(", for {}", brief(time(end).since(time(span.begin.index)))));
         let words = scenario.named_of_all(words.clone());
