@@ -105,7 +105,12 @@ pub(crate) fn word(heap: &mut Heap, word: &str) -> Result<Value> {
 }
 
 pub(crate) fn node_name(node: NodeId) -> Value {
-    Value::Text(eco_format!("{node}"))
+    // `peers` needs these names in most steps, and formatting is slow.
+    let place = usize::from(node.number());
+    match "ABCDEFGHIJKLMNOPQRSTUVWXYZ".get(place..=place) {
+        Some(letter) if !node.is_client() => Value::text(letter),
+        _ => Value::Text(eco_format!("{node}")),
+    }
 }
 
 /// The first argument of a call's handler.

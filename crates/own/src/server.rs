@@ -285,9 +285,9 @@ impl Script {
                     machine.heap.show(&name, 40)
                 ));
             };
-            let weight = match name.to_lowercase().as_str() {
-                name if LEADING.contains(&name) => Weight::Thick,
-                "candidate" => Weight::Dashed,
+            let weight = match name {
+                _ if LEADING.iter().any(|role| role.eq_ignore_ascii_case(name)) => Weight::Thick,
+                _ if name.eq_ignore_ascii_case("candidate") => Weight::Dashed,
                 _ => Weight::Thin,
             };
             Ok(Status {

@@ -298,8 +298,7 @@ impl Judge {
         let slot = own.rules().sample.slot(Purpose::Judge, self.name)?;
         let servers: Vec<Snapshot> = self.servers.values().cloned().collect();
         let verdict = own.rules().observe_system((&own.world, "judge"), slot, &servers, |machine, _| {
-            let calls =
-                machine.heap.make(Kind::Array, self.calls.iter().map(|call| call.value.clone()).collect())?;
+            let calls = machine.heap.make(Kind::Array, self.calls.iter().map(|call| call.value.clone()))?;
             let call = machine.heap.item(calls, place)?;
             match own.rules().call_property(machine, slot, &[call, Value::Live(calls)])? {
                 Value::Text(text) => Ok(Some(shorten(&text, 400))),

@@ -55,6 +55,11 @@ impl Heap {
         let on_disk = freezer.table.len();
 
         for (place, variable) in variables.iter_mut().enumerate() {
+            // Most variables are functions, numbers and short strings.
+            if !variable.is_object() && freezer.heap.try_burn(1 + variable.weight()) {
+                continue;
+            }
+
             let frozen = freezer.value(variable, 0, DEEPEST);
             match freezer.complete_table().and(frozen) {
                 Ok(Some(frozen)) => *variable = frozen,
@@ -163,9 +168,8 @@ impl<'a> Freezer<'a> {
     /// Whether a program could tell two frozen copies of an object apart.
     fn needs_number(&self, object: usize) -> bool {
         let body = self.heap.body(object);
-        let is_object = |item: &Value| matches!(item, Value::Live(_) | Value::Frozen(_) | Value::Shared(_));
         match body.kind {
-            Kind::Cell { is_assigned: false } => body.items.iter().any(is_object),
+            Kind::Cell { is_assigned: false } => body.items.iter().any(Value::is_object),
             _ => self.fixed_name(object).is_none(),
         }
     }

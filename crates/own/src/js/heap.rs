@@ -3,6 +3,7 @@
 //! Reading a frozen object gives it a slot here, and so an identity. Its body is copied when it first changes. At the
 //! step's end, the objects that the node still needs are frozen again, and the heap is dropped whole.
 
+use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -17,6 +18,9 @@ const FUEL: usize = 100_000;
 
 /// The deepest nesting of objects in a frozen value.
 pub(super) const DEEPEST: u32 = 100;
+
+/// The room for objects with which a step begins.
+const FIRST_SLOTS: usize = 64;
 
 #[derive(Default)]
 pub(crate) struct Heap {
@@ -63,14 +67,26 @@ pub(super) enum Content {
     Own(Body),
 }
 
+thread_local! {
+    /// The empty slots of the last heap. An event needs up to three heaps, and a large allocation is slow.
+    static SPARE_SLOTS: Cell<Vec<Slot>> = const { Cell::new(Vec::new()) };
+}
+
+impl Drop for Heap {
+    fn drop(&mut self) {
+        if self.slots.capacity() >= FIRST_SLOTS {
+            self.slots.clear();
+            SPARE_SLOTS.set(std::mem::take(&mut self.slots));
+        }
+    }
+}
+
 impl Heap {
     pub fn of(graph: &Graph) -> Heap {
-        let mut heap = Heap {
-            old_disks: graph.disks,
-            on_disk: graph.on_disk,
-            slots: Vec::with_capacity(16),
-            ..Heap::default()
-        };
+        let mut heap = Heap::default();
+        (heap.old_disks, heap.on_disk) = (graph.disks, graph.on_disk);
+        heap.slots = SPARE_SLOTS.take();
+        heap.slots.reserve(FIRST_SLOTS);
         heap.load(graph);
         heap
     }
@@ -129,11 +145,22 @@ impl Heap {
         self.slots.iter().any(|slot| slot.is_on_disk)
     }
 
+    #[inline]
     pub fn burn(&mut self, fuel: usize) -> Result<()> {
         self.burnt = self.burnt.saturating_add(fuel);
-        if self.burnt <= FUEL {
-            return Ok(());
-        }
+        if self.burnt <= FUEL { Ok(()) } else { self.out_of_fuel() }
+    }
+
+    /// Burns the fuel if it is left, and else nothing.
+    #[inline]
+    pub(super) fn try_burn(&mut self, fuel: usize) -> bool {
+        let is_left = self.burnt.saturating_add(fuel) <= FUEL;
+        self.burnt += if is_left { fuel } else { 0 };
+        is_left
+    }
+
+    #[cold]
+    fn out_of_fuel(&mut self) -> Result<()> {
         self.burnt = FUEL;
         refuse(
             "this step needs more than 100,000 operations. Does a loop never end, or does a value keep growing?",
@@ -156,9 +183,28 @@ impl Heap {
         self.slots.len() - 1
     }
 
-    pub fn make(&mut self, kind: Kind, items: Vec<Value>) -> Result<usize> {
+    pub fn make(&mut self, kind: Kind, items: impl IntoIterator<Item = Value>) -> Result<usize> {
+        let items: List = items.into_iter().collect();
         self.burn(2 + items.len() / 2)?;
-        Ok(self.add(Content::Own(Body::new(kind, items.into())), 0))
+        Ok(self.add(Content::Own(Body::new(kind, items)), 0))
+    }
+
+    /// An empty object with room for so many fields.
+    pub(super) fn make_object(&mut self, fields: usize) -> Result<usize> {
+        self.burn(2)?;
+        let body = Body {
+            keys: List::with_capacity(fields),
+            ..Body::new(Kind::Object, List::with_capacity(fields))
+        };
+        Ok(self.add(Content::Own(body), 0))
+    }
+
+    /// The object of a literal whose fuel has been burnt.
+    pub(super) fn add_literal(&mut self, keys: List, items: List) -> Value {
+        let compared = (0..keys.len()).sum();
+        let object = self.add(Content::Own(Body { keys, ..Body::new(Kind::Object, items) }), 0);
+        self.slots[object].compared = compared;
+        Value::Live(object)
     }
 
     pub fn array(&mut self, items: Vec<Value>) -> Result<Value> {
@@ -395,7 +441,7 @@ impl Heap {
             }
             _ => return type_error(format!("{} is not iterable", self.show(value, 40))),
         };
-        self.make(Kind::Iterator(view), vec![source, Value::count(0)])
+        self.make(Kind::Iterator(view), [source, Value::count(0)])
     }
 
     /// The iterator's next value. It sees what was added to its collection meanwhile.

@@ -1,6 +1,9 @@
 //! A list whose copies share their parts, so that a step can extend a long log without copying it.
 
+use std::num::NonZeroU64;
 use std::sync::Arc;
+
+use ecow::EcoVec;
 
 use super::stop::Result;
 use super::value::{Summary, Value};
@@ -11,18 +14,24 @@ const CHUNK: usize = 32;
 pub(crate) struct List {
     /// Each has exactly `CHUNK` values. So equal lists have equal chunks, and equal hashes.
     chunks: Vec<Arc<Chunk>>,
-    /// Fewer than `CHUNK` values.
-    tail: Vec<Value>,
+    /// Fewer than `CHUNK` values. A copy shares them until it changes one, which an object's keys seldom do.
+    tail: EcoVec<Value>,
+    /// The hash, while the list is known to hold only short plain values, such as an object's keys.
+    plain_hash: Option<NonZeroU64>,
 }
 
 #[derive(Clone)]
 struct Chunk {
-    values: Vec<Value>,
+    values: EcoVec<Value>,
     /// `Some` while all values are frozen.
     summary: Option<Summary>,
 }
 
 impl List {
+    pub fn with_capacity(capacity: usize) -> List {
+        List { tail: EcoVec::with_capacity(capacity.min(CHUNK)), ..List::default() }
+    }
+
     pub fn len(&self) -> usize {
         self.chunks.len() * CHUNK + self.tail.len()
     }
@@ -53,16 +62,18 @@ impl List {
 
     /// Panics if there is no such place.
     pub fn set(&mut self, place: usize, value: Value) {
+        self.plain_hash = None;
         match self.chunks.get_mut(place / CHUNK) {
             Some(chunk) => {
                 let chunk = Arc::make_mut(chunk);
-                (chunk.values[place % CHUNK], chunk.summary) = (value, None);
+                (chunk.values.make_mut()[place % CHUNK], chunk.summary) = (value, None);
             }
-            None => self.tail[place % CHUNK] = value,
+            None => self.tail.make_mut()[place % CHUNK] = value,
         }
     }
 
     pub fn push(&mut self, value: Value) {
+        self.plain_hash = None;
         self.tail.push(value);
         if self.tail.len() == CHUNK {
             self.chunks.push(Arc::new(Chunk { values: std::mem::take(&mut self.tail), summary: None }));
@@ -70,8 +81,9 @@ impl List {
     }
 
     pub fn truncate(&mut self, len: usize) {
+        self.plain_hash = None;
         if let Some(chunk) = self.chunks.get(len / CHUNK) {
-            self.tail = chunk.values[..len % CHUNK].to_vec();
+            self.tail = chunk.values[..len % CHUNK].into();
             self.chunks.truncate(len / CHUNK);
         }
         self.tail.truncate(len - self.chunks.len() * CHUNK);
@@ -79,6 +91,9 @@ impl List {
 
     /// The first linked value from a place on, with its place.
     pub fn next_linked(&self, mut from: usize) -> Option<(usize, &Value)> {
+        if self.plain_hash.is_some() {
+            return None;
+        }
         loop {
             let chunk = self.chunks.get(from / CHUNK);
             if chunk.and_then(|chunk| chunk.summary).is_none_or(|summary| summary.has_reference) {
@@ -98,6 +113,10 @@ impl List {
 
     /// Summarizes a list of frozen values, but skips the chunks that have not changed. Long strings burn fuel.
     pub fn summarize(&mut self, burn: &mut impl FnMut(usize) -> Result<()>) -> Result<Summary> {
+        if let Some(hash) = self.plain_hash {
+            return Ok(Summary::of(hash.get()));
+        }
+
         let mut summary_of = |values: &[Value]| -> Result<Summary> {
             let mut summary = Summary::of(values.len() as u64);
             for value in values {
@@ -114,17 +133,26 @@ impl List {
             }
             whole = whole.then(chunk.summary.unwrap_or_default());
         }
+
+        if self.chunks.is_empty() && self.tail.iter().all(|value| value.is_primitive() && value.weight() == 0)
+        {
+            self.plain_hash = NonZeroU64::new(whole.hash);
+        }
         Ok(whole)
     }
 }
 
 impl From<Vec<Value>> for List {
     fn from(values: Vec<Value>) -> List {
-        if values.len() < CHUNK {
-            return List { chunks: Vec::new(), tail: values };
-        }
-        let mut list = List::default();
-        values.into_iter().for_each(|value| list.push(value));
+        values.into_iter().collect()
+    }
+}
+
+impl FromIterator<Value> for List {
+    fn from_iter<I: IntoIterator<Item = Value>>(values: I) -> List {
+        let values = values.into_iter();
+        let mut list = List::with_capacity(values.size_hint().0);
+        values.for_each(|value| list.push(value));
         list
     }
 }

@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 
 use super::heap::Heap;
+use super::list::List;
 use super::operators::{Binary, Logical, Unary};
 use super::promises::Jobs;
 use super::stop::{Cause, Interruption, Problem, Result, refuse};
@@ -11,6 +12,8 @@ use super::value::{Kind, Value};
 
 /// The deepest nesting of statements, expressions and calls. It keeps an unoptimised build within a stack of 1 MB.
 const DEEPEST: u32 = 400;
+/// The room for local variables with which a step begins.
+const FIRST_STACK: usize = 32;
 /// The most variables that an error shows.
 const SHOWN_VARIABLES: usize = 6;
 
@@ -81,7 +84,7 @@ impl<'a> Machine<'a> {
             host,
             heap,
             globals,
-            stack: Vec::new(),
+            stack: Vec::with_capacity(FIRST_STACK),
             frame: 0,
             function: 0,
             depth: 0,
@@ -165,6 +168,7 @@ impl<'a> Machine<'a> {
         }
     }
 
+    #[inline]
     pub(super) fn descend(&mut self) -> Result<()> {
         self.depth += 1;
         if self.depth > DEEPEST {
@@ -180,7 +184,30 @@ impl<'a> Machine<'a> {
         result.map_err(|stop| self.locate(stop, line))
     }
 
+    #[inline]
     pub(super) fn eval(&mut self, id: ExprId) -> Result<Value> {
+        if let Some(value) = self.at_hand(id).cloned()
+            && self.heap.try_burn(1)
+        {
+            return Ok(value);
+        }
+        self.eval_in_full(id)
+    }
+
+    /// The value of a constant or a variable, if reading it takes nothing but fuel. Half of all expressions are such.
+    #[inline]
+    fn at_hand(&self, id: ExprId) -> Option<&Value> {
+        let value = match &self.program.expressions[id].kind {
+            _ if self.is_resuming() || self.is_inspected || self.depth >= DEEPEST => return None,
+            ExprKind::Constant(value) => return Some(value),
+            ExprKind::Variable(Variable { place: Place::Local(slot), .. }) => &self.stack[self.frame + slot],
+            ExprKind::Variable(Variable { place: Place::Global(slot), .. }) => &self.globals[*slot],
+            _ => return None,
+        };
+        (!matches!(value, Value::Frozen(_) | Value::Shared(_) | Value::Hole)).then_some(value)
+    }
+
+    fn eval_in_full(&mut self, id: ExprId) -> Result<Value> {
         if id < self.resumes_at {
             return Ok(self.take_held());
         }
@@ -215,7 +242,10 @@ impl<'a> Machine<'a> {
             ExprKind::Variable(ref variable) => self.load(variable),
             ExprKind::Template(ref parts) => self.template(parts),
             ExprKind::Array(ref items) => self.elements(items).and_then(|items| self.heap.array(items)),
-            ExprKind::Object(ref fields) => self.object(fields),
+            ExprKind::Object(ref fields) => match &self.program.expressions[id].keys {
+                Some(keys) => self.literal(keys, fields),
+                None => self.object(fields),
+            },
             ExprKind::Function(function) => self.closure(function),
             ExprKind::Member { object, key, is_optional } => self.member(object, key, is_optional),
             ExprKind::Call { callee, ref arguments, is_optional } => {
@@ -445,7 +475,7 @@ impl<'a> Machine<'a> {
     fn object(&mut self, fields: &[(Option<ExprId>, ExprId)]) -> Result<Value> {
         let object = match self.is_resuming().then(|| self.take_held()) {
             Some(Value::Live(object)) => object,
-            _ => self.heap.make(Kind::Object, Vec::new())?,
+            _ => self.heap.make_object(fields.len())?,
         };
         for &(key, value) in fields {
             if !self.has_run(value) {
@@ -454,6 +484,19 @@ impl<'a> Machine<'a> {
             }
         }
         Ok(Value::Live(object))
+    }
+
+    /// Like `object`, with the same fuel, for a literal whose keys are known.
+    fn literal(&mut self, keys: &List, fields: &[(Option<ExprId>, ExprId)]) -> Result<Value> {
+        self.heap.burn(2)?;
+        let mut items = List::with_capacity(fields.len());
+        for &(key, value) in fields {
+            key.map(|key| self.eval(key)).transpose()?;
+            let value = self.eval(value)?;
+            self.heap.burn(items.len() / 8 + 1)?;
+            items.push(value);
+        }
+        Ok(self.heap.add_literal(keys.clone(), items))
     }
 
     fn add_field(&mut self, object: usize, key: Option<ExprId>, value: ExprId) -> Result<()> {
@@ -470,7 +513,7 @@ impl<'a> Machine<'a> {
         if captures.is_empty() && self.program.functions[function].is_made_once {
             return Ok(Value::Function(function));
         }
-        let cells = captures.iter().map(|capture| self.stack[self.frame + capture.outer].clone()).collect();
+        let cells = captures.iter().map(|capture| self.stack[self.frame + capture.outer].clone());
         self.heap.make(Kind::Closure(function), cells).map(Value::Live)
     }
 

@@ -92,7 +92,7 @@ impl Machine<'_> {
 
     fn then(&mut self, promise: usize, [fulfilled, rejected]: [&Value; 2], next: usize) -> Result<()> {
         let reaction =
-            self.heap.make(Kind::Array, vec![fulfilled.clone(), rejected.clone(), Value::Live(next)])?;
+            self.heap.make(Kind::Array, [fulfilled.clone(), rejected.clone(), Value::Live(next)])?;
         self.subscribe(promise, reaction)
     }
 

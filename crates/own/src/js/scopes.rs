@@ -4,6 +4,7 @@ use ecow::EcoString;
 use lightcone_sim::scenario::spelling;
 
 use super::builtins::{NAMESPACES, builtin, builtins, instead_of};
+use super::list::List;
 use super::stop::Problem;
 use super::syntax::{
     Binding, Capture, Declaration, ExprId, ExprKind, Pattern, Place, Program, ScopeId, StatementKind,
@@ -78,6 +79,7 @@ impl Program {
         for id in 0..self.expressions.len() {
             let line = self.expressions[id].line;
             self.resolve_expression(id, &mut uses).map_err(|text| Problem { line, text })?;
+            self.expressions[id].keys = self.literal_keys(id).map(Box::new);
         }
         // Only now is it known which variables are captured.
         self.find_lives(&uses);
@@ -92,6 +94,28 @@ impl Program {
         }
         self.disk_slots = self.find_disk_slots();
         Ok(())
+    }
+
+    /// The keys of an object literal, if they are a few distinct short names, and no `await` interrupts it.
+    fn literal_keys(&self, id: ExprId) -> Option<List> {
+        const MOST_KEYS: usize = 30;
+        let ExprKind::Object(fields) = &self.expressions[id].kind else { return None };
+        let &(first_key, first_value) = fields.first().filter(|_| fields.len() <= MOST_KEYS)?;
+
+        let mut keys = List::with_capacity(fields.len());
+        for &(key, _) in fields {
+            let ExprKind::Constant(key @ Value::Text(name)) = &self.expressions[key?].kind else {
+                return None;
+            };
+            if key.weight() > 0 || name == "__proto__" || keys.iter().any(|other| other.is(key)) {
+                return None;
+            }
+            keys.push(key.clone());
+        }
+
+        let parts = &self.expressions[first_key?.min(first_value)..id];
+        let waits = parts.iter().any(|part| matches!(part.kind, ExprKind::Await { .. }));
+        keys.summarize(&mut |_| Ok(())).ok().filter(|_| !waits).map(|_| keys)
     }
 
     fn find_disk_slots(&self) -> Vec<usize> {

@@ -82,7 +82,7 @@ impl<'a> Machine<'a> {
     }
 
     fn new_cell(&mut self, slot: usize, is_assigned: bool, value: Value) -> Result<()> {
-        self.stack[self.frame + slot] = Value::Live(self.heap.make(Kind::Cell { is_assigned }, vec![value])?);
+        self.stack[self.frame + slot] = Value::Live(self.heap.make(Kind::Cell { is_assigned }, [value])?);
         Ok(())
     }
 

@@ -51,10 +51,12 @@ impl Interruption {
 
 pub(crate) type Result<T> = std::result::Result<T, Box<Interruption>>;
 
+#[cold]
 pub(crate) fn stop<T>(cause: Cause) -> Result<T> {
     Err(Box::new(Interruption { cause, line: 0, values: Vec::new() }))
 }
 
+#[cold]
 pub(crate) fn refuse<T>(text: impl Into<String>) -> Result<T> {
     stop(Cause::Refused(text.into()))
 }
@@ -63,6 +65,7 @@ pub(crate) fn refuse_in<T>(line: u32, text: &str) -> Result<T> {
     Err(Box::new(Interruption { cause: Cause::Refused(text.to_owned()), line, values: Vec::new() }))
 }
 
+#[cold]
 pub(crate) fn type_error<T>(text: impl Into<String>) -> Result<T> {
     stop(Cause::TypeError(text.into()))
 }

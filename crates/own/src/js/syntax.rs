@@ -6,6 +6,7 @@ use std::ops::Range;
 use ecow::EcoString;
 
 use super::heap::Heap;
+use super::list::List;
 use super::operators::{Binary, Logical, Unary};
 use super::value::{Kind, Value};
 
@@ -41,6 +42,8 @@ pub(super) struct Expr {
     pub kind: ExprKind,
     pub line: u32,
     pub span: Range<usize>,
+    /// The keys of an object literal, if all its objects can share them.
+    pub keys: Option<Box<List>>,
 }
 
 /// Ignores the place in the source.
@@ -51,6 +54,8 @@ impl PartialEq for Expr {
 }
 
 #[derive(PartialEq)]
+// A tag of its own is quicker to read than one that hides in a field.
+#[repr(u8)]
 pub(super) enum ExprKind {
     Constant(Value),
     Variable(Variable),
@@ -160,6 +165,7 @@ pub(super) struct Statement {
 }
 
 #[derive(PartialEq)]
+#[repr(u8)]
 pub(super) enum StatementKind {
     Empty,
     Expr(ExprId),

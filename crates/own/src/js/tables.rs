@@ -39,7 +39,7 @@ impl Body {
 
 impl Heap {
     pub fn object(&mut self, fields: &[(&str, Value)]) -> Result<Value> {
-        let object = self.make(Kind::Object, Vec::new())?;
+        let object = self.make_object(fields.len())?;
         for (key, value) in fields {
             self.insert(object, Value::text(*key), value.clone())?;
         }

@@ -193,7 +193,7 @@ impl Heap {
         let mut parts = Vec::new();
         let text = match self.kind(value) {
             _ if value.is_nullish() => "nil".to_owned(),
-            None => self.text_of(value)?.to_string(),
+            None => self.text_of(value)?.as_str().to_owned(),
             Some(_) if depth == 0 => {
                 return refuse("this value contains itself, or is nested more than 100 deep");
             }
@@ -201,14 +201,14 @@ impl Heap {
             Some(Kind::Object | Kind::Error | Kind::Map) => {
                 for (key, item) in self.entries(value)? {
                     let key = if key.is_primitive() {
-                        self.text_of(&key)?.to_string()
+                        self.text_of(&key)?.as_str().to_owned()
                     } else {
                         self.words_within(&key, depth - 1)?
                     };
-                    parts.push(format!("{key}={}", self.words_within(&item, depth - 1)?));
+                    parts.push([&key, "=", &self.words_within(&item, depth - 1)?].concat());
                 }
-                parts.sort();
-                format!("{{{}}}", parts.join(" "))
+                parts.sort_unstable();
+                ["{", &parts.join(" "), "}"].concat()
             }
             Some(kind) => {
                 for item in self.spread(value)? {
@@ -217,7 +217,7 @@ impl Heap {
                 if kind == Kind::Set {
                     parts.sort();
                 }
-                format!("[{}]", parts.join(" "))
+                ["[", &parts.join(" "), "]"].concat()
             }
         };
         self.burn(1 + text.len() / 8)?;

@@ -11,6 +11,9 @@ use super::list::List;
 use super::syntax::ClassId;
 
 #[derive(Clone, Default)]
+// With a tag of one byte, `Bool` would lie right behind it. Each copy of a value would then move seven odd bytes, which
+// stalls the processor.
+#[repr(u64)]
 pub(crate) enum Value {
     #[default]
     Undefined,
@@ -180,6 +183,10 @@ impl Value {
         self.is_nullish() || matches!(self, Value::Bool(_) | Value::Number(_) | Value::Text(_))
     }
 
+    pub(super) fn is_object(&self) -> bool {
+        matches!(self, Value::Live(_) | Value::Frozen(_) | Value::Shared(_))
+    }
+
     /// Whether the value has a meaning only with its heap or its table.
     pub fn is_linked(&self) -> bool {
         match self {
@@ -258,7 +265,10 @@ impl Value {
 /// Frozen trees are compared by their 64-bit hashes, as the explorer compares states. So a comparison never walks a tree.
 impl PartialEq for Value {
     fn eq(&self, other: &Value) -> bool {
-        self.summary().hash == other.summary().hash
+        match (self, other) {
+            (Value::Function(_), _) | (Value::Text(_), Value::Text(_)) => self.is(other),
+            _ => self.summary().hash == other.summary().hash,
+        }
     }
 }
 

@@ -242,9 +242,9 @@ impl Machine<'_> {
             .into_iter()
             .find(|view| view.0 == name);
         let result = match (object, self.heap.kind(object), view) {
-            (_, Some(Kind::Array | Kind::Map | Kind::Set), Some((_, view))) => Some(Value::Live(
-                self.heap.make(Kind::Iterator(view), vec![object.clone(), Value::count(0)])?,
-            )),
+            (_, Some(Kind::Array | Kind::Map | Kind::Set), Some((_, view))) => {
+                Some(Value::Live(self.heap.make(Kind::Iterator(view), [object.clone(), Value::count(0)])?))
+            }
             (Value::Number(number), ..) => {
                 math::method(&mut self.heap, *number, name, argument(arguments, 0))?
             }

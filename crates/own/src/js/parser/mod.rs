@@ -220,7 +220,8 @@ impl<'a> Parser<'a> {
     /// Adds an expression that reaches from the token `start` to the last one taken.
     fn add(&mut self, start: usize, kind: ExprKind) -> ExprId {
         let (first, last) = (&self.tokens[start], &self.tokens[self.at.saturating_sub(1).max(start)]);
-        self.program.expressions.push(Expr { kind, line: first.line, span: first.span.start..last.span.end });
+        let span = first.span.start..last.span.end;
+        self.program.expressions.push(Expr { kind, line: first.line, span, keys: None });
         self.program.expressions.len() - 1
     }
 
