@@ -51,6 +51,7 @@ pub(super) fn cut(trace: &Trace) -> Story {
         story: Story {
             outcomes: Vec::new(),
             faults: Vec::new(),
+            unsound_since: None,
             waves: Waves::new(trace.nodes()),
             true_runs: OnceCell::new(),
         },
@@ -166,6 +167,9 @@ impl Cutter<'_> {
             let of_instant = faults.partition_point(|(at, _)| at.instant() < stop.instant());
             let first = faults.extract_if(of_instant.., is_same).next().map_or(id, |(_, first)| first);
             faults.push((stop, first));
+            if matches!(event.kind, EventKind::Amnesia | EventKind::Byzantine) {
+                self.story.unsound_since.get_or_insert(stop);
+            }
         }
         self.since_fault = self.story.outcomes.len();
     }

@@ -41,6 +41,8 @@ pub struct Story {
     outcomes: Vec<Outcome>,
     /// The moment and an event of each fault, and of each fault's end.
     faults: Vec<(Key, EventId)>,
+    /// The moment of the first lost disk or lie.
+    unsound_since: Option<Key>,
     waves: Waves,
     true_runs: OnceCell<Vec<clocks::TrueRun>>,
 }
@@ -115,8 +117,18 @@ impl Story {
 
     /// The episodes as known at `now`. All but the last are closed: no later event changes them.
     pub fn episodes(&self, now: Key) -> Vec<Episode<'_>> {
+        self.each_episode(now).collect()
+    }
+
+    /// Like [`Story::episodes`], for a caller that needs only the latest few of a long run.
+    pub(crate) fn each_episode(&self, now: Key) -> impl DoubleEndedIterator<Item = Episode<'_>> {
         let known = &self.outcomes[..self.outcomes.partition_point(|outcome| outcome.at <= now)];
-        known.chunk_by(|_, next| next.joins).map(|outcomes| Episode { story: self, outcomes }).collect()
+        known.chunk_by(|_, next| next.joins).map(|outcomes| Episode { story: self, outcomes })
+    }
+
+    /// Whether no node has lost its disk or lied up to `now`.
+    pub(crate) fn is_sound(&self, now: Key) -> bool {
+        self.unsound_since.is_none_or(|since| now < since)
     }
 
     /// A moment just after the outcomes that precede any call or fault, once the messages of their waves have arrived.

@@ -211,12 +211,16 @@ impl Step<'_, '_> {
         } else {
             self.server.commit_index
         };
-        while self.server.last_applied < limit {
-            let index = self.server.last_applied.next();
-            let Some(entry) = self.log().get(index).cloned() else { break };
-            self.server.last_applied = index;
-            self.ctx.report(Fact::Applies);
-            self.apply_entry(index, &entry);
+
+        // After a restart, this is the whole log since the last snapshot.
+        let applied = self.server.last_applied;
+        if (self.log().discarded()..limit).contains(&applied) {
+            let count = u32::try_from(limit.0 - applied.0).unwrap_or(u32::MAX);
+            for entry in self.log().entries_from(applied.next(), count) {
+                self.server.last_applied = self.server.last_applied.next();
+                self.ctx.report(Fact::Applies);
+                self.apply_entry(self.server.last_applied, &entry);
+            }
         }
         self.plan_snapshot();
     }

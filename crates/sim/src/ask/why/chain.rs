@@ -93,7 +93,7 @@ impl Inquiry<'_> {
         };
         let direct = episode.timeout(self.session).filter(|id| id.node == node || waits_for_node(id));
         direct.or_else(|| {
-            let latest = self.story.episodes(episode.end()).into_iter().rev().take(SEARCHED);
+            let latest = self.story.each_episode(episode.end()).rev().take(SEARCHED);
             let changed = latest
                 .filter(|it| it.blame(self.session).is_some())
                 .filter_map(|it| it.timeout(self.session));

@@ -36,7 +36,7 @@ pub(super) fn answer(session: &dyn Session, story: &Story, subject: Subject, now
     let inquiry = Inquiry { session, trace: session.trace(), story, now, playhead: now };
     let mut answer = match subject {
         Subject::Present => inquiry.present(),
-        Subject::Episode(first) => match story.episodes(now).into_iter().find(|it| it.first() == first) {
+        Subject::Episode(first) => match episode_at(story, first, now) {
             Some(episode) => inquiry.episode(episode),
             None if first <= now => {
                 let then = inquiry.at(first);
@@ -56,6 +56,12 @@ pub(super) fn answer(session: &dyn Session, story: &Story, subject: Subject, now
     Some(answer)
 }
 
+/// The earliest episode that begins at `first`. The search goes back from `now`, which is usually near.
+fn episode_at(story: &Story, first: Key, now: Key) -> Option<Episode<'_>> {
+    let since = story.each_episode(now).rev().take_while(|it| it.first() >= first);
+    since.last().filter(|it| it.first() == first)
+}
+
 impl<'a> Inquiry<'a> {
     fn present(self) -> Option<Answer> {
         if let Some(outcome) = self.story.outcome_of_move(self.session, self.now) {
@@ -63,7 +69,7 @@ impl<'a> Inquiry<'a> {
         }
 
         let last = self.trace.last_event(self.now)?;
-        let episode = self.story.episodes(self.now).pop();
+        let episode = self.story.each_episode(self.now).next_back();
         let end = episode.map(Episode::end);
 
         // The caption tells of the step at the playhead, unless a stall or a monitor has something to say there.

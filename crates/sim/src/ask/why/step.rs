@@ -9,7 +9,7 @@ use crate::protocol::headline::Role;
 use crate::rules;
 use crate::story::exchange::{Exchange, Leg, sent_in, step_end, step_start};
 use crate::story::{Episode, Heading, Kind, headlines_at, input};
-use crate::trace::{Cause, EventKind, FateKind};
+use crate::trace::{Cause, FateKind};
 use crate::{why, words};
 
 /// The number of events of a heading, or of a monitor's evidence, that get words. Each costs a replay.
@@ -32,7 +32,7 @@ impl Inquiry<'_> {
         // A candidate's timeout is also its first count. The story draws that count if the election stalls there.
         let is_own_stall =
             |it: &Episode<'_>| it.event() == id && matches!(it.lead().kind, Kind::Stall { .. });
-        match self.story.episodes(self.now).into_iter().rfind(is_own_stall) {
+        match self.story.each_episode(self.now).rfind(is_own_stall) {
             Some(stall) => {
                 let mut answer = self.episode(stall)?;
                 self.at(key).add_fault(&mut answer, id);
@@ -154,8 +154,7 @@ impl Inquiry<'_> {
 
     /// Says what the step's rule is for, unless a lost disk or a lie has broken the protocol's assumptions.
     fn add_purpose(self, answer: &mut Answer, step: EventId, decision: &str) {
-        let mut faults = self.story.faults(self.now).iter().filter_map(|&(_, id)| self.trace.event(id));
-        let is_sound = !faults.any(|it| matches!(it.kind, EventKind::Amnesia | EventKind::Byzantine))
+        let is_sound = self.story.is_sound(self.now)
             && self.trace.violations().iter().all(|it| self.key(it.event).is_none());
         if let Some(purpose) = rules::purpose(self.session, step, decision).filter(|_| is_sound) {
             answer.sentence = format!("{} {purpose}", answer.sentence);
