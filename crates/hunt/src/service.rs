@@ -87,6 +87,10 @@ fn unserved(
     is_entitled: impl Fn(NodeId) -> bool,
 ) -> Option<Evidence> {
     let (trace, until) = (session.trace(), scenario.until);
+    if is_draining(session, from, until) {
+        return None;
+    }
+
     let client = clients(trace).filter(|&client| is_entitled(client)).find(|&client| {
         let is_calling = |at: Ns| {
             calls(trace, client).any(|(_, began, ended)| {
@@ -104,6 +108,17 @@ fn unserved(
         until - from
     );
     Some((scenario.named_of_all(text), until, None))
+}
+
+/// Whether a call that was open at `from` has only just succeeded. Then the system is still working through a queue, as
+/// after a burst of conflicting transactions. Only so many calls were open, so this cannot excuse it for ever.
+fn is_draining(session: &dyn Session, from: Ns, until: Ns) -> bool {
+    let trace = session.trace();
+    clients(trace).flat_map(|client| calls(trace, client)).any(|(call, began, ended)| {
+        began <= from
+            && ended.is_some_and(|ended| ended <= until && ended + RECENT > until)
+            && session.typed_call(call.id).is_some_and(|call| call.status() == CallStatus::Ok)
+    })
 }
 
 /// Whether every client has been served after `since`, or is idle.

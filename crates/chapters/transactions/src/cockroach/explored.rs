@@ -47,17 +47,16 @@ fn serial(cockroach: &Cockroach, world: &World<'_, Cockroach>) -> Result<(), Bro
     });
     // Check only leaders that have the whole log. A lagging replica, such as a deposed leader, lacks versions that a
     // client may have read.
-    let leaders = || {
-        world.nodes.iter().filter_map(|(node, local)| match &local.state {
-            Some(State::Server(server)) if server.replica.leads().is_some() => {
-                has_whole_log(world, &cockroach.groups, *node).then_some((*node, &**server))
-            }
-            _ => None,
-        })
-    };
+    let leaders = world.nodes.iter().filter_map(|(node, local)| match &local.state {
+        Some(State::Server(server)) if server.replica.leads().is_some() => {
+            has_whole_log(world, &cockroach.groups, *node).then_some((*node, &**server))
+        }
+        _ => None,
+    });
+    let leaders = leaders.collect_vec();
     for client in clients {
         for (items, seen) in &client.txn.read {
-            for (node, server) in leaders() {
+            for &(node, server) in &leaders {
                 let there = before(client, server, items);
                 let mine = |key: &Key| key.shard(cockroach.groups.count()) == cockroach.groups.of(node);
                 let differs = |key: &&Key| mine(key) && seen.get(*key) != there.get(*key);
