@@ -1,6 +1,8 @@
 // The main thread's cost of a step in a story, as a ratio to a static copy of the same page that adds an arrow and changes a
 // text. `node tests/browser/bench-web.mjs story` prints it alone.
 
+import { setTimeout } from "node:timers/promises";
+
 import { fresh, key } from "./bench-inputs.mjs";
 import { at, once } from "./frames.mjs";
 import { firstScreen, painted } from "./hands.mjs";
@@ -13,6 +15,8 @@ const RUNS = {
 const MOST_RATIO = 3;
 /** The browser compiles a function at its first call, so the first steps do not count. */
 const WARM_UP = 3;
+/** The page writes its address 250 ms after a step, and does nothing later. */
+const IDLE_AFTER_MS = 500;
 
 /** The page's elements and styles, without its scripts. */
 function snapshot() {
@@ -51,12 +55,9 @@ async function openCopy({ page }, original) {
   await page.evaluate(drawOnKeys, await original.locator(".scroll").evaluate((scroll) => scroll.scrollLeft));
 }
 
-/** Milliseconds of the main thread for one step, with the animations that it starts. */
+/** Milliseconds of the main thread for one step, with all that follows until the page is idle. */
 async function step(target, sign) {
-  const after = () => target.page.evaluate(async () => {
-    const finite = document.getAnimations().filter(({ effect }) => effect.getComputedTiming().endTime < Infinity);
-    await Promise.allSettled(finite.map(({ finished }) => finished));
-  });
+  const after = () => setTimeout(IDLE_AFTER_MS);
   return (await once(target, { ...key(target.page), sign, after })).thread;
 }
 
@@ -65,6 +66,7 @@ async function compare(url, repeats) {
   const live = await fresh();
   const copy = await fresh();
   try {
+    for (const { page } of [live, copy]) await page.emulateMedia({ reducedMotion: "reduce" });
     await live.page.goto(url);
     await firstScreen(live.page);
     await live.page.locator(".pane.story").waitFor();

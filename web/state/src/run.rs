@@ -34,8 +34,10 @@ const PORTION: u64 = 1_024;
 const GROWTH: usize = 4;
 /// The event limit of `Run::whole`.
 const LONGEST: u64 = 200_000;
-/// Up to this many events, `Run::seal` recomputes the checksum every time, because that is fast enough.
+/// Up to this many events, the checksum of `Run::seal` follows the playhead.
 const FEW_EVENTS: usize = 500;
+/// It follows in strides of this many events, so that most steps hash nothing.
+const SEAL_STRIDE: usize = 50;
 
 pub fn protocol(name: &str) -> Option<&'static ProtocolEntry> {
     lightcone_protocols::find(name)
@@ -291,16 +293,16 @@ impl Run {
 
     /// Returns the checksum to put in the URL of a run that ends at `until`.
     ///
-    /// While `now` is within the first `FEW_EVENTS` events, the checksum covers the run up to `now`. After that, a
-    /// cached checksum of at most `FIRST_EVENTS` events is used, since the page computes that many before it verifies a
-    /// link.
+    /// While `now` is within the first `FEW_EVENTS` events, the checksum ends at `now` or less than a stride before it.
+    /// After that, it covers at most `FIRST_EVENTS` events, since the page computes that many before it verifies a link.
     pub fn seal(&self, now: Key, until: Ns) -> Seal {
         let session = self.session();
         let trace = session.trace();
-        if trace.count_until(now) <= FEW_EVENTS {
-            return Seal::of(&*session, now);
-        }
-        let count = trace.count_until(Key::end_of(until)).min(FIRST_EVENTS as usize);
+        let count = match trace.count_until(now) {
+            ..SEAL_STRIDE => return Seal::of(&*session, now),
+            played @ ..=FEW_EVENTS => played - played % SEAL_STRIDE,
+            _ => trace.count_until(Key::end_of(until)).min(FIRST_EVENTS as usize),
+        };
         let at = trace.order()[..count].last().and_then(|&id| trace.event(id)).map_or(now, |event| event.key);
         let mut kept = self.seal.borrow_mut();
         kept.take_if(|seal| seal.at != at);

@@ -44,8 +44,13 @@ fn first_message(work: &Work) -> lightcone_sim::ids::MsgId {
 #[test]
 fn the_address_keeps_its_checksum_while_the_playhead_moves_through_a_long_run() {
     let seal = |work: &Work| work.run.seal(work.now, work.scenario.until);
-    let early = raft(Ns::ms(500));
-    assert_eq!(seal(&early).at, early.now);
+    let first = raft(Ns::ms(100));
+    assert_eq!(seal(&first).at, first.now);
+    let early = raft(Ns::s(1));
+    assert!((first.now..=early.now).contains(&seal(&early).at));
+    let strides = (1..=10).map(|steps| seal(&after(&early, (0..steps).map(|_| WorkAction::Step))));
+    assert!(strides.collect::<Vec<_>>().chunk_by(PartialEq::eq).count() <= 2);
+
     let late = after(&early, [20, 15].map(|s| WorkAction::Go(Key::end_of(Ns::s(s)))));
     assert_eq!(seal(&late), seal(&after(&late, [WorkAction::Step])));
     let opened = Work::open(2, (*late.scenario).clone(), Some(late.now), false, || 0.0).expect("it runs");
