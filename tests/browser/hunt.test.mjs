@@ -106,7 +106,8 @@ test("Escape and Cancel stop a hunt, which goes on where it stopped until the ru
 });
 
 test("Cancel during shrinking opens the smallest failing run so far", async (t) => {
-  const { page } = await hunting(t, BROKEN);
+  // This failure takes seconds to shrink. A worker would shrink most others before the page has shown that it does.
+  const { page } = await hunting(t, "#cockroach?p.variant=no-refresh&t=300ms");
   await page.locator(".hunt").evaluate((panel) => {
     const cancel = () => panel.querySelector('[data-hunt="shrinking"]') && panel.querySelector(".hunt-cancel").click();
     new MutationObserver(cancel).observe(panel, { subtree: true, attributeFilter: ["data-hunt"] });

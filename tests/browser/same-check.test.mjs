@@ -1,4 +1,4 @@
-// Check gives the same result in the page, which works in slices, as in the command, which uses all cores.
+// Check gives the same result in the page as in the command.
 
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";

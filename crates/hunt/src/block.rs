@@ -13,6 +13,7 @@ use lightcone_sim::runaway::Onset;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
+use serde::{Deserialize, Serialize};
 
 use crate::coverage::{Moments, Situation};
 use crate::dice::Dice;
@@ -50,7 +51,7 @@ const LATER: Ns = Ns::ms(30);
 /// A hunt gives up once this many runs of a program were endless, if they are most of its runs.
 const MOST_ENDLESS: u64 = 5;
 
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Tally {
     /// The number of seeds that were tried.
@@ -163,8 +164,8 @@ pub struct Block {
 
 impl Block {
     pub(crate) fn new(hunt: Hunt, first_seed: u64) -> Block {
-        let ignores_time =
-            matches!(hunt.strategy, Strategy::Both | Strategy::Untimed) && hunt.can_ignore_time();
+        let ignores_time = matches!(hunt.strategy, Strategy::Both | Strategy::Untimed)
+            && hunt.can_ignore_time();
         Block {
             untimed: ignores_time.then(|| Untimed::new(&hunt)).flatten(),
             hunt,

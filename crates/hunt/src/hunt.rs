@@ -8,6 +8,7 @@ use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 use lightcone_sim::validate::BadScenario;
+use serde::{Deserialize, Serialize};
 
 use crate::block::{BLOCK, Block};
 use crate::shrink::Shrinker;
@@ -15,7 +16,7 @@ use crate::trial::{Finding, Scope};
 use crate::{script, untimed};
 
 /// The parts of a scenario that all runs of a hunt keep. The hunter draws the others.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FixedParts {
     pub params: Vec<String>,
     pub nodes: bool,

@@ -11,6 +11,7 @@ use lightcone_sim::time::Ns;
 use lightcone_sim::trace::EventKind;
 use lightcone_sim::why;
 use lightcone_sim::words::{self, clock, name, reasons};
+use serde::{Deserialize, Serialize};
 
 use crate::script::{self, Fault};
 use crate::trial::Failure;
@@ -20,7 +21,7 @@ const LOST_FIELDS: usize = 3;
 /// The most events that a story quotes from a violation's evidence.
 const EVIDENCE: usize = 6;
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Line {
     pub at: Ns,

@@ -2,9 +2,10 @@
 //! the presenter window or the labs. Continue with `web/src/lib.rs`.
 
 mod golden;
+mod worker;
 
 use lightcone_protocols::chunk;
-use lightcone_web::base::{lazy, style};
+use lightcone_web::base::{dom, lazy, style};
 use lightcone_web::player::notes::{self, NotesPage, NotesProps};
 use lightcone_web::routes::app::App;
 use lightcone_web::routes::lab::place;
@@ -16,6 +17,11 @@ lazy::chunk! {
 }
 
 fn main() {
+    if !dom::has_window() {
+        // This is a worker, and the page will call `worker::answer_page`.
+        return;
+    }
+
     failure::show_failures(failure::APOLOGY);
     style::begin();
     if place::is_labs() {

@@ -15,6 +15,11 @@ pub fn ms() -> f64 {
     if cfg!(target_arch = "wasm32") { js_sys::Date::now() } else { 0.0 }
 }
 
+/// False in a web worker.
+pub fn has_window() -> bool {
+    web_sys::window().is_some()
+}
+
 pub fn value(event: &Event) -> String {
     field_value(event.target())
 }

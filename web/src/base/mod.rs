@@ -1,4 +1,4 @@
-//! The browser, chunks, styles and small widgets. Nothing here knows about runs.
+//! The browser, chunks, workers, styles and small widgets. Nothing here knows about runs.
 
 pub mod dom;
 pub mod fetch;
@@ -8,5 +8,6 @@ pub mod lazy;
 pub mod parts;
 pub mod site;
 pub mod style;
+pub mod workers;
 
 pub use lightcone_web_state::{memory, store};

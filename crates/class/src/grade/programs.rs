@@ -68,6 +68,11 @@ impl Marking<'_> {
         !is_over
     }
 
+    /// The check, for a caller that tries its pieces elsewhere. [`Marking::step`] then keeps the result.
+    pub fn check_mut(&mut self) -> &mut Check {
+        &mut self.check
+    }
+
     /// See [`Check::progress`].
     pub fn progress(&self) -> (f64, String) {
         self.check.progress()

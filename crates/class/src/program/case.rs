@@ -7,7 +7,7 @@ use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::session::{Progress, Session};
 use lightcone_sim::time::Ns;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 
 /// The most work of one named scenario.
 const CASE_WORK: u64 = 100_000;
@@ -20,7 +20,7 @@ pub(super) struct Failure {
 }
 
 /// A named scenario, and what its clients must see.
-#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Case {
     pub name: String,

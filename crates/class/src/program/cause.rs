@@ -10,6 +10,7 @@ use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::{Progress, Session};
 use lightcone_sim::time::Ns;
+use serde::{Deserialize, Serialize};
 
 use super::WATCH;
 
@@ -17,7 +18,7 @@ use super::WATCH;
 pub(super) const WORK: u64 = 100_000;
 
 /// The first event that is known to be wrong. The mistake in the program may have acted earlier still.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Cause {
     pub event: EventId,

@@ -1,21 +1,22 @@
 //! Tests a program: first in the exercise's named scenarios, then in a hunt. Its own invariants do not count.
 
-use lightcone_hunt::{FixedParts, Hunt, Shrinker, Tally};
+use std::collections::BTreeMap;
+use std::ops::Range;
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
+use std::sync::mpsc;
+
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
+use serde::{Deserialize, Serialize};
 
-use super::rounds::{self, Rounds};
-use super::{Case, Cause, Problem, Report, Verdict, find_cause};
+use super::piece::{Kind, Piece, PieceRun, PieceState, Stage};
+use super::rounds::{self, Counted, Rounds};
+use super::{Case, Cause, Problem, Report, Verdict};
 
 /// The work of a hunt, in events and their equivalent in fuel. `docs/contributing/performance.md` has its time.
 pub const CHECK_WORK: u64 = 1_800_000;
 pub const GRADING_WORK: u64 = CHECK_WORK;
-
-const SHRINKING_WORK: u64 = 400_000;
-
-/// A runaway gets less, because work takes several times as long while hundreds of promises wait.
-const RUNAWAY_SHRINKING_WORK: u64 = 80_000;
 
 const IN_THE_HUNT: &str = "With random faults";
 
@@ -26,7 +27,7 @@ pub enum Outcome {
     Failed(Box<Failed>),
 }
 
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Failed {
     /// The named scenario, or the number of the hunt's run.
@@ -44,66 +45,83 @@ impl Failed {
     }
 }
 
-/// A check under way. It works one run at a time, so that a page stays responsive.
+/// A check under way. It counts the results of its [pieces](Piece) in their order, wherever they were tried.
 pub struct Check {
     entry: ProtocolEntry,
-    base: Scenario,
-    cases: Vec<Case>,
-    /// The index of the case that is being tried. The hunt follows the last.
-    present: usize,
+    setup: Setup,
+    budget: u64,
     report: Report,
-    tries_all: bool,
-    is_for_mark: bool,
+    /// The index of the first case without a verdict. The hunt follows the last.
+    present: usize,
     /// Whether the program has run away in a named scenario.
     has_run_away: bool,
+    rounds: Rounds,
+    /// The states of the pieces that have begun and are not counted in full, by number.
+    states: BTreeMap<usize, PieceState>,
+    /// The piece that [`Check::step`] works on, with its number.
+    own_run: Option<(usize, PieceRun)>,
+}
+
+/// All that decides a check's pieces.
+#[derive(Clone)]
+struct Setup {
+    base: Scenario,
+    cases: Vec<Case>,
     /// The numbers of servers in the hunt.
     sizes: Vec<u16>,
-    /// `None` until the named scenarios are done.
-    rounds: Option<Rounds>,
-    budget: u64,
-    shrinking: Option<Shrinking>,
+    tries_all: bool,
+    is_for_mark: bool,
 }
 
-struct Shrinking {
-    place: String,
-    shrinker: Shrinker,
+impl Setup {
+    /// The named scenarios come first, and then the rounds.
+    fn piece(&self, number: usize) -> Piece {
+        let kind = match self.cases.get(number) {
+            // One mark for a whole program rests on what clients saw. Only points for an election need its roles.
+            Some(case) if self.is_for_mark && !self.tries_all && !case.leader.is_empty() => Kind::Skipped,
+            Some(case) => Kind::Case(Box::new(case.clone())),
+            None => Kind::Round { number: (number - self.cases.len()) as u64, sizes: self.sizes.clone() },
+        };
+        Piece { base: self.base.clone(), fails_runaways: !self.is_for_mark, kind }
+    }
 }
 
-fn failed(place: String, sentence: String, run: Option<(Scenario, Ns)>) -> Verdict {
-    Verdict::Failed(Box::new(Failed::new(place, sentence, run)))
+fn failed_hunt(sentence: String) -> Verdict {
+    Verdict::Failed(Box::new(Failed::new(IN_THE_HUNT.to_owned(), sentence, None)))
 }
 
 impl Check {
     /// `entry` is the protocol `own`. The seed chooses the hunt's runs, and `budget` bounds their work.
     pub fn new(problem: &Problem, source: &str, entry: &ProtocolEntry, seed: u64, budget: u64) -> Check {
         let base = Scenario { seed, ..problem.checked_scenario(entry, source) };
+        let sizes = if problem.sizes.is_empty() { vec![base.nodes] } else { problem.sizes.clone() };
         Check {
             entry: *entry,
-            sizes: if problem.sizes.is_empty() { vec![base.nodes] } else { problem.sizes.clone() },
-            base,
-            cases: problem.cases.clone(),
-            present: 0,
-            report: problem.blank_report(),
-            tries_all: false,
-            is_for_mark: false,
-            has_run_away: false,
-            rounds: None,
+            setup: Setup { base, cases: problem.cases.clone(), sizes, tries_all: false, is_for_mark: false },
             budget,
-            shrinking: None,
+            report: problem.blank_report(),
+            present: 0,
+            has_run_away: false,
+            rounds: Rounds::default(),
+            states: BTreeMap::new(),
+            own_run: None,
         }
     }
 
     /// A check for a mark. It ignores the entries that the program reports as applied, leaves a random run that
     /// runs away unjudged, and passes an undecided program.
     pub(crate) fn for_grading(problem: &Problem, source: &str, entry: &ProtocolEntry, seed: u64) -> Check {
-        let base = Scenario { seed, ..problem.graded_scenario(entry, source) };
-        Check { base, is_for_mark: true, ..Check::new(problem, source, entry, seed, GRADING_WORK) }
+        let mut check = Check::new(problem, source, entry, seed, GRADING_WORK);
+        check.setup.base = Scenario { seed, ..problem.graded_scenario(entry, source) };
+        check.setup.is_for_mark = true;
+        check
     }
 
     /// Goes on after a failure, so that each scenario gets a result. The outcome is the first failure.
     #[must_use]
-    pub fn through_all(self) -> Check {
-        Check { tries_all: true, ..self }
+    pub fn through_all(mut self) -> Check {
+        self.setup.tries_all = true;
+        self
     }
 
     pub fn report(&self) -> &Report {
@@ -116,20 +134,19 @@ impl Check {
         if let Some(hunt) = self.report.cases_mut().last().filter(|hunt| hunt.verdict.failure().is_none()) {
             hunt.verdict = Verdict::Waiting;
         }
-    }
-
-    fn tally(&self) -> Tally {
-        self.rounds.as_ref().map(Rounds::tally).unwrap_or_default()
+        self.count();
     }
 
     /// The share of the budget that is spent, from 0 to 1, and a few words on what is going on.
     pub fn progress(&self) -> (f64, String) {
-        let words = match (&self.shrinking, self.cases.get(self.present)) {
-            (Some(_), _) => "Found a failure. Making it shorter…".to_owned(),
+        let tally = self.rounds.tally();
+        let stage = self.states.get(&self.present_piece()).map(|state| &state.stage);
+        let words = match (stage, self.setup.cases.get(self.present)) {
+            (Some(Stage::Shrinking), _) => "Found a failure. Making it shorter…".to_owned(),
             (_, Some(case)) => format!("Trying “{}”…", case.name),
-            _ => format!("Tried {} runs with random faults…", self.tally().runs),
+            _ => format!("Tried {} runs with random faults…", tally.runs),
         };
-        ((rounds::work(&self.tally()) as f64 / self.budget.max(1) as f64).min(1.0), words)
+        ((rounds::work(&tally) as f64 / self.budget.max(1) as f64).min(1.0), words)
     }
 
     pub fn finish(&mut self) -> Outcome {
@@ -142,136 +159,146 @@ impl Check {
 
     /// Gives the outcome of [`Check::finish`], with the help of several threads.
     pub fn finish_on(&mut self, threads: usize) -> Outcome {
-        loop {
-            if let Some(rounds) = self.rounds.as_mut().filter(|_| threads > 1 && self.shrinking.is_none()) {
-                rounds.run_ahead(self.budget, threads);
-                return self.finish();
+        let (setup, entry, open) = (self.setup.clone(), self.entry, self.open_pieces());
+        let (next, end) = (AtomicUsize::new(open.start), AtomicUsize::new(open.end));
+        let try_pieces = |sender: mpsc::Sender<(usize, PieceState)>| -> Option<()> {
+            loop {
+                let number = next.fetch_add(1, Relaxed);
+                let mut run = setup.piece(number).start(&entry);
+                while !run.state().is_over() {
+                    (number < end.load(Relaxed)).then(|| run.step())?;
+                    sender.send((number, run.state().clone())).ok()?;
+                }
             }
-            if let Some(outcome) = self.step() {
-                return outcome;
-            }
+        };
+
+        if threads > 1 {
+            std::thread::scope(|scope| {
+                let (sender, states) = mpsc::channel();
+                for sender in vec![sender; threads] {
+                    scope.spawn(move || try_pieces(sender));
+                }
+                for (number, state) in states {
+                    self.record(number, state);
+                    end.store(self.open_pieces().end, Relaxed);
+                }
+            });
         }
+        self.finish()
     }
 
     /// Tries one run. Returns the outcome once it is known.
     pub fn step(&mut self) -> Option<Outcome> {
-        if let Some(outcome) = self.outcome() {
-            return Some(outcome);
+        if let Some(number) = self.open_pieces().next() {
+            let begun = self.own_run.take().filter(|&(own, _)| own == number);
+            let mut run = begun.map_or_else(|| self.piece(number).start(&self.entry), |(_, run)| run);
+            run.step();
+            self.record(number, run.state().clone());
+            self.own_run = Some((number, run));
         }
-
-        let result = if self.shrinking.is_some() {
-            Ok(self.shrink())
-        } else if self.present < self.cases.len() {
-            self.try_case()
-        } else {
-            self.hunt()
-        };
-        let cannot_start = |why| Some(failed("The program cannot start".to_owned(), why, None));
-        let mut verdict = result.unwrap_or_else(cannot_start)?;
-
-        if let Verdict::Failed(failed) = &mut verdict
-            && let Some((scenario, at)) = &mut failed.run
-        {
-            (*scenario, failed.cause) = find_cause(&self.entry, scenario.clone(), *at);
-        }
-        self.report.cases_mut().nth(self.present)?.verdict = verdict;
-        self.present = (self.present + 1).min(self.cases.len());
         self.outcome()
     }
 
-    fn outcome(&self) -> Option<Outcome> {
+    /// The numbers of the pieces that may still count. It is `0..0` once the outcome is known.
+    pub fn open_pieces(&self) -> Range<usize> {
+        if self.is_over() {
+            return 0..0;
+        }
+
+        let cases = self.setup.cases.len();
+        let most_rounds = self.rounds.number.saturating_add(self.rounds.most_left(self.budget));
+        let of_budget = usize::try_from(most_rounds).unwrap_or(usize::MAX).saturating_add(cases);
+        let is_last = |&(&number, state): &(&usize, &PieceState)| {
+            state.has_failure() && (number >= cases || !self.setup.tries_all)
+        };
+        let of_failure = self.states.iter().find(is_last).map_or(usize::MAX, |(number, _)| number + 1);
+        self.present_piece()..if self.has_run_away { cases } else { of_budget }.min(of_failure)
+    }
+
+    pub fn piece(&self, number: usize) -> Piece {
+        self.setup.piece(number)
+    }
+
+    /// Takes the latest state of a piece. The pieces may come in any order, and one may be tried again from its start.
+    pub fn record(&mut self, number: usize, state: PieceState) {
+        let is_behind = |known: &PieceState| known.is_over() || state.tallies.len() < known.tallies.len();
+        if number >= self.present_piece() && !self.states.get(&number).is_some_and(is_behind) {
+            self.states.insert(number, state);
+            self.count();
+        }
+    }
+
+    fn present_piece(&self) -> usize {
+        self.present + self.rounds.number as usize
+    }
+
+    /// Enters the verdicts that are known, in the order of the report.
+    fn count(&mut self) {
+        while !self.is_over() {
+            let is_hunt = self.present == self.setup.cases.len();
+            let Some(verdict) = (if is_hunt { self.count_rounds() } else { self.count_case() }) else {
+                return;
+            };
+            if let Some(case) = self.report.cases_mut().nth(self.present) {
+                case.verdict = verdict;
+            }
+            self.present += usize::from(!is_hunt);
+        }
+    }
+
+    fn count_case(&mut self) -> Option<Verdict> {
+        let verdict = self.states.get(&self.present)?.verdict()?;
+        self.has_run_away |= self.states.remove(&self.present)?.has_run_away;
+        Some(verdict)
+    }
+
+    fn count_rounds(&mut self) -> Option<Verdict> {
+        if self.has_run_away {
+            // Each random run could take seconds.
+            return Some(failed_hunt(
+                "Not tried, because the program runs away in a named scenario.".to_owned(),
+            ));
+        }
+
+        loop {
+            let number = self.present_piece();
+            let round = self.states.get(&number)?;
+            match self.rounds.count(round, self.budget) {
+                Counted::AllSoFar => return None,
+                Counted::Round => self.states.remove(&number),
+                Counted::Failure => return round.verdict(),
+                Counted::Budget => return Some(self.verdict_of_hunt()),
+            };
+        }
+    }
+
+    fn is_over(&self) -> bool {
+        self.report.cases().last().is_none_or(|hunt| hunt.verdict != Verdict::Waiting)
+            || !self.setup.tries_all && self.report.first_failure().is_some()
+    }
+
+    /// `None` while pieces are open.
+    pub fn outcome(&self) -> Option<Outcome> {
         let of_hunt = &self.report.cases().last()?.verdict;
         if let Some(failed) = self.report.first_failure() {
-            let is_over = !self.tries_all || *of_hunt != Verdict::Waiting;
-            return is_over.then(|| Outcome::Failed(Box::new(failed.clone())));
+            return self.is_over().then(|| Outcome::Failed(Box::new(failed.clone())));
         }
 
         match of_hunt {
             Verdict::Waiting | Verdict::Failed(_) => None,
             Verdict::Passed(_) => Some(Outcome::Passed(
-                self.nothing_failed(&format!("{} named scenarios and ", self.cases.len())),
+                self.nothing_failed(&format!("{} named scenarios and ", self.setup.cases.len())),
             )),
-            Verdict::Undecided(why) if self.is_for_mark => Some(Outcome::Passed(why.clone())),
+            Verdict::Undecided(why) if self.setup.is_for_mark => Some(Outcome::Passed(why.clone())),
             Verdict::Undecided(why) => {
                 Some(Outcome::Failed(Box::new(Failed::new(IN_THE_HUNT.to_owned(), why.clone(), None))))
             }
         }
     }
 
-    fn try_case(&mut self) -> Result<Option<Verdict>, String> {
-        let case = &self.cases[self.present];
-        let passed = Verdict::Passed(String::new());
-        // One mark for a whole program rests on what clients saw. Only points for an election need its roles.
-        if self.is_for_mark && !self.tries_all && !case.leader.is_empty() {
-            return Ok(Some(passed));
-        }
-
-        let place = format!("In the scenario “{}”", case.name);
-        let scenario = case.scenario(&self.base, &self.entry)?;
-        if case.moves.is_empty() {
-            let Some(found) = case.run(scenario, &self.entry)? else { return Ok(Some(passed)) };
-            self.has_run_away |= found.has_run_away;
-            return Ok(Some(failed(place, found.sentence, Some(found.run))));
-        }
-
-        let hunt = self.hunt_of(scenario)?;
-        let finding = hunt.try_moves(&case.moves()?).map_err(|bad| format!("“{}”: {bad}", case.name))?;
-        self.shrinking = finding.map(|finding| Shrinking {
-            place,
-            shrinker: hunt.shrinker(finding).within(SHRINKING_WORK).without_search(),
-        });
-        Ok(self.shrinking.is_none().then_some(passed))
-    }
-
-    fn hunt_of(&self, scenario: Scenario) -> Result<Hunt, String> {
-        let hunt = Hunt::new(&self.entry, scenario, FixedParts::default()).map_err(|bad| bad.to_string())?;
-        Ok(hunt.fail_runaways(!self.is_for_mark))
-    }
-
-    fn hunt(&mut self) -> Result<Option<Verdict>, String> {
-        if self.has_run_away {
-            // Each random run could take seconds.
-            let sentence = "Not tried, because the program runs away in a named scenario.";
-            return Ok(Some(failed(IN_THE_HUNT.to_owned(), sentence.to_owned(), None)));
-        }
-
-        let Some(rounds) = &mut self.rounds else {
-            let hunts = self.sizes.iter().map(|&nodes| self.hunt_of(Scenario { nodes, ..self.base.clone() }));
-            self.rounds = Some(Rounds::new(hunts.collect::<Result<_, _>>()?));
-            return Ok(None);
-        };
-        if rounds.is_over(self.budget) {
-            return Ok(Some(self.verdict_of_hunt()));
-        }
-
-        if let Some(finding) = rounds.step() {
-            let work = if finding.failure.is_runaway() { RUNAWAY_SHRINKING_WORK } else { SHRINKING_WORK };
-            self.shrinking = Some(Shrinking {
-                place: "In a random run".to_owned(),
-                shrinker: rounds.hunt().shrinker(finding).within(work).among_sizes(&self.sizes),
-            });
-        }
-        Ok(None)
-    }
-
-    fn shrink(&mut self) -> Option<Verdict> {
-        let shrinking = self.shrinking.as_mut()?;
-        if shrinking.shrinker.step() {
-            return None;
-        }
-
-        let Shrinking { place, shrinker } = self.shrinking.take()?;
-        let mut finding = shrinker.finish();
-        if finding.failure.is_runaway() {
-            // The rest of the run would be slow to open.
-            finding.scenario.until = finding.failure.at;
-        }
-        Some(failed(place, finding.failure.text, Some((finding.scenario, finding.failure.at))))
-    }
-
     fn verdict_of_hunt(&self) -> Verdict {
-        let tally = self.tally();
-        let is_undecided = self.rounds.as_ref().is_some_and(Rounds::is_undecided);
+        let tally = self.rounds.tally();
+        let is_undecided = self.rounds.is_undecided();
         let commonest = tally.unjudged.iter().max_by_key(|(_, count)| **count);
         let Some((reason, _)) = commonest.filter(|_| is_undecided) else {
             return Verdict::Passed(self.nothing_failed(""));
@@ -280,14 +307,14 @@ impl Check {
         let sentence = format!("Too many runs could not be judged: {reason}.");
         // A program that is proved wrong elsewhere must not earn points by running away.
         match self.report.first_failure() {
-            Some(_) => failed(IN_THE_HUNT.to_owned(), sentence, None),
+            Some(_) => failed_hunt(sentence),
             None => Verdict::Undecided(sentence),
         }
     }
 
     /// `scenarios` stands before the number of runs.
     fn nothing_failed(&self, scenarios: &str) -> String {
-        let tally = self.tally();
+        let tally = self.rounds.tally();
         let others = match tally.unjudged.values().sum::<u64>() {
             0 => String::new(),
             unjudged => format!(" ({unjudged} of them too long to judge fully)"),

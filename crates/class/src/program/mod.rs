@@ -6,6 +6,7 @@ mod cause;
 mod check;
 mod evidence;
 mod parts;
+mod piece;
 mod report;
 mod rounds;
 mod slice;
@@ -22,6 +23,7 @@ pub use self::cause::{Cause, find_cause};
 pub use self::check::{CHECK_WORK, Check, Failed, GRADING_WORK, Outcome};
 pub use self::evidence::find_evidence;
 use self::parts::Part;
+pub use self::piece::{Piece, PieceRun, PieceState};
 pub use self::report::{CaseReport, PartReport, Report, Verdict};
 
 /// The files of an exercise's folder.

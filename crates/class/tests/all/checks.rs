@@ -11,6 +11,8 @@ use lightcone_sim::promise::{Hazard, Hazards, Promises};
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::{Latency, Scenario};
 use lightcone_sim::time::Ns;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 
 fn check(problem: &Problem, source: &str, budget: u64) -> Check {
     Check::new(problem, source, find("own").unwrap(), 1, budget)
@@ -118,6 +120,46 @@ fn heavy_threads_do_not_change_the_outcome() {
         let alone = check(&problem, source, 220_000).finish();
         assert_eq!(matches!(alone, Outcome::Failed(_)), fails);
         assert_eq!(check(&problem, source, 220_000).finish_on(3), alone);
+    }
+}
+
+/// Tries the open pieces from the last to the first, through JSON. Each breaks off once, and begins again.
+fn finish_backwards(mut check: Check) -> Check {
+    fn sent<T: Serialize + DeserializeOwned>(value: &T) -> T {
+        serde_json::from_str(&serde_json::to_string(value).unwrap()).unwrap()
+    }
+
+    for number in check.open_pieces().rev() {
+        for most_steps in [3, usize::MAX] {
+            let mut run = sent(&check.piece(number)).start(find("own").unwrap());
+            for _ in 0..most_steps {
+                run.step();
+                check.record(number, sent(run.state()));
+                if run.state().is_over() {
+                    break;
+                }
+            }
+        }
+    }
+    check
+}
+
+#[test]
+#[ignore = "slow"]
+fn slow_the_order_of_a_checks_pieces_does_not_change_its_report() {
+    let problem = Problem::named("counter").unwrap();
+    let hasty =
+        problem.solution.replace("  reply(call);\n", "").replace("amount) => {", "amount) => { reply(call);");
+
+    // The budget ends within the second round.
+    for (source, fails) in [(&problem.solution, false), (&hasty, true), (&problem.start, true)] {
+        let mut in_order = check(&problem, source, 130_000).through_all();
+        let outcome = in_order.finish();
+        assert_eq!(matches!(outcome, Outcome::Failed(_)), fails);
+
+        let backwards = finish_backwards(check(&problem, source, 130_000).through_all());
+        assert_eq!((backwards.outcome(), backwards.report()), (Some(outcome.clone()), in_order.report()));
+        assert_eq!(check(&problem, source, 130_000).through_all().finish_on(3), outcome);
     }
 }
 

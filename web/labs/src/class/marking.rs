@@ -1,12 +1,13 @@
-//! Grades files in slices of time, between which the page renders and takes input.
+//! Grades files in slices of time, between which the page renders and takes input. Workers check the programs.
 
 use std::cell::Cell;
 use std::rc::Rc;
 
 use gloo::timers::future::TimeoutFuture;
 use gloo::utils::document;
+use lightcone_class::program::Check;
 use lightcone_class::{Grader, Grades, Row, Score, Upload};
-use lightcone_web::base::dom;
+use lightcone_web::base::{dom, workers};
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
@@ -90,21 +91,20 @@ async fn grade(grader: &Grader, files: &[Shared<Upload>], slices: &mut Slices) -
     Some(Table { undecided: grader.undecided(&grades), grades, scores })
 }
 
-async fn check_programs(grader: &Grader, file: &Upload, place: usize, slices: &mut Slices) -> Option<()> {
+async fn check_programs(grader: &Grader, file: &Upload, place: usize, slices: &Slices) -> Option<()> {
     let work = file.content.as_ref().ok().and_then(|bytes| grader.read_work(&file.path, bytes).ok());
     let Some(work) = work else { return Some(()) };
 
     let markings = grader.markings(&work);
     let programs = markings.len() as f64;
     for (done, mut marking) in markings.into_iter().enumerate() {
-        while marking.step() {
-            let progress = || {
-                let (share, words) = marking.progress();
-                let files = place as f64 + (done as f64 + share) / programs;
-                State::Busy { files, words: format!("{}: {words}", work.name) }
-            };
-            slices.pause(progress).await?;
-        }
+        let show = |check: &Check| {
+            let (share, words) = check.progress();
+            let files = place as f64 + (done as f64 + share) / programs;
+            slices.state.set(State::Busy { files, words: format!("{}: {words}", work.name) });
+        };
+        workers::run(marking.check_mut(), || slices.is_wanted.get(), show).await?;
+        marking.step();
     }
     Some(())
 }

@@ -45,7 +45,7 @@ impl Job {
 }
 
 /// Tells a search whether it should go on.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct JobToken {
     job: Rc<RefCell<Job>>,
     number: u32,
@@ -55,7 +55,12 @@ impl JobToken {
     /// Yields to the browser. Returns `None` if the search was abandoned meanwhile.
     pub async fn pause(&self) -> Option<()> {
         TimeoutFuture::new(0).await;
-        (self.job.borrow().number == self.number).then_some(())
+        self.is_wanted().then_some(())
+    }
+
+    /// False once the search was abandoned.
+    pub fn is_wanted(&self) -> bool {
+        self.job.borrow().number == self.number
     }
 
     pub fn is_cancelled(&self) -> bool {

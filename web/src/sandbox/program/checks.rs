@@ -4,7 +4,7 @@ use std::cell::{Ref, RefCell};
 use std::rc::Rc;
 
 use lightcone_class::program::{CHECK_WORK, Check, Outcome, Problem, Report};
-use lightcone_hunt::{FixedParts, Hunt};
+use lightcone_hunt::FixedParts;
 use lightcone_sim::program;
 use lightcone_sim::scenario::Scenario;
 use yew::platform::spawn_local;
@@ -12,9 +12,10 @@ use yew::prelude::*;
 
 use super::failure::Failure;
 use super::stored::LastCheck;
-use crate::base::dom;
+use crate::base::workers;
+use crate::sandbox::panels::hunt::block::HuntSetup;
 use crate::sandbox::panels::hunt::search::{Search, Stage, Status};
-use crate::sandbox::panels::job::{Job, JobToken, PROGRESS_INTERVAL_MS, SLICE_MS, use_job};
+use crate::sandbox::panels::job::{Job, JobToken, use_job};
 use crate::state::actions::Actions;
 use crate::state::run::protocol;
 use crate::state::words;
@@ -121,7 +122,7 @@ impl Checker {
         match self.problem.as_deref().and_then(|problem| new_check(problem, &scenario)) {
             Some(check) => self.spawn(Test::Check(Box::new(check))),
             None => match new_hunt(&scenario) {
-                Ok(hunt) => self.spawn(Test::Hunt(Box::new(Search::new(hunt)))),
+                Ok(setup) => self.spawn(Test::Hunt(Box::new(Search::new(setup)))),
                 Err(sentence) => self.fail(Failure::new(sentence, None, None)),
             },
         }
@@ -215,21 +216,8 @@ impl Checker {
     /// Returns `None` if the check was abandoned.
     async fn run_check(&self, check: &mut Check, token: &JobToken) -> Option<Result<String, Failure>> {
         check.extend(CHECK_WORK);
-        let mut reported = 0.0;
-        let outcome = 'check: loop {
-            if dom::ms() - reported > PROGRESS_INTERVAL_MS {
-                self.show_check(check);
-                reported = dom::ms();
-            }
-            token.pause().await?;
-
-            let began = dom::ms();
-            while dom::ms() - began < 3.0 * SLICE_MS {
-                if let Some(outcome) = check.step() {
-                    break 'check outcome;
-                }
-            }
-        };
+        workers::run(check, || token.is_wanted(), |check| self.show_check(check)).await?;
+        let outcome = check.outcome()?;
 
         self.show_check(check);
         if let Some((problem, source)) = self.problem.as_ref().zip(self.results().source.clone())
@@ -256,9 +244,8 @@ impl Checker {
 
         let stage = search.run(token, &progress).await?;
         if let Stage::Found(found) = stage {
-            let failure = &found.failure;
-            let sentence = format!("{} {}", words::violated(&failure.guarantee.to_string()), failure.text);
-            let run = (found.scenario.clone(), failure.at);
+            let sentence = format!("{} {}", words::violated(&found.guarantee), found.text);
+            let run = (found.scenario.clone(), found.at);
             return Some(Err(Failure::new(sentence, Some(run), found.cause.clone())));
         }
 
@@ -289,7 +276,7 @@ fn new_check(problem: &Problem, scenario: &Scenario) -> Option<Check> {
     Some(Check::new(problem, program::source(scenario)?, protocol(program::NAME)?, 1, 0).through_all())
 }
 
-fn new_hunt(scenario: &Scenario) -> Result<Hunt, String> {
+fn new_hunt(scenario: &Scenario) -> Result<HuntSetup, String> {
     let entry = protocol(program::NAME).ok_or("This page runs no programs.")?;
     let source = program::source(scenario).ok_or("This is no program.")?;
 
@@ -299,5 +286,6 @@ fn new_hunt(scenario: &Scenario) -> Result<Hunt, String> {
     if !usual.workload.ops.is_empty() {
         scenario = Scenario { params: scenario.params, nodes: scenario.nodes, ..usual };
     }
-    Hunt::new(entry, scenario, FixedParts::default()).map_err(|bad| format!("Cannot try this run: {bad}."))
+    let setup = HuntSetup { scenario, fixed: FixedParts::default(), is_beyond: false };
+    setup.hunt().map(|_| setup)
 }

@@ -9,6 +9,7 @@ mod editor;
 mod exercise;
 mod failure;
 mod files;
+mod pieces;
 mod reference;
 mod splitter;
 mod stored;
@@ -17,6 +18,7 @@ mod variable;
 
 use yew::prelude::*;
 
+pub use self::pieces::CHECK_PIECE;
 pub use self::stored::{
     ASSIGNMENT, LastCheck, PROBLEMS, PROGRAMS, forget_exercises, opening, saved_exercise,
 };

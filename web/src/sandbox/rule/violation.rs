@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use lightcone_hunt::{Failure, Fixed, Hunt, judge_history};
+use lightcone_hunt::{Fixed, judge_history};
 use lightcone_sim::order::Key;
 use lightcone_sim::rules::{self, VARIANT};
 use lightcone_sim::scenario::Scenario;
@@ -11,6 +11,7 @@ use yew::platform::spawn_local;
 use yew::prelude::*;
 
 use crate::base::hooks::store::use_store_by;
+use crate::sandbox::panels::hunt::block::HuntSetup;
 use crate::sandbox::panels::hunt::search::{Search, Stage, Status};
 use crate::sandbox::panels::job::{Job, use_job};
 use crate::sandbox::transport::audit::MAX_CALLS;
@@ -148,8 +149,8 @@ impl Finder {
             Stage::Shrinking(_) => note(Next::Cancel, "Another run fails. Making it shorter…".to_owned()),
             Stage::Nothing { .. } => note(Next::Resume, nothing),
             Stage::Found(found) => {
-                let text = breaks(&found.scenario, &found.failure);
-                self.open(found.scenario.clone(), Key::end_of(found.failure.at), &text)
+                let text = breaks(&found.scenario, &found.guarantee, &found.text);
+                self.open(found.scenario.clone(), Key::end_of(found.at), &text)
             }
         }));
     }
@@ -177,7 +178,8 @@ fn own_violation(work: &Work) -> Option<(Key, Option<String>)> {
     }
 
     let failure = judge_history(session, work.scenario.until, &[]).failure?;
-    Some((Key::end_of(failure.at), Some(format!("This run {}", breaks(&work.scenario, &failure)))))
+    let breaks = breaks(&work.scenario, &failure.guarantee.to_string(), &failure.text);
+    Some((Key::end_of(failure.at), Some(format!("This run {breaks}"))))
 }
 
 /// One of the protocol's examples that fails in the same variant, with its moment and its words. A hunt needs
@@ -188,13 +190,13 @@ fn failing_example(own: &Scenario) -> Option<(Scenario, Key, String)> {
         let run = Run::whole(&example).ok()?;
         let session = run.session();
         let violation = session.trace().violations().first()?;
-        let text = format!("breaks “{}”. {}", violation.monitor, example.named(violation.text.clone()));
+        let text = breaks(&example, violation.monitor, &violation.text);
         Some((example, session.trace().event(violation.event)?.key, text))
     })
 }
 
-fn breaks(scenario: &Scenario, failure: &Failure) -> String {
-    format!("breaks “{}”. {}", failure.guarantee, scenario.named(failure.text.clone()))
+fn breaks(scenario: &Scenario, guarantee: &str, text: &str) -> String {
+    format!("breaks “{guarantee}”. {}", scenario.named(text.to_owned()))
 }
 
 /// Keeps only the variant. The reader's own calls and parameters may never need the rule.
@@ -203,6 +205,6 @@ fn search(own: &Scenario) -> Option<Search> {
     let mut scenario = (entry.scenario)(None);
     scenario.params.insert(VARIANT.to_owned(), rules::variant(own).into());
 
-    let fixed = Fixed::changed(entry, &scenario);
-    Hunt::new(entry, scenario, fixed).ok().map(Search::new)
+    let setup = HuntSetup { fixed: Fixed::changed(entry, &scenario), scenario, is_beyond: false };
+    setup.hunt().is_ok().then(|| Search::new(setup))
 }

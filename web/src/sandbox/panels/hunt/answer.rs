@@ -11,8 +11,9 @@ use yew::prelude::*;
 
 use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
+use crate::sandbox::panels::hunt::block::Found;
 use crate::sandbox::panels::hunt::panel::{Hunted, show};
-use crate::sandbox::panels::hunt::search::{Found, Stage, first_sign};
+use crate::sandbox::panels::hunt::search::{Stage, first_sign};
 use crate::sandbox::panels::job::{bring_into_sight, facts};
 use crate::sandbox::parts::unfold::unfold;
 use crate::state::actions::{Actions, use_actions};
@@ -71,10 +72,9 @@ fn summary(hunted: &Hunted) -> (&'static str, String, Vec<String>) {
             ("nothing", format!("Nothing found in {runs}."), no_proof())
         }
         Stage::Found(found) => {
-            let failure = &found.failure;
-            let text = [found.scenario.named(failure.text.clone())].into_iter().chain(failure.excuse());
+            let text = [found.scenario.named(found.text.clone())].into_iter().chain(found.excuse.clone());
             let cause = found.cause.as_ref().filter(|cause| cause.key < cause.symptom).map(first_sign);
-            ("broken", words::violated(&failure.guarantee.to_string()), text.chain(cause).collect())
+            ("broken", words::violated(&found.guarantee), text.chain(cause).collect())
         }
     }
 }
@@ -119,7 +119,7 @@ fn failing_run(found: &Found, hunted: &Hunted, present: &Rc<Scenario>, actions: 
         let (actions, present) = (actions.clone(), present.clone());
         Callback::from(move |_: MouseEvent| show(&actions, &present, &wanted, now))
     };
-    let to_failure = showing(found.scenario.clone(), Key::end_of(found.failure.at));
+    let to_failure = showing(found.scenario.clone(), Key::end_of(found.at));
     let stores = actions.clone();
     let to_story = to_failure.reform(move |event| {
         if stores.prefers_story() {
@@ -129,7 +129,7 @@ fn failing_run(found: &Found, hunted: &Hunted, present: &Rc<Scenario>, actions: 
     });
     let back = showing((*hunted.own.scenario).clone(), hunted.own.now);
     // A failure in the client history appears in neither the invariants panel nor the diagram.
-    let is_of_clients = found.failure.is_of_clients();
+    let is_of_clients = found.is_of_clients;
     let stores = actions.clone();
     let to_clients = to_failure.reform(move |event| {
         unfold(&stores, "saw", None);

@@ -1,6 +1,7 @@
 //! "Try to break it": hunts for a run that breaks a promise of the protocol, shrinks it, and opens it.
 
 mod answer;
+pub(crate) mod block;
 mod panel;
 pub(crate) mod search;
 
@@ -10,6 +11,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
 use yew::prelude::*;
 
+pub use self::block::HUNT_PIECE;
 use crate::base::lazy;
 
 lazy::chunk! {

@@ -17,6 +17,7 @@ use crate::base::parts::button::Button;
 use crate::base::{dom, style};
 use crate::sandbox::panels::hunt::HuntProps;
 use crate::sandbox::panels::hunt::answer::Answer;
+use crate::sandbox::panels::hunt::block::HuntSetup;
 use crate::sandbox::panels::hunt::search::{Search, Stage, Status};
 use crate::sandbox::panels::job::{self, Job, use_job};
 use crate::sandbox::panels::promises::voided;
@@ -45,19 +46,20 @@ pub fn Panel(props: &HuntProps) -> Html {
     let stopped = use_mut_ref(|| None::<Search>);
     let hunt = use_memo((props.scenario.clone(), *is_beyond), |(scenario, is_beyond)| {
         let entry = protocol(&scenario.protocol).ok_or_else(|| unknown_protocol(&scenario.protocol))?;
-        let hunt = Hunt::new(entry, (**scenario).clone(), Fixed::changed(entry, scenario));
-        hunt.map(|hunt| hunt.beyond(*is_beyond)).map_err(|bad| format!("Cannot try this run: {bad}."))
+        let fixed = Fixed::changed(entry, scenario);
+        let setup = HuntSetup { scenario: (**scenario).clone(), fixed, is_beyond: *is_beyond };
+        setup.hunt().map(|hunt| (setup, hunt))
     });
 
-    let is_running = hunted.as_ref().is_some_and(|hunted| hunted.status.is_running());
+    let is_running = hunted.as_ref().is_some_and(|hunted| hunted.status.stage.is_running());
     let cancel = {
         let job = job.clone();
         Callback::from(move |()| job.borrow_mut().cancel())
     };
     use_request(&actions.requests, Request::CancelHunt, is_running.then(|| cancel.clone()));
 
-    let hunt = match &*hunt {
-        Ok(hunt) => hunt.clone(),
+    let (setup, hunt) = match &*hunt {
+        Ok((setup, hunt)) => (setup.clone(), hunt),
         Err(why) => return html! { <p class="small">{ why }</p> },
     };
     // Hide "Nothing found" once the scenario or the options change.
@@ -66,7 +68,7 @@ pub fn Panel(props: &HuntProps) -> Html {
             || hunted.is_beyond == *is_beyond && is_same_run(&hunted.own.scenario, &props.scenario)
     });
     let goes_on = shown.as_ref().is_some_and(|hunted| matches!(hunted.status.stage, Stage::Nothing { .. }));
-    let (promises, left_out) = (promises(&hunt, &props.scenario), hunt.left_out());
+    let (promises, left_out) = (promises(hunt, &props.scenario), hunt.left_out());
     // A single button starts, cancels and resumes, so that it keeps the focus.
     let button = if is_running {
         Button::new(Sign::Cross, "Cancel", cancel.reform(drop)).hint("Esc").class("hunt-cancel")
@@ -77,7 +79,7 @@ pub fn Panel(props: &HuntProps) -> Html {
         let start = Callback::from(move |_| {
             let stopped = hunter.stopped.take().filter(|_| goes_on);
             hunter.clone().begin(
-                stopped.unwrap_or_else(|| Search::new(hunt.clone())),
+                stopped.unwrap_or_else(|| Search::new(setup.clone())),
                 own.clone(),
                 is_beyond,
             );
@@ -141,8 +143,8 @@ impl Hunter {
             // Do not replace a run that the reader has edited during the hunt.
             let is_unchanged = is_same_run(&hunted, &self.latest.borrow());
             if let (Stage::Found(found), true) = (&stage, is_unchanged) {
-                let evidence = found.evidence();
-                let moment = evidence.as_ref().map_or(Key::end_of(found.failure.at), |it| it.first_sign);
+                let evidence = found.evidence.clone();
+                let moment = evidence.as_ref().map_or(Key::end_of(found.at), |it| it.first_sign);
                 show(&self.actions, &hunted, &found.scenario, moment);
                 if let Some(evidence) = evidence {
                     self.actions.show_evidence(Rc::new(evidence));

@@ -1,22 +1,23 @@
-//! Runs a hunt in slices, so that the page stays responsive.
+//! Runs a hunt in workers. Its blocks count in their order, so it finds the same failure as the command.
 
+use std::ops::Range;
 use std::rc::Rc;
 
-use lightcone_class::program::{Cause, find_cause, find_evidence};
-use lightcone_formats::evidence::Evidence;
-use lightcone_hunt::{BLOCK, Block, Failure, Finding, Hunt, Line, Tally, count_faults, story, system};
-use lightcone_sim::scenario::Scenario;
+use lightcone_class::program::Cause;
+use lightcone_hunt::{BLOCK, Tally};
+use lightcone_sim::sorted::Map;
+use serde::{Deserialize, Serialize};
 use yew::prelude::*;
 
-use crate::base::dom;
-use crate::sandbox::panels::job::{JobToken, PROGRESS_INTERVAL_MS, SLICE_MS};
-use crate::state::run::{Run, protocol};
+use super::block::{BlockInput, BlockRun, Found, HuntSetup, is_spent};
+use crate::base::workers::{self, Plan};
+use crate::sandbox::panels::job::JobToken;
 use crate::state::words;
 
 /// A hunt stops at each multiple of this many runs.
 const RUNS: u64 = 5_000;
 
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Stage {
     Searching,
     /// Holds the number of faults left in the failing run.
@@ -28,160 +29,134 @@ pub enum Stage {
     Found(Rc<Found>),
 }
 
-#[derive(Clone, Debug, PartialEq)]
+impl Stage {
+    pub fn is_running(&self) -> bool {
+        matches!(self, Stage::Searching | Stage::Shrinking(_))
+    }
+
+    fn has_failure(&self) -> bool {
+        matches!(self, Stage::Shrinking(_) | Stage::Found(_))
+    }
+}
+
+/// The state of a hunt, or of one of its blocks.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Status {
     pub stage: Stage,
     pub tally: Tally,
-}
-
-impl Status {
-    pub fn is_running(&self) -> bool {
-        matches!(self.stage, Stage::Searching | Stage::Shrinking(_))
-    }
-}
-
-#[derive(Debug, PartialEq)]
-pub struct Found {
-    pub scenario: Scenario,
-    pub failure: Failure,
-    /// The first sign of a program's failure.
-    pub cause: Option<Cause>,
-    /// Describes the nodes, parameters and network.
-    pub system: String,
-    pub story: Vec<Line>,
-    pub faults: usize,
-    /// Whether shrinking finished without being cancelled.
-    pub is_shrunk: bool,
-}
-
-impl Found {
-    fn new(Finding { scenario, failure, .. }: Finding, is_shrunk: bool) -> Found {
-        let story = Run::whole(&scenario).map(|run| story(&*run.session(), &failure)).unwrap_or_default();
-        // Describe only the non-default parameters.
-        let mut short = scenario.clone();
-        if let Some(entry) = protocol(&scenario.protocol) {
-            let usual = (entry.carried(&scenario.params).default_params)();
-            short.params.retain(|name, value| usual.get(name) != Some(value));
-        }
-
-        let program = protocol(&scenario.protocol).filter(|entry| entry.is_program());
-        let cause = program.and_then(|entry| find_cause(entry, scenario.clone(), failure.at).1);
-        Found {
-            system: system(&short),
-            faults: count_faults(&scenario),
-            story,
-            scenario,
-            failure,
-            cause,
-            is_shrunk,
-        }
-    }
-
-    /// Only a program's failure has evidence.
-    pub fn evidence(&self) -> Option<Evidence> {
-        protocol(&self.scenario.protocol).filter(|entry| entry.is_program())?;
-        let run = Run::whole(&self.scenario).ok()?;
-        Some(find_evidence(&*run.session(), &self.failure.text, self.failure.at, self.cause.as_ref()))
-    }
 }
 
 pub fn first_sign(cause: &Cause) -> String {
     format!("First sign, at {}: {}", words::clock(cause.key.at), cause.sentence)
 }
 
-/// The state of a hunt, which tries its runs one `Block` at a time.
 pub struct Search {
-    hunt: Hunt,
-    block: Block,
-    /// The totals of the completed blocks.
-    earlier: Tally,
+    setup: HuntSetup,
+    /// The number of runs after which the hunt stops.
+    limit: u64,
+    /// The blocks that have begun, by number.
+    blocks: Map<usize, Status>,
+    /// The token of the latest [`Search::run`].
+    token: Option<JobToken>,
 }
 
 impl Search {
-    pub fn new(hunt: Hunt) -> Search {
-        Search { block: hunt.block(0), hunt, earlier: Tally::default() }
-    }
-
-    pub fn status(&self, stage: Stage) -> Status {
-        let mut tally = self.earlier.clone();
-        tally.add(self.block.tally());
-        Status { stage, tally }
+    pub fn new(setup: HuntSetup) -> Search {
+        Search { setup, limit: RUNS, blocks: Map::new(), token: None }
     }
 
     /// The guarantees that the hunt tries to break, as a list in words.
     pub fn watched(&self) -> String {
-        self.hunt
-            .promises()
-            .list
+        let promises = self.setup.hunt().map(|hunt| hunt.promises().list.clone()).unwrap_or_default();
+        promises.iter().map(|promise| promise.guarantee.to_string()).collect::<Vec<_>>().join(", ")
+    }
+
+    pub fn status(&self, stage: Stage) -> Status {
+        let mut tally = Tally::default();
+        let end = self.end();
+        self.blocks
             .iter()
-            .map(|promise| promise.guarantee.to_string())
-            .collect::<Vec<_>>()
-            .join(", ")
-    }
-
-    fn runs(&self) -> u64 {
-        self.earlier.runs + self.block.tally().runs
-    }
-
-    fn step(&mut self) -> Option<Finding> {
-        if self.block.tally().runs == BLOCK {
-            self.earlier.add(self.block.tally());
-            self.block = self.hunt.block(self.earlier.runs / BLOCK);
-        }
-        self.block.step()
+            .filter(|&(&number, _)| number < end)
+            .for_each(|(_, block)| tally.add(&block.tally));
+        Status { stage, tally }
     }
 
     /// Runs until it has shrunk a failure, reaches the next multiple of `RUNS`, or is cancelled, reporting progress
     /// along the way. Returns `None` if the hunt was abandoned.
-    pub async fn run(&mut self, ticket: &JobToken, report: &Callback<Status>) -> Option<Stage> {
-        // Yield, so that the page can repaint before the search starts.
-        ticket.pause().await?;
-        let mut pace = Pace { ticket, report, slice_began: dom::ms(), reported: dom::ms() };
-        let limit = (self.runs() / RUNS + 1) * RUNS;
-        while self.runs() < limit && !ticket.is_cancelled() {
-            if let Some(finding) = self.step() {
-                return self.shrink(finding, pace).await;
-            }
-            if self.block.tally().is_given_up {
-                return Some(Stage::Nothing { is_cancelled: false });
-            }
-            pace.keep(|| self.status(Stage::Searching)).await?;
+    pub async fn run(&mut self, token: &JobToken, report: &Callback<Status>) -> Option<Stage> {
+        self.token = Some(token.clone());
+        if self.unfinished().is_empty() {
+            self.limit += RUNS;
         }
-        Some(Stage::Nothing { is_cancelled: self.runs() < limit })
+
+        workers::run(self, || token.is_wanted(), |search| report.emit(search.status(search.stage()))).await?;
+        Some(self.stage())
     }
 
-    async fn shrink(&self, finding: Finding, mut pace: Pace<'_>) -> Option<Stage> {
-        let mut shrinker = self.hunt.shrinker(finding);
-        pace.report.emit(self.status(Stage::Shrinking(shrinker.faults())));
-        pace.ticket.pause().await?;
-        while !pace.ticket.is_cancelled() && shrinker.step() {
-            pace.keep(|| self.status(Stage::Shrinking(shrinker.faults()))).await?;
+    fn runs_of(&self, number: usize) -> u64 {
+        self.limit.saturating_sub(number as u64 * BLOCK).min(BLOCK)
+    }
+
+    /// The number of blocks that count: none does after one that has failed or given up.
+    fn end(&self) -> usize {
+        let last = self.blocks.iter().find(|(_, block)| block.stage.has_failure() || block.tally.is_given_up);
+        last.map_or(self.limit.div_ceil(BLOCK) as usize, |(number, _)| number + 1)
+    }
+
+    fn unfinished(&self) -> Range<usize> {
+        let is_finished = |number: &usize| {
+            self.blocks.get(number).is_some_and(|block| match block.stage {
+                Stage::Shrinking(_) => false,
+                Stage::Found(_) => true,
+                Stage::Searching | Stage::Nothing { .. } => is_spent(&block.tally, self.runs_of(*number)),
+            })
+        };
+        (0..self.end()).take_while(is_finished).count()..self.end()
+    }
+
+    /// The stage of the first block that has a failure, with its number.
+    fn failing(&self) -> Option<(usize, &Stage)> {
+        let last = self.end() - 1;
+        Some((last, &self.blocks.get(&last)?.stage)).filter(|(_, stage)| stage.has_failure())
+    }
+
+    /// A later block's failure shows only when the blocks before it have found nothing, or the reader will not wait.
+    fn stage(&self) -> Stage {
+        let open = self.open();
+        match self.failing() {
+            Some((number, stage)) if open.is_empty() || open.start == number => stage.clone(),
+            None if open.is_empty() => Stage::Nothing { is_cancelled: !self.unfinished().is_empty() },
+            _ => Stage::Searching,
         }
-        Some(Stage::Found(Rc::new(Found::new(shrinker.finish(), !pace.ticket.is_cancelled()))))
     }
 }
 
-/// Cuts a computation into slices.
-struct Pace<'a> {
-    ticket: &'a JobToken,
-    report: &'a Callback<Status>,
-    slice_began: f64,
-    reported: f64,
-}
+impl Plan for Search {
+    type Run = BlockRun;
 
-impl Pace<'_> {
-    /// Yields if the slice is over. Returns `None` if the hunt was abandoned.
-    async fn keep(&mut self, status: impl FnOnce() -> Status) -> Option<()> {
-        let now = dom::ms();
-        if now - self.slice_began < SLICE_MS {
-            return Some(());
+    fn open(&self) -> Range<usize> {
+        match self.failing() {
+            _ if !self.is_cancelled() => self.unfinished(),
+            // The shrinker has yet to hand over its smallest run.
+            Some((number, Stage::Shrinking(_))) => number..number + 1,
+            _ => 0..0,
         }
-        if now - self.reported > PROGRESS_INTERVAL_MS {
-            self.reported = now;
-            self.report.emit(status());
+    }
+
+    fn input(&self, number: usize) -> BlockInput {
+        BlockInput { setup: self.setup.clone(), number: number as u64, runs: self.runs_of(number) }
+    }
+
+    /// A resumed hunt repeats the runs of a block that was not finished. They count once.
+    fn record(&mut self, number: usize, block: Status) {
+        let is_ahead =
+            |known: &Status| known.tally.runs > block.tally.runs || matches!(known.stage, Stage::Found(_));
+        if !self.blocks.get(&number).is_some_and(is_ahead) {
+            self.blocks.insert(number, block);
         }
-        self.ticket.pause().await?;
-        self.slice_began = dom::ms();
-        Some(())
+    }
+
+    fn is_cancelled(&self) -> bool {
+        self.token.as_ref().is_some_and(JobToken::is_cancelled)
     }
 }

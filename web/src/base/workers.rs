@@ -1,0 +1,220 @@
+//! Shares a long computation among web workers, one for each core.
+//!
+//! A [`Plan`] consists of numbered pieces that share nothing. The page gives a worker a piece, and then asks it again
+//! and again to work for a moment. Each answer is the piece's whole state, as JSON. So a piece can begin again
+//! elsewhere: if a worker fails, or none can start, the page's own thread tries the same pieces in short slices.
+//!
+//! A worker runs the page's program a second time (`crates/xtask/src/worker.js`).
+
+use std::cell::{Cell, RefCell};
+use std::future::pending;
+use std::ops::Range;
+use std::pin::pin;
+
+use futures_util::future::{select, select_all};
+use gloo::timers::future::TimeoutFuture;
+use gloo::utils::{document, window};
+use js_sys::Promise;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use wasm_bindgen::prelude::*;
+use wasm_bindgen_futures::JsFuture;
+
+use crate::base::dom;
+use crate::base::lazy::Part;
+
+/// The time for which a worker works before it answers.
+const WORKER_SLICE_MS: f64 = 100.0;
+/// The same for the page's own thread, which takes no input meanwhile.
+const OWN_SLICE_MS: f64 = 32.0;
+/// A browser fires a hidden tab's timers at most once a second, so short slices would leave it idle.
+const HIDDEN_SLICE_MS: f64 = 900.0;
+const WATCH_INTERVAL_MS: u32 = 150;
+
+/// A computation, as the page sees it.
+pub trait Plan {
+    type Run: Piece;
+
+    /// The numbers of the pieces that may still count. It is empty once the result is known.
+    fn open(&self) -> Range<usize>;
+    fn input(&self, number: usize) -> <Self::Run as Piece>::Input;
+    fn record(&mut self, number: usize, state: <Self::Run as Piece>::State);
+
+    /// Whether the pieces should end at once, with what they have.
+    fn is_cancelled(&self) -> bool {
+        false
+    }
+}
+
+/// A piece under way, in a worker or in the page.
+pub trait Piece: Sized + 'static {
+    type Input: Serialize + DeserializeOwned;
+    type State: Serialize + DeserializeOwned;
+
+    /// The chunk with which a worker begins such a piece: [`start`] for this type.
+    const CHUNK: Chunk;
+
+    /// Fetches the protocol's code, and begins. `None` if the code cannot be had.
+    fn start(input: Self::Input) -> impl Future<Output = Option<Self>>;
+    fn is_over(&self) -> bool;
+    /// Does a little work. If the plan `is_cancelled`, ends instead.
+    fn step(&mut self, is_cancelled: bool);
+    fn state(&self) -> Self::State;
+}
+
+/// A kind of piece, by its name.
+pub type Chunk = (&'static str, &'static Part<String, Starting>);
+
+/// A piece whose type is erased. It takes the length of a slice and [`Plan::is_cancelled`], and returns JSON.
+type Slicer = Box<dyn FnMut(f64, bool) -> Option<String>>;
+pub type Starting = std::pin::Pin<Box<dyn Future<Output = Option<Slicer>>>>;
+
+#[derive(Serialize, Deserialize)]
+struct Request {
+    /// The kind and the input of a piece that replaces the present one.
+    begins: Option<(String, String)>,
+    is_cancelled: bool,
+}
+
+#[derive(Serialize, Deserialize)]
+struct Answer<State> {
+    state: State,
+    is_over: bool,
+}
+
+/// Begins a piece from its input in JSON.
+pub fn start<P: Piece>(input: &str) -> Starting {
+    let input = serde_json::from_str(input);
+    Box::pin(async {
+        let mut piece = P::start(input.ok()?).await?;
+        let slicer =
+            move |ms, is_cancelled| serde_json::to_string(&work_for(ms, &mut piece, is_cancelled)).ok();
+        Some(Box::new(slicer) as Slicer)
+    })
+}
+
+fn work_for<P: Piece>(ms: f64, piece: &mut P, is_cancelled: bool) -> Answer<P::State> {
+    let end = dom::ms() + ms;
+    while !piece.is_over() && dom::ms() < end {
+        piece.step(is_cancelled);
+    }
+    Answer { state: piece.state(), is_over: piece.is_over() }
+}
+
+/// A worker's answer to a request of the page. `None` makes the page do the work itself.
+pub async fn answer(request: &str, chunks: &[Chunk]) -> Option<String> {
+    thread_local! {
+        static PIECE: RefCell<Option<Slicer>> = const { RefCell::new(None) };
+    }
+
+    let Request { begins, is_cancelled } = serde_json::from_str(request).ok()?;
+    if let Some((kind, input)) = begins {
+        PIECE.take();
+        let (_, chunk) = chunks.iter().find(|(name, _)| *name == kind)?;
+        PIECE.set(chunk.fetch().await.ok()?(&input).await);
+    }
+    PIECE.with_borrow_mut(|piece| piece.as_mut()?(WORKER_SLICE_MS, is_cancelled))
+}
+
+#[wasm_bindgen]
+extern "C" {
+    type Handle;
+
+    #[wasm_bindgen(catch, js_name = LIGHTCONE_WORKER)]
+    fn start_worker() -> Result<Handle, JsValue>;
+
+    #[wasm_bindgen(catch, method)]
+    fn ask(handle: &Handle, module: &JsValue, request: &str) -> Result<Promise, JsValue>;
+
+    #[wasm_bindgen(method)]
+    fn terminate(handle: &Handle);
+}
+
+/// Dropping a worker ends it, also in the middle of a step.
+struct Worker(Handle);
+
+impl Drop for Worker {
+    fn drop(&mut self) {
+        self.0.terminate();
+    }
+}
+
+impl Worker {
+    async fn ask<State: DeserializeOwned>(&self, request: &Request) -> Option<Answer<State>> {
+        let promise = self.0.ask(&wasm_bindgen::module(), &serde_json::to_string(request).ok()?).ok()?;
+        serde_json::from_str(&JsFuture::from(promise).await.ok()?.as_string()?).ok()
+    }
+}
+
+/// Works on a plan until it has no open piece, and shows its progress several times a second. Returns `None` if the
+/// plan ceases to be wanted.
+pub async fn run<P: Plan>(plan: &mut P, is_wanted: impl Fn() -> bool, show: impl Fn(&P)) -> Option<()> {
+    let plan = RefCell::new(plan);
+    let working = pin!(async {
+        if in_workers(&plan).await.is_none() {
+            in_own_thread(&plan).await;
+        }
+    });
+    let watching = pin!(async {
+        while is_wanted() && !plan.borrow().open().is_empty() {
+            show(&plan.borrow());
+            TimeoutFuture::new(WATCH_INTERVAL_MS).await;
+        }
+    });
+    select(watching, working).await;
+
+    (is_wanted() && plan.borrow().open().is_empty()).then_some(())
+}
+
+/// Returns `None` as soon as a worker fails.
+async fn in_workers<P: Plan>(plan: &RefCell<&mut P>) -> Option<()> {
+    // The page fetches the chunk too, so that the service worker keeps it for offline use.
+    P::Run::CHUNK.1.fetch().await.ok()?;
+
+    let cores = window().navigator().hardware_concurrency() as usize;
+    let count = cores.min(plan.borrow().open().len()).max(1);
+    let next = Cell::new(0);
+    select_all((0..count).map(|_| Box::pin(in_worker(plan, &next)))).await.0
+}
+
+/// Gives one worker the pieces from `next` on. Returns only when the whole plan is over, or the worker has failed.
+async fn in_worker<P: Plan>(plan: &RefCell<&mut P>, next: &Cell<usize>) -> Option<()> {
+    let worker = Worker(start_worker().ok()?);
+    loop {
+        let open = plan.borrow().open();
+        let Some(number) = (next.get().max(open.start)..open.end).next() else { break };
+        next.set(number + 1);
+
+        let input = serde_json::to_string(&plan.borrow().input(number)).ok()?;
+        let mut begins = Some((P::Run::CHUNK.0.to_owned(), input));
+        while plan.borrow().open().contains(&number) {
+            let request = Request { begins: begins.take(), is_cancelled: plan.borrow().is_cancelled() };
+            let Answer { state, is_over } = worker.ask(&request).await?;
+            plan.borrow_mut().record(number, state);
+            if is_over {
+                break;
+            }
+        }
+    }
+
+    drop(worker);
+    if plan.borrow().open().is_empty() { Some(()) } else { pending().await }
+}
+
+async fn in_own_thread<P: Plan>(plan: &RefCell<&mut P>) -> Option<()> {
+    let mut slice_end = 0.0;
+    loop {
+        let number = plan.borrow().open().next()?;
+        let input = plan.borrow().input(number);
+        let mut piece = P::Run::start(input).await?;
+
+        while plan.borrow().open().contains(&number) && !piece.is_over() {
+            if dom::ms() >= slice_end {
+                TimeoutFuture::new(0).await;
+                slice_end = dom::ms() + if document().hidden() { HIDDEN_SLICE_MS } else { OWN_SLICE_MS };
+            }
+            let answer = work_for(slice_end - dom::ms(), &mut piece, plan.borrow().is_cancelled());
+            plan.borrow_mut().record(number, answer.state);
+        }
+    }
+}
