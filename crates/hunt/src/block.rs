@@ -164,7 +164,7 @@ pub struct Block {
 
 impl Block {
     pub(crate) fn new(hunt: Hunt, first_seed: u64) -> Block {
-        let ignores_time = matches!(hunt.strategy, Strategy::Both | Strategy::Untimed)
+        let ignores_time = matches!(hunt.strategy, Strategy::Both | Strategy::Untimed | Strategy::Moves)
             && hunt.can_ignore_time();
         Block {
             untimed: ignores_time.then(|| Untimed::new(&hunt)).flatten(),
@@ -188,8 +188,8 @@ impl Block {
         let seed = self.first_seed.wrapping_add(self.tally.runs);
         match (self.hunt.strategy, &self.untimed) {
             (Strategy::Both, _) => self.try_timed(seed).or_else(|| self.try_others(seed)),
-            (Strategy::Timed, _) | (Strategy::Untimed, None) => self.try_timed(seed),
-            (Strategy::Untimed, Some(untimed)) => {
+            (Strategy::Timed, _) | (Strategy::Untimed | Strategy::Moves, None) => self.try_timed(seed),
+            (Strategy::Untimed | Strategy::Moves, Some(untimed)) => {
                 self.tally.runs += 1;
                 untimed.try_run(&self.hunt, seed, &mut self.tally)
             }

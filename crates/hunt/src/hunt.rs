@@ -60,6 +60,8 @@ pub enum Strategy {
     Untimed,
     /// Timed runs with faults of any length and bursts of calls, which end with a reading at every server.
     Scaled,
+    /// Short runs without time, in which a few leaders make random moves. Without leaders, the same as `Untimed`.
+    Moves,
 }
 
 #[derive(Clone, Debug)]

@@ -6,6 +6,7 @@ use std::fs;
 
 use lightcone_class::program::{CHECK_WORK, Check, NAMES, Outcome, Problem};
 use lightcone_class::{Assignment, Grader, HandIn, Mark};
+use lightcone_hunt::{FixedParts, Hunt, Strategy};
 use lightcone_protocols::{all, find};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
 use lightcone_sim::registry::ProtocolEntry;
@@ -161,6 +162,30 @@ fn slow_the_order_of_a_checks_pieces_does_not_change_its_report() {
         assert_eq!((backwards.outcome(), backwards.report()), (Some(outcome.clone()), in_order.report()));
         assert_eq!(check(&problem, source, 130_000).through_all().finish_on(3), outcome);
     }
+}
+
+#[test]
+#[ignore = "slow"]
+fn slow_short_runs_of_moves_find_a_follower_that_acknowledges_its_whole_log() {
+    let Some(path) = lightcone_test_data::find("findings/check/raft-ack-whole-log.js") else { return };
+    let problem = Problem::named("raft").unwrap();
+    let search = |source: &str| {
+        let entry = find("own").unwrap();
+        let hunt = Hunt::new(entry, problem.scenario(entry, source), FixedParts::default()).unwrap();
+        hunt.strategy(Strategy::Moves).search(300, 1, &mut |_| true).finding
+    };
+
+    let wrong = fs::read_to_string(path).unwrap();
+    assert!(search(&wrong).is_some_and(|finding| finding.failure.is_of_clients()));
+    assert_eq!(search(&wrong.replace("ok: true, index: last()", "ok: true, index: upto")), None);
+}
+
+#[test]
+#[ignore = "heavy"]
+fn heavy_check_fails_a_follower_that_acknowledges_its_whole_log() {
+    let Some(path) = lightcone_test_data::find("findings/check/raft-ack-whole-log.js") else { return };
+    let found = failure(&Problem::named("raft").unwrap(), &fs::read_to_string(path).unwrap(), CHECK_WORK);
+    assert!(found.is_some_and(|found| found.starts_with("In a random run")));
 }
 
 #[test]

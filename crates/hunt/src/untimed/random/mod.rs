@@ -2,8 +2,10 @@
 //!
 //! Quorum protocols break where two quorums barely overlap, and single random steps seldom get there. So most runs
 //! consist of `turns` or `phases`. The others take single random steps, for the mistakes that those do not foresee.
+//! [`Strategy::Moves`] asks for `reigns` instead.
 
 mod phases;
+mod reigns;
 mod turns;
 
 use std::collections::VecDeque;
@@ -18,7 +20,7 @@ use super::director::{Director, Noise};
 use super::schedule::{Schedule, TICK};
 use crate::dice::Dice;
 use crate::draw::{self, Calls, LARGEST_BURST};
-use crate::hunt::Hunt;
+use crate::hunt::{Hunt, Strategy};
 use crate::{coverage, quorum};
 
 /// A client whose server is cut off waits, so a run needs more clients than a timed one.
@@ -50,11 +52,13 @@ pub(super) fn run(untimed: &Untimed, hunt: &Hunt, seed: u64, mut dice: Dice) -> 
     scenario.seed = seed;
     scenario.network.latency = Latency::Constant(TICK);
     let has_phases = !untimed.has_leaders && scenario.nodes > 1 && dice.percent(60);
+    let has_reigns = untimed.has_leaders && hunt.strategy == Strategy::Moves;
     let mut burst = 0;
     if !hunt.fixed.workload {
         draw::clients(&mut scenario, &promises, true, &mut dice);
         if !scenario.workload.ops.is_empty() {
-            burst = if !has_phases && dice.percent(30) { dice.scale(4, LARGEST_BURST) } else { 0 };
+            burst =
+                if !has_phases && !has_reigns && dice.percent(30) { dice.scale(4, LARGEST_BURST) } else { 0 };
             scenario.workload.clients = CLIENTS + burst as u16;
         }
     }
@@ -74,6 +78,8 @@ pub(super) fn run(untimed: &Untimed, hunt: &Hunt, seed: u64, mut dice: Dice) -> 
     draw.allow(hazards, &promises);
     if has_phases {
         draw.take_phases();
+    } else if has_reigns {
+        draw.take_reigns();
     } else if draw.dice().percent(80) {
         draw.take_turns();
         draw.read_back();

@@ -24,7 +24,7 @@ pub(super) struct Habits {
     /// The turn ends with a read at each leader that is cut off.
     read: u64,
     /// Whether each turn ends at its first answer or interruption, and the next one leaves its server out.
-    is_brief: bool,
+    pub is_brief: bool,
 }
 
 impl Draw {
