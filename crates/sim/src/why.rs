@@ -1,4 +1,9 @@
-//! Finds causes that no arrow shows: the fault behind a timeout, and the event that set a field.
+//! Finds causes that the diagram's message arrows do not show: the fault behind a timeout, and the earlier event that
+//! set a field of a node's state.
+//!
+//! A timeout is caused by a message that did not come. To explain one, this module works out which peers the timer was
+//! waiting for, and then looks for the fault that kept each of them silent: a crash, a pause, a cut link, or a lost or
+//! delayed message. The result reads `A heard nothing from B: B had crashed`.
 
 use crate::ids::{EventId, MsgId, NodeId, TimerId};
 use crate::order::Key;
@@ -8,22 +13,26 @@ use crate::story::exchange::Leg;
 use crate::trace::{Cause, EventKind, FateKind, Trace};
 use crate::words;
 
-/// The number of a node's events that [`last_change`] searches. Each costs a replay.
+/// The number of a node's latest events that [`last_change`] searches. Reading the state at each one needs a replay.
 const SEARCHED_EVENTS: usize = 200;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Reason {
-    /// For a message that was lost or delayed, its sending.
+    /// The event to point the user to. If the cause is a lost or delayed message, this is the event that sent it.
     pub event: EventId,
     /// A clause that can follow "because".
     pub text: String,
 }
 
-/// The event that gave a field of a node's view the value that it has just before `event`.
+/// Finds the event that gave `field`, in the node's displayed state, the value that it has just before `event`. For
+/// example, if A refuses C a vote, this finds the earlier event at which A voted for B.
+///
+/// The name `log` stands for the end of the node's log. `None` if the field did not change in the searched events.
 pub fn last_change(session: &dyn Session, event: EventId, field: &str) -> Option<Reason> {
     let node = event.node;
-    // A node that is down has no view, so a value on its disk is followed across the crash.
+    // Skip the events at which the node is down and so has no state to show. A value that survives on disk is then
+    // traced back past the crash, to the event that really set it.
     let mut values = (1..event.index).rev().take(SEARCHED_EVENTS).filter_map(|index| {
         let id = EventId { node, index };
         let view = session.node(node, session.trace().event(id)?.key)?.view?;
@@ -48,13 +57,13 @@ pub fn last_change(session: &dyn Session, event: EventId, field: &str) -> Option
     None
 }
 
-/// The faults that kept messages from arriving before the timer of `event` fired. `None` if `event` is no timeout, or
-/// no fault explains it.
+/// Explains a timeout: names the faults that kept the awaited messages from arriving before the timer of `event` fired.
+/// `None` if `event` is not a timeout, or no fault explains it.
 pub fn timeout(session: &dyn Session, event: EventId) -> Option<Reason> {
     reason(session, event.node, &silences(session, event)?)
 }
 
-/// One peer's part in a [`timeout`].
+/// A peer that a node did not hear from before its [`timeout`], and the fault that explains why.
 pub(crate) struct Silence {
     pub peer: NodeId,
     pub event: EventId,
@@ -76,6 +85,8 @@ pub(crate) fn reason(session: &dyn Session, node: NodeId, silences: &[Silence]) 
     Some(Reason { event: *event, text: format!("{node} heard nothing from {peer}: {fault}{others}") })
 }
 
+/// The silent peers behind the timeout at `event`, as far as faults explain their silence. `None` if `event` is not the
+/// firing of a timer that waited in vain for messages.
 pub(crate) fn silences(session: &dyn Session, event: EventId) -> Option<Vec<Silence>> {
     let trace = session.trace();
     let Cause::Timer(seq) = trace.event(event)?.cause else { return None };
@@ -85,14 +96,17 @@ pub(crate) fn silences(session: &dyn Session, event: EventId) -> Option<Vec<Sile
     let peers = awaited_peers(session, TimerId { node: event.node, seq }, wait.to)?;
     let mut silences: Vec<Silence> = peers.iter().filter_map(|&peer| wait.silence(peer)).collect();
 
-    // If a peer was silent without a fault, the others might have been too, unless they did send something.
+    // Some peer was silent although no fault affected it, so the faulty peers might have had nothing to send either.
+    // Blame only those that did send a message. For example, if A's first election timer fires while B is idle and C is
+    // down, C's crash is not the reason: there was no leader to hear from.
     if silences.len() < peers.len() {
         silences.retain(|it| it.message.is_some_and(|id| id.node == it.peer));
     }
     Some(silences)
 }
 
-/// The servers for which a timer waits, and which have not been heard between its setting and `now`.
+/// The servers that `timer` is waiting for, and from which its node has received nothing between setting the timer and
+/// `now`. `None` if the timer does not wait for messages, or if any server would do and one has been heard.
 pub(crate) fn awaited_peers(session: &dyn Session, timer: TimerId, now: Key) -> Option<Vec<NodeId>> {
     let trace = session.trace();
     let node = timer.node;
@@ -104,12 +118,15 @@ pub(crate) fn awaited_peers(session: &dyn Session, timer: TimerId, now: Key) -> 
     };
     let others = (0..trace.nodes().servers).map(NodeId::server).filter(|&peer| peer != node);
 
-    // A boot that sends nothing has no peers, so the node waits for any other server.
+    // A timer set by a boot that sends nothing, such as Raft's first election timer, waits for no particular peer. A
+    // message from any other server would do.
     if awaits_message && trace.event(set)?.kind == EventKind::Boot && sent(trace, set).next().is_none() {
         return Some(others.collect::<Vec<_>>()).filter(|all| all.iter().all(is_silent));
     }
 
-    // Otherwise it waits for those that it wrote to when it set the timer, or for the next message of the last sender.
+    // Otherwise the timer waits for the servers to which its node sent messages when it set the timer. With
+    // `Awaited::Message`, it also waits for the sender of the message that was being handled then, as a follower waits
+    // for its leader's next heartbeat.
     let is_peer = |&peer: &NodeId| {
         awaits_message && trace.received_at(set).any(|id| id.node == peer)
             || sent(trace, set).any(|id| trace.message(id).is_some_and(|it| it.to == peer))
@@ -121,7 +138,7 @@ fn sent(trace: &Trace, event: EventId) -> impl Iterator<Item = MsgId> {
     trace.sends(event).map(move |seq| MsgId::new(event.node, seq))
 }
 
-/// The span from the setting of a timer to its firing.
+/// The interval from the setting of a timer to its firing.
 struct Wait<'a> {
     session: &'a dyn Session,
     trace: &'a Trace,
@@ -131,7 +148,11 @@ struct Wait<'a> {
 }
 
 impl Wait<'_> {
-    /// The fault behind a peer's silence. A crash or a pause explains no message that was due before it, or was cut off.
+    /// Finds the fault that kept `peer` silent during the wait.
+    ///
+    /// A crash or pause of the peer takes precedence over the fate of a single message, with two exceptions: the
+    /// message was due to arrive before the peer stopped, or it was lost on a cut link. In both cases it would have
+    /// been missing even if the peer had kept running.
     fn silence(&self, peer: NodeId) -> Option<Silence> {
         let missing = self.missing_message(peer);
         let due = missing.as_ref().and_then(|(_, id)| Some(self.trace.message((*id)?)?.natural));
@@ -164,7 +185,11 @@ impl Wait<'_> {
         })
     }
 
-    /// The fault that met a message from `peer`, or else the request to it.
+    /// Finds a message whose loss or delay explains why `peer` was silent, and returns the fault with the message's id.
+    ///
+    /// First tries the messages that `peer` sent to the waiting node during the wait, such as a lost reply or
+    /// heartbeat. Then tries the requests that the node sent to `peer` when it set the timer: a peer that never got the
+    /// request had nothing to reply to.
     fn missing_message(&self, peer: NodeId) -> Option<((EventId, String), Option<MsgId>)> {
         let answers = self.events(peer).take_while(|&(_, _, key)| key > self.from);
         let answers = answers.flat_map(|(id, ..)| sent(self.trace, id)).map(|id| (id, self.set.node));
@@ -172,6 +197,8 @@ impl Wait<'_> {
         answers.chain(requests).find_map(|(id, to)| Some((self.fault_of(id, to)?, Some(id))))
     }
 
+    /// The fault that kept message `id` from being handled before the timeout, as an event and a clause. `None` if the
+    /// message is not addressed to `to`, or no fault affected it.
     fn fault_of(&self, id: MsgId, to: NodeId) -> Option<(EventId, String)> {
         let id = Leg::of(self.trace, id, self.to).filter(|leg| leg.to == to)?.id;
         let message = self.trace.message(id)?;

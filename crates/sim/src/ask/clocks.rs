@@ -1,4 +1,8 @@
-//! As the clocks tell it: picks a few events, and says where their timestamps contradict their true order.
+//! Answers "As the clocks tell it": picks a few recent events, and says where the timestamps from their nodes' clocks
+//! contradict their true order.
+//!
+//! The preferred example is a message that seems to arrive before it was sent. Failing that, the answer names two
+//! consecutive events whose timestamps are in the wrong order.
 
 use super::Answer;
 use crate::ids::{EventId, MsgId};
@@ -10,15 +14,17 @@ use crate::time::LocalNs;
 use crate::trace::EventKind;
 use crate::words;
 
-/// A picture has room for the readings of so many events, and for the senders of their messages.
+/// The number of events to pick, so that their timestamps fit in the diagram. The events that sent their messages are
+/// shown in addition.
 const MAX_EVENTS: usize = 8;
+/// The number of the run's latest events to pick from.
 const SEARCHED: usize = 2_000;
 
 pub(super) fn answer(session: &dyn Session, story: &Story, now: Key) -> Option<Answer> {
     let trace = session.trace();
     let stamp = |id: EventId| reading(trace, id.node, trace.event(id)?.key);
 
-    // A client's true clock adds nothing to those of several servers.
+    // Leave out a client whose clock is correct: with several servers, there are already enough clocks to compare.
     let is_shown = |id: &EventId| {
         (!id.node.is_client() || trace.nodes().servers == 1 || Skew::of(trace, id.node, now).is_some())
             && trace
@@ -83,7 +89,7 @@ pub(super) fn answer(session: &dyn Session, story: &Story, now: Key) -> Option<A
     })
 }
 
-/// Two readings in whole ms, or with µs if they would read the same.
+/// Formats two clock readings in whole ms, or in µs if they would otherwise look equal.
 fn in_words(one: LocalNs, other: LocalNs) -> [String; 2] {
     if timestamp(one) == timestamp(other) {
         [one, other].map(|ns| format!("{} µs", ns / 1_000))

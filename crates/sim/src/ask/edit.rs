@@ -1,4 +1,7 @@
-//! The difference between two scenarios, as a patch for a link and in words.
+//! Describes the difference between two scenarios: as a JSON patch that a link can carry, and in words.
+//!
+//! A scenario's *script* is its list of timed actions, such as crashes and calls. Some scripts are compiled from
+//! *moves*: things that a user does, such as "A times out" (see `scenario/moves.rs`).
 
 use std::mem::discriminant;
 
@@ -15,14 +18,21 @@ const WITHOUT: &str = "without";
 const WITH: &str = "with";
 const PARAMS: &str = "params";
 
-/// One gesture adds and removes at most this many script entries, as a second delay of one message does.
+/// The most script entries that one user action adds and removes in total. Delaying a message for a second time reaches
+/// this limit: it replaces one `Hold` and one `Deliver` with another pair.
 const MOST_ENTRIES: usize = 4;
 
 /// The fields of a scenario that a patch replaces as a whole.
 const FIELDS: [&str; 7] = ["nodes", "names", "network", "faults", "clocks", "workload", "seed"];
 
-/// The patch that turns `from` into `to`. `without` has the ids of the script entries to remove, `with` the entries to
-/// add, and `params` the parameters that differ. Any other key replaces a field. `null` stands for the default.
+/// Returns the patch that turns `from` into `to`. A patch is a JSON object with these keys:
+///
+/// - `without`: the ids of the script entries to remove.
+/// - `with`: the script entries to add.
+/// - `params`: the protocol parameters that differ.
+/// - Any other key, such as `network`, replaces that whole field of the scenario.
+///
+/// The value `null` resets a parameter or a field to its default.
 pub fn patch_between(from: &Scenario, to: &Scenario) -> Value {
     let mut patch = changes(&fields(from), &fields(to));
     patch.retain(|name, _| FIELDS.contains(&name.as_str()));
@@ -70,12 +80,17 @@ pub fn patched(scenario: &Scenario, patch: &Value) -> Result<Scenario, String> {
     Ok(Scenario { params, ..result })
 }
 
-/// The patch that puts back the rule which a run leaves out.
+/// Returns the patch that switches back to the correct protocol, if the run uses a variant that deliberately leaves out
+/// a rule. Otherwise `None`.
 pub fn rule_patch(session: &dyn Session) -> Option<Value> {
     sign(session).map(|_| json!({ PARAMS: { VARIANT: null } }))
 }
 
-/// Whether one scenario is the other with a change, and not another run altogether.
+/// Whether one scenario looks like an edit of the other, so that comparing their runs makes sense.
+///
+/// Both must have the same protocol and seed. They may differ in their settings or by a few added and removed script
+/// entries, but not in both. An entry that was only modified, such as a crash moved in time, does not count. Two
+/// scenarios made of moves need only have the same protocol.
 pub fn are_related(one: &Scenario, other: &Scenario) -> bool {
     if one.has_moves() || other.has_moves() {
         return one.has_moves() == other.has_moves() && one.protocol == other.protocol;
@@ -91,7 +106,7 @@ pub fn are_related(one: &Scenario, other: &Scenario) -> bool {
     let added = own_entries(other, one).filter(|it| is_fresh(it, one));
     let entries: Vec<&Entry> = removed.chain(added).collect();
 
-    // A call may bring a client.
+    // Adding a call may also add its client to the workload. That is part of the same edit, not a changed setting.
     let mut settings = changes(&fields(one), &fields(other));
     settings.retain(|key, _| {
         FIELDS.contains(&key.as_str()) && !(key == "workload" && entries.iter().any(|it| is_call(it)))
@@ -128,7 +143,7 @@ pub(super) fn own_entries<'a>(one: &'a Scenario, other: &'a Scenario) -> impl It
     one.script.iter().filter(|entry| !other.script.contains(entry))
 }
 
-/// The edit as the beginning of a sentence: `If C crashes`. `None` unless a few words can say all of it.
+/// Describes the edit as the beginning of a sentence: `If C crashes`. `None` if no short phrase covers the whole edit.
 pub(super) fn words(before: &dyn Session, after: &dyn Session) -> Option<String> {
     let [old, new] = [before, after].map(Session::scenario);
     let added: Vec<&Entry> = own_entries(new, old).collect();
@@ -161,7 +176,8 @@ pub(super) fn words(before: &dyn Session, after: &dyn Session) -> Option<String>
 
     Some(match (&fresh[..], &added[..], &removed[..]) {
         _ if old.params != new.params || has_other_setting => return None,
-        // A call may bring a client, which then joins a side of each partition.
+        // One added call. If it also adds a client, each partition's entry is rewritten to put that client on one side,
+        // and so appears in both `added` and `removed`.
         ([Action::Op { client, op, .. }], ..) if added.len() == removed.len() + 1 => {
             format!("If {} calls {op}", name(new, *client))
         }
@@ -197,7 +213,8 @@ pub(super) fn words(before: &dyn Session, after: &dyn Session) -> Option<String>
     })
 }
 
-/// Names the run `before` by the move that it lacks, or has in another form.
+/// A label for the run `before`, if the edit added or changed a move: `Without “A times out”` for an added move, or
+/// `With “…”` and the title of the old move for a changed one.
 pub(super) fn moves_before(before: &dyn Session, after: &dyn Session) -> Option<String> {
     let title = changed_move(before, after).filter(|_| before.scenario().is_same_world(after.scenario()))?;
     Some(match changed_move(after, before) {
@@ -206,7 +223,8 @@ pub(super) fn moves_before(before: &dyn Session, after: &dyn Session) -> Option<
     })
 }
 
-/// The title of the first move that only the run `after` has in this form.
+/// The title of the first move of `after` that differs from the move at the same position in `before`, or has no
+/// counterpart there.
 fn changed_move<'a>(before: &dyn Session, after: &'a dyn Session) -> Option<&'a str> {
     let mut earlier = before.trace().moves().iter();
     let changed =
@@ -214,7 +232,7 @@ fn changed_move<'a>(before: &dyn Session, after: &'a dyn Session) -> Option<&'a 
     Some(&changed.title)
 }
 
-/// Words for the one parameter or field that differs.
+/// Describes a changed parameter or field: `With pre vote on`. `None` unless exactly one differs.
 fn setting(old: &Scenario, new: &Scenario) -> Option<String> {
     let mut all = changes(&fields(old), &fields(new));
     all.retain(|key, _| FIELDS.contains(&key.as_str()));
@@ -227,7 +245,7 @@ fn setting(old: &Scenario, new: &Scenario) -> Option<String> {
         Value::Null => format!("With the usual {key}"),
         Value::Bool(is_on) => format!("With {key} {}", if *is_on { "on" } else { "off" }),
         Value::String(text) if text.len() <= 40 => format!("With {key} “{text}”"),
-        // A larger number may be a time in ns, or a share in ppm.
+        // Print only small numbers. A larger one may be in ns or ppm, and would mislead without its unit.
         _ if value.as_u64().is_some_and(|number| number < 1_000) => format!("With {key} = {value}"),
         _ => format!("With the change of {key}"),
     })

@@ -1,4 +1,7 @@
-//! What if? Runs the scenario before an edit, and says how the two runs end.
+//! Answers "What if?": simulates the scenario as it was before an edit, and compares that run with the edited one.
+//!
+//! A run's *ending* is the outcome in which it differs from the other run, as chosen by `story/contrast.rs`: for
+//! example, A commits x=1 in one run, and cannot commit it in the other. It need not be the run's last outcome.
 
 use serde_json::Value;
 
@@ -13,41 +16,47 @@ use crate::story::waiting::waiting_servers;
 use crate::time::Ns;
 use crate::words::clock;
 
-/// The run before the edit is computed in one go, up to this many events.
+/// The most events to simulate for the run before the edit. That run is computed in one blocking call.
 const MOST_EVENTS: u64 = 200_000;
 
-/// A run with more episodes than these after its ending counts as never at rest, like one with periodic rounds.
+/// The most episodes to show after an ending. If more follow, the run is assumed never to settle, like a protocol with
+/// periodic rounds, and `FIRST_CONSEQUENCES` applies instead.
 const MAX_CONSEQUENCES: usize = 8;
 
-/// Of a run that is never at rest, a board shows this many episodes after its ending.
+/// The number of episodes to show after the ending of a run that never settles.
 const FIRST_CONSEQUENCES: usize = 3;
 
-/// Both endings of an edit. Arrays have the run before the edit first.
+/// A comparison of the runs before and after an edit. In each array, index 0 is before the edit and index 1 is after.
 #[non_exhaustive]
 pub struct Endings {
     pub before: Box<dyn Session>,
     pub stories: [Story; 2],
-    /// `Before`, and the edit in words, such as `If C crashes`.
+    /// A label for each run, such as `Before` and `If C crashes`.
     pub names: [String; 2],
-    /// The time of the first script entry that differs, or else 0.
+    /// The time of the first script entry that differs, or 0 if the scripts are equal. Never later than the end of the
+    /// compared time.
     pub edit_at: Ns,
-    /// The moments of the outcomes that the sentence names. A run that lacks one has the other run's moment.
+    /// The moment of each run's ending, which `sentence` describes. If only one run has such an outcome, both get its
+    /// moment. If the runs do not differ, each gets the end of its first episode that ends at or after the edit.
     pub moments: [Key; 2],
-    /// The moments at which the consequences of those outcomes have come to rest.
+    /// The moment up to which to show each run, so that the consequences of its ending are visible too.
     pub rests: [Key; 2],
     pub sentence: String,
 }
 
 impl Endings {
-    /// `patch` [leads](super::patch_between) from the scenario of `after` back to the one before the edit.
+    /// Compares `after` with the run before the edit. `patch` undoes the edit: it [leads](super::patch_between) from
+    /// the scenario of `after` back to the earlier one.
     ///
     /// # Errors
-    /// If the patch gives no valid scenario, or the run is not simulated.
+    /// If the patch gives no valid scenario, or `after` is not a simulated run (an imported log, for example).
     pub fn of(after: &dyn Session, patch: &Value) -> Result<Endings, String> {
         let blueprint = after.blueprint().ok_or("only a simulated run has another ending")?;
         let mut scenario = edit::patched(after.scenario(), patch)?;
 
-        // A saved link may lead from a run that fails without a rule back to the run from which the search began.
+        // `after` may be a failure that a search found in a variant that leaves out a rule. The patch in a saved link
+        // may then lead back to the scenario from which the search began, which has an unrelated schedule. Compare with
+        // the same schedule and the rule restored instead, so that only the rule differs.
         if let Some(rule) = edit::rule_patch(after)
             && patch.as_object().is_some_and(|keys| keys.len() > 1)
             && !edit::are_related(&scenario, after.scenario())
@@ -91,8 +100,11 @@ impl Endings {
     }
 }
 
-/// The end of the episodes that follow an ending and the edit, until the next call or fault begins another matter.
-/// Moves are all one matter.
+/// The moment at which the consequences of a run's ending are over: the end of the episodes that follow both the ending
+/// and the edit.
+///
+/// The next call or fault ends the search, because later episodes may be its consequences instead. A run made of moves
+/// is one connected demonstration, so its calls and faults do not end the search.
 fn rest(session: &dyn Session, story: &Story, ending: Key, edit_at: Ns, until: Ns) -> Key {
     let trace = session.trace();
     let from = ending.max(Key::end_of(edit_at));
@@ -108,7 +120,8 @@ fn rest(session: &dyn Session, story: &Story, ending: Key, edit_at: Ns, until: N
     episodes.iter().take(begun + shown).map(|it| it.end()).fold(ending, Key::max)
 }
 
-/// A further sentence, if the reader holds both runs, or servers wait to the end of only one.
+/// An extra sentence about unfinished runs: either the user is holding back all messages in both, or in just one of
+/// them servers are still waiting at `until`.
 fn waiting(sessions: [&dyn Session; 2], until: Ns) -> Option<String> {
     let is_held = |session: &dyn Session| session.trace().held_spans().iter().any(|(_, to)| to.0 > until);
     if sessions.into_iter().all(is_held) {
@@ -126,7 +139,8 @@ fn sentence(sessions: [&dyn Session; 2], names: &[String; 2], contrast: &Contras
     let edit = &names[1];
     let until = clock(contrast.until);
     let named = |text| sessions[1].scenario().named_of_all(text);
-    // A call's text is the user's, and a value in it may look like a node.
+    // Do not substitute node names in the title of a call's result. It contains the user's own text, and a value such
+    // as the `A` in `put x A` would be mistaken for a node.
     let title = |deed: &Deed| {
         if deed.is_answer() {
             format!("{} {}", deed.phrase.title(), named(deed.phrase.detail.clone()))
@@ -163,7 +177,8 @@ fn sentence(sessions: [&dyn Session; 2], names: &[String; 2], contrast: &Contras
     }
 }
 
-/// A further sentence, if only one run breaks an invariant, and does so after its ending.
+/// An extra sentence if only one run violates an invariant, and does so after its ending, where the main sentence would
+/// miss it.
 fn violation(contrast: &Contrast, moments: [Key; 2]) -> Option<String> {
     let (run, deed) = contrast.violation.as_ref().filter(|(run, deed)| deed.at > moments[*run])?;
     let side = if *run == 0 { "without" } else { "with" };

@@ -1,4 +1,8 @@
-//! A run as one node can know it. A picture of this session cannot give away a fact that the session lacks.
+//! Reduces a run to what one node, the *viewer*, can know: the causal past of its latest event.
+//!
+//! The result is itself a `Session`, so the usual code can draw it. Because the other events are absent, not merely
+//! hidden, the diagram cannot reveal them by accident. If B crashes after its last message to A, then A's `Knowledge`
+//! contains no crash.
 
 use std::any::Any;
 use std::cell::RefCell;
@@ -23,7 +27,7 @@ use crate::trace::Trace;
 pub enum WholeRun<'a> {
     Borrowed(&'a dyn Session),
     Shared(Rc<dyn Session>),
-    /// A run that its owner may compute further.
+    /// A run that its owner may continue to simulate while the `Knowledge` exists.
     Growing(Rc<RefCell<Box<dyn Session>>>),
 }
 
@@ -43,20 +47,24 @@ impl fmt::Debug for WholeRun<'_> {
     }
 }
 
-/// The causal past of a node's latest event, as a session. A message that is not handled within it stays in flight for
-/// ever. Its events have [ids of their own](Trace::id_in_run).
+/// The causal past of a node's latest event, as a session.
+///
+/// A message whose delivery is not in that past appears to be in flight forever, because the node cannot tell a loss
+/// from a delay. Events are renumbered, so their ids [differ from those in the whole run](Trace::id_in_run).
 #[derive(Debug)]
 pub struct Knowledge<'a> {
     run: WholeRun<'a>,
     trace: Trace,
     scenario: Scenario,
     pseudocode: Option<String>,
-    /// The words and the caption of each event of a log or a sketch.
+    /// The text and caption of each event, if the run is an imported log or a sketch. They are copied because
+    /// `Session::words` returns a reference, which could not outlive a borrow of `WholeRun::Growing`.
     texts: Map<EventId, (String, Option<String>)>,
 }
 
 impl<'a> Knowledge<'a> {
-    /// The result holds until the viewer's next event. `None` if the run has no such node.
+    /// Builds what `viewer` can know at `now`. The result stays valid until the viewer's next event. `None` if the run
+    /// has no such node.
     pub fn new(run: WholeRun<'a>, viewer: NodeId, now: Key) -> Option<Knowledge<'a>> {
         let trace = run.read(|run| run.trace().lane(viewer).map(|_| run.trace().seen_by(viewer, now)))?;
         let scenario = run.read(|run| scenario_within(run.scenario(), &trace));
@@ -72,22 +80,24 @@ impl<'a> Knowledge<'a> {
         Some(Knowledge { run, trace, scenario, pseudocode, texts })
     }
 
-    /// The latest moment up to `now` at which a node's state is known.
+    /// The latest moment, up to `now`, at which the viewer can know the state of `node`.
     fn last_known(&self, node: NodeId, now: Key) -> Option<Key> {
-        // The state after a step that a crash cuts short would tell of the crash.
+        // If a node crashes in the middle of a step, the whole run shows it as down from that step on. The messages
+        // that it had already sent do not reveal the crash, so use its state before that step.
         let has_same_status =
             |&at: &Key| self.trace.status(node, at) == self.run.read(|run| run.trace().status(node, at));
         let last = self.trace.lane(node)?.events.iter().map(|event| event.key).rfind(has_same_status)?;
         Some(last.min(now))
     }
 
-    /// `None` if the call itself is unknown.
+    /// Whether the call's return is in the viewer's causal past. `None` if even its beginning is not.
     fn is_answered(&self, id: OpId) -> Option<bool> {
         Some(self.trace.lane(id.client)?.ops.iter().rfind(|call| call.id == id)?.returned.is_some())
     }
 }
 
-/// The scenario with only the script entries that have caused an event of `trace`.
+/// Removes from the scenario the faults and script entries that the viewer cannot know of. An entry stays only if it
+/// caused an event of `trace`.
 fn scenario_within(whole: &Scenario, trace: &Trace) -> Scenario {
     let mut scenario = Scenario { faults: Vec::new(), ..whole.clone() };
     scenario.script.retain(|entry| {
@@ -141,7 +151,7 @@ impl Session for Knowledge<'_> {
         self.run.read(|run| run.call_of(id))
     }
 
-    /// Only the viewer's own timers.
+    /// Returns only the viewer's own timers: it cannot know the others' timers, or which messages are in flight.
     fn pending(&self, now: Key) -> Vec<Pending> {
         let is_own = |id: TimerId| Some(id.node) == self.trace.viewer() && self.trace.timer(id).is_some();
         let mut pending = self.run.read(|run| run.pending(now));

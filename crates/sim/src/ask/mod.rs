@@ -1,4 +1,54 @@
-//! Questions that a reader asks about a run, and their answers. Each answer is computed from the trace.
+//! Answers a user's questions about a run, such as "Why has this entry not been committed?"
+//!
+//! A space-time diagram shows what happened, but the reason is often something that did *not* happen: a reply was lost,
+//! or a node was down. This module finds such reasons and puts them into words. It has no code for any particular
+//! protocol. It uses the trace, the decisions that the protocol's handlers report, and the run's `Story` (see
+//! `story/mod.rs`, which defines *outcome*, *episode*, *wave* and *stall*).
+//!
+//! # Terms
+//!
+//! - The *playhead* is the moment of the run that the user is looking at. A *lane* is one node's line in the diagram.
+//! - A *step* is one execution of a node's handler: for a message, a timer, a boot or a client's *call* (operation).
+//!   The trace holds little text, so getting a step's words or state means *replaying* it, which is slow.
+//! - A *note* is a sentence in which a handler explains its decision. A *heading* is the title of an episode.
+//! - A *count* is a node's report of its progress toward a quorum: the *voters*, those counted so far, and how many it
+//!   needs. A *wait* is such a report without numbers. The *topic* identifies the goal, such as committing entry 2.
+//! - A *round* is one attempt to collect a quorum. An *exchange* is a request to one peer together with its reply.
+//!
+//! # From a question to an answer
+//!
+//! 1. The page, a lab or the command line builds a `Question`, or parses one from text such as `why A:12`.
+//! 2. `Question::answer` passes it, with the playhead, to the module for that kind of question.
+//! 3. That module returns an `Answer`: a few sentences, a short text for each lane involved, and the messages and
+//!    events to highlight. An answer is plain data, which the caller draws or prints.
+//!
+//! # Example
+//!
+//! `lightcone story raft --nodes 3 --until 3s --set network.loss_ppm=350000 --why` prints, among other answers:
+//!
+//! ```text
+//! Why not? C cannot commit get x: it counts 1 of 3, and needs 1 more. The message to A was lost; B's answer was lost.
+//! × A: C's “append x?” was lost
+//! × B: its answer “ok 2” was lost
+//! ✓ C: counts itself
+//! ```
+//!
+//! The subject is an episode in which c1's call stalls. The leader C has reported a count: of the voters A, B and C it
+//! needs two, and has only itself. `why/count.rs` takes C's exchange with each missing voter, and `why/parts.rs` finds
+//! where it stopped: A never got the request, while B did, but its reply was lost. Each finding becomes the text of a
+//! lane and a clause of the last sentence.
+//!
+//! # Files
+//!
+//! | File | Purpose |
+//! |---|---|
+//! | `why/` | "Why?" and "Why not?". Uses the crate's `why.rs` to find the fault behind a timeout. |
+//! | `sees.rs` | "As A sees it": when A last had news of each other node. |
+//! | `knowledge.rs` | The run reduced to one node's causal past, which the diagram draws for that question. |
+//! | `order.rs` | "Which came first?": whether one event happened before another, or they are concurrent. |
+//! | `clocks.rs` | "As the clocks tell it": where timestamps contradict the true order of events. |
+//! | `endings.rs` | "What if?": compares the runs before and after an edit. Its entry point is `Endings::of`. |
+//! | `edit.rs` | Describes that edit, as a JSON patch and in words. |
 
 mod clocks;
 mod edit;
@@ -19,17 +69,18 @@ use crate::order::Key;
 use crate::session::Session;
 use crate::story::Story;
 
-/// A question has a text for links and labs: `why`, `why A:12`, `as A`, `clocks` or `order A:3 B:2`.
+/// A question about a run. Links and labs store it as text: `why`, `why A:12` (an event), `why A#7` (a message),
+/// `as A`, `clocks` or `order A:3 B:2`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Question {
-    /// The reason why the subject has happened, or still waits.
+    /// Why did the subject happen, or why is it still waiting?
     Why(Subject),
-    /// The part of the run that this node can know.
+    /// What can this node know of the run?
     AsSeenBy(NodeId),
-    /// The causal order of two events.
+    /// Did one of these events happen before the other, or are they concurrent?
     Order(EventId, EventId),
-    /// The order of the latest events by their nodes' own clocks.
+    /// Do the timestamps from the nodes' own clocks put the latest events in their true order?
     Clocks,
 }
 
@@ -37,34 +88,38 @@ pub enum Question {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Subject {
-    /// The decision at the playhead, or else the attempt that is under way, or else the latest episode.
+    /// Whatever is going on at the playhead: a decision made at that moment, or else a call or count that is still
+    /// waiting, or else a fault at that moment or the latest episode.
     Present,
-    /// The episode with this [first moment](crate::story::Episode::first). At another moment, such as the end of a
-    /// series of timeouts, the attempt that was then under way.
+    /// The episode with this [first moment](crate::story::Episode::first). If no episode begins then (the moment may be
+    /// the end of a series of timeouts), the subject is whatever was going on at that moment.
     Episode(Key),
-    /// An outcome, a count, a refusal, a timeout, or the beginning of a call.
+    /// One event, such as a commit, a refusal or a timeout. If a call begins or returns at the event, the subject is
+    /// that call.
     Event(EventId),
     Message(MsgId),
 }
 
-/// All texts have the scenario's names for the nodes.
+/// The answer to a `Question`, ready to be drawn or printed. Its texts call nodes by the names that the scenario gives
+/// them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Answer {
     /// The question in a few words, such as `Why not?`.
     pub title: String,
-    /// One or two sentences.
+    /// The answer itself, in one or a few sentences.
     pub sentence: String,
     pub lanes: Vec<LaneAnswer>,
-    /// The messages that a picture draws and lights, folded ones too.
+    /// The messages to highlight. The diagram draws them even if it would otherwise hide them.
     pub messages: Vec<MsgId>,
-    /// The events that a picture draws and rings.
+    /// The events that the diagram draws and marks with a ring.
     pub events: Vec<EventId>,
-    /// The events that the sentence calls by a letter. A picture shows the past and the future of the first.
+    /// The short names, such as `a` and `b`, by which the sentence refers to events. The diagram shows the causal past
+    /// and future of the first one.
     pub names: Vec<(EventId, String)>,
 }
 
-/// A few words at the end of a node's lane.
+/// One node's part in an answer, shown at the end of its lane: `its answer “ok 2” was lost`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct LaneAnswer {
@@ -73,27 +128,30 @@ pub struct LaneAnswer {
     pub text: String,
 }
 
+/// Whether a lane's text reports success, failure or neither.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Tone {
-    /// The node has done its part.
+    /// The node has done what was needed: its vote was counted, for example.
     Done,
     /// The node refused or was down, or a message was lost.
     Failed,
-    /// The node's part is still open, or unknown.
+    /// The result is pending or unknown: the node's reply is still in flight, for example.
     Open,
-    /// The text is a fact without a judgement.
+    /// The text is neutral information, such as `sent “vote? 2”`.
     Plain,
 }
 
 impl Question {
-    /// The node whose [`Knowledge`] a picture shows in place of the whole run.
+    /// The node whose [`Knowledge`] the diagram must show instead of the whole run, if the question asks for one.
     pub fn viewer(self) -> Option<NodeId> {
         if let Question::AsSeenBy(node) = self { Some(node) } else { None }
     }
 
-    /// The answer as it is true at `now`. `story` was cut from the trace of `session`. `None` if the run lacks the
-    /// question's subject, or a subject of [`Question::Why`] has not happened yet.
+    /// Answers the question with the playhead at `now`. `story` must have been built from the trace of `session`.
+    ///
+    /// Returns `None` if the question names something that the run does not contain, or if the subject of
+    /// [`Question::Why`] has not happened by `now`.
     pub fn answer(self, session: &dyn Session, story: &Story, now: Key) -> Option<Answer> {
         match self {
             Question::Why(subject) => why::answer(session, story, subject, now),

@@ -1,4 +1,6 @@
-//! Which of two events came first, in the sense of [happens-before](crate::causality).
+//! Answers "Which came first?" for two events, in the sense of [happens-before](crate::causality).
+//!
+//! A *sketch* is a run that an author has written out event by event. Its events may already have labels.
 
 use super::Answer;
 use crate::ids::{EventId, MsgId, NodeId};
@@ -6,10 +8,10 @@ use crate::session::Session;
 use crate::trace::Trace;
 use crate::words::{list, name};
 
-/// A sentence lists at most this many nodes.
+/// The most nodes that a sentence lists by name. Beyond that, it gives only a number.
 const MOST_NODES: usize = 6;
 
-/// A sketch's label of at most this many characters serves as its event's name.
+/// The longest label, in characters, that can serve as the name of a sketch's event.
 const LONGEST_NAME: usize = 3;
 
 /// An event, and its name in the sentence.
@@ -38,7 +40,8 @@ pub(super) fn answer(session: &dyn Session, one: EventId, other: EventId) -> Opt
     })
 }
 
-/// Names the events a and b, unless a sketch has named them, or uses those letters otherwise.
+/// Chooses the events' names for the sentence, normally `a` and `b`. An event of a sketch keeps its own label if that
+/// is short and unique. Letters that already name a node or a sketch's event are skipped, to avoid ambiguity.
 fn names(session: &dyn Session, events: &[EventId]) -> Vec<Named> {
     let trace = session.trace();
     let sketched = if trace.is_sketch() { trace.order() } else { &[] };
@@ -75,7 +78,7 @@ fn concurrent(session: &dyn Session, (one, a): &Named, (other, b): &Named) -> St
     let trace = session.trace();
     let verdict = format!("{a} and {b} are concurrent: no chain of messages leads from one to the other.");
 
-    // A fault has no vector.
+    // A fault, such as a crash, does not tick the vector clock, so it has no vector of its own to compare.
     let ticks = |id: &EventId| trace.event(*id).is_some_and(|event| event.kind.is_activation());
     if !ticks(one) || !ticks(other) {
         return verdict;
@@ -97,9 +100,11 @@ fn concurrent(session: &dyn Session, (one, a): &Named, (other, b): &Named) -> St
     )
 }
 
-/// The fewest messages that lead from `first` to `then`, in order.
+/// The shortest chain of messages that leads from `first` to `then`, in causal order. The chain is empty if both events
+/// are on the same node.
 fn shortest_chain(trace: &Trace, first: EventId, then: EventId) -> Option<Vec<MsgId>> {
-    // By lane: the index of each event at which a shorter chain arrives, with that chain.
+    // For each node: the shortest chain from `first` known so far, with the index of the event at which it arrived.
+    // Earlier, longer chains are kept, because a message can only extend a chain that arrived before it was sent.
     let mut arrivals: Vec<Vec<(u32, Vec<MsgId>)>> = vec![Vec::new(); trace.nodes().len()];
     arrivals[trace.nodes().index(first.node)?].push((first.index, Vec::new()));
 

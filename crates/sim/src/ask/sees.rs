@@ -1,4 +1,6 @@
-//! Says when a node last had news of each other node. The words depend only on the node's causal past.
+//! Answers "As A sees it": says when one node, the *viewer*, last had news of each other node.
+//!
+//! The answer uses only the viewer's causal past, so it reveals nothing about the others that the viewer cannot know.
 
 use super::{Answer, LaneAnswer, Tone};
 use crate::ids::{EventId, NodeId, TimerId};
@@ -8,7 +10,7 @@ use crate::session::Session;
 use crate::trace::{Cause, Trace};
 use crate::words::{list, moment, name};
 
-/// A sentence counts the nodes that are more than these.
+/// The most nodes that a sentence lists by name. Beyond that, it gives only their number.
 const MOST_NAMED: usize = 4;
 
 pub(super) fn answer(session: &dyn Session, viewer: NodeId, now: Key) -> Option<Answer> {
@@ -55,7 +57,11 @@ pub(super) fn answer(session: &dyn Session, viewer: NodeId, now: Key) -> Option<
     Some(Answer { title: format!("As {name} sees it"), sentence, lanes, events, ..Answer::default() })
 }
 
-/// Whether the viewer's last message to a node, up to `step`, has no receipt up to that node's `latest` known event.
+/// Whether the viewer cannot tell that its last message to another node has arrived.
+///
+/// `step` is the viewer's latest step, and `latest` is the other node's latest event in the causal past of `step`. The
+/// message is confirmed if that node received it, or a duplicate, at or before `latest`. False if the viewer has sent
+/// that node nothing.
 fn is_unconfirmed(trace: &Trace, step: EventId, latest: EventId) -> bool {
     let Some((lane, step)) = trace.lane(step.node).zip(trace.event(step)) else { return false };
     let Some(place) = lane.messages[..step.sent as usize].iter().rposition(|it| it.to == latest.node) else {
@@ -67,7 +73,8 @@ fn is_unconfirmed(trace: &Trace, step: EventId, latest: EventId) -> bool {
     !copies.chain([&lane.messages[place]]).any(|it| (1..=latest.index).contains(&it.fate.event))
 }
 
-/// The time at which the viewer heard of another node's `latest` known event, and the node that passed it on.
+/// Says when the event `latest` of another node entered the viewer's causal past, and which node relayed the news if it
+/// came indirectly: `last news at …, via B`.
 fn last_news(session: &dyn Session, viewer: NodeId, latest: EventId) -> Option<String> {
     let trace = session.trace();
     let arrival = EventId { node: viewer, index: trace.first_after(latest, viewer)? };

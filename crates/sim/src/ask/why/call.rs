@@ -1,4 +1,8 @@
-//! Explains a call: by the count that it waits for, by the ends of its messages, or by the step that has answered it.
+//! Explains a client's call.
+//!
+//! A call that has its result is explained by the step that decided the result, such as the leader's commit. A call
+//! that is waiting is explained by the count that it is waiting for or, if there is none, by where its messages ended
+//! up.
 
 use std::cmp::Reverse;
 
@@ -15,9 +19,10 @@ use crate::story::round::progress;
 use crate::story::{Heading, headlines_at, input};
 use crate::trace::OpRecord;
 
-/// The number of the run's events that are searched after a call's beginning, and again before the playhead.
+/// Limits the search for a call's steps to this many events from its beginning, and as many again before the moment
+/// being explained. In a very long wait, the events in between are skipped.
 const SEARCHED_EVENTS: usize = 3_000;
-/// The number of a call's latest messages that are followed.
+/// The number of a call's latest messages to follow, and of the run's latest events to search for lost messages.
 const FOLLOWED: usize = 200;
 
 impl Inquiry<'_> {
@@ -63,13 +68,15 @@ impl Inquiry<'_> {
         let then = self.at(self.key(end)?);
         let returns = format!("“{request}” returns “{}”", result?);
         let Some(reply) = input(self.trace, end) else {
-            // The step that gives up may send the request of the next call.
+            // The call ended without a reply: the client gave up, for example. Leave out that last step, because it may
+            // already send the request of the client's next call.
             let mut steps = then.steps_of(call)?;
             steps.retain(|&step| step != end || step == beginning(call));
             return Some(then.ends(&returns, &steps));
         };
 
-        // The deciding step is the last outcome on the way to the answer, or else the step that has sent the answer.
+        // Walk back along the causes of the reply to the latest step that has an outcome or ends a wait, such as the
+        // leader's commit. If there is none, explain the step that sent the reply.
         let chain = || causes(self.trace, end);
         let step = chain().find(|&id| self.concludes(id)).or(self.trace.sender(reply))?;
         let mut answer = self.step_with(step, self.outcome_decision(step))?;
@@ -79,7 +86,8 @@ impl Inquiry<'_> {
         Some(answer)
     }
 
-    /// The steps of a call's attempts in order, and those of the servers' own retries.
+    /// The steps that worked on a call, in order: those in the waves of the client's attempts, those in the waves of
+    /// retries that a server's timer started, and any other step that sent the result.
     pub(super) fn steps_of(self, call: OpRecord) -> Option<Vec<EventId>> {
         let since = &self.trace.order()
             [self.trace.count_until(self.key(beginning(call))?) - 1..self.trace.count_until(self.now)];
@@ -94,7 +102,9 @@ impl Inquiry<'_> {
                 None => self.story.origin(id).is_some_and(|origin| retries.contains(&origin)),
             };
 
-            // A follower's election timer is no retry: the step that has set it neither asks nor counts.
+            // A timer that was set during the call counts as a retry only if the step that set it worked on the call:
+            // it was itself a retry, reported something such as a count, or handled the client's message. This excludes
+            // a follower's election timer, which the call's append merely happens to reset.
             let takes_part = |setter: EventId| {
                 retries.contains(&setter)
                     || !headlines_at(self.trace, setter).is_empty()
@@ -112,7 +122,8 @@ impl Inquiry<'_> {
         Some(steps)
     }
 
-    /// Whether a step outside the call's waves answers it, as a commit does that a heartbeat has brought about.
+    /// Whether `step` sends the call's result to the client. Such a step can lie outside the call's waves: a leader may
+    /// commit the entry only when a follower replies to a later heartbeat.
     fn sends_result(self, step: EventId, call: OpRecord) -> bool {
         let client = call.id.client;
         let is_only_call = || {
@@ -130,7 +141,8 @@ impl Inquiry<'_> {
             && self.trace.happens_before(beginning(call), step)
     }
 
-    /// Explains the open count among a call's steps, preferably at a node that the client has reached.
+    /// Explains a call by a count or wait that one of its steps reported and that is still open. Prefers the client and
+    /// the nodes that got a message from it, and among those the latest report.
     fn awaited_count(self, call: OpRecord, steps: &[EventId]) -> Option<Answer> {
         let client = call.id.client;
         let mut counts = Map::new();
@@ -143,11 +155,12 @@ impl Inquiry<'_> {
             reached.extend(input(self.trace, step).filter(|id| id.node == client).map(|_| step.node));
         }
 
-        // Once the result is sent, the count of a server that lags explains nothing.
+        // Once the result has been sent, a lagging server's count cannot be why the client is still waiting.
         let has_result = self.results(steps).next().is_some();
         let relevant = counts.values().filter(|(step, _)| !has_result || step.node == client);
 
-        // Nor does a bystander's, once the caller's server has given up an attempt.
+        // Likewise, once a node has given up an attempt at the call, ignore the counts of servers that the client never
+        // reached: they are only bystanders.
         let has_setback = steps
             .iter()
             .any(|&step| headlines_at(self.trace, step).iter().any(|it| it.role == Role::Setback));
@@ -160,7 +173,10 @@ impl Inquiry<'_> {
         })
     }
 
-    /// Explains a node's wait without a count. A message that it has missed says more than the others' fates.
+    /// Explains why `node` is waiting, if there is no count to go by. The answer begins with `opening`.
+    ///
+    /// Lost messages from servers to `node` are the most direct reason, so they are named first. If there are none, the
+    /// answer says where the call's messages ended up.
     pub(super) fn wait_of(self, node: NodeId, opening: &str, steps: &[EventId]) -> Answer {
         let since =
             steps.first().and_then(|&first| self.key(first)).map_or(0, |at| self.trace.count_until(at));
@@ -169,7 +185,7 @@ impl Inquiry<'_> {
             .flat_map(|&step| self.sent_at(step).rev())
             .filter_map(|id| Leg::of(self.trace, id, self.now));
 
-        // Only the last attempt at each message counts.
+        // Consider only the latest message with each sender and label: a loss does not matter if a retry followed.
         let mut seen = Set::new();
         let missed: Vec<Leg> = legs
             .filter(|leg| leg.to == node && !leg.id.node.is_client() && seen.insert(self.owned(leg.id)))
@@ -200,7 +216,8 @@ impl Inquiry<'_> {
         answer.events.extend(self.trace.sender(leg.id));
     }
 
-    /// Names the leader that took a call and then lost its role. Later refusals only follow from that.
+    /// If a leader accepted the call and has lost its role since, says so: `A took the call, and then crashed`. That is
+    /// the real cause, and the refusals that the client gets afterward are only its consequence.
     fn add_deposed(self, answer: &mut Answer, steps: &[EventId]) -> Option<()> {
         let client = steps.first()?.node;
         let leads = |node, at| self.trace.status(node, at).is_some_and(|it| it.weight == Weight::Thick);
@@ -222,7 +239,8 @@ impl Inquiry<'_> {
         self.trace.sends(step).map(move |seq| MsgId::new(step.node, seq))
     }
 
-    /// The messages to the caller from those of a call's steps that conclude something.
+    /// The messages that may carry the call's result: those sent to the client by steps that have an outcome or end a
+    /// wait.
     fn results(self, steps: &[EventId]) -> impl Iterator<Item = MsgId> {
         let client = steps.first().map(|step| step.node);
         let sent =
@@ -235,7 +253,10 @@ impl Inquiry<'_> {
         headlines_at(self.trace, step).iter().any(|it| it.rank.is_some() || it.role == Role::End)
     }
 
-    /// Follows the messages of a call's steps to where they end.
+    /// Explains a call by where its messages ended up. The answer begins with `opening`.
+    ///
+    /// If a result was sent but has not arrived, that is the reason. Otherwise the answer sums up the latest exchange
+    /// with each node. If that yields no sentence either, it quotes the decision of the last server step.
     pub(super) fn ends(self, opening: &str, steps: &[EventId]) -> Answer {
         let exchanges = self.last_exchanges(steps);
         let mut answer = Answer::why_not(opening);
@@ -266,14 +287,16 @@ impl Inquiry<'_> {
         answer
     }
 
-    /// Whether a later answer of the same server has reached the caller.
+    /// Whether the client has received a later message from the server that sent `result`. The fate of `result` then
+    /// does not explain why the client is waiting.
     fn is_superseded(self, result: Leg, steps: &[EventId]) -> bool {
         let mut answers =
             steps.iter().filter(|step| step.node == result.to).filter_map(|&step| input(self.trace, step));
         answers.any(|id| id.node == result.id.node && id.seq > result.id.seq)
     }
 
-    /// For each node: its latest request, in the attempt that has got furthest.
+    /// For each node to which the call's steps sent a request, the one exchange to show: that of the latest request or,
+    /// if that request was sent several times, the attempt that got furthest.
     fn last_exchanges(self, steps: &[EventId]) -> Vec<Exchange> {
         let sent: Vec<MsgId> = steps.iter().flat_map(|&step| self.sent_at(step)).collect();
         let mut replies = Set::new();
@@ -290,7 +313,8 @@ impl Inquiry<'_> {
 
         let request = |exchange: &Exchange| exchange.request.map(|Leg { id, .. }| self.owned(id));
         let furthest = |all: &Vec<Exchange>| {
-            // One step may send a request and a notice. A refusal of the request says more.
+            // One step may send a node both a request and another message. If the node refused one of them, show the
+            // refusal, even if it does not belong to the last message.
             let step = |it: &Exchange| self.trace.sender(it.request?.id);
             let last = all.last()?;
             if let Some(refused) = all.iter().rfind(|it| it.refusal.is_some() && step(it) == step(last)) {
@@ -298,7 +322,8 @@ impl Inquiry<'_> {
             }
             let latest = request(last);
 
-            // An answer that has come, such as a redirection, has ended the attempts up to it.
+            // A reply that arrived, such as a redirect to the leader, settled the attempts up to that point. Compare
+            // only the attempts after it.
             let open = all.rsplit(Exchange::is_answered).next()?.iter().filter(|it| request(it) == latest);
             Some(*open.min_by_key(|it| Reverse(it.reach(self.trace, self.now))).unwrap_or(last))
         };
@@ -310,7 +335,8 @@ impl Inquiry<'_> {
             .collect()
     }
 
-    /// Says so if fewer nodes are up than the run's latest count has needed, and the call has asked one of its voters.
+    /// Appends `Only 1 of 3 is up; C needs 2` if too few voters are up to form a quorum. The quorum is taken from the
+    /// run's latest count, which may belong to another call, so this call must have contacted one of its voters.
     fn add_outage(self, answer: &mut Answer, exchanges: &[Exchange]) -> Option<()> {
         let (event, topic) = self.latest_count()?;
         let count = progress(self.session, event, topic)?.count?;

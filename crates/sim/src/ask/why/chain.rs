@@ -1,4 +1,8 @@
-//! Follows an outcome back to the fault behind it: to the timeout that set it off, and to that timeout's cause.
+//! Extends the explanation of an episode back to its root cause: a wrong clock, or the fault behind the timeout that
+//! started it.
+//!
+//! "C steps down because B's term is newer" is true, but does not say why B began a new term. This file adds "Before
+//! that, B timed out, because C's “heartbeat” was lost."
 
 use super::Inquiry;
 use super::step::MOST_EVENTS;
@@ -13,7 +17,8 @@ use crate::trace::{Cause, EventKind};
 use crate::why::{self, Silence};
 use crate::words;
 
-/// The number of a node's latest events in which to look for a reading of its clock. Each costs a replay.
+/// The number of latest events to search for a node's reading of its clock, and of latest episodes to search for its
+/// timer. Each one needs a replay.
 const SEARCHED: usize = 40;
 
 impl Inquiry<'_> {
@@ -24,7 +29,11 @@ impl Inquiry<'_> {
         }
     }
 
-    /// `A steps down, because C's timer ran out early, because C's clock runs 6 times as fast.`
+    /// Rewrites the answer to blame a wrong clock: `A steps down, because C's timer ran out early, because C's clock
+    /// runs 6 times as fast.`
+    ///
+    /// `otherwise` is the time of the same outcome in a second run with that clock corrected, or `None` if it does not
+    /// happen there.
     fn blame_clock(self, answer: &mut Answer, episode: Episode<'_>, Blame { skew, otherwise }: Blame) {
         let now = episode.lead().at;
         let mut faults = self.story.faults(now).iter().copied().filter(|(_, id)| id.node == skew.node);
@@ -32,7 +41,8 @@ impl Inquiry<'_> {
             faults.rfind(|&(_, id)| self.trace.event(id).is_some_and(|it| it.kind == EventKind::Clock));
         answer.events.extend(setting.map(|(_, id)| id));
 
-        // With a true clock, a shifted outcome has the same reason.
+        // If the outcome also happens with a correct clock, the existing explanation still holds: keep it, and blame
+        // the clock only for the shift in time. If not, start again from the heading.
         let mut clauses = vec![otherwise.map_or_else(
             || episode.heading(self.session).title,
             |at| {
@@ -82,8 +92,12 @@ impl Inquiry<'_> {
         answer.add_lane(skew.node, Tone::Failed, cause);
     }
 
-    /// The timer through which a node's drift has led to an episode: another node's wait for that node, or else the
-    /// node's own first timer in the row of outcomes that its clock has changed.
+    /// Finds the timeout through which the clock drift of `node` led to the episode.
+    ///
+    /// Normally this is the timer that started the episode's wave. It must be either the node's own timer, or another
+    /// node's timer that waited for it, such as a follower's election timer when the leader's clock is slow. Failing
+    /// that, it is the node's earliest timer that happened before the episode and started a recent episode that is also
+    /// blamed on a clock.
     fn deciding_timeout(self, episode: Episode<'_>, node: NodeId) -> Option<EventId> {
         let waits_for_node = |&id: &EventId| {
             let setting = self.trace.cause(id).and_then(|set| input(self.trace, set));
@@ -101,15 +115,19 @@ impl Inquiry<'_> {
         })
     }
 
-    /// Whether a timer that waits for a message has run out at this event.
+    /// Whether the event is a real timeout: its timer was waiting for a message, and was not fired early as a fault.
     fn is_timeout(self, id: EventId) -> bool {
         let Some(Cause::Timer(seq)) = self.trace.event(id).map(|it| it.cause) else { return false };
         self.session.awaited(TimerId { node: id.node, seq }).is_some()
             && words::earliness(self.session, id).is_none()
     }
 
-    /// The node's last step before `effect` that has read its clock for an outcome. A timer may only wait for an earlier
-    /// reading to pass, so a step without one is preferred.
+    /// Finds the step in which `node` acted on a wrong clock reading, and describes it:
+    /// `A read 1018 ms when it was 18 ms`. The step is either `effect` itself, or an earlier one that has an outcome or
+    /// ends a wait.
+    ///
+    /// The latest step that handled a message is preferred. A step that a timer triggered may only be waiting for an
+    /// earlier timestamp to pass, as in Spanner's commit wait, and then the earlier reading is the one that matters.
     fn wrong_reading(self, node: NodeId, effect: EventId) -> Option<(EventId, String)> {
         let count = self.trace.node_count_until(node, self.key(effect)?);
         let steps = (1..=count).rev().take(SEARCHED).map(|index| EventId { node, index });
@@ -123,7 +141,8 @@ impl Inquiry<'_> {
         (own != real).then(|| (step, format!("{} read {own} when it was {real}", self.name(node))))
     }
 
-    /// `C timed out, because the link from A to C was cut.`
+    /// If a fault caused the timeout that started the episode, appends `Before that, C timed out, because the link from
+    /// A to C was cut.` Adds nothing if the answer already points to one of those faults.
     fn blame_silence(self, answer: &mut Answer, episode: Episode<'_>) -> Option<()> {
         let lead = episode.lead();
         let evidence = match lead.kind {
@@ -151,8 +170,11 @@ impl Inquiry<'_> {
         Some(())
     }
 
-    /// The timeout that has set an event off, if faults explain it. A node that asks again although it has heard from
-    /// somebody may have other reasons.
+    /// The timeout that started the wave of `effect`, with the faults that explain it. `None` if there are no such
+    /// faults.
+    ///
+    /// Also `None` if the node heard from any server while its timer ran, unless `effect` is the timeout itself. The
+    /// node may then be retrying because of what it heard, such as a refusal, and blaming a fault would be a guess.
     fn timeout_behind(self, effect: EventId) -> Option<(EventId, Vec<Silence>)> {
         let timeout = self.story.origin(effect).filter(|&id| self.is_timeout(id))?;
         let mut meanwhile =
@@ -165,7 +187,7 @@ impl Inquiry<'_> {
         Some((timeout, why::silences(self.session, timeout).filter(|all| !all.is_empty())?))
     }
 
-    /// Lights the messages from the timeout to its effect, and the timeout itself.
+    /// Highlights the chain of messages that led to `effect`, and the event that started the chain.
     fn light_way(self, answer: &mut Answer, effect: EventId) {
         answer.messages.extend(causes(self.trace, effect).filter_map(|id| input(self.trace, id)));
         answer.events.extend(causes(self.trace, effect).last());

@@ -1,4 +1,4 @@
-//! Explains a count: one that falls short, and one that has ended with an outcome.
+//! Explains a node's count of replies: why it falls short of a quorum, or which voters completed it.
 
 use super::Inquiry;
 use super::parts::Stage;
@@ -10,18 +10,20 @@ use crate::story::exchange::{Exchange, receiver, sent_in, sent_since};
 use crate::story::round::{Round, is_of_kind, latest_headlines, progress};
 use crate::story::{Heading, headlines_at, input};
 
-/// The number of a node's latest messages in which to look for like requests.
+/// The number of a node's latest messages to search for retries, or for similar requests to other peers.
 const SEARCHED: usize = 200;
 
 impl<'a> Inquiry<'a> {
-    /// Explains the count as of the playhead if its node still waits, and otherwise as of `moment`.
+    /// Explains why the count reported at `event` falls short: as of `self.now` if its node is still waiting, and
+    /// otherwise as of `moment`, with that time stated.
     pub(super) fn count(self, event: EventId, topic: u64, moment: Key) -> Option<Answer> {
         let then = self.at(moment);
         let present = self.still_open(event, topic).and_then(|latest| self.shortfall(latest, topic));
         present.or_else(|| Some(then.dated(then.shortfall(event, topic)?)))
     }
 
-    /// The node's latest count for `topic`, unless it has since had its outcome, given up, crashed or changed its role.
+    /// If the node that reported a count or wait at `event` is still waiting for `topic`, returns the step of its
+    /// latest report. `None` if it has since reached the outcome, given up, crashed, or changed its role or epoch.
     pub(super) fn still_open(self, event: EventId, topic: u64) -> Option<EventId> {
         let mut latest = None;
         for (step, headline) in latest_headlines(self.trace, event.node, self.now) {
@@ -41,7 +43,7 @@ impl<'a> Inquiry<'a> {
         latest.filter(|step| *changed <= step.index)
     }
 
-    /// The run's latest count or wait, with its topic.
+    /// The step and the topic of the latest count or wait that any node has reported.
     pub(super) fn latest_count(self) -> Option<(EventId, u64)> {
         let of_node = |node| latest_headlines(self.trace, node, self.now).find(|(_, it)| it.is_progress());
         let (event, headline) =
@@ -53,14 +55,16 @@ impl<'a> Inquiry<'a> {
         Round::of(self.session, self.story, event, topic, self.now)
     }
 
-    /// Says what a count lacks. `None` for a wait without a count, and for a count that may be out of date.
+    /// Explains which replies a count still lacks, and what became of each: `C cannot commit get x: it counts 1 of 3,
+    /// and needs 1 more.` `None` if `event` reported only a wait, or if the count may be out of date.
     pub(super) fn shortfall(self, event: EventId, topic: u64) -> Option<Answer> {
         let round = self.round(event, topic)?;
         let mut exchanges = round.exchanges();
         let tally = round.tally(self.session, &exchanges);
         let phrase = progress(self.session, event, topic)?;
 
-        // Enough answers have come since the count, so it may have ended without a fact.
+        // If enough replies have arrived since the count, the node may have reached its quorum without reporting it.
+        // Give no answer rather than claim that it is still waiting.
         let is_later = |it: &&Exchange| {
             let step = it.reply.and_then(|reply| reply.handler);
             self.stage(it) == Stage::Answered && step.is_some_and(|step| step.index > event.index)
@@ -103,7 +107,8 @@ impl<'a> Inquiry<'a> {
             self.add_cause(&mut answer, &exchanges);
         }
 
-        // A paused node does not ask again. The summary says so only if an answer waits for it.
+        // If the counting node is itself paused, it cannot retry, so say that. The summary has already said it if a
+        // reply is waiting for that node.
         let waits_for_counter = |it: &Exchange| it.reply.is_some() && self.stage(it) == Stage::Paused;
         if self.is_paused(event.node) && !exchanges.iter().any(waits_for_counter) {
             answer.add_sentence(&format!("{} is paused", self.name(event.node)));
@@ -111,7 +116,8 @@ impl<'a> Inquiry<'a> {
         Some(answer)
     }
 
-    /// Writes the lanes of the counted voters, and of those without a message.
+    /// Writes the lane texts of the voters that were counted, and of those that were never asked. The caller describes
+    /// the remaining voters.
     pub(super) fn add_counted(self, answer: &mut Answer, round: &Round<'_>, exchanges: &[Exchange]) {
         for exchange in exchanges {
             let is_own = exchange.peer == round.event.node;
@@ -137,7 +143,8 @@ impl<'a> Inquiry<'a> {
         }
     }
 
-    /// The round that ends with this step. Its count is the last before the step.
+    /// The round that this step completes, with an outcome or by ending a wait. The round's count is the last one on
+    /// the same topic that the node reported before this step.
     pub(super) fn round_ending_at(self, step: EventId) -> Option<Round<'a>> {
         let mut ends = headlines_at(self.trace, step)
             .iter()
@@ -147,13 +154,15 @@ impl<'a> Inquiry<'a> {
             let (count, _) = latest_headlines(self.trace, step.node, self.now)
                 .find(|(id, it)| id.index < step.index && it.topic == end.topic)?;
 
-            // A reply to a later phase than the counted one says nothing of that count.
+            // A count from before a crash is void. And if this step handles a message from a voter that was already
+            // counted, that message belongs to a later phase, so it did not complete this round.
             let round = self.round(count, end.topic).filter(|_| !self.has_crashed_since(count))?;
             input(self.trace, step).is_none_or(|id| !round.count.counted.contains(&id.node)).then_some(round)
         })
     }
 
-    /// The exchanges that one step has begun with servers, for each the first that has a reply, or else the first.
+    /// The exchanges that `step` began, one for each server to which it sent a message. Of several messages to one
+    /// server, takes the first that has a reply, or else the first. A retry replaces it if that got further.
     pub(super) fn exchanges_of(self, step: EventId) -> Vec<Exchange> {
         let mut exchanges: Vec<Exchange> = Vec::new();
         let all = sent_in(self.trace, step, self.now)
@@ -168,7 +177,10 @@ impl<'a> Inquiry<'a> {
         exchanges.into_iter().map(|it| self.furthest_retry(it)).collect()
     }
 
-    /// The exchange, or a retry that has got further. A periodic timer may send retries, and belongs to no call.
+    /// Returns whichever got furthest: the exchange `first`, or a later retry of its request.
+    ///
+    /// Looks only for retries that belong to no call. A periodic timer, such as a leader's heartbeat, may send them, so
+    /// they cannot be found among a call's steps.
     pub(super) fn furthest_retry(self, first: Exchange) -> Exchange {
         let retries = || {
             let request = first.request.filter(|_| !first.is_answered())?;
@@ -193,7 +205,10 @@ impl<'a> Inquiry<'a> {
         attempts.max_by_key(|it| it.reach(self.trace, self.now)).unwrap_or(first)
     }
 
-    /// For each server, the latest request of the kind and epoch of `model`. A leader asks each follower at its own pace.
+    /// For each server, the exchange of the latest request before `step` with the same kind and epoch as `model`.
+    ///
+    /// This finds a round whose requests were not sent in one step, as when a Raft leader sends appends to each
+    /// follower at that follower's pace. `None` if `model` has no epoch, or fewer than two servers got such a request.
     pub(super) fn like_exchanges(self, model: MsgId, step: EventId) -> Option<Vec<Exchange>> {
         let model = self.session.message(model).filter(|it| it.epoch.is_some())?;
         let before = self.key(EventId { index: step.index - 1, ..step })?;
@@ -209,8 +224,11 @@ impl<'a> Inquiry<'a> {
         (exchanges.len() > 1).then_some(exchanges)
     }
 
-    /// Explains a candidate that stalls without a count. Unless the heading `is_declared`, its reason is a lost message,
-    /// which the summary would repeat.
+    /// Explains a stall that has neither a call nor a usable count, such as a candidate's, by what became of the
+    /// requests that the node sent.
+    ///
+    /// `is_declared` says that the protocol supplied the heading. Otherwise the heading's reason is a lost message,
+    /// which the summary may name again, so the reason is left out if any exchange has failed.
     pub(super) fn unanswered(self, step: EventId, heading: &Heading, is_declared: bool) -> Answer {
         let mut exchanges = self.exchanges_of(step);
         if let Some(origin) =

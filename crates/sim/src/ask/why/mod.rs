@@ -1,6 +1,11 @@
-//! Answers “Why?” and “Why not?” from the nodes' own decisions and the fates of their messages. No cause is inferred.
+//! Answers “Why?” and “Why not?” from the decisions that the nodes reported and from what became of their messages. The
+//! terms are defined in `ask/mod.rs`.
 //!
-//! Something that still waits is explained as of the playhead, and anything else as of its own moment.
+//! Something that is still waiting is explained as of the playhead, because the user wants to know what blocks it at
+//! that point. Anything else is explained as of the moment when it happened.
+//!
+//! This file chooses what to explain. `step.rs`, `call.rs`, `count.rs` and `monitor.rs` each explain one kind of
+//! subject. `parts.rs` describes each peer's exchange, and `chain.rs` adds the fault or wrong clock behind an episode.
 
 mod call;
 mod chain;
@@ -17,18 +22,21 @@ use crate::story::{Episode, Kind, Story};
 use crate::trace::{EventKind, Trace};
 use crate::words;
 
-/// A further sentence is left out if the answer would have more characters than these.
+/// The length in characters beyond which `Answer::add_sentence` drops optional sentences. Text that is appended
+/// directly may exceed it.
 const SENTENCE_CHARS: usize = 180;
 const LANE_CHARS: usize = 90;
 const LABEL_CHARS: usize = 24;
 
-/// A run as of a moment.
+/// A run as seen at one moment. The code in this folder is written as methods of this type.
 #[derive(Clone, Copy)]
 struct Inquiry<'a> {
     session: &'a dyn Session,
     trace: &'a Trace,
     story: &'a Story,
+    /// The moment being explained. `Inquiry::at` moves it back, to explain something that happened earlier.
     now: Key,
+    /// The moment that the user is looking at. It stays fixed, so an answer can say "was down" instead of "is down".
     playhead: Key,
 }
 
@@ -56,13 +64,15 @@ pub(super) fn answer(session: &dyn Session, story: &Story, subject: Subject, now
     Some(answer)
 }
 
-/// The earliest episode that begins at `first`. The search goes back from `now`, which is usually near.
+/// Finds the earliest episode that begins at `first`. Searches backward from `now`, because the user usually asks about
+/// a recent episode.
 fn episode_at(story: &Story, first: Key, now: Key) -> Option<Episode<'_>> {
     let since = story.each_episode(now).rev().take_while(|it| it.first() >= first);
     since.last().filter(|it| it.first() == first)
 }
 
 impl<'a> Inquiry<'a> {
+    /// Chooses what a plain "Why?" at the playhead refers to, and explains it.
     fn present(self) -> Option<Answer> {
         if let Some(outcome) = self.story.outcome_of_move(self.session, self.now) {
             return self.episode(outcome);
@@ -72,7 +82,8 @@ impl<'a> Inquiry<'a> {
         let episode = self.story.each_episode(self.now).next_back();
         let end = episode.map(Episode::end);
 
-        // The caption tells of the step at the playhead, unless a stall or a monitor has something to say there.
+        // Explain the same thing as the caption that the page shows for the playhead. That is the step at the playhead,
+        // unless the story has a stall or a monitor's finding at that point.
         if let Some(stall) = episode.filter(|_| end >= self.key(last)).and_then(Episode::closing_stall) {
             return self.episode(stall);
         }
@@ -87,7 +98,8 @@ impl<'a> Inquiry<'a> {
             return if of_outcome.is_some() { self.step_with(last, of_outcome) } else { self.event(last) };
         }
         if end >= self.key(last) {
-            // An answer may come from another node than the heading's.
+            // If a call begins or returns here, explain the call and not the episode: the client may have got its
+            // result from a different node than the one in the heading.
             let call = self.call_with(last).filter(|_| !is_of_heading);
             return call.and_then(|call| self.call(call)).or_else(|| self.episode(episode?));
         }
@@ -102,7 +114,8 @@ impl<'a> Inquiry<'a> {
             .or_else(|| self.event(last))
     }
 
-    /// Explains a fault at the playhead. An earlier heading would answer another question.
+    /// Explains `event` if it is a fault at the playhead. Without this case, a user who asks about a crash would get an
+    /// explanation of the episode before it.
     fn fault(self, event: EventId) -> Option<Answer> {
         self.trace.event(event).filter(|it| !it.kind.is_activation() && it.at() == self.now.at)?;
         let mut answer = self.step(event)?;
@@ -116,7 +129,7 @@ impl<'a> Inquiry<'a> {
         Some(answer)
     }
 
-    /// Explains the latest count, if it is still open and was made after `since`.
+    /// Explains the run's latest count, if it was reported after `since` and its node is still waiting.
     fn open_count(self, since: Option<Key>) -> Option<Answer> {
         let (event, topic) = self.latest_count().filter(|&(event, _)| self.key(event) > since)?;
         self.shortfall(self.still_open(event, topic)?, topic)
@@ -160,7 +173,7 @@ impl<'a> Inquiry<'a> {
         Inquiry { now, ..self }
     }
 
-    /// `None` unless the event has happened.
+    /// The moment of `event`, or `None` if it has not happened by `self.now`.
     fn key(self, event: EventId) -> Option<Key> {
         Some(self.trace.event(event)?.key).filter(|&key| key <= self.now)
     }
@@ -189,7 +202,8 @@ impl<'a> Inquiry<'a> {
         format!("“{}”", clipped(label.unwrap_or_else(|| id.to_string()).replace(['“', '”'], ""), LABEL_CHARS))
     }
 
-    /// Gives the moment of a wait that has ended since.
+    /// Prefixes the answer with `At <time>,`. This marks a wait that is over by the playhead, which would otherwise
+    /// read as if it were still going on.
     fn dated(self, answer: Answer) -> Answer {
         Answer {
             sentence: format!("At {}, {}", words::moment(self.trace, self.now.at), answer.sentence),
@@ -207,7 +221,8 @@ impl Answer {
         Answer { title: "Why not?".to_owned(), ..Answer::why(sentence) }
     }
 
-    /// Returns whether the sentence had room.
+    /// Appends an optional sentence, unless it is empty or would make the answer too long. Returns whether it was
+    /// added.
     fn add_sentence(&mut self, sentence: &str) -> bool {
         let longer = format!("{} {}", self.sentence, words::with_full_stop(sentence));
         let fits = !sentence.is_empty() && longer.chars().count() <= SENTENCE_CHARS;
@@ -217,7 +232,7 @@ impl Answer {
         fits
     }
 
-    /// A lane keeps its first words.
+    /// Sets the text of a node's lane, unless it already has one. Callers therefore add the most specific text first.
     fn add_lane(&mut self, node: NodeId, tone: Tone, text: String) {
         if !self.has_lane(node) {
             self.lanes.push(LaneAnswer { node, tone, text: clipped(text, LANE_CHARS) });

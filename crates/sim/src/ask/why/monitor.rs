@@ -1,4 +1,5 @@
-//! Explains the outcomes and violations that monitors see.
+//! Explains what monitors report. A monitor watches all nodes at once, so it can see a violated invariant, or an
+//! outcome that no node knows of yet.
 
 use super::Inquiry;
 use super::step::MOST_EVENTS;
@@ -11,7 +12,8 @@ use crate::story::{Heading, input};
 use crate::words;
 
 impl Inquiry<'_> {
-    /// Explains an outcome that only a monitor sees, with the quorum that the nodes count toward.
+    /// Explains an outcome that only a monitor sees, such as a Paxos value being chosen before any node has learned it.
+    /// If a node is counting toward the same outcome, the answer also gives the size of its quorum.
     pub(super) fn observed(self, seen: &Observed) -> Answer {
         let heading = || Heading::from(seen.phrase.clone()).to_string();
         let mut answer = Answer::why(&self.named(seen.phrase.decision.clone().unwrap_or_else(heading)));
@@ -30,7 +32,8 @@ impl Inquiry<'_> {
             others.retain(|it| !answer.has_lane(it.peer));
             others.iter().for_each(|it| self.add_part(&mut answer, it));
 
-            // The sentence has no date, so it tells only failures that still hold.
+            // The summary does not say which moment it describes, so it may mention only failures that still hold at
+            // the playhead. "C is down" would be false if C has recovered since.
             others.retain(|it| {
                 self.stage(it).tone() == Tone::Failed && self.stage(it) == self.at(self.playhead).stage(it)
             });
@@ -39,7 +42,8 @@ impl Inquiry<'_> {
         answer
     }
 
-    /// A violation at a call's return, such as a stale read, also tells how the call got its answer.
+    /// Explains a violated invariant. If it was detected at a call's return, as a stale read is, the answer also
+    /// explains how the call got its result.
     pub(super) fn violation(self, violation: &Violation) -> Answer {
         let mut answer = Answer::why(&self.named(violation.text.clone()));
         if let Some(call) = self.call_with(violation.event).and_then(|call| self.call(call)) {
@@ -53,7 +57,8 @@ impl Inquiry<'_> {
         answer
     }
 
-    /// Tells each node's latest step among a monitor's evidence.
+    /// Highlights `event` and the steps that the monitor cites as evidence. Each node's lane describes the last of its
+    /// steps in that list, in the words that `deed` returns.
     fn add_evidence(
         self,
         answer: &mut Answer,

@@ -1,4 +1,5 @@
-//! Puts each node's part into words: for its lane, and together with the others' for the sentence.
+//! Finds how far each peer's exchange has got, and puts that into words: in detail for the peer's lane
+//! (`its answer “ok 2” was lost`), and as a summary of all peers for the sentence (`A is down; B's answer was lost`).
 
 use super::{Inquiry, LANE_CHARS};
 use crate::ask::{Answer, Tone};
@@ -12,10 +13,13 @@ use crate::story::round::objection;
 use crate::trace::FateKind;
 use crate::words;
 
-/// A sentence counts the nodes that are more than these.
+/// The most nodes that a sentence lists by name. Beyond that, it gives only their number.
 const MOST_NAMED: usize = 3;
 
-/// The point at which an exchange stands, in the order in which a sentence tells them.
+/// How far an exchange has got, or what stopped it.
+///
+/// The order of the variants matters. The summary lists its clauses in this order, and `tone` treats everything up to
+/// `AnswerLost` as a failure.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Stage {
     Refused,
@@ -24,7 +28,7 @@ pub(super) enum Stage {
     RequestCut,
     RequestLost,
     AnswerLost,
-    /// A message waits for a paused node, which may be the one that has asked.
+    /// The receiver of the latest message is paused. For a reply, that is the node that sent the request, not the peer.
     Paused,
     WasPaused,
     Busy,
@@ -46,7 +50,8 @@ impl Stage {
         }
     }
 
-    /// A clause about one node, and one about several. `@` stands for their names.
+    /// The summary's clause for this stage, in the singular and the plural. `@` stands for the nodes' names. `None` for
+    /// a stage that the summary does not mention.
     fn clauses(self) -> Option<[&'static str; 2]> {
         Some(match self {
             Stage::Refused => ["@ refused"; 2],
@@ -101,7 +106,11 @@ impl Inquiry<'_> {
         }
     }
 
-    /// Whether a reply is a refusal that no fact declares. An abort that is announced or passed on is none.
+    /// Recognizes a refusal by the message's label, in case the handler did not report it as a refusal.
+    ///
+    /// The label is not enough: an “abort” that a coordinator broadcasts, or that a node merely forwards, refuses
+    /// nothing. So the sending step must also have sent only this message, and have a note that shows a decision of its
+    /// own.
     pub(super) fn says_no(self, id: MsgId) -> bool {
         let is_own_decision =
             |step| sent_in(self.trace, step, self.now).count() == 1 && self.note(step).is_some();
@@ -109,7 +118,7 @@ impl Inquiry<'_> {
             && self.trace.sender(id).is_some_and(is_own_decision)
     }
 
-    /// Whether a message has reached its receiver, and has had to wait there.
+    /// Whether the message has reached its receiver and was queued there, because the receiver was paused or busy.
     fn is_queued(self, leg: Leg) -> bool {
         self.trace.message(leg.id).is_some_and(|it| it.arrived <= self.now.at)
     }
@@ -123,7 +132,8 @@ impl Inquiry<'_> {
         self.session.node(node, self.now).is_some_and(|it| it.condition == Condition::Paused)
     }
 
-    /// Writes the peer's lane, and lights the messages, unless the lane has its words.
+    /// Describes the exchange on the peer's lane and highlights its messages. Does nothing if that lane already has a
+    /// text.
     pub(super) fn add_part(self, answer: &mut Answer, exchange: &Exchange) {
         let stage = self.stage(exchange);
         answer.add_exchange(exchange, stage.tone(), self.part(exchange, stage));
@@ -161,14 +171,18 @@ impl Inquiry<'_> {
         }
     }
 
-    /// The first sentence of a step's decision, if a lane has room for it.
+    /// The first sentence of the step's note, if it is short enough for a lane.
     pub(super) fn brief_note(self, step: EventId) -> Option<String> {
         let note = self.note(step)?;
         let first = note.split(". ").next()?.trim_end_matches('.');
         (first.chars().count() <= LANE_CHARS).then(|| first.to_owned())
     }
 
-    /// A request has arrived, and has caused no reply. A reply may still have come from another step.
+    /// The lane text for a peer that handled `request` in `step` without replying:
+    /// `got “…”, and began a write to disk`.
+    ///
+    /// The text never claims that the peer did not answer, because a later step may have sent a reply that cannot be
+    /// traced to this request.
     fn receipt(self, request: MsgId, step: EventId) -> String {
         let mut later = sent_since(self.trace, step, self.playhead);
         let deed = match sent_in(self.trace, step, self.now).next() {
@@ -181,7 +195,8 @@ impl Inquiry<'_> {
         format!("got {}{deed}", self.label(request))
     }
 
-    /// `sent “yes” to A`, for a step's last message and those like it.
+    /// Describes the step's last message, listing every node to which the step sent the same label:
+    /// `sent “yes” to A and B`. `None` if the step sent nothing.
     pub(super) fn sending(self, step: EventId) -> Option<String> {
         let sent = || sent_in(self.trace, step, self.now);
         let label = self.label(sent().last()?);
@@ -190,7 +205,7 @@ impl Inquiry<'_> {
         Some(format!("sent {label} to {}", self.names(&receivers)))
     }
 
-    /// `A's “vote? 2”`.
+    /// Names a message by its sender and label: `A's “vote? 2”`.
     pub(super) fn owned(self, id: MsgId) -> String {
         format!("{}'s {}", self.name(id.node), self.label(id))
     }
@@ -218,7 +233,7 @@ impl Inquiry<'_> {
         }
     }
 
-    /// Whether the script holds a message, or has kept it beyond its usual arrival.
+    /// Whether the script is holding the message back, or has delayed it past the time when it would normally arrive.
     fn is_held(self, id: MsgId) -> bool {
         let mut past = self.session.scenario().script.iter().filter(|entry| entry.at <= self.now.at);
         self.trace.message(id).is_some_and(|it| {
@@ -228,7 +243,8 @@ impl Inquiry<'_> {
         })
     }
 
-    /// Adds `C is down; E's answer was lost`, or as many of its clauses as have room. Returns whether there are any.
+    /// Appends a sentence that sums up the exchanges: `C is down; E's answer was lost`. Drops clauses from the end
+    /// until the sentence fits. Returns whether anything was added.
     pub(super) fn add_summary(self, answer: &mut Answer, exchanges: &[Exchange]) -> bool {
         let subject = |exchange: &Exchange| match (self.stage(exchange), exchange.last_leg()) {
             (stage @ (Stage::Paused | Stage::WasPaused | Stage::Busy), Some(leg)) => (stage, leg.to),
@@ -238,7 +254,8 @@ impl Inquiry<'_> {
         stages.sort();
         stages.dedup();
 
-        // With several senders, “the link to B” would name no link.
+        // If the requests came from several senders, “the link to B was cut” would not say which link is meant, so such
+        // cases get a more general clause.
         let senders: Set<NodeId> = exchanges
             .iter()
             .filter(|it| self.stage(it) == Stage::RequestCut)
@@ -260,7 +277,8 @@ impl Inquiry<'_> {
         (1..=clauses.len()).rev().any(|count| answer.add_sentence(&clauses[..count].join("; ")))
     }
 
-    /// Adds the summary, and the decision of the first peer that has got its request and has sent nothing for it.
+    /// Appends the summary of the exchanges. If a peer got its request and sent nothing in that step, also appends its
+    /// note, which may say why it stayed silent. Only the first such note is used.
     pub(super) fn add_cause(self, answer: &mut Answer, exchanges: &[Exchange]) {
         self.add_summary(answer, exchanges);
 

@@ -1,4 +1,7 @@
-//! Explains one step or message: its decision, and the replies, the earlier step or the fault behind it.
+//! Explains one step or one message.
+//!
+//! The answer begins with the decision that the handler reported. It then adds what led there: the earlier step that
+//! set the deciding field, the replies that the node had collected, or the fault behind a timeout.
 
 use super::Inquiry;
 use super::parts::Stage;
@@ -12,7 +15,7 @@ use crate::story::{Episode, Heading, Kind, headlines_at, input};
 use crate::trace::{Cause, FateKind};
 use crate::{why, words};
 
-/// The number of events of a heading, or of a monitor's evidence, that get words. Each costs a replay.
+/// The most events of an episode, or of a monitor's evidence, that an answer examines. Each one needs a replay.
 pub(super) const MOST_EVENTS: usize = 16;
 
 impl Inquiry<'_> {
@@ -29,7 +32,9 @@ impl Inquiry<'_> {
             return Some(count);
         }
 
-        // A candidate's timeout is also its first count. The story draws that count if the election stalls there.
+        // This step is both a timeout and a count, as when a Raft candidate times out and counts its own vote. If the
+        // election stalls at this step, the story shows the count, so explain the stall and add the fault behind the
+        // timeout. Otherwise explain the timeout.
         let is_own_stall =
             |it: &Episode<'_>| it.event() == id && matches!(it.lead().kind, Kind::Stall { .. });
         match self.story.each_episode(self.now).rfind(is_own_stall) {
@@ -64,12 +69,13 @@ impl Inquiry<'_> {
         Some(answer)
     }
 
-    /// Explains a step as of its own moment.
+    /// Explains a step as of the moment when it happened, ignoring later events.
     pub(super) fn step(self, event: EventId) -> Option<Answer> {
         self.step_with(event, None)
     }
 
-    /// Explains one of a step's decisions, by default its first.
+    /// Explains a step, beginning with the sentence `decision`. A step can make several decisions, so a caller passes
+    /// the one that the user asked about. `None` selects the step's first.
     pub(super) fn step_with(self, event: EventId, decision: Option<String>) -> Option<Answer> {
         let step = step_end(self.trace, event, self.now);
         let then = self.at(self.key(step)?);
@@ -91,7 +97,8 @@ impl Inquiry<'_> {
         then.add_fault(&mut answer, step);
         then.add_trigger(&mut answer, step);
 
-        // The decision of a step with several outcomes tells only the first or the last of them.
+        // A step can have several outcomes, but the decision above covers only the first or the last of them. Add the
+        // heading of the other one.
         if !is_chosen
             && self.note(step).is_some()
             && self.outcome_decision(step).as_ref() != Some(&decision)
@@ -110,7 +117,10 @@ impl Inquiry<'_> {
             || sent_in(self.trace, step, self.now).any(is_no)
     }
 
-    /// The handler's first sentence. On a slow disk, any event of the step may have it.
+    /// The first note that the step's handler reported. `None` for an event of an imported log or a sketch.
+    ///
+    /// On a slow disk, a step is split into several events, so this tries the step's first event and then `step`
+    /// itself. It skips the engine's own closing note, "Then A writes to its disk…", which is not a decision.
     pub(super) fn note(self, step: EventId) -> Option<String> {
         [step_start(self.trace, step), step].into_iter().find_map(|id| {
             let mut notes = self.session.explain(id).filter(|_| self.session.words(id).is_none())?.notes;
@@ -119,7 +129,7 @@ impl Inquiry<'_> {
         })
     }
 
-    /// The sentence of the step's first outcome.
+    /// The sentence in which the handler explained the step's first outcome.
     pub(super) fn outcome_decision(self, step: EventId) -> Option<String> {
         Some(self.session.scenario().named(self.outcome(step)?.decision?))
     }
@@ -140,7 +150,8 @@ impl Inquiry<'_> {
             .collect()
     }
 
-    /// A step's decision, or else its trigger and what it sends.
+    /// One sentence about the step: its note, or else the heading of its first outcome, or else a generic description
+    /// of what triggered it and what it sent. For a fault, it describes the fault.
     pub(super) fn decision(self, step: EventId) -> String {
         let own =
             self.note(step).or_else(|| Some(self.named(Heading::from(self.outcome(step)?).to_string())));
@@ -152,7 +163,10 @@ impl Inquiry<'_> {
         }
     }
 
-    /// Says what the step's rule is for, unless a lost disk or a lie has broken the protocol's assumptions.
+    /// Appends the purpose of the rule that the step applied, as written in the protocol's pseudocode.
+    ///
+    /// A purpose states a guarantee, such as "any later leader has this entry". It is left out once a node has lost its
+    /// disk or lied, or an invariant has been violated, because the guarantee may then be false.
     fn add_purpose(self, answer: &mut Answer, step: EventId, decision: &str) {
         let is_sound = self.story.is_sound(self.now)
             && self.trace.violations().iter().all(|it| self.key(it.event).is_none());
@@ -161,7 +175,8 @@ impl Inquiry<'_> {
         }
     }
 
-    /// Lights the step that has set the field on which the step's rule decides.
+    /// If the step's rule depends on a field of the node's state, names and highlights the earlier step that set that
+    /// field. For example, A refuses C a vote because B's request reached A first.
     fn add_deciding_field(self, answer: &mut Answer, step: EventId, decision: &str) -> Option<()> {
         let change = why::last_change(
             self.session,
@@ -181,7 +196,7 @@ impl Inquiry<'_> {
         Some(())
     }
 
-    /// Tells each node's part in the round that ends with this step.
+    /// If this step concludes a set of requests, describes on each peer's lane what became of its request and reply.
     fn add_replies(self, answer: &mut Answer, step: EventId) -> Option<()> {
         let last = input(self.trace, step).and_then(|id| Exchange::ending_with(self.trace, id, self.now));
         let round = self.round_ending_at(step);
@@ -210,7 +225,8 @@ impl Inquiry<'_> {
         }
 
         for exchange in exchanges.iter().filter(|it| it.peer != step.node || it.last_leg().is_some()) {
-            // If a reply has decided, the messages that have not arrived stay dark.
+            // If a reply triggered this step, the exchanges that were still incomplete played no part in the decision.
+            // Describe them on their lanes, but do not highlight their messages.
             if last.is_some() && !exchange.is_answered() {
                 let stage = self.stage(exchange);
                 answer.add_lane(exchange.peer, stage.tone(), self.part(exchange, stage));
@@ -221,7 +237,9 @@ impl Inquiry<'_> {
         Some(())
     }
 
-    /// The node's earlier step whose requests this one concludes, by a reply or by a timeout.
+    /// Finds the earlier step that sent the requests which `step` concludes. If `step` is a timeout, that is the step
+    /// that set the timer. Otherwise it is the step that sent the request of `last`, the exchange whose reply `step`
+    /// handles. A step that only replied to a message asked for nothing, and does not count.
     fn asking_step(self, step: EventId, last: Option<Exchange>) -> Option<EventId> {
         let start = step_start(self.trace, step);
         if let Cause::Timer(seq) = self.trace.event(start)?.cause {
@@ -236,7 +254,7 @@ impl Inquiry<'_> {
         sent_in(self.trace, step, self.now).all(|id| self.trace.message(id).map(|it| it.to) == asker)
     }
 
-    /// Names the fault behind a timeout.
+    /// If the step is a timeout that faults explain, adds those faults to the answer.
     pub(super) fn add_fault(self, answer: &mut Answer, step: EventId) -> Option<()> {
         let silences = why::silences(self.session, step_start(self.trace, step))?;
         if !answer.add_sentence(&why::reason(self.session, step.node, &silences)?.text) {
@@ -248,7 +266,7 @@ impl Inquiry<'_> {
         Some(())
     }
 
-    /// Gives words to the step's own lane, and to that of its message's sender.
+    /// Fills in the lanes of the step's own node and of the sender of its message, if they have no text yet.
     fn add_trigger(self, answer: &mut Answer, step: EventId) {
         let start = step_start(self.trace, step);
         if let Some(id) = input(self.trace, step).filter(|id| id.node != step.node) {
@@ -266,6 +284,7 @@ impl Inquiry<'_> {
         }
     }
 
+    /// A short lane text for what the step did: its first outcome, or else what it sent, or else the start of its note.
     pub(super) fn deed(self, step: EventId) -> Option<String> {
         let is_own = |it: &Phrase| it.subject == step.node.to_string() && !it.verb.is_empty();
         let outcome =
@@ -273,7 +292,8 @@ impl Inquiry<'_> {
         outcome.or_else(|| self.sending(step)).or_else(|| self.brief_note(step))
     }
 
-    /// Adds the other nodes of a heading such as `B and C vote yes`.
+    /// An episode can join the same outcome at several nodes, as in `B and C vote yes`, while the sentence explains
+    /// only one of them. This adds a lane text for each of the others.
     pub(super) fn add_like_deeds(self, answer: &mut Answer, episode: Episode<'_>) {
         for step in episode.events().take(MOST_EVENTS) {
             if !answer.has_lane(step.node)
