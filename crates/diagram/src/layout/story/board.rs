@@ -1,5 +1,7 @@
-//! The board: the columns in sight, written from left to right. Each column is planned once, from its whole episode.
-//! Nothing but [making room](super::room) changes it afterwards. Lengths are in em.
+//! Plans the board: which columns are in sight, and each column's time span, marks and heading. Lengths are in em.
+//!
+//! Columns are added in the order of time. Each is planned from its whole episode, including the events after the
+//! playhead, so that stepping through it moves nothing. A finished column changes only to [make room](super::room).
 
 use std::ops::Range;
 
@@ -20,49 +22,56 @@ use crate::layout::story::headings::Head;
 use crate::layout::story::spacing::{PlacedEvent, Width};
 use crate::layout::story::{END, Fold, Telling};
 
-/// A fresh board begins so many columns before the playhead. No more fit into a view.
+/// A fresh board plans at most this many episodes before the playhead, not counting repeated calls. More would not fit
+/// in a viewport, so earlier ones go straight into the strip.
 const IN_SIGHT: usize = 14;
 
-/// A column looks for its marks in so many episodes on either side of its own.
+/// The number of episodes before and after its own in which a column looks for marks. Episodes can overlap in time, so
+/// a message of the next episode may be sent within this column's time span.
 const NEIGHBOURS: usize = 2;
 
-/// A column is planned up to so many faults after the playhead.
+/// A column is planned at most this many faults beyond the playhead. The board expires at the next fault.
 const FAULTS_AHEAD: usize = 12;
 
-/// The inputs from which a board is written.
+/// Plans boards. It holds the inputs that all steps of the planning share.
 #[derive(Clone)]
 pub(super) struct Writer<'a> {
     pub session: &'a dyn Session,
     pub story: &'a Story,
-    /// All episodes, also those after the playhead.
+    /// The story's episodes, including those after the playhead unless this is a figure.
     pub episodes: Vec<Episode<'a>>,
-    /// A layout with the lanes.
+    /// A layout that has the lanes, but no marks.
     pub stage: &'a Layout,
     pub telling: Telling,
+    /// The length available for the columns.
     pub room: f64,
 }
 
 #[derive(Clone, Debug)]
 pub(super) struct Board {
     pub parts: Vec<Part>,
-    /// The first moment at which the last part lacks a mark.
+    /// The first moment that the plan does not cover. When the playhead reaches it, the last column must be planned
+    /// again. `NEVER` if that column is complete.
     pub expires: Key,
 }
 
+/// The content of a column.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Subject {
-    /// An episode, and its repeats.
+    /// An episode, and any repeats that were merged into its column.
     Episode,
-    /// Attempts that have no outcome, each ended by the next timeout.
+    /// Election attempts without an outcome, each ended by the next timeout.
     Timeouts,
-    /// The time after the run's last outcome, or a move that has none.
+    /// The time after the run's last outcome, or a move that has no outcome.
     Rest,
-    /// The columns that have slid off.
+    /// The strip for the columns that have slid off.
     Earlier,
+    /// The strip for the episodes after those in sight, when the reader has slid the board back. On the board of a
+    /// focus or a failure, a strip for episodes that are left out.
     Later,
 }
 
-/// The plan of a column, for the time after `after` and up to `end`.
+/// The plan of one column, which covers the moments after `after`, up to and including `end`.
 #[derive(Clone, Debug)]
 pub(super) struct Part {
     pub subject: Subject,
@@ -70,18 +79,22 @@ pub(super) struct Part {
     pub episodes: Range<usize>,
     pub after: Key,
     pub end: Key,
-    /// The first outcome after it. A stall may come in the instant at which the column ends.
+    /// The moment of the next episode's first outcome, or `NEVER`. The column is over then even if no further event has
+    /// happened: a stall can be detected at the same simulated time as `end`.
     pub next: Key,
     pub rank: Rank,
     pub head: Head,
     pub width: Width,
+    /// The column's marks, in the order of time.
     pub stops: Vec<PlacedEvent>,
     pub strong: Set<MsgId>,
+    /// The nodes that take part in the episode's all-to-all phase, if it has one.
     pub mesh: Vec<NodeId>,
+    /// The timers that are drawn as bars. The first is the one whose timeout decides the episode.
     pub waits: Vec<Wait>,
     pub from: f64,
     pub to: f64,
-    /// The least `to`, by which another board keeps this one in step.
+    /// A lower bound for `to`. `pair.rs` sets it to align this column's end with that on the other board.
     pub least_to: f64,
 }
 
@@ -114,7 +127,8 @@ impl Part {
         }
     }
 
-    /// Whether the playhead has left the part. At the end of an outcome's instant it has not.
+    /// Whether the playhead has left this column. It is still inside after `end`, until simulated time advances or the
+    /// next event or outcome happens.
     pub fn is_over(&self, session: &dyn Session, now: Key) -> bool {
         self.end.at < now.at
             || self.next <= now && self.next < NEVER
@@ -138,7 +152,8 @@ impl Board {
         self.parts.iter().position(|part| !is_left(part))
     }
 
-    /// Whether the board has all marks of the moment `now`, in an open column.
+    /// Whether the board can be reused with the playhead at `now`. It must not have expired, and `now` must lie in an
+    /// open column. If the latest event sends or receives a message and is not routine, it must have a mark.
     pub fn serves(&self, session: &dyn Session, story: &Story, now: Key) -> bool {
         let trace = session.trace();
         let step =
@@ -164,8 +179,8 @@ impl<'a> Writer<'a> {
         Writer { session, story, episodes, stage, telling, room: stage.room() / stage.view.text_px - END }
     }
 
-    /// The board at the playhead. `known` is the board that the reader has seen, with the moment up to which its marks
-    /// must stay.
+    /// Plans the board for the playhead. `known` is the board that the reader saw last, with the moment up to which its
+    /// marks should keep their positions. Without it, or if it cannot be continued, the board is planned afresh.
     pub fn board(&self, known: Option<(&Board, Key)>) -> Board {
         let continued = known
             .and_then(|(old, drawn)| self.continued(old, drawn).filter(|it| !self.may_slide_back(old, it)));
@@ -187,13 +202,14 @@ impl<'a> Writer<'a> {
         }
     }
 
-    /// Whether making room has moved the marks anyway, and has left space for columns that had slid off.
+    /// Whether to drop the continued board `new` and plan afresh, to bring back columns that have slid off. That is
+    /// worth it only if the marks have moved anyway, because a column changed width, and over 30% of the room is free.
     fn may_slide_back(&self, old: &Board, new: &Board) -> bool {
         let has_moved = old.parts.iter().zip(&new.parts).any(|(old, new)| old.width != new.width);
         has_moved && new.parts[0].subject == Subject::Earlier && new.length() < self.room * 0.7
     }
 
-    /// The moment up to which the board's marks and texts get places.
+    /// The moment up to which marks and texts get positions: as far as the board is planned, and at least the playhead.
     pub fn horizon(&self, board: &Board) -> Key {
         let trace = self.session.trace();
         let open = &board.parts[board.parts.len() - 1];
@@ -205,7 +221,7 @@ impl<'a> Writer<'a> {
         planned.max(self.telling.now).max(open.stops.last().map_or(Key::START, |last| last.at))
     }
 
-    /// The number of episodes that have an outcome by the playhead.
+    /// The number of episodes whose first outcome is at or before the playhead.
     fn begun(&self) -> usize {
         self.episodes.partition_point(|episode| episode.first() <= self.telling.now)
     }
@@ -224,7 +240,8 @@ impl<'a> Writer<'a> {
         board
     }
 
-    /// Writes on from the moment `drawn`. `None` if the run differs before it, or the playhead has jumped far.
+    /// Continues the board `known`: keeps its marks up to the moment `drawn`, and plans the rest again. `None` if it
+    /// cannot be continued, for example because an edit changed the run before `drawn`, or the playhead jumped far.
     fn continued(&self, known: &Board, drawn: Key) -> Option<Board> {
         let place = known.place_of(self.session, drawn)?;
         let closed = &known.parts[..place];
@@ -240,7 +257,7 @@ impl<'a> Writer<'a> {
         }
 
         known.parts[..=place].iter().all(|part| self.has_marks_of(part, drawn)).then(|| {
-            // After an edit, the ids of later messages name other ones.
+            // Forget the strong messages sent after `drawn`: after an edit, the same ids may name different messages.
             let trace = self.session.trace();
             let is_sent = |id: &MsgId| trace.sender(*id).is_some_and(|sender| key_of(trace, sender) <= drawn);
             let past = |part: &Part| Part {
@@ -254,11 +271,14 @@ impl<'a> Writer<'a> {
         })
     }
 
+    /// Whether an earlier plan of a column still has the right episodes and heading in this run.
     fn has_heading_of(&self, part: &Part) -> bool {
         self.episodes.partition_point(|episode| episode.end() <= part.end) == part.episodes.end
             && self.heading_of(part) == part.head.heading
     }
 
+    /// Whether an earlier plan of a column is still valid in this run up to `drawn`: each of its marks happens at the
+    /// same moment, and it lacks no kept mark.
     fn has_marks_of(&self, part: &Part, drawn: Key) -> bool {
         let kept = self.kept(part.after, part.end.min(drawn)).events;
         let mut kept = kept.iter().filter(|(_, (_, reason))| *reason == Reason::Kept);
@@ -268,7 +288,8 @@ impl<'a> Writer<'a> {
                 || kept.all(|(&at, _)| part.stops.iter().any(|stop| stop.at == at)))
     }
 
-    /// The board as it was at the end of an episode, and a strip for the time since.
+    /// The board after the reader has slid it back: as it was at the end of `episode`, followed by a strip that counts
+    /// the episodes from there to the playhead.
     fn slid_back(&self, episode: usize) -> Board {
         let now = self.border(episode);
         let later = Part::new(Subject::Later, episode + 1..self.begun(), now, self.telling.now);
@@ -280,7 +301,8 @@ impl<'a> Writer<'a> {
         board
     }
 
-    /// Adds columns up to the playhead. `begun` is an earlier plan of the first, and the moment up to which it is drawn.
+    /// Appends columns until one holds the playhead. `begun` is an earlier plan of the first column to append, with the
+    /// moment up to which the reader has seen it. Its marks up to that moment are reused.
     pub fn write(&self, board: &mut Board, mut begun: Option<(&Part, Key)>) {
         self.space_out(board, 0);
         loop {
@@ -315,7 +337,8 @@ impl<'a> Writer<'a> {
         }
     }
 
-    /// The next column, without marks. It lasts at least until `drawn`.
+    /// The content and time span of the column that follows `last`, without marks yet. The column lasts at least until
+    /// `drawn`, so that marks which the reader has seen in it do not move to the next column.
     fn part_after(&self, last: Option<&Part>, drawn: Option<Key>) -> Part {
         let (next, after) = last.map_or((0, Key::START), |last| (last.episodes.end, last.end));
         let drawn = drawn.unwrap_or(after);
@@ -340,6 +363,7 @@ impl<'a> Writer<'a> {
         }
     }
 
+    /// The moment at which an episode's column ends. That may be after its last outcome, to include late replies.
     pub fn border(&self, episode: usize) -> Key {
         after_outcome(
             self.session,
@@ -349,6 +373,7 @@ impl<'a> Writer<'a> {
         )
     }
 
+    /// The marks that must be drawn after `after` and up to `end`, whichever episode they belong to.
     fn kept(&self, after: Key, end: Key) -> Cast {
         let view = &self.stage.view;
         let mut cast = Cast::kept(self.session, self.story, &view.unfolded, after, end);
@@ -356,7 +381,7 @@ impl<'a> Writer<'a> {
             cast.keep(self.session.trace(), subjects.events.iter().copied().chain(view.marked));
             cast.strong.extend(subjects.messages.iter().copied());
         } else if view.stamps != Stamps::None {
-            // Logical clocks count a node's start.
+            // Booting advances a node's logical clock. Draw it, or the timestamps would seem to skip a number.
             cast.keep(
                 self.session.trace(),
                 self.stage.lanes.shown().iter().map(|&node| EventId { node, index: 1 }),
@@ -365,7 +390,7 @@ impl<'a> Writer<'a> {
         cast
     }
 
-    /// Gives a part its marks and its heading. Returns the first moment at which it lacks a mark.
+    /// Chooses a column's marks and heading. Returns the first moment that the plan does not cover.
     fn fill(&self, part: &mut Part, begun: Option<(&Part, Key)>) -> Key {
         let Writer { session, story, telling, .. } = *self;
         let far_fault = story
@@ -379,7 +404,7 @@ impl<'a> Writer<'a> {
         let near = self.episodes.iter().enumerate().take(part.episodes.end + NEIGHBOURS);
         for (place, &episode) in near.skip(part.episodes.start.saturating_sub(NEIGHBOURS)) {
             let mut thread = Thread::of(session, episode);
-            // The reader of a figure cannot ask why a timer has fired.
+            // A figure's reader cannot click a timeout to ask for its cause, so show the requests that went unanswered.
             if telling.fills && !self.stage.is_board() {
                 thread.add_unanswered(session, episode.event());
             }
@@ -396,7 +421,7 @@ impl<'a> Writer<'a> {
             part.width = old.width;
             part.stops.extend(old.stops.iter().filter(|stop| stop.at <= drawn));
             part.strong.clone_from(&old.strong);
-            // A mark that led nowhere may lead to an outcome after the edit.
+            // A mark that was an extra before an edit may lead to an outcome after it, and must then stay longer.
             for stop in part.stops.iter_mut().filter(|stop| stop.is_strong(session.trace(), &cast.strong)) {
                 stop.reason = stop.reason.max(Reason::Episode);
             }
@@ -409,7 +434,8 @@ impl<'a> Writer<'a> {
         part.strong.extend(cast.strong);
         part.share_time(session.trace(), begun.map_or(Key::START, |(_, drawn)| drawn));
 
-        // A column asks for room only when its first mark or its outcome has come.
+        // Leave the heading empty until the playhead reaches the column's first mark or outcome. Otherwise older
+        // columns would shrink to make room for a column in which nothing is visible yet.
         let outcome = self.episodes[part.episodes.clone()].first().map_or(NEVER, |episode| episode.first());
         match part.stops.first().map_or(outcome, |first| first.at.min(outcome)) {
             first if first > telling.now && !part.is_over(session, telling.now) => {
@@ -421,7 +447,8 @@ impl<'a> Writer<'a> {
         expires
     }
 
-    /// Whether a repeat merges without having been drawn.
+    /// Whether `part` repeats the column `last` and is merged into it at once, without first getting a column of its
+    /// own. That holds for further timeouts with no fault among them, and for repeated calls long before the playhead.
     fn is_old_repeat(&self, last: &Part, part: &Part) -> bool {
         match (last.subject, part.subject) {
             (Subject::Timeouts, Subject::Timeouts) => !self.has_fault(part.after, part.end),
@@ -434,7 +461,8 @@ impl<'a> Writer<'a> {
         episode + IN_SIGHT < self.begun() && self.is_another_call(episode)
     }
 
-    /// Whether an episode and the one before it are calls of the workload that go the same way.
+    /// Whether an episode repeats the one before it: both are ordinary calls of the workload, their outcomes are both
+    /// at clients or both at servers, and no fault lies between them. Never true in a run of moves.
     pub fn is_another_call(&self, episode: usize) -> bool {
         let &[.., one, next] = &self.episodes[..=episode] else { return false };
         [one, next].iter().all(|it| it.rank() == Rank::Background && it.calls().next().is_some())

@@ -1,5 +1,7 @@
-//! The story of a failure. Its evidence is the view's unfolded events. All columns up to the failure have their places
-//! from the start, so no evidence slides off.
+//! Lays out the story of a failure, such as a call that returned the wrong value. Lengths are in em.
+//!
+//! The *evidence* is the set of events that explain the failure, passed in `View::unfolded`. All columns up to the
+//! failure are fitted to the viewport together, wherever the playhead is, so that no evidence slides off.
 
 use std::rc::Rc;
 
@@ -18,14 +20,17 @@ use crate::layout::story::focused::{Change, MOST_EPISODES};
 use crate::layout::story::spacing::Width;
 use crate::layout::story::{Fold, MOST_STRETCH, Telling, Written, extent};
 
-/// A board is squeezed by up to this factor before its evidence loses any labels.
+/// A board that is too long by up to this factor is scaled down. Only a longer one makes the columns with evidence
+/// narrow.
 const MOST_SQUEEZE: f64 = 1.4;
 
-/// The number of episodes before the first evidence that may get columns.
+/// The number of episodes before the first evidence that may get columns, for context.
 const LEAD_IN: usize = 3;
 
 impl Layout {
-    /// `None` if the reader has gone past the failure or slid the board, or if the evidence is too far apart.
+    /// Lays out the story of `telling.failure`. Returns `None` if the ordinary story should be shown instead: there is
+    /// no failure or no evidence, the playhead is past the failure, or the evidence spans too many episodes. The same
+    /// holds if the reader has asked for a particular column, for states, or for one node's view.
     pub(super) fn story_of_failure(
         known: Option<&Layout>,
         session: &dyn Session,
@@ -61,7 +66,7 @@ impl Layout {
         Some(Rc::new(written).revealed(session, story, telling.now))
     }
 
-    /// The event at which this story's failure shows.
+    /// The event at which the failure happens. `None` if this is no failure's story, or no event is at that moment.
     pub(crate) fn failing_event(&self, trace: &Trace) -> Option<EventId> {
         let at = self.told.as_ref()?.failure?;
         trace.last_event(at).filter(|&id| key_of(trace, id) == at)
@@ -95,7 +100,8 @@ impl Writer<'_> {
         Some(board)
     }
 
-    /// Shortens the columns that are longer than their headings need, since a squeezed heading breaks its words.
+    /// Shortens the board towards the length `most` by moving marks closer together. A column gives up only the length
+    /// that its heading does not need, and at most half. Scaling all columns alike would cut the headings short.
     fn squeeze_marks(&self, board: &mut Board, most: f64) {
         let slack = |part: &Part| {
             let length = part.to - part.from;
@@ -115,6 +121,7 @@ impl Writer<'_> {
         }
     }
 
+    /// Shrinks columns until the board fits. Columns without evidence give up more, and sooner, than those with it.
     fn make_room_for_evidence(&self, board: &mut Board, most: f64) {
         let evidence = &self.stage.view.unfolded;
         let has_evidence = |part: &Part| part.stops.iter().any(|stop| evidence.contains(&stop.event));

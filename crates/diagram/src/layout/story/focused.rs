@@ -1,5 +1,8 @@
-//! The board of an author's focus: the story of its time range, with its subjects as kept marks. The whole range has
-//! its place from the start, so nothing narrows or slides while it plays.
+//! Lays out a *focus* as a story. In a focus, the author of a lab or slide picks a time range and its *subjects*: the
+//! events and messages that the reader should look at. Lengths are in em.
+//!
+//! The subjects become kept marks. All columns of the range are fitted to the viewport together, so none shrinks or
+//! slides off while the playhead moves.
 
 use std::fmt;
 use std::rc::Rc;
@@ -23,14 +26,16 @@ use crate::layout::story::board::{Board, Part, Subject, Writer};
 use crate::layout::story::spacing::Width;
 use crate::layout::story::{Fold, Telling, Written, extent};
 
-/// No room holds more episodes, or more events in focus.
+/// A focus with more episodes than this, or with more than `MOST_EVENTS` events, cannot fit in any viewport. It is
+/// rejected before any layout work.
 pub(super) const MOST_EPISODES: usize = 40;
 const MOST_EVENTS: usize = 300;
 
-/// A board that is at most this much longer than its room is squeezed, and does not scroll.
+/// A board that exceeds the viewport by less than this factor is scaled down to fit, so that it need not scroll.
 const MOST_SQUEEZE: f64 = 1.08;
 
-/// A length in em, and the change to the columns of a board that is longer.
+/// One step in shrinking a board: a target length, and a change to apply to column after column as long as the board is
+/// longer than that. A target of 0 applies the change to all columns.
 pub(super) type Change<'a> = (f64, &'a dyn Fn(&mut Part));
 
 /// The reason why a focus cannot be drawn on the board.
@@ -57,11 +62,12 @@ impl fmt::Display for NoBoard {
 impl std::error::Error for NoBoard {}
 
 impl Layout {
-    /// Lays out the view's focus on the board, from its first subject to its end. [`Layout::board_at`] goes back to an
-    /// earlier moment.
+    /// Lays out the view's focus as a story, from its first subject to its end. Use [`Layout::board_at`] to show an
+    /// earlier moment of the result.
     ///
     /// # Errors
-    /// If the board cannot show all subjects. [`Layout::framed`] can.
+    /// If the run or the view does not allow a story, or the board cannot show all subjects. [`Layout::framed`] can
+    /// draw such a focus on a time axis.
     pub fn board(
         session: &dyn Session,
         story: &Story,
@@ -121,7 +127,8 @@ impl Layout {
         self.told.is_some() && self.view.focus.is_some()
     }
 
-    /// The subjects' counts. A column also keeps those that stay short of their quorum, as in a split vote.
+    /// The quorum counts to draw for a focus. Besides the subjects' own, a node that has none gets its latest count
+    /// that fell short of the quorum, so that a split vote shows each candidate's votes.
     pub(super) fn counts_of_subjects(&self, session: &dyn Session, board: &Board) -> Vec<(EventId, Picture)> {
         let mut counts = Vec::clone(&self.tail.decisions);
         for part in board.parts.iter().rev().filter(|part| part.subject == Subject::Episode) {
@@ -141,7 +148,7 @@ impl Layout {
 }
 
 impl Writer<'_> {
-    /// The marks in focus. `None` in the story of a whole run.
+    /// The subjects of the focus. `None` unless this is the board of a focus.
     pub(super) fn subjects(&self) -> Option<&Marks> {
         self.stage.folds.focus.as_ref()
     }
@@ -155,7 +162,7 @@ impl Writer<'_> {
         }
         self.write(&mut board, None);
 
-        // Readers scroll if time runs down, which is better than crowding the subjects.
+        // If time runs down, allow a board longer than the viewport: scrolling is better than crowding the subjects.
         let most = self.room * most_screens(&self.stage.view);
         self.shorten(&mut board, subjects, most);
         if board.length() > most {
@@ -168,6 +175,7 @@ impl Writer<'_> {
         Ok(board)
     }
 
+    /// Shrinks columns until the board fits. Columns without subjects give up more, and sooner, than those with them.
     fn shorten(&self, board: &mut Board, subjects: &Marks, most: f64) {
         let widths = |of_subjects: Width, of_others: Width| {
             move |part: &mut Part| part.width = if part.has_any(subjects) { of_subjects } else { of_others }
@@ -192,7 +200,8 @@ impl Writer<'_> {
         self.change_until_it_fits(board, &changes);
     }
 
-    /// Makes one change after another, in the lowest ranks first.
+    /// Applies the `changes` in order. Each is applied to one column at a time, lowest rank first and then oldest
+    /// first, until the board is no longer than that change's target.
     pub(super) fn change_until_it_fits(&self, board: &mut Board, changes: &[Change<'_>]) {
         self.space_out(board, 0);
         for &(length, change) in changes {
@@ -208,7 +217,8 @@ impl Writer<'_> {
         }
     }
 
-    /// Puts only the subjects and the outcomes in focus, so that the story's other marks are faint and have no labels.
+    /// Emphasizes only the subjects and the outcomes that the headings name. The other marks in `drawn` are still
+    /// shown, but faint and without labels.
     pub(super) fn emphasize(&self, board: &Board, subjects: &Marks, drawn: Marks, mut folds: Folds) -> Folds {
         let trace = self.session.trace();
         let headed =
@@ -217,14 +227,15 @@ impl Writer<'_> {
         let events =
             subjects.events.iter().copied().chain(outcomes).filter(|id| drawn.events.contains(id)).collect();
 
-        // An arrow from before the board would begin at a false place.
+        // Omit messages sent before the board's time range, unless they are subjects. Their senders have no marks, so
+        // the arrows would start at misleading positions.
         let is_from_board = |id| trace.sender(id).is_some_and(|it| key_of(trace, it) > self.telling.from);
         folds.single.retain(|&id, _| subjects.messages.contains(&id) || is_from_board(id));
 
         let mut focus =
             Marks { events, is_story: true, is_authored: true, narrow: drawn.narrow, ..subjects.clone() };
 
-        // A named headline is not repeated under a heading that shows all of it.
+        // Drop a remark at an event if a heading that is shown in full has the same text.
         for part in board.parts.iter().filter(|part| self.stage.heading_width(part) < Width::Least) {
             let heading = part.head.heading.to_string();
             focus.remarks.retain(|(_, remark)| *remark != heading);

@@ -1,4 +1,5 @@
-//! Words a column's heading, wraps it, and finds the column's least length. Lengths are in em.
+//! Chooses the text of each column's heading, wraps it, and computes the minimum length of the column. A heading has a
+//! bold *title*, such as "x=2 is committed", and a plain *detail*, such as "B counts 3 of 5". Lengths are in em.
 
 use lightcone_sim::ids::EventId;
 use lightcone_sim::session::Session;
@@ -14,26 +15,30 @@ use crate::layout::story::Fold;
 use crate::layout::story::board::{Part, Subject, Writer};
 use crate::layout::story::spacing::Width;
 
-/// The number of lines above horizontal lanes.
+/// The number of lines for a heading above the lanes, when time runs to the right.
 pub(crate) const LINES: usize = 3;
 
-/// The width of the headings beside vertical lanes, and their number of lines.
+/// The width of the margin that holds the headings when time runs down. A heading there has at most `LINES_IN_MARGIN`
+/// lines.
 pub(crate) const MARGIN: f64 = 8.2;
 const LINES_IN_MARGIN: usize = 8;
 
-/// The space on either side of a heading.
+/// The padding on either side of a heading.
 pub(crate) const INSET: f64 = 0.5;
 
-/// A heading widens its column up to this length. Beyond it the heading ends in an ellipsis.
+/// The maximum text width to which a heading may widen its column. A heading that still does not fit ends in an
+/// ellipsis.
 pub(super) const WIDEST: f64 = 22.0;
 
-/// A title up to this wide is not wrapped to save room, unless its column is narrow.
+/// In an open column, a title up to this width stays on one line, even if wrapping would shorten the column.
 const SHORT: f64 = 8.0;
 
+/// A column's heading, with its measurements.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Head {
     pub heading: Heading,
-    /// The length that it needs along the time axis: in an open column, in a narrow one, and without its detail.
+    /// The length that the heading needs along the time axis: in an open column, in a narrow column, and with only its
+    /// title.
     lengths: [f64; 3],
 }
 
@@ -46,7 +51,7 @@ impl Head {
         let whole = |lines: usize| title(lines).max(widest(&wrap_into(&heading.detail, LINES - lines)));
 
         let lengths = match flow {
-            // The playhead's time takes a line below an open episode's heading.
+            // In an open column, reserve one more line below the heading for the playhead's time label.
             Flow::TopToBottom => [(Width::Wide, 1), (Width::Narrow, 0), (Width::Least, 0)]
                 .map(|(width, more)| row(lines(&heading, width, flow, 0.0).len() + more)),
             Flow::LeftToRight => {
@@ -65,7 +70,8 @@ impl Writer<'_> {
         Head { lengths: head.lengths.map(|length| self.with_room_for_move(part, length)), ..head }
     }
 
-    /// The heading of a column that has ended. It names the first of several repeats, and counts the rest.
+    /// The heading that a column has once it is over. Merged repeats are named after the first, and the rest are
+    /// counted: "…, 3 times" or "…, and 2 more calls".
     pub(super) fn heading_of(&self, part: &Part) -> Heading {
         match (part.subject, &self.episodes[part.episodes.clone()]) {
             _ if !self.telling.has_headings => Heading::default(),
@@ -83,13 +89,15 @@ impl Writer<'_> {
         }
     }
 
+    /// The minimum length of a column: enough for its heading and, if states are shown, for their pictures.
     pub(super) fn least_length(&self, part: &Part) -> f64 {
         let states = self.stage.states_length().unwrap_or_default();
         match part.fold() {
             _ if self.stage.is_board() && part.subject == Subject::Rest => 0.0,
             Fold::Strip if self.stage.is_board() && part.subject == Subject::Earlier => 0.0,
             Fold::Open if self.stage.heading_width(part) == Width::Least => part.head.lengths[2],
-            // A fault may name the column, above the playhead's time.
+            // Until its outcome, a column with a fault is headed by that fault. Leave room for that text, and for the
+            // playhead's time label below it.
             Fold::Open if part.stops.iter().any(|stop| !stop.kind.is_activation()) => {
                 part.head.lengths[0].max(row(4))
             }
@@ -104,7 +112,8 @@ impl Writer<'_> {
 }
 
 impl Layout {
-    /// The width for which a column's heading is worded. An author's subjects come before a heading's detail.
+    /// The width class that decides how much of a column's heading is shown. For a focus or a failure, a crowded column
+    /// is treated as `Least` if time runs to the right: its marks matter more than the heading's detail.
     pub(super) fn heading_width(&self, part: &Part) -> Width {
         let is_crowded = part.width == Width::Crowded && self.view.flow == Flow::LeftToRight;
         if self.is_planned_whole() && is_crowded { Width::Least } else { part.width }
@@ -143,7 +152,7 @@ fn of_timeouts(session: &dyn Session, part: &Part) -> Heading {
     })
 }
 
-/// Until an outcome comes, the open column is named after its latest fault.
+/// A provisional heading that names a fault. The current column shows its latest fault until it has an outcome.
 pub(super) fn of_fault(session: &dyn Session, event: EventId) -> Heading {
     untitled(match session.trace().event(event).map(|event| event.kind) {
         Some(EventKind::Cut) => "links are cut".to_owned(),
@@ -161,10 +170,10 @@ pub(super) fn of_strip(part: &Part) -> Heading {
     })
 }
 
-/// A heading's lines in a column of this `length` along the time axis.
+/// Wraps a heading into lines, for a column of this `length` along the time axis. Shortens it if it does not fit.
 pub(super) fn lines(heading: &Heading, column: Width, flow: Flow, length: f64) -> Vec<Line> {
     let (room, most) = if flow == Flow::LeftToRight { (length, LINES) } else { (MARGIN, LINES_IN_MARGIN) };
-    // A long word takes the space after the heading.
+    // If a word of the title is too wide for the column, let the text use the padding on its right.
     let is_long = |word: &str| width(word, BOLD) > room - 2.0 * INSET;
     let room = room - if heading.title.split(' ').any(is_long) { INSET } else { 2.0 * INSET };
     let wrapped = |text: &str, is_title: bool| -> Vec<Line> {
@@ -172,7 +181,8 @@ pub(super) fn lines(heading: &Heading, column: Width, flow: Flow, length: f64) -
         lines.into_iter().filter(|line| !line.is_empty()).map(|line| (line, is_title)).collect()
     };
 
-    // A squeezed column breaks no word: its title ends early, and its detail is left to the tooltip.
+    // Do not break a word that is too wide for the column: end the title in an ellipsis before it. Drop the detail if a
+    // word of either part is too wide. The tooltip still has the whole heading.
     let cut =
         |text: &str, size: f64| cut_at_wide_word(text, size, room).filter(|_| flow == Flow::LeftToRight);
     let cut_title = cut(&heading.title, BOLD);
@@ -199,7 +209,8 @@ pub(super) fn lines(heading: &Heading, column: Width, flow: Flow, length: f64) -
     lines
 }
 
-/// Ends a text in an ellipsis at its first ordinary word that is wider than `room`. `None` if all fit.
+/// Replaces the first word that is wider than `room`, and all after it, by an ellipsis. `None` if no word is too wide.
+/// Very long words, such as addresses, are ignored, because wrapping may break them.
 fn cut_at_wide_word(text: &str, size: f64, room: f64) -> Option<String> {
     let words: Vec<&str> = text.split_whitespace().collect();
     let is_wide = |word: &&str| width(word, size) > room && width(word, 1.0) < LONG_WORD;
@@ -207,14 +218,15 @@ fn cut_at_wide_word(text: &str, size: f64, room: f64) -> Option<String> {
     Some(format!("{} …", words[..place].join(" ")))
 }
 
-/// Drops a line's last words until an ellipsis fits after it. A part of a word can mislead, as “can” for “cannot”.
+/// Appends an ellipsis to a line, dropping words from its end until it fits in `room`. Only whole words are dropped,
+/// because part of a word can mislead, as “can” for “cannot”.
 pub(super) fn with_ellipsis(line: &str, room: f64) -> String {
     let ends = [line.len()].into_iter().chain(line.rmatch_indices(' ').map(|(space, _)| space));
     let mut wordings = ends.map(|end| format!("{} …", &line[..end]));
     wordings.find(|wording| width(wording, BOLD) <= room).unwrap_or_else(|| "…".to_owned())
 }
 
-/// The height of so many lines with their margins.
+/// The height of this many lines of text, including padding.
 pub(crate) fn row(lines: usize) -> f64 {
     lines as f64 * LEADING + INSET
 }

@@ -1,4 +1,5 @@
-//! Turns a board into the positions of events and arrows.
+//! Converts a planned board, in em, into the positions of events and arrows, in px. Also chooses where the arrows of
+//! undelivered messages end, since no mark fixes that.
 
 use lightcone_sim::ids::MsgId;
 use lightcone_sim::order::Key;
@@ -21,11 +22,12 @@ use crate::layout::story::Fold;
 use crate::layout::story::board::{Board, Writer};
 use crate::layout::story::spacing::{NUDGE, Width, clearance, nudged};
 
-/// The room around the middle of a lost message's cross, in em.
+/// The distance, in em, that other arrows should keep from the centre of the cross that marks a lost message.
 const CROSS: f64 = 0.7;
 
 impl Writer<'_> {
-    /// Folds everything but the board's marks, and puts the strong ones in focus.
+    /// Decides what is drawn: hides (folds) every event and message that does not belong to one of the board's marks.
+    /// The marks and the strong messages are put in focus, which draws them with emphasis.
     pub fn folds(&self, board: &Board, until: Key) -> Folds {
         let session = self.session;
         let trace = session.trace();
@@ -71,10 +73,11 @@ impl Writer<'_> {
         if let Some(subjects) = self.subjects() {
             return self.emphasize(board, subjects, focus, folds);
         }
-        // Moves are few, so even their narrow columns may have room for labels. A still picture cannot unfold a column.
+        // Group the messages that get labels. These include the strong messages of narrow columns in a run of moves,
+        // which has few enough columns that labels may fit, and in a figure, whose reader cannot open a column.
         focus.phases = phases(session, labelled.into_iter());
 
-        // A call that still waits has its bar, even if its request has slid off.
+        // Draw the bar of each call that is still pending when the last column begins, even if its start has slid off.
         let begin = board.parts.last().map_or(until, |open| open.after);
         for (node, lane) in trace.lanes() {
             let count = trace.node_count_until(node, begin);
@@ -99,7 +102,7 @@ impl Writer<'_> {
         layout.events = trace.nodes().iter().map(unplaced).collect();
         for stop in board.stops() {
             let Some(lane) = trace.nodes().index(stop.event.node) else { continue };
-            // A boot follows its recovery at once.
+            // A recovery is followed at once by the node's boot event, so both get the same position.
             let count = if stop.kind == EventKind::Recover { 2 } else { 1 };
             let xs = layout.events[lane].iter_mut().skip(stop.event.index as usize - 1);
             xs.take(count).for_each(|x| *x = stop.x * em);
@@ -118,11 +121,13 @@ impl Writer<'_> {
             let twins =
                 layout.arrows.iter().rev().take_while(|it| (it.from, it.event) == (from, arrow.event));
             let slant = slant + twins.filter(|it| it.to == arrow.to).count() as f64 * em / 2.0;
-            // The axis between two marks changes with an edit, so no end of an arrow depends on it.
+            // Take the arrival's position from the marks, not from the time axis. The axis interpolates between marks,
+            // so an edit that changes the next mark would move the end of an arrow that is already drawn.
             let arrival = (board.x_of(Key::fate(arrow.over, message.to, id)) * em).max(arrow.x0 + slant);
             if handler(trace, id, until).is_some() {
                 arrow.x1 = arrow.wait.map_or(arrow.x1, |(end, _)| arrival.min(end));
-                // A grip on every arrow would single out none.
+                // A message that the reader delivered by hand is flagged with a grip. While the reader chooses every
+                // delivery, all arrows would have one, so leave it out.
                 arrow.by_hand &= !holds_all(trace, Key::fate(message.fate.at, message.to, id));
             } else {
                 arrow = unhandled(
@@ -131,7 +136,8 @@ impl Writer<'_> {
                     slant,
                     (until, layout.end),
                 );
-                // A move says whom it does not reach, so its cross or pause sign stands before that lane.
+                // A move names the nodes that its messages do not reach. Put the cross or pause sign just before the
+                // receiver's lane, to show which node that is.
                 if trace.has_moves()
                     && (arrow.held || arrow.fate == FateKind::Dropped)
                     && let Some(shaft) = Shaft::of(&arrow, lanes)
@@ -146,7 +152,8 @@ impl Writer<'_> {
     }
 }
 
-/// The arrow of a message that is lost, or still on its way at the board's end.
+/// Shapes the arrow of a message that no event has handled by `until`: it is lost, held, in flight, or waiting at its
+/// receiver. `slant` is the arrow's minimum length along the time axis and `end` the board's end, both in px.
 fn unhandled(
     session: &dyn Session,
     (arrow, message): (Arrow, &MessageRecord),
@@ -158,7 +165,7 @@ fn unhandled(
     let dropped = Arrow { x1: near, part: 0.6, wait: None, ..arrow };
     let open = Arrow { fate: FateKind::InFlight, landed: 0, part: 1.0, by_hand: false, ..arrow };
 
-    // The reader's own drop has its cross at once.
+    // If the reader dropped the message, show its cross from the moment of that edit, even if the loss comes later.
     let by_hand = session.scenario().script.iter().find(|it| it.action == Action::Drop { message: arrow.id });
     match message.fate_at(until.instant()) {
         _ if let Some(entry) = by_hand.filter(|it| arrow.fate == FateKind::Dropped && it.at <= until.at) => {
@@ -167,7 +174,8 @@ fn unhandled(
         }
         _ if arrow.is_in_fog => Arrow { x1: near, ..arrow },
         FateKind::ToCrashed => arrow,
-        // A flat arrow meets the wall after it has begun. `fan_out` then gives the arrow its slope.
+        // Make the arrow almost parallel to the lanes for the time being, so that it reaches the partition's wall only
+        // after the partition has begun. `fan_out` sets the final slope.
         FateKind::Cut => Arrow { x1: arrow.x0 + 10.0 * end, part: 0.5, ..arrow },
         FateKind::Dropped => dropped,
         _ if message.arrived <= until.at => Arrow { x1: arrow.x1.min(end), wait: Some((end, NEVER)), ..open },
@@ -179,7 +187,8 @@ fn unhandled(
 }
 
 impl Layout {
-    /// Fans out the arrows that one event sends into a wall, so that their crosses can be counted.
+    /// Spreads out the arrows of a broadcast that a partition blocks. If A's messages to B and C hit the same wall,
+    /// their crosses are put 0.75 em apart, so that the reader can count them.
     pub(super) fn fan_out(&mut self) {
         let EventLayout { arrows, axis, .. } = &mut self.event_layout;
         for sent in arrows.chunk_by_mut(|one, next| (one.from, one.event) == (next.from, next.event)) {
@@ -192,8 +201,9 @@ impl Layout {
         }
     }
 
-    /// Gives the arrows that end at no dot the ends that the reader has `seen`, unless their starts have moved.
-    /// Returns their messages.
+    /// Copies end points from `seen`, the layout that the reader saw last, so that finished arrows do not move. This
+    /// concerns arrows that end at no dot, such as those of lost messages, and only if their start has not moved.
+    /// Returns the ids of the messages whose end points were copied.
     pub(super) fn keep_ends(&mut self, seen: &Layout, trace: &Trace) -> Set<MsgId> {
         let mut kept = Set::new();
         let Some(told) = seen.told.as_ref().filter(|_| seen.lanes == self.lanes) else { return kept };
@@ -209,8 +219,9 @@ impl Layout {
         kept
     }
 
-    /// Turns each arrow that ends at no dot until it runs through none. A cross also avoids other arrows, unless its
-    /// place is `kept`.
+    /// Moves the free end of each arrow that ends at no dot, until the arrow runs through no dot. The cross of a
+    /// dropped message also avoids the arrows of delivered ones, unless the message is in `kept`, the result of
+    /// `keep_ends`.
     pub(super) fn steer_clear(&mut self, board: &Board, kept: &Set<MsgId>) {
         let em = self.view.text_px;
         let dots = self.dots(&board.parts);
@@ -225,13 +236,13 @@ impl Layout {
 
             let x1 = nudged(arrow.x1, step, &|x1| {
                 let shaft = Shaft { to: at(x1.min(last), shaft.to.across), ..shaft };
-                // A cross reaches beyond its shaft.
+                // The cross sticks out beyond the end of the line, so test a line that is 1 em longer.
                 let part = arrow.part + shaft.part(em);
                 let tip = if part < 1.0 { shaft.after(part) } else { shaft.to };
                 let [from, to] = [shaft.from, tip].map(|end| (end.along / em, end.across / em));
                 let cross = self.view.flow.xy(shaft.after(shaft.end_of(arrow, &self.lanes)));
                 let struck = others.iter().filter(|_| is_free_cross);
-                // A dot in the way is worse, so a struck arrow takes at most a tenth off.
+                // A cross on another arrow lowers the score by at most 0.1, because running through a dot is worse.
                 let gaps = struck.map(|other| 0.9 + 0.1 * other.distance(cross) / (CROSS * em));
                 gaps.fold(clearance(Line { from, to }, &dots), f64::min)
             });

@@ -1,7 +1,55 @@
-//! Lays a run out as a story: a column for each episode up to the playhead, all in one view.
+//! Lays a run out as a story: one column with a heading for each episode up to the playhead, all in one viewport.
 //!
-//! A `board` is planned ahead to the end of the open column, and laid out once with its texts. A step only `reveal`s
-//! more of it. So places may come from the future, but no word or mark does.
+//! On a true time axis, an election is a sliver between long stretches of heartbeats. A story omits routine messages
+//! and spaces the other events for legibility, so distances are not durations. The hard part is stability: as the
+//! reader steps forward or edits the run, everything already drawn should stay where it is.
+//!
+//! ```text
+//!    | A leads term 1  | x=1 is committed   |
+//! c1 |-----------------|--o-----------------|
+//!    |                 |   \ put x 1        |
+//! A  |--o---o----------|----o---o-----------|
+//!    |   \ / vote      |     \ / ack        |
+//! B  |----o------------|------o-------------|
+//! ```
+//!
+//! Here the election took 20 ms and c1 called 3 s later, but neither duration affects the spacing. When c1 calls, the
+//! whole second column is laid out, because the simulation has run ahead of the playhead. Later steps only uncover B's
+//! ack, the commit and the heading. So positions may depend on the future, but the reader sees no future text or event.
+//! If a third column does not fit, the first one shrinks, and in the end is replaced by the words "‹ 1 earlier".
+//!
+//! # Steps
+//!
+//! `lightcone_sim::story` cuts the run into episodes, and defines *outcome*, *episode* and *stall*. Then:
+//!
+//! 1. `Layout::stage` builds the *stage*: a layout with the lanes, but no events yet.
+//! 2. `board.rs` plans each column: its time span, its events (chosen by `content/cast.rs`) and its heading
+//!    (`headings.rs`). After an edit it continues the previous plan, so that events already drawn keep their places.
+//! 3. `spacing.rs` positions the column's events. If the columns are then too long, `room.rs` shrinks older ones.
+//! 4. `marks.rs` turns the plan into an ordinary `Layout` in px, and `clocks.rs` adds timer bars and clock ticks.
+//! 5. `reveal.rs` copies that layout up to the playhead. Most moves of the playhead need only this step.
+//!
+//! Variants: `focused.rs` shows the part of a run that an author chose, `failure.rs` the evidence for a failure, and
+//! `pair.rs` a run before and after an edit. `states.rs` shows node states in place of messages. `moves.rs` adds a
+//! title for each *move*, an action such as "A times out" in a run that a person plays by hand.
+//!
+//! # Terms
+//!
+//! - A *moment* is a `Key`: a point in the total order of events. Many moments can share one simulated time.
+//! - The *board* is the row of columns in sight, and a `Part` is the plan of one column. The *current* column is the
+//!   one that holds the playhead. (`Layout::board` and `is_board` refer only to the variant in `focused.rs`.)
+//! - A column is *open* (full size), *narrow* (shrunk), or a *strip*: a placeholder that counts hidden episodes. The
+//!   oldest columns *slide off* the board into a strip.
+//! - A *mark*, called a `stop` in the code, is an event that is drawn. *Kept* marks, such as faults and the reader's
+//!   edits, are the last to be dropped for space. *Extras* are no part of an episode, and are the first.
+//! - A *strong* message is emphasized and may get a label, usually because it led to an outcome. The others are faint.
+//! - A *count* shows a node's progress towards a quorum, such as 2 of 3 votes.
+//! - A *figure* is a still picture, such as an export or a slide (`Telling::fills`). It plans nothing ahead.
+//!   The story of a focus or a failure is planned as a figure of its last moment, and then revealed step by step.
+//! - The *gutter* holds the node names before the lanes, and the *tail* the pictures of node state after them.
+//!
+//! Time runs to the right or downwards. `x`, `from`, `to` and "length" are measured along the time axis in both cases,
+//! and "across" at right angles to it. Plans are in em (multiples of the font size), and a finished `Layout` is in px.
 
 mod board;
 pub(crate) mod clocks;
@@ -42,33 +90,38 @@ use crate::layout::lane_spans::lane_spans;
 use crate::layout::lanes::Lanes;
 use crate::layout::{Layout, sane};
 
-/// The room after the playhead's line, in em.
+/// The space left free after the last column, in em, so that the playhead's line is not at the very edge.
 const END: f64 = 0.4;
 
-/// The factor for the size of the marks in a narrow column.
+/// The scale factor for the marks in a narrow column.
 pub(crate) const SMALL: f64 = 0.7;
 
-/// A viewport that grows by more em than this gets a fresh board. The page's waiting messages give back less.
+/// If the viewport grows by this many em, the board is laid out afresh to use the space. Smaller changes keep the marks
+/// in place, as when the web page stops showing the waiting messages beside the lanes.
 const MOST_GROWTH: f64 = 16.0;
 
-/// A figure is stretched by at most this factor to fill its page.
+/// The largest factor by which a figure's columns are stretched to fill the viewport.
 const MOST_STRETCH: f64 = 3.0;
 
-/// The part of a story to lay out.
+/// Selects the part of a story to lay out, and how to present it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Telling {
-    /// The layout shows nothing later. A [`Frame`](crate::Frame) at an earlier episode's end reveals only a part.
+    /// The playhead: the layout shows nothing later. Drawing the layout with a [`Frame`](crate::Frame) at the end of an
+    /// earlier episode shows only the columns up to there.
     pub now: Key,
-    /// The episodes before this moment share a strip.
+    /// The episodes that begin before this moment get no columns, and are only counted in a strip.
     pub from: Key,
-    /// The [first moment](Column::first) of an episode that must be open. If it has slid off, the board slides back.
+    /// An episode that must be shown at full size, identified by its [first moment](Column::first). If its column has
+    /// slid off, the board slides back to it.
     pub unfolded: Option<Key>,
-    /// Whether the columns stretch to fill the viewport. If not, they stay in place while the story grows.
+    /// Whether this is a still picture, whose columns stretch to fill the viewport. If not, the columns leave the rest
+    /// of the viewport free, so that they can stay in place as more are added.
     pub fills: bool,
-    /// Whether each column shows the nodes' state pictures at its end, in place of its messages.
+    /// Whether each column shows the state of every node at the column's end, instead of its messages.
     pub states: bool,
-    /// The moment of a failure. Up to it, the [unfolded](View::unfolded) events stay in sight as its evidence.
+    /// The moment of a failure to explain. Until the playhead passes it, the view's [unfolded](View::unfolded) events
+    /// are the failure's evidence, and never slide off.
     pub failure: Option<Key>,
     has_headings: bool,
     names_moves: bool,
@@ -89,38 +142,45 @@ impl Telling {
     }
 }
 
+/// The level of detail at which a column is drawn.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub enum Fold {
-    /// The column has its arrows and their labels.
+    /// Full size, with arrows and their labels.
     Open,
-    /// The column has its title, its arrows, its count and its calls.
+    /// Shrunk to save space. The column keeps its title, arrows, quorum count and calls, but usually loses the labels
+    /// of its messages.
     Narrow,
-    /// The column only counts the episodes that have slid off.
+    /// A placeholder that only says how many episodes are hidden, such as "‹ 3 earlier".
     Strip,
 }
 
-/// An episode with its repeats, a series of timeouts, a strip of episodes, or the time since the last outcome.
+/// One column of a story. It shows an episode and any repeats of it, a series of timeouts without an outcome, a strip
+/// of hidden episodes, or the time since the last outcome.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Column {
-    /// `from` and `to` are px along the time axis.
+    /// The column's start, in px along the time axis. `to` is its end.
     pub from: f64,
     pub to: f64,
     pub fold: Fold,
-    /// The number of its episodes: 0 for timeouts, and since the last outcome.
+    /// The number of episodes in the column. 0 for a series of timeouts, and for the time since the last outcome.
     pub episodes: usize,
-    /// The first outcome of the episode that it draws, or of the latest one in a strip.
+    /// The moment of the first outcome of the episode that is drawn, or of a strip's latest episode. Equal to `end` if
+    /// the column has no episode.
     pub first: Key,
     pub end: Key,
-    /// Empty in a strip, and since the last outcome.
+    /// Empty for a strip, and for the time since the last outcome.
     pub heading: Heading,
-    /// The end of the column before it, which no step changes.
+    /// The moment after which the column begins. Unlike `first` and `end`, it does not change as the playhead advances,
+    /// so the column's shapes use it as their key.
     pub(crate) after: Key,
-    /// The title of the move that begins here, above `lines`. Empty lines keep the headings level.
+    /// The title of the move that begins in this column, drawn above `lines`. If time runs to the right, it is padded
+    /// with empty lines so that the headings of all columns start at the same height.
     pub(crate) move_lines: Vec<String>,
-    /// In the strip of a run with moves or a wrong clock: the headings of the latest outcomes that have slid off.
+    /// The headings of the latest episodes that have slid off, for the line "Earlier: …" below the board. Empty except
+    /// in the first strip of a run that has moves or a wrong clock.
     pub(crate) recap: Vec<Heading>,
-    /// Whether the move's title may reach into the next column.
+    /// Whether the move's title may extend over the next column. If so, the border between the two starts below it.
     pub(crate) move_goes_on: bool,
     pub(crate) lines: Vec<Line>,
     pub(crate) is_violation: bool,
@@ -128,7 +188,8 @@ pub struct Column {
     pub event: Option<EventId>,
     /// The moment at which the heading's outcome happens.
     pub(crate) onset: Option<Key>,
-    /// The across coordinates of the outermost lanes of a phase in which all tell all.
+    /// If the episode has an all-to-all phase, such as PBFT's prepare: the across coordinates, in px, of the outermost
+    /// lanes that take part. A band is drawn between them.
     pub(crate) mesh: Option<(f64, f64)>,
 }
 
@@ -142,34 +203,37 @@ impl Column {
 /// The part of a [`Layout`] that only a story has.
 #[derive(Debug)]
 pub(crate) struct Told {
+    /// The moment up to which the layout is revealed.
     pub now: Key,
-    /// The moment up to which marks and texts have places.
+    /// The moment up to which marks and texts have been given positions. It may be later than `now`.
     pub until: Key,
     pub columns: Vec<Column>,
-    /// The moment of the failure whose story this is.
+    /// The moment of the failure that this story explains, if any.
     failure: Option<Key>,
-    /// `None` in the layout of the whole board itself.
+    /// The whole board, of which this layout reveals a part. `None` in the whole board's own layout.
     written: Option<Rc<Written>>,
 }
 
-/// A whole board, with the inputs from which it was written.
+/// A board that is fully laid out, including the marks after the playhead. It records its inputs, so that the next call
+/// of `Layout::story` can tell whether to reuse it.
 #[derive(Debug)]
 struct Written {
     board: Board,
     layout: Layout,
     telling: Telling,
-    /// The shortest viewport for which the board has made room.
+    /// The length of the shortest viewport for which this board, or one that it continues, was laid out.
     least_px: f64,
     scenario: Scenario,
     extent: Extent,
 }
 
 impl Written {
+    /// Whether the board was laid out for the same run as that of `session`, simulated equally far.
     fn is_of(&self, session: &dyn Session) -> bool {
         self.extent == extent(session.trace()) && self.scenario == *session.scenario()
     }
 
-    /// Whether a board for these inputs can go on from this one.
+    /// Whether a board for these settings may continue this one and keep its positions, rather than start afresh.
     fn suits(&self, telling: &Telling, view: &View, space: Space) -> bool {
         let own = &self.layout;
         Telling { now: telling.now, unfolded: telling.unfolded, ..self.telling } == *telling
@@ -183,10 +247,10 @@ impl Written {
 }
 
 impl Layout {
-    /// Lays out `story`, which was cut from the trace of `session`. Ignores the zoom and the view's scale and focus.
+    /// Lays out `story`, which must come from the trace of `session`. Ignores the zoom and the view's scale and focus.
     ///
-    /// `known` is the story layout that the reader has seen last, of this run or of the run before an edit. Its marks
-    /// keep their places while there is room. The layout is longer than the viewport only if one column is.
+    /// `known` is the story layout that the reader saw last, of this run or of the run before an edit. Its marks keep
+    /// their positions as long as there is room. The result is longer than the viewport only if a single column is.
     pub fn story(
         known: Option<&Layout>,
         session: &dyn Session,
@@ -207,7 +271,8 @@ impl Layout {
         let of_run = written.filter(|written| written.is_of(session));
         let stage = Layout::stage(of_run.map(|it| &it.layout), session, telling, view, space, None);
 
-        // News adds marks to the past that a node knows, so an earlier board would lack them.
+        // When the trace shows only what one node knows, each message to that node can add events to the past. A board
+        // laid out for an earlier trace would lack them, so it cannot be continued.
         let written = if session.trace().viewer().is_some() { of_run } else { written };
         let written = written.filter(|written| written.suits(telling, &stage.view, stage.space));
         if let Some(written) = written.and(of_run)
@@ -221,7 +286,7 @@ impl Layout {
         let writer = Writer::new(session, story, &stage, *telling);
         let mut board =
             writer.board(written.zip(seen).map(|(it, seen)| (&it.board, seen.now.min(telling.now))));
-        // State pictures cannot be squeezed.
+        // Fit a figure to the viewport, but never shrink columns of states: their pictures have a fixed size.
         if telling.fills && !(telling.states && board.length() > writer.room) {
             board.scale_to(writer.room.min(board.length() * MOST_STRETCH));
         }
@@ -238,7 +303,8 @@ impl Layout {
         Rc::new(written).revealed(session, story, telling.now)
     }
 
-    /// Puts a whole board on this stage.
+    /// Turns this stage into the layout of the whole `board`, including the marks after the playhead. `seen` is the
+    /// layout that the reader saw last, whose lost messages should keep their end points.
     fn with_board(
         self,
         session: &dyn Session,
@@ -259,12 +325,14 @@ impl Layout {
         Layout { told, folds: Rc::new(folds), event_layout, ..self }.furnished(session, board, seen)
     }
 
-    /// The layout of which a story shows a part, and which has its texts. Any other layout is whole.
+    /// The layout of the whole board, of which this story reveals a part. Texts are placed on that layout, so that they
+    /// do not move with the playhead. Returns `self` for any other layout.
     pub(crate) fn unrevealed(&self) -> &Layout {
         self.told.as_ref().and_then(|told| told.written.as_ref()).map_or(self, |written| &written.layout)
     }
 
-    /// Adds the faults' bands, the calls' bars and the outcomes' counts.
+    /// Adds everything that depends on the marks' positions: the bands of faults, the final end points of undelivered
+    /// messages, quorum counts, clock marks, and the bars of calls.
     fn furnished(mut self, session: &dyn Session, board: &Board, seen: Option<&Layout>) -> Layout {
         if self.shows_states() {
             return self;
@@ -289,7 +357,7 @@ impl Layout {
         let open =
             counts_of_viewer(session, since_outcome.flat_map(|part| &part.stops).map(|stop| stop.event));
         let mut counts: Vec<_> = counts.chain(open).collect();
-        // A stall may be told at the event of the outcome before it.
+        // A stall can be attached to the same event as the previous outcome. Both columns then yield the same count.
         counts.dedup();
         for part in board.parts.iter().filter(|part| trace.has_moves() && !part.episodes.is_empty()) {
             let mut of_rivals = counts_of_candidates(session, part.stops.iter().map(|stop| stop.event));
@@ -309,7 +377,8 @@ impl Layout {
         Layout { bars, lane_spans: lane_spans(trace, &self.event_layout), ..self }
     }
 
-    /// Divides the episodes of `telling` into pages on which none folds. A deck lays each page out once.
+    /// Splits the episodes of `telling` into pages for a slide deck. A page takes episodes as long as all its columns
+    /// fit without becoming narrow or sliding off, and always takes at least one.
     pub fn story_pages(
         session: &dyn Session,
         story: &Story,
@@ -347,7 +416,8 @@ impl Layout {
         self.told.as_ref().map_or(&[], |told| &told.columns)
     }
 
-    /// The moment before the latest episode at `now`. `None` unless this is a story.
+    /// The end of the second-latest episode column that has ended by `now`, or time 0 if there is none. Comparing a
+    /// node's state then and at `now` shows what the latest episode changed. `None` unless this is a story.
     pub(crate) fn before_episode(&self, now: Key) -> Option<Key> {
         let told =
             self.told.as_ref()?.columns.iter().filter(|column| column.episodes > 0 && column.end <= now);
@@ -365,8 +435,8 @@ impl Layout {
         self.nodes.iter().map(|node| sent_by(node) as usize).sum::<usize>() - drawn
     }
 
-    /// The lanes, their heads and the state pictures, without any marks. Only a stage with `subjects` keeps the
-    /// view's focus.
+    /// Builds the stage: the lanes, the gutter and the state pictures, without any marks. Reuses parts of `known`,
+    /// which must be a layout of the same run. The view's focus is dropped unless `subjects` is given.
     fn stage(
         known: Option<&Layout>,
         session: &dyn Session,
@@ -395,7 +465,8 @@ impl Layout {
         };
         let lanes =
             Lanes::new(trace.nodes(), &[], &ordered, &space, margins, false).with_walls(&view, &partitions);
-        // A client above the servers is close to the headings already.
+        // Give the clients' lanes less space only if a server's lane comes first. A client's lane in first place is
+        // already close to the headings.
         let has_thin_clients =
             telling.fills && !telling.states && lanes.shown().first().is_some_and(|it| !it.is_client());
         let lanes = if has_thin_clients { lanes.with_thin_clients(trace, &view) } else { lanes };
@@ -419,7 +490,8 @@ impl Layout {
         }
     }
 
-    /// Whether room is made once for all columns, and not as each begins.
+    /// Whether all columns are fitted to the viewport together, as for a focus or a failure. Otherwise room is made
+    /// each time a column is added.
     fn is_planned_whole(&self) -> bool {
         self.is_board() || self.told.as_ref().is_some_and(|told| told.failure.is_some())
     }
@@ -429,7 +501,7 @@ impl Layout {
     }
 }
 
-/// The length of a run, in events and in time, and its last event.
+/// A cheap fingerprint of a trace: its number of events, the time simulated so far, and its last event.
 type Extent = (usize, Ns, Option<EventRecord>);
 
 fn extent(trace: &Trace) -> Extent {
@@ -437,7 +509,8 @@ fn extent(trace: &Trace) -> Extent {
     (trace.order().len(), trace.reached(), last.copied())
 }
 
-/// Whether a client has had no part in the run up to `now`, other than standing on a side of a partition.
+/// Whether `node` is a client that has done nothing up to `now`, and so needs no lane. Booting, and the start or end of
+/// a partition, do not count as doing something.
 fn is_spare(trace: &Trace, node: NodeId, now: Key) -> bool {
     let events = trace.lane(node).into_iter().flat_map(|lane| &lane.events);
     node.is_client()

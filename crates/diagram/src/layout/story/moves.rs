@@ -1,4 +1,7 @@
-//! Names a person's moves above the headings of their outcomes. Lengths are in em.
+//! Puts the title of each move above the headings of the columns that the move causes. Lengths are in em.
+//!
+//! A move is one action of a person who plays a run by hand, such as "A times out". It can have several outcomes, and
+//! its title then spans several columns.
 
 use lightcone_sim::scenario::moves::PlayedMove;
 use lightcone_sim::time::Ns;
@@ -12,7 +15,7 @@ use crate::layout::story::headings::{INSET, MARGIN, WIDEST, with_ellipsis};
 use crate::layout::story::spacing::Width;
 use crate::layout::story::{Column, Fold, Telling};
 
-/// The lines of a move's title above horizontal lanes.
+/// The number of lines reserved for a move's title when time runs to the right.
 pub(super) const MOVE_LINES: usize = 2;
 
 impl Telling {
@@ -31,7 +34,7 @@ impl Part {
         }
     }
 
-    /// Those moves, or else the one that goes on here.
+    /// The moves whose title belongs over this column: those that begin in it, or else the latest earlier move.
     fn titled_moves<'a>(&self, trace: &'a Trace) -> &'a [PlayedMove] {
         match (self.moves(trace), begun(trace, self.after.at)) {
             ([], count @ 1..) if self.fold() != Fold::Strip => &trace.moves()[count - 1..count],
@@ -40,12 +43,14 @@ impl Part {
     }
 }
 
+/// The number of moves that have begun by the time `at`.
 fn begun(trace: &Trace, at: Ns) -> usize {
     trace.moves().partition_point(|it| it.at <= at)
 }
 
 impl Writer<'_> {
-    /// The messages of nodes that act at once cross each other, and need more room.
+    /// The factor by which to spread out a column's marks. It is 2 in a wide or tight column in which two moves begin
+    /// at once, as when A and B time out together, because their messages cross each other.
     pub(super) fn stretch_of(&self, part: &Part) -> f64 {
         let has_rivals = part
             .moves(self.session.trace())
@@ -54,7 +59,9 @@ impl Writer<'_> {
         if has_rivals && part.width <= Width::Tight { 2.0 } else { 1.0 }
     }
 
-    /// The `length` of a column's heading, with its share of the move's title.
+    /// Increases `length`, the length that a column's heading needs, so that the move's title fits too. If time runs to
+    /// the right, the move's columns share the title's width equally. If it runs down, the title adds lines to the
+    /// move's first column.
     pub(super) fn with_room_for_move(&self, part: &Part, length: f64) -> f64 {
         let trace = self.session.trace();
         let moves = if self.telling.move_lines(trace) > 0 { part.titled_moves(trace) } else { &[] };
@@ -81,7 +88,7 @@ impl Writer<'_> {
 }
 
 impl Layout {
-    /// Gives the first column of each move the title, as far as it is known at the playhead.
+    /// Puts each move's title on the first of its columns. Moves that begin after the playhead are left out of it.
     pub(super) fn name_moves(&self, trace: &Trace, parts: &[Part], columns: &mut [Column], telling: Telling) {
         if telling.move_lines(trace) == 0 {
             return;
@@ -121,14 +128,15 @@ fn in_margin(title: &str) -> Vec<String> {
     wrap_evenly(title, BOLD, MARGIN - 2.0 * INSET)
 }
 
-/// Each way to break a title in two after a clause.
+/// All ways to split a title into two lines after a comma or a full stop.
 fn at_clauses(title: &str) -> impl DoubleEndedIterator<Item = Vec<String>> {
     title.match_indices(['.', ',']).filter_map(|(at, _)| {
         Some(vec![title[..=at].to_owned(), title[at + 1..].strip_prefix(' ')?.to_owned()])
     })
 }
 
-/// Exactly [`MOVE_LINES`] lines. A short title stands in the last, next to its outcome.
+/// Wraps a title into exactly [`MOVE_LINES`] lines of width `room`. A short title goes on the last line, directly above
+/// the column's heading. A title that is too long ends in an ellipsis.
 fn above_lanes(title: &str, room: f64) -> Vec<String> {
     let mut lines = wrap_evenly(title, BOLD, room);
     if lines.len() > 1 {

@@ -1,4 +1,5 @@
-//! Lays out both endings of an edit: two boards with the same lanes, on which common events have the same places.
+//! Lays out a run before and after an edit, for comparison: the two *endings* of the edit. The two boards have the same
+//! lanes, and an event that both runs share has the same position on both, so that the differences stand out.
 
 use std::rc::Rc;
 
@@ -24,32 +25,35 @@ use crate::layout::story::headings::{LINES, MARGIN, row};
 use crate::layout::story::{Fold, MOST_STRETCH, Telling, Told, Written, extent, is_spare};
 use crate::layout::{Layout, sane};
 
-/// The type shrinks until the servers' lanes are this many em apart.
+/// The minimum distance between the servers' lanes, in em. The font shrinks until the lanes are this far apart.
 const WANTED_GAP: f64 = 2.3;
 
-/// The least width of the heads, above which a board's name stands, in em.
+/// The minimum width of the gutter, in em, so that a board's name, such as "If C crashes", fits above the node names.
 const NAME: f64 = 11.0;
 
-/// The least length of a board on which time runs down, in em.
+/// The minimum length available to a board when time runs down, in em.
 const LEAST_DOWN: f64 = 40.0;
 
-/// Aligning makes boards longer. They are written for these shares of their room, until they fit.
+/// Aligning two boards makes them longer. If they then do not fit, they are planned again for each of these fractions
+/// of the available length in turn, until they do.
 const SHARES: [f64; 4] = [1.0, 0.9, 0.8, 0.65];
 
-/// The number of episodes before the endings of a changed setting.
+/// If the edit changes a setting, the boards begin this many episodes before the one in which the endings differ.
 const LEAD_IN: usize = 2;
 
-/// Moving a mark may move later ones, so aligning takes up to this many rounds.
+/// The maximum number of rounds of alignment. Moving one mark may push later ones out of line, so one is not enough.
 const ROUNDS: usize = 200;
 
-/// The layouts before and after the edit, each with the moment to draw. `space` is that of one board.
+/// Returns the layouts before and after the edit, each with the moment at which to draw it. `space` is the space for
+/// one board.
 pub(crate) fn lay(endings: &Endings, after: &dyn Session, view: &View, space: Space) -> [(Layout, Key); 2] {
     let sessions = [&*endings.before, after];
     let stories = &endings.stories;
     let ends = [0, 1].map(|run| end_of_column(sessions[run], &stories[run], endings.rests[run]));
     let stages = stages(sessions, ends, view, space);
 
-    // The boards begin with the last episode before the edit. A setting has no moment, so there the endings decide.
+    // Begin both boards with the last episode before the edit. A changed setting has no time of its own, so in that
+    // case begin shortly before the outcomes that differ.
     let [old, new] = [0, 1].map(|run| end_of_column(sessions[run], &stories[run], endings.moments[run]));
     let parting = old.min(new);
     let first = match endings.edit_at {
@@ -77,7 +81,7 @@ pub(crate) fn lay(endings: &Endings, after: &dyn Session, view: &View, space: Sp
     })
 }
 
-/// The end of the column that has an outcome at `moment`, or else that moment.
+/// The end of the column of the latest episode that has begun by `moment`, but never earlier than `moment`.
 fn end_of_column(session: &dyn Session, story: &Story, moment: Key) -> Key {
     let episodes = story.episodes(NEVER);
     let (begun, later) = episodes.split_at(episodes.partition_point(|episode| episode.first() <= moment));
@@ -86,7 +90,7 @@ fn end_of_column(session: &dyn Session, story: &Story, moment: Key) -> Key {
         .map_or(moment, |&last| after_outcome(session, story, last, later.first().copied()).max(moment))
 }
 
-/// Two layouts without marks, whose lanes, heads and state have the same places.
+/// Builds a stage for each run, such that the lanes, the gutter and the tail have the same positions on both.
 fn stages(sessions: [&dyn Session; 2], ends: [Key; 2], wanted: &View, space: Space) -> [Layout; 2] {
     let traces = sessions.map(Session::trace);
     let [old, new] = traces.map(|trace| trace.nodes());
@@ -147,7 +151,7 @@ fn stages(sessions: [&dyn Session; 2], ends: [Key; 2], wanted: &View, space: Spa
     stages
 }
 
-/// Places the lanes, and reduces the view's type if they are too close for it.
+/// Positions the lanes, and reduces the view's font size until they are `WANTED_GAP` apart or it is at its minimum.
 fn fit_lanes(nodes: Nodes, view: &mut View, space: Space) -> Lanes {
     loop {
         let em = view.text_px;
@@ -163,7 +167,7 @@ fn fit_lanes(nodes: Nodes, view: &mut View, space: Space) -> Lanes {
     }
 }
 
-/// Writes both boards, aligns them, and scales them by one factor to fill their room.
+/// Plans both boards and aligns them. Then scales both by the same factor, so that the longer one fills the viewport.
 fn boards(mut writers: [Writer<'_>; 2]) -> [Board; 2] {
     let room = writers[0].room;
     let length = |boards: &[Board; 2]| boards[0].length().max(boards[1].length());
@@ -173,7 +177,8 @@ fn boards(mut writers: [Writer<'_>; 2]) -> [Board; 2] {
         if length(&boards) <= room {
             break;
         }
-        // The episodes that one board has no room for slide off the other too, but for its last.
+        // Episodes that slid off either board must slide off both, so that the boards start together. Each board keeps
+        // at least its last episode.
         let strips = boards.iter().flat_map(|board| &board.parts).filter(|part| part.fold() == Fold::Strip);
         let slid_off = strips.map(|strip| strip.end).fold(Key::START, Key::max);
         for writer in &mut writers {
@@ -184,7 +189,7 @@ fn boards(mut writers: [Writer<'_>; 2]) -> [Board; 2] {
         boards = aligned(&writers);
     }
 
-    // Where time runs down, the picture grows instead of squeezing its headings.
+    // If time runs down, never scale down: a taller picture is better than squeezed headings.
     let least = if writers[0].stage.view.flow == Flow::TopToBottom { 1.0 } else { 0.0 };
     let factor = (room / length(&boards)).clamp(least, MOST_STRETCH);
     boards.iter_mut().for_each(|board| board.scale_to(board.length() * factor));
@@ -204,8 +209,8 @@ fn aligned(writers: &[Writer<'_>; 2]) -> [Board; 2] {
 }
 
 impl Layout {
-    /// Ends each dropped message before the first lane that it would cross. Between packed lanes, a later cross may
-    /// seem to belong to that lane's arrows.
+    /// Moves the cross of each dropped message to before the first lane that its arrow would pass. The lanes here are
+    /// close together, so the cross of a message from A to C could otherwise be read as belonging to B's arrows.
     fn with_early_crosses(mut self) -> Layout {
         for arrow in self.event_layout.arrows.iter_mut().filter(|it| it.fate == FateKind::Dropped) {
             if let Some(Shaft { from, to, .. }) = Shaft::of(arrow, &self.lanes) {
@@ -217,7 +222,8 @@ impl Layout {
 }
 
 impl Board {
-    /// Asks each common mark and border to stand no earlier than on the `other` board. Returns whether any must move.
+    /// Sets lower bounds so that each mark and column border that both boards share is no earlier here than on `other`.
+    /// Returns whether any of them has to move, which the next `space_out` does.
     fn keep_up_with(&mut self, other: &Board) -> bool {
         let mut moves = false;
         let mut common = Vec::new();
@@ -229,7 +235,8 @@ impl Board {
             }
         }
 
-        // Two borders can be aligned only if no common mark lies between them.
+        // Align the ends of two columns only if they have the same title and follow the same shared marks. If a shared
+        // mark were before one border and after the other, marks and borders could not both line up.
         let marks_until = |end: Key| common.partition_point(|&at| at <= end);
         for (part, twin) in self.parts.iter_mut().zip(&other.parts) {
             if part.head.heading.title == twin.head.heading.title

@@ -1,4 +1,5 @@
-//! Reveals a board up to the playhead. This is all the work of most steps.
+//! Cuts a fully laid out board off at the playhead, hiding the marks, arrows and headings that lie in the future. Most
+//! moves of the playhead need only this, and no further layout.
 
 use std::rc::Rc;
 
@@ -22,14 +23,16 @@ use crate::layout::story::headings::{self, of_fault};
 use crate::layout::story::{Column, Fold, Telling, Told, Written};
 use crate::layout::texts::About;
 
-/// After an event, the playhead rests at this share of the way to the next mark. The event's messages then show.
+/// Right after an event, the playhead is drawn at this fraction of the distance to the next mark. Arrows grow only up
+/// to the playhead, so this makes the messages that the event has just sent visible.
 const REST: f64 = 0.68;
 
-/// A line below the board has room for at most this many titles.
+/// The maximum number of headings in the line "Earlier: …" below the board.
 const RECAP: usize = 6;
 
 impl Part {
-    /// The playhead's position, in em.
+    /// The playhead's position in this column, in em. Between two marks it starts at `REST` and covers the remaining
+    /// distance as time passes. Where time is drawn to scale, it starts at most 2 em after the mark.
     pub fn playhead(&self, now: Key) -> f64 {
         let (past, future) = self.stops.split_at(self.stops.partition_point(|stop| stop.at <= now));
         let Some(next) = future.first() else { return self.to };
@@ -43,7 +46,8 @@ impl Part {
 }
 
 impl Board {
-    /// The time axis up to `now`, which is at `end` em. Time stands still for a while after each mark.
+    /// Builds the mapping from time to px up to `now`, which is placed at `end` em. A mark's instant covers a range of
+    /// positions: from the mark to where the playhead rests after it.
     pub fn axis(&self, stage: &Layout, now: Key, end: f64) -> Axis {
         let mut points = vec![((Ns::ZERO, 0), 0.0)];
         for part in &self.parts {
@@ -63,7 +67,7 @@ impl Board {
 }
 
 impl Written {
-    /// The layout without the marks and headings that come after `now`.
+    /// A copy of the whole board's layout without the marks and headings that come after `now`.
     pub(super) fn revealed(self: Rc<Written>, session: &dyn Session, story: &Story, now: Key) -> Layout {
         let Written { board, layout: whole, .. } = &*self;
         let trace = session.trace();
@@ -81,7 +85,7 @@ impl Written {
             let sender = EventId { node: arrow.id.node, index: arrow.event };
             arrow.hidden |= key_of(trace, sender) > now || arrow.sent > now.instant();
             arrow.by_hand &= arrow.over <= now.instant();
-            // Of the messages that wait for the reader, only those of the last event are drawn.
+            // While the reader chooses each delivery, many messages wait. Draw only those that the latest event sent.
             if arrow.over > now.instant() && holds_all(trace, now) {
                 arrow.held = true;
                 arrow.hidden |= trace.last_event(now) != Some(sender);
@@ -89,7 +93,8 @@ impl Written {
         }
         marks.cut_into_chunks();
 
-        // Links may heal later in the playhead's instant.
+        // A partition can heal in the same instant as the playhead, but after it in event order. Its band must stay
+        // open until then.
         let is_pending = |at| {
             board.stops().any(|stop| stop.kind == EventKind::Heal && stop.at > now && stop.at.instant() == at)
         };
@@ -129,8 +134,8 @@ impl Written {
 }
 
 impl Layout {
-    /// This story at any of its moments, for a slide: the open column has its whole width, and each count stands
-    /// only at its outcome. `None` for other layouts.
+    /// This story as it is at `now`, for a slide. The current column has its final width, and quorum counts are left
+    /// out of the state pictures, so that they appear only at their outcomes. `None` if this is no story.
     pub fn slide_at(&self, session: &dyn Session, story: &Story, now: Key) -> Option<Layout> {
         let mut slide = self.told.as_ref()?.written.clone()?.revealed(session, story, now);
         slide.tail.is_on_slide = true;
@@ -140,7 +145,8 @@ impl Layout {
         Some(slide)
     }
 
-    /// Whether a story shows a label at `now`: its arrow has ended, or has grown as far as the label.
+    /// Whether a label may be shown at `now`. In a story, an arrow's label appears once the arrow has ended, or has
+    /// grown as far as the label. Always true for other labels and other layouts.
     pub(crate) fn has_reached(&self, label: &Caption, now: Key) -> bool {
         let (About::Arrow(place), Some(told)) = (&label.text.about, &self.told) else { return true };
         let arrow = &self.event_layout.arrows[*place as usize];
@@ -167,7 +173,7 @@ impl Layout {
         columns
     }
 
-    /// A column as it is known at `now`. `episodes` are the story's up to then.
+    /// Describes a column as the reader may see it at `now`. `episodes` are the story's episodes up to that moment.
     fn column_of(
         &self,
         session: &dyn Session,
@@ -192,7 +198,7 @@ impl Layout {
         let words = match part.subject {
             _ if !has_headings => Heading::default(),
             Subject::Later if self.is_planned_whole() => headings::of_left_out(own.len()),
-            // An author's faults have their words at their marks.
+            // On the board of a focus, faults are labelled at their marks, so the heading does not name them.
             _ if self.is_board() => heading.clone(),
             Subject::Earlier | Subject::Later => headings::of_strip(part),
             _ if session.trace().has_moves() => heading.clone(),
@@ -229,7 +235,8 @@ impl Layout {
     }
 }
 
-/// The headings of the latest episodes. Among many, the elections are left out.
+/// The headings of the latest `episodes`, at most `RECAP`. Elections are left out if at least two other episodes
+/// remain.
 fn recap(session: &dyn Session, episodes: &[Episode<'_>]) -> Vec<Heading> {
     let mut recalled = episodes.to_vec();
     recalled.retain(|it| !is_of_election(session.trace(), it.event()));

@@ -1,4 +1,8 @@
-//! Makes room on a full board: old columns narrow, repeats merge, and then the board slides.
+//! Makes room when the columns are longer than the viewport. Lengths are in em.
+//!
+//! One column is changed at a time, always by the change that loses the least information. Roughly: old columns become
+//! narrow, repeats merge, extras are dropped, and at last the oldest columns slide off. `cheapest_change` has the exact
+//! order. Every change moves marks that the reader has seen, so room is made rarely, and for several columns at once.
 
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Rank;
@@ -9,30 +13,34 @@ use crate::layout::story::Fold;
 use crate::layout::story::board::{Board, Part, Subject, Writer};
 use crate::layout::story::spacing::Width;
 
-/// The room in em that the open column needs after the playhead, or else it has reached the edge.
+/// The minimum space between a mark of the current column and the viewport's edge. A mark with less does not fit.
 const AHEAD: f64 = 3.0;
 
-/// The board does not slide while this many em are free after the playhead.
+/// While more than this length is free after the playhead, the current column is cut off at the viewport's edge if
+/// possible, rather than sliding an older column off. Only columns of the run's setup slide off regardless.
 const WORTH_FILLING: f64 = 12.0;
 
-/// The share of the board that is left free when room is made, if that costs no heading.
+/// The fraction of the viewport to free up whenever room must be made, so that the next columns fit without moving
+/// marks again. Only mild changes are made for this reserve. It is halved in a run of moves.
 const RESERVE: f64 = 0.4;
 
 /// A way to shorten one column.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Change {
-    /// The column gives up the marks that led to no outcome.
+    /// Drop the column's extras: the marks that led to no outcome.
     Shed,
     To(Width),
-    /// The column joins the one before it, which it repeats.
+    /// Merge the column into the previous one, which it repeats.
     Merge,
-    /// The column of states is left out. Those after an election show who has won.
+    /// Remove a column of states that shows only an election. The columns after it still show who won.
     Skip,
+    /// Replace the column, and all before it, by the strip "‹ 3 earlier".
     Slide,
 }
 
 impl Part {
-    /// Takes in a repeat, of which only the kept marks stay.
+    /// Extends this column over `repeat`, the one after it, and makes it narrow. Of the repeat's marks, only the kept
+    /// ones remain.
     pub fn absorb(&mut self, repeat: Part) {
         self.episodes.end = repeat.episodes.end;
         self.end = repeat.end;
@@ -43,7 +51,8 @@ impl Part {
 }
 
 impl Writer<'_> {
-    /// Places the last column, and makes room for all of it. If it `is_begun`, it first runs up to the edge.
+    /// Positions the last column, and shrinks columns until the board fits. `is_begun` says that the reader has already
+    /// seen marks in the last column. That column is then cut off at the viewport's edge if possible, which moves none.
     pub fn fit(&self, board: &mut Board, is_begun: bool) {
         let last = board.parts.len() - 1;
         self.space_out(board, last.saturating_sub(1));
@@ -55,7 +64,8 @@ impl Writer<'_> {
         let is_full = board.length() > self.room;
         while board.length() > self.room {
             let Some((place, change)) = self.next_change(board, 0) else { break };
-            // A past column shrinks once the next one is written, so nothing slides off for it.
+            // The playhead is already past the last column, which can shrink once the next one is added. Do not slide
+            // anything off to make room for its full size.
             if change == Change::Slide && is_past {
                 return;
             }
@@ -70,7 +80,8 @@ impl Writer<'_> {
         }
         self.end_at_edge(board);
 
-        // The marks move anyway, so the older columns make room for the next ones too.
+        // If the board was too long, its marks have just moved anyway. Free up a reserve at the same time, so that they
+        // need not move again for the next column.
         let reserve = if self.session.trace().has_moves() { RESERVE / 2.0 } else { RESERVE };
         while is_full && !self.telling.fills && board.length() > self.room * (1.0 - reserve) {
             let Some((place, change)) = self.next_change(board, 2) else { break };
@@ -83,7 +94,8 @@ impl Writer<'_> {
         }
     }
 
-    /// The change that loses least, and its column. The latest `spared` columns stay as they are.
+    /// The cheapest change on the whole board, with the index of its column. Ties go to the lowest rank, and then to
+    /// the oldest column. The last `spared` columns are not considered.
     fn next_change(&self, board: &Board, spared: usize) -> Option<(usize, Change)> {
         let changes = (0..board.parts.len().saturating_sub(spared)).filter_map(|place| {
             let (cost, change) = self.cheapest_change(board, place)?;
@@ -96,7 +108,8 @@ impl Writer<'_> {
         board.parts.last().is_some_and(|open| open.playhead(self.telling.now) + WORTH_FILLING < self.room)
     }
 
-    /// Opens a narrow column at the cost of the others. Nothing slides off.
+    /// Opens the narrow column at index `wanted`, and shrinks the others, oldest first, until the board fits. No column
+    /// slides off.
     pub fn widen(&self, board: &mut Board, wanted: usize) {
         self.apply(board, wanted, Change::To(Width::Tight));
         for place in (0..board.parts.len()).filter(|&place| place != wanted) {
@@ -106,7 +119,8 @@ impl Writer<'_> {
         }
     }
 
-    /// Leaves out the marks beyond the edge, if all of them are still to come. Returns whether the board then fits.
+    /// Cuts the last column off at the viewport's edge, provided that its heading fits and all the marks that it loses
+    /// are after the playhead. The board then expires at the first lost mark. Returns whether the board fits.
     fn end_at_edge(&self, board: &mut Board) -> bool {
         let place = board.parts.len() - 1;
         let open = &mut board.parts[place];
@@ -124,17 +138,19 @@ impl Writer<'_> {
         true
     }
 
-    /// The change of a column that loses least, with its place in the order of all changes.
+    /// The cheapest change that would shorten the column at index `place`, with its cost: its index in the list `order`
+    /// below. `None` if no change applies.
     fn cheapest_change(&self, board: &Board, place: usize) -> Option<(usize, Change)> {
         let part = Some(&board.parts[place]).filter(|part| part.fold() != Fold::Strip)?;
         let before = board.parts[..place].last().filter(|before| before.fold() != Fold::Strip);
         let age = board.parts.len() - 1 - place;
-        // The latest outcome stays open while the next column holds no more than a fault.
+        // Every column but the last is old, and may become narrow. While the last has no title and at most one mark,
+        // such as a fault, the one before it is not old either, so that the latest outcome stays readable.
         let open = board.parts.last()?;
         let is_old = age > usize::from(open.head.heading.title.is_empty() && open.stops.len() < 2);
         let is_figure = self.telling.fills;
 
-        // A move is drawn whole.
+        // In a run of moves, never drop extras: a move is drawn with all its messages.
         let has_extras = !self.session.trace().has_moves()
             && part.stops.iter().any(|stop| stop.reason == Reason::Extra && stop.at < self.last_moment());
         let follows = before.filter(|it| it.subject == Subject::Episode && part.subject == Subject::Episode);
@@ -184,7 +200,8 @@ impl Writer<'_> {
         Some((cost, order[cost].1))
     }
 
-    /// The moment of the last event. The marks from there on always stay.
+    /// The moment of the latest event at or before the playhead. `Change::Shed` keeps all marks from there on, so that
+    /// the reader sees the step just taken.
     fn last_moment(&self) -> Key {
         let trace = self.session.trace();
         let last = trace.last_event(self.telling.now).and_then(|id| trace.event(id));

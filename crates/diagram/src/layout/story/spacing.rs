@@ -1,5 +1,7 @@
-//! Places a column's marks along the time axis, each from those before it. So a later mark moves no earlier one.
-//! Lengths are in em.
+//! Positions the marks of each column along the time axis. Lengths are in em.
+//!
+//! A mark's position is computed from the marks before it, so adding or changing later marks does not push earlier ones
+//! aside.
 
 use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::order::Key;
@@ -14,32 +16,35 @@ use crate::layout::geometry::{Area, Line};
 use crate::layout::story::board::{Board, Part, Writer};
 use crate::layout::story::{Fold, SMALL};
 
-/// The least distance from an arrow to the middle of another event's dot.
+/// The minimum distance between an arrow and the centre of a dot that it passes. Any closer, and the message would seem
+/// to arrive at that event.
 const CLEAR: f64 = 0.68;
 
-/// A mark moves on by this much, so many times at most, until no arrow runs through a dot.
+/// To keep arrows out of dots, a mark is moved later in steps of `NUDGE`. At most `NUDGES` positions are tried.
 pub(super) const NUDGE: f64 = 0.15;
 const NUDGES: u32 = 120;
 
-/// The room for a violation's sentence or a note, for a fault's word, and for a message that does not arrive.
+/// The space to reserve after a mark: for the text of a violation or a note (`SENTENCE`), for a fault's label
+/// (`FAULT`), and for the arrow of a message that is never handled (`LOSS`).
 const SENTENCE: f64 = 8.0;
 const FAULT: f64 = 5.5;
 const LOSS: f64 = 3.1;
 
+/// The spacing of a column's marks, from loosest to densest. A greater value means a *shorter* column.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Width {
     Wide,
     Tight,
-    /// The column would take over half of the board.
+    /// The densest spacing of an open column, used for example if the column would take over half of the board.
     Crowded,
-    /// The column has no labels of messages.
+    /// The column is drawn as `Fold::Narrow`: with smaller marks, and usually without the labels of messages.
     Narrow,
-    /// The column also lacks room for its heading's detail.
+    /// Like `Narrow`, but only the heading's title gets space. Its detail is shown only if it happens to fit.
     Least,
 }
 
 impl Width {
-    /// The length of a strong arrow.
+    /// The minimum distance along the time axis from the sending of a strong message to its arrival.
     pub fn slant(self) -> f64 {
         match self {
             Width::Wide => 5.4,
@@ -50,7 +55,7 @@ impl Width {
         }
     }
 
-    /// The length of a deciding timer.
+    /// The length over which the wait for a deciding timer is drawn to scale (see `clocks.rs`).
     fn timer(self) -> f64 {
         match self {
             Width::Wide => 18.0,
@@ -59,7 +64,7 @@ impl Width {
         }
     }
 
-    /// The least distance between two marks of one lane, which is also a column's margin.
+    /// The minimum distance between two marks on the same lane. It also sets the margins at a column's ends.
     fn gap(self) -> f64 {
         match self {
             Width::Wide | Width::Tight => 1.2,
@@ -69,7 +74,7 @@ impl Width {
     }
 }
 
-/// An event that has a position of its own.
+/// A mark: an event that is drawn, with its position and the constraints on that position.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct PlacedEvent {
     pub at: Key,
@@ -77,13 +82,15 @@ pub(super) struct PlacedEvent {
     pub kind: EventKind,
     pub reason: Reason,
     arrival: Option<Arrival>,
-    /// The least distance to the end of an open column.
+    /// The space needed between this mark and the column's end, for a text or an undelivered message. Columns with
+    /// dense spacing grant only half of it.
     pub room: f64,
-    /// The least `x`, by which another board keeps this one in step.
+    /// A lower bound for `x`. `pair.rs` sets it to align this mark with the same event on the other board.
     pub least_x: f64,
-    /// The length of the event's logical timestamp, or 0.
+    /// The length that the event's Lamport or vector timestamp needs along the time axis. 0 if none is shown.
     stamp: f64,
-    /// The time since the mark before, as a share of the column's deciding timer. 0 outside that timer.
+    /// The time since the previous mark, as a fraction of the wait for the column's deciding timer (see `clocks.rs`). 0
+    /// for a mark outside that wait.
     pub share: f64,
     pub x: f64,
 }
@@ -97,7 +104,7 @@ struct Arrival {
 }
 
 impl PlacedEvent {
-    /// A band stands for the events of a cut.
+    /// False for the start and the end of a partition, which are drawn as a band and not as dots.
     pub fn has_dot(&self) -> bool {
         !matches!(self.kind, EventKind::Cut | EventKind::Heal)
     }
@@ -107,11 +114,12 @@ impl PlacedEvent {
     }
 }
 
+/// The circle drawn for a mark, as an obstacle for arrows. `y` is the across coordinate of its lane.
 #[derive(Clone, Copy)]
 pub(super) struct Dot {
     x: f64,
     y: f64,
-    /// The least distance of a passing arrow.
+    /// The minimum distance that a passing arrow must keep from the centre.
     reach: f64,
 }
 
@@ -130,7 +138,8 @@ impl Layout {
 }
 
 impl Board {
-    /// The position of an event. One that is not drawn stands just after the last one that is.
+    /// The position of the moment `at`. A moment without a mark is put just after the previous mark of its column. If
+    /// there is none, it is put at the column's start, or near the end of a strip.
     pub fn x_of(&self, at: Key) -> f64 {
         let place = self.parts.partition_point(|part| part.end < at).min(self.parts.len() - 1);
         let part = &self.parts[place];
@@ -190,7 +199,7 @@ impl Writer<'_> {
         cast.events.iter().filter(|_| !self.telling.states).filter_map(stop).collect()
     }
 
-    /// Places the columns from the index `first` on.
+    /// Positions the columns from the index `first` on, and their marks. Each column starts where the previous ends.
     pub fn space_out(&self, board: &mut Board, first: usize) {
         for place in first..board.parts.len() {
             let from = board.parts[..place].last().map_or(0.0, |before| before.to);
@@ -198,7 +207,8 @@ impl Writer<'_> {
             board.parts[place].from = from;
 
             let mut to = self.place_stops(board, place, self.stretch_of(&board.parts[place]));
-            // The short arrows of a narrow column, and all of a focus, take the room that their heading leaves them.
+            // If the heading makes the column longer than its marks need, spread the marks out, by a factor of at most
+            // 2. This applies to narrow columns, whose arrows are very short, and to all columns of a focus.
             if (board.parts[place].fold() == Fold::Narrow || self.stage.is_board()) && to - from < least - 1.0
             {
                 to = self.place_stops(board, place, (least / (to - from)).min(2.0));
@@ -207,7 +217,15 @@ impl Writer<'_> {
         }
     }
 
-    /// Places a column's marks as closely as their arrows allow, times `stretch`. Returns the column's end.
+    /// Positions the marks of the column at index `place`, in the order of time. Returns the position at which the
+    /// marks allow the column to end.
+    ///
+    /// Each mark takes the earliest position that is after the previous mark, a gap after the previous mark on its own
+    /// lane, and an arrow's length after the sending of the message that it handles. It then moves later until no arrow
+    /// runs through a dot. `stretch` multiplies the gap and the arrow's length.
+    ///
+    /// For example, in a wide column B's receipt of a strong message is at least 5.4 em after A sends it, or 10.8 em
+    /// with a `stretch` of 2, however long the message really took.
     fn place_stops(&self, board: &mut Board, place: usize, stretch: f64) -> f64 {
         let Part { from, width, .. } = board.parts[place];
         let gap = width.gap() * stretch;
@@ -222,9 +240,10 @@ impl Writer<'_> {
             let mut stop = rest[0];
             stop.x = match before.last() {
                 None => from + gap * 0.8,
-                // The messages that found the node down must end before it recovers.
+                // Leave room for the arrow of a message to the crashed node, so that it ends before the recovery.
                 Some(last) if stop.kind == EventKind::Recover && last.room == LOSS => last.x + width.slant(),
-                // A wall must be seen before anything runs into it.
+                // Let the partition's wall begin well before the next mark, so that it is seen before a message hits
+                // it.
                 Some(last) if last.kind == EventKind::Cut && width < Width::Narrow => last.x + width.slant(),
                 Some(last) if !last.kind.is_activation() => last.x + gap,
                 Some(last) => last.x + gap / 5.0,
@@ -236,7 +255,7 @@ impl Writer<'_> {
             stop.x = stop.x.max(
                 before.last().map_or(from, |last| last.x) + stop.share * width.timer().min(self.room / 2.5),
             );
-            // If time runs down, a timestamp reaches across to the next lane.
+            // If time runs down, a timestamp's text extends to the next lane, so keep it clear of marks on all lanes.
             if let Some(last) = before.last().filter(|_| self.stage.view.flow == Flow::TopToBottom) {
                 stop.x = stop.x.max(last.x + stop.stamp);
             }
@@ -265,7 +284,8 @@ impl Writer<'_> {
     }
 }
 
-/// Moves a dot on until it is clear of all arrows, and its own arrow from `start` of all dots.
+/// Moves `dot` later until no earlier arrow runs through it, and its own incoming arrow, which begins at `start`, runs
+/// through no other dot. If no such position is near, takes the best one.
 fn clear_place(dot: Dot, start: Option<(f64, f64)>, dots: &[Dot], arrows: &[Line]) -> Dot {
     let x = nudged(dot.x, NUDGE, &|x| {
         let near = arrows.iter().rev().take_while(|arrow| arrow.to.0 > x - CLEAR);
@@ -275,7 +295,8 @@ fn clear_place(dot: Dot, start: Option<(f64, f64)>, dots: &[Dot], arrows: &[Line
     Dot { x, ..dot }
 }
 
-/// The first position from `x` on that has a `clearance` of 1, or else the one that has most.
+/// Tries the positions `x`, `x + step`, and so on. Returns the first whose `clearance` is at least 1, or the best one
+/// if none of the `NUDGES` positions has that much.
 pub(super) fn nudged(x: f64, step: f64, clearance: &dyn Fn(f64) -> f64) -> f64 {
     let mut best = (x, 0.0);
     for x in (0..NUDGES).map(|nudge| x + f64::from(nudge) * step) {
@@ -288,8 +309,8 @@ pub(super) fn nudged(x: f64, step: f64, clearance: &dyn Fn(f64) -> f64) -> f64 {
     best.0
 }
 
-/// An arrow's least distance to the dots between its two lanes, as a share of what they need, and at most 1. The dots
-/// are in the order of time.
+/// Scores how well an arrow avoids the dots on the lanes that it crosses: 1 if it keeps the required distance from all
+/// of them, down to 0 if it runs through a dot's centre. `dots` must be in the order of time.
 pub(super) fn clearance(arrow: Line, dots: &[Dot]) -> f64 {
     let shaft = Area::along(arrow);
     let later = dots.iter().rev().take_while(|dot| dot.x > arrow.from.0 - CLEAR);

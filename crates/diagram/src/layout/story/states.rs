@@ -1,4 +1,7 @@
-//! Lays out a story's states: every column has the rows of the tail, and the lanes' ends have none. Lengths are in em.
+//! Lays out a story whose columns show node states instead of messages, like Figure 8 of the Raft paper.
+//!
+//! Other diagrams draw the pictures of state, such as logs, once: in the tail at the lanes' ends, with one row for each
+//! node. Here every column repeats those rows, and the lanes' ends show nothing. Lengths are in em.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -24,41 +27,43 @@ use crate::layout::tail::columns::divide;
 use crate::layout::tail::{EDGE, Row};
 use crate::layout::{Layout, names};
 
-/// The most width for a picture, unless it is a table or the view names it.
+/// The maximum width for each picture. There is no limit if one of the pictures is a table, or the view names them.
 const WIDEST: f64 = 12.5;
-/// The length that the count of earlier columns needs.
+/// The length reserved for the strip "‹ 3 earlier".
 const STUB: f64 = 6.0;
-/// The height of the pictures' names and of the logs' indices.
+/// The height of the header above the rows, which has the pictures' names and the logs' indices.
 const NAMES: f64 = 2.7;
-/// The space between two rows, in which a leader's box ends.
+/// The space between two rows. The edge of the box around a leader's row is drawn in it.
 const BETWEEN: f64 = 0.5;
 
-/// So many moves have room for all pictures.
+/// With more moves than this, a view that names its pictures shows only the logs among them, if there are any.
 const FEW_MOVES: usize = 3;
 
-/// The parts of a column that a tail lacks.
+/// The geometry that a column of states needs in addition to the rows and pictures in `Tail`.
 #[derive(Clone, Debug)]
 pub(crate) struct States {
-    /// The least length of a column.
+    /// The minimum length of a column along the time axis.
     length: f64,
     /// The across coordinate from which the rows are measured.
     pub across: f64,
-    /// The offset of a node's role within its row: below the pictures, or after them if the row is too low.
+    /// The offset of a node's role, such as "leader", within its row: below the pictures or to their right, depending
+    /// on the space.
     pub role: (f64, f64),
     /// The width and height of a row's pictures and role.
     pub size: (f64, f64),
-    /// The columns of the last scene. Each state costs a replay, so a step draws only the columns that it changes.
+    /// A cache of the shapes of the columns that were drawn last. Reading a state costs a replay, so a step of the
+    /// playhead redraws only the columns that it changes.
     pub drawn: Rc<RefCell<Vec<Drawn>>>,
 }
 
 type Drawn = (Snapshot, Rc<Vec<Shape>>);
 
-/// The inputs of a column's shapes.
+/// The cache key for a column's shapes: everything that they depend on, apart from the layout and the run.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Snapshot {
-    /// In px along the time axis.
+    /// The column's start, in px along the time axis.
     pub from: f64,
-    /// The end of the column before.
+    /// The end of the previous column. State that has changed since then is flagged.
     pub before: Key,
     pub now: Key,
 }
@@ -68,27 +73,31 @@ impl Layout {
         self.tail.states.is_some()
     }
 
-    /// The least length of every column, if the columns show states.
+    /// The minimum length of every column. `None` unless the columns show states.
     pub(super) fn states_length(&self) -> Option<f64> {
         self.tail.states.as_ref().map(|states| states.length)
     }
 
-    /// False for states in which time runs down: there each row begins with its node's name.
+    /// Whether the node names are drawn at the start of the lanes. False if states are shown and time runs down,
+    /// because each row then begins with its node's name.
     pub(crate) fn has_heads(&self) -> bool {
         !self.shows_states() || self.view.flow == Flow::LeftToRight
     }
 
-    /// Whether a row names this role. In a protocol without pictures, the roles are all that it can show.
+    /// Whether a row shows the name of this role. Ordinary roles, such as follower, are left out, unless there are no
+    /// state pictures and the rows would be empty.
     pub(crate) fn names_role(&self, status: Status) -> bool {
         status.weight != Weight::Thin || self.tail.survey.subjects.is_empty()
     }
 
-    /// Takes the place of `with_tail`, and replaces the lanes. `known` must be a layout of the same run.
+    /// Lays out the rows of states on this stage, and repositions the lanes to match. Called instead of `with_tail`.
+    /// `known` must be a layout of the same run.
     pub(super) fn with_states(mut self, known: Option<&Layout>, session: &dyn Session) -> Layout {
         let known = known.filter(|known| known.shows_states() && known.view.state == self.view.state);
         let survey = known.map_or_else(|| Rc::new(survey(session, &self.view)), |it| it.tail.survey.clone());
 
-        // The survey samples only the first clients.
+        // Hide the clients that have no state to show. The survey samples only the first `NODES` clients, so if all of
+        // those have none, assume that the rest have none either.
         let clients = || self.nodes.iter().filter(|node| node.is_client());
         let is_blank = |node: &NodeId| survey.blank.contains(node);
         let are_blank = clients().take(NODES).all(|node| is_blank(&node));
@@ -121,7 +130,7 @@ impl Layout {
         self.gutter = (names::width(session, &self.lanes, &self.view) + 2.0 * em).max(7.5 * em).ceil();
 
         let role = self.role_width(session);
-        // At least two columns fit, so that the reader can compare them.
+        // Limit the pictures' width so that two columns fit side by side, and the reader can compare them.
         let room = (self.room() / em - STUB) / 2.0 - 2.0 * EDGE - if is_below { 0.0 } else { role + EDGE };
         let (wide, high) = self.divide_row(room, height - below);
 
@@ -134,11 +143,12 @@ impl Layout {
         States { length: size.0 + 2.0 * EDGE, across, role: offset, size, drawn: Rc::default() }
     }
 
-    /// Vertical lanes are too narrow for pictures, so the rows stand below each other beside the heading.
+    /// Lays out the rows when time runs down. Vertical lanes are too close together for pictures, so each column lists
+    /// its rows one below the other, beside its heading.
     fn rows_as_list(&mut self, session: &dyn Session) -> States {
         let em = self.view.text_px;
         self.lanes = self.even_lanes(MARGIN, 0.0);
-        // Only the page's buttons stand in the gutter.
+        // The rows carry the node names, so the gutter needs room only for the web page's buttons.
         self.gutter = (3.0 * em).ceil();
 
         let name = |&node: &NodeId| bold_width(&name_of(session.scenario(), node), 1.0) + EDGE;
@@ -163,14 +173,14 @@ impl Layout {
         States { length, across: MARGIN, role: offset, size, drawn: Rc::default() }
     }
 
-    /// Lanes between two margins, in an order that no partition changes.
+    /// Evenly spaced lanes between the margins `before` and `after`. Partitions do not reorder them.
     fn even_lanes(&self, before: f64, after: f64) -> Lanes {
         let em = self.view.text_px;
         let view = View { lane_gap_px: (LINE.0 + BETWEEN) * em, ..self.view.clone() };
         Lanes::new(self.nodes, &[], &view, &self.space, (before * em, after * em), false)
     }
 
-    /// Shares a row out among the pictures. Returns the width and height that they take.
+    /// Divides a row of this size among the pictures. Returns the width and height that they actually use.
     fn divide_row(&mut self, width: f64, height: f64) -> (f64, f64) {
         let tail = &mut self.tail;
         let subjects = &tail.survey.subjects;
@@ -179,7 +189,8 @@ impl Layout {
         let is_limited = !has_table && named(&self.view).is_none();
         let width = if is_limited { width.min(WIDEST * subjects.len() as f64) } else { width };
 
-        // As below vertical lanes, the pictures may not exceed their width.
+        // For named pictures beside horizontal lanes, `divide` may exceed the given width. Claim that time runs down,
+        // to make the width a strict limit.
         let view = View { flow: Flow::TopToBottom, ..self.view.clone() };
         tail.columns = divide(&tail.survey, &view, (width, height));
 
@@ -191,7 +202,8 @@ impl Layout {
         tail.room
     }
 
-    /// The width of the longest role or condition, or of a deleted entry with a count of the others.
+    /// The width to reserve for a row's role. The same place may show a condition such as "byzantine", or a deleted log
+    /// entry with the number of further deleted ones, so the widest of all these counts.
     fn role_width(&self, session: &dyn Session) -> f64 {
         let lanes = self.lanes.shown().iter().filter_map(|&node| session.trace().lane(node));
         let statuses = lanes.flat_map(|lane| &lane.statuses).filter_map(|&(_, status)| status);
@@ -209,13 +221,14 @@ fn named(view: &View) -> Option<&[String]> {
     view.named_state().filter(|names| !names.is_empty())
 }
 
-/// The view's pictures, or else the protocol's without its progress, which the headings tell. A countdown is kept only
-/// as the main picture, such as a lease.
+/// Chooses the pictures to show, and samples the run to measure them. They are those that the view names, or else the
+/// protocol's own. Of the protocol's, progress such as a vote count is left out, because the headings report it. A
+/// countdown is kept only if it is the protocol's main picture, as a lease is.
 fn survey(session: &dyn Session, view: &View) -> Survey {
     let whole = (Ns::ZERO, Ns::NEVER);
     if let Some(names) = named(view) {
         let mut survey = Survey::new(session, Some(names), whole);
-        // Many moves fit side by side only with their logs alone, as in the Raft paper's Figure 8.
+        // With many moves, the columns fit side by side only if they show just the logs, as Raft's Figure 8 does.
         let has_entries = |subject: &Subject| subject.within.iter().any(|cell| cell.log_length() > 0);
         if session.trace().move_columns().count() > FEW_MOVES && survey.subjects.iter().any(has_entries) {
             survey.subjects.retain(has_entries);
