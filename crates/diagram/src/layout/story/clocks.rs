@@ -1,5 +1,11 @@
-//! Puts clocks on a board: a deciding timer gets room in proportion to time, and each lane the ticks of its own clock.
-//! Lengths are in em.
+//! Adds timer bars and clock ticks to a board, for runs in which durations matter. Lengths are in em.
+//!
+//! Distances in a story are normally not durations. The exception is the wait for a *deciding timer*: one whose timeout
+//! leads to the column's outcome while a clock is wrong, or that ends a lease or a commit wait (`content/waits.rs`).
+//! That wait is drawn as a bar, and the marks within it are spaced in proportion to time.
+//!
+//! While any clock is wrong, lanes also get ticks at regular readings of their own node's clock. If B's clock runs
+//! twice as fast as A's, B's ticks are twice as dense.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
@@ -15,11 +21,12 @@ use crate::layout::story::Fold;
 use crate::layout::story::board::{Board, Part};
 use crate::layout::ticks::nice_step;
 
-/// The least distance between the ticks of a true clock, and of any clock.
+/// The minimum distance between a correct clock's ticks in a column's longest `Stretch`, which determines the interval
+/// between ticks. Ticks that would be closer than `MIN_GAP` are not drawn at all.
 const USUAL_GAP: f64 = 2.6;
 const MIN_GAP: f64 = 0.25;
 
-/// The clocks' marks on a whole board. Positions are in px.
+/// The clock ticks and timer bars of a whole board. Positions are in px.
 #[derive(Debug, Default)]
 pub(crate) struct Clocks {
     pub ticks: Vec<Tick>,
@@ -40,21 +47,23 @@ pub(crate) struct Bar {
     pub wait: Wait,
     pub from: f64,
     pub to: f64,
-    /// Whether the timer was set in a column that is not on the board.
+    /// Whether the timer was set in a column that has slid off, so that the bar's real start is not shown.
     pub has_slid_off: bool,
-    /// The start of the part that is drawn to scale, and its true duration.
+    /// The position from which the bar is drawn to scale, and the simulated time that passes from there to its end.
+    /// `None` if the bar is not to scale.
     pub scale: Option<(f64, Ns)>,
 }
 
 impl Part {
-    /// The true time that the column draws to scale: that of its deciding timer.
+    /// The span that the column draws to scale: the wait for its deciding timer, as far as it lies in this column.
     fn scaled_time(&self, trace: &Trace) -> Option<(Key, Key)> {
         let wait = self.waits.first()?;
         let span = (key_of(trace, wait.set).max(self.after), key_of(trace, wait.end));
         (span.0.at < span.1.at).then_some(span)
     }
 
-    /// Gives each mark after `drawn` its share of that time.
+    /// Sets `share` for each mark within the span that is drawn to scale. Marks up to `drawn` are left alone, because
+    /// the reader has seen them and they must not move.
     pub fn share_time(&mut self, trace: &Trace, drawn: Key) {
         let Some((start, end)) = self.scaled_time(trace) else { return };
         let mut before = start.at;
@@ -79,7 +88,7 @@ impl Part {
         })
     }
 
-    /// The stretches between the column's marks in which a clock is wrong.
+    /// The intervals between the column's consecutive marks at whose start some node's clock is wrong.
     fn stretches(&self, trace: &Trace) -> Vec<Stretch> {
         let marks = self.stops.iter().map(|stop| (stop.at.at, stop.x));
         let points: Vec<(Ns, f64)> = [(self.after.at, self.from)].into_iter().chain(marks).collect();
@@ -89,7 +98,7 @@ impl Part {
     }
 }
 
-/// Time passes evenly between two marks, each given by its time and position.
+/// The interval between two consecutive marks, each given as (time, position). Time passes linearly within it.
 #[derive(Clone, Copy)]
 struct Stretch {
     from: (Ns, f64),
@@ -105,7 +114,8 @@ impl Stretch {
         self.to.0.since(self.from.0).0 as f64
     }
 
-    /// A tick wherever the clock shows a multiple of `step`. None if they would run together.
+    /// One tick wherever `node`'s clock reads a multiple of `step`. Empty if the ticks would be too close to tell
+    /// apart.
     fn ticks(self, trace: &Trace, node: NodeId, step: LocalNs, em: f64) -> Vec<Tick> {
         let read = |at| reading(trace, node, Key::end_of(at)).unwrap_or_default();
         let (first, last) = (read(self.from.0), read(self.to.0.since(Ns(1))));
@@ -121,13 +131,15 @@ impl Stretch {
             let is_wrong = Skew::of(trace, node, Key::end_of(at)).is_some();
             Tick { node, x: (self.from.1 + part * self.length()) * em, at, reading: count * step, is_wrong }
         });
-        // A node may correct its clock in a step that is not drawn.
+        // The ticks are interpolated, but the node may have corrected its clock at an event that is not drawn. Drop
+        // each tick that disagrees with the clock's actual reading.
         all.filter(|tick| read(tick.at).abs_diff(tick.reading) < step as u64 / 100).collect()
     }
 }
 
 impl Layout {
-    /// Each timer's bar, with two opposite corners. It stands before its lane, and the ticks after it.
+    /// Each timer bar, with two opposite corners of its rectangle. A bar lies above its lane, or to the left if time
+    /// runs down. The ticks are on the other side.
     pub(crate) fn timer_bars(&self) -> impl Iterator<Item = (&Bar, (Place, Place))> {
         let em = self.view.text_px;
         self.tail.clocks.bars.iter().filter_map(move |bar| {
@@ -153,7 +165,8 @@ impl Layout {
                 continue;
             }
 
-            // Below a client's lane stand its calls.
+            // A client's calls are drawn where the ticks would go, so it gets ticks only if its own clock is ever
+            // wrong.
             for &node in
                 self.lanes.shown().iter().filter(|&&it| !it.is_client() || Skew::onset(trace, it).is_some())
             {
