@@ -1,7 +1,9 @@
-//! The beats of a run: the moments at which *Next* stops.
+//! Finds the *beats* of a run: the moments at which the player's *Next* button stops.
 //!
-//! A scripted call goes by *phases*, so that a fault can come between them. A phase is the set of steps that are the
-//! same number of messages away from the call.
+//! Besides stopping at outcomes and faults, *Next* advances through a scripted call one *phase* at a time, so that the
+//! user can inject a fault between two phases. A phase is the set of steps that are the same number of message hops
+//! away from the call. In 2PC, the coordinator's sending of prepare is one phase, the participants' votes are the next,
+//! and the coordinator's handling of those votes is the third.
 
 use std::iter::successors;
 
@@ -12,15 +14,18 @@ use crate::order::Key;
 use crate::session::Session;
 use crate::trace::{Cause, EventKind, OpRecord, Trace};
 
-/// A call is followed over this many messages in a row. A token may circle for ever.
+/// A call has at most this many phases. The limit is needed because a wave may never end, as with a circling token.
 const MOST_HOPS: usize = 12;
 
-/// The number of events after the last outcome or fault in which to look for its consequences.
+/// The search for the final beat looks at this many events after the last of the other beats.
 const MOST_CONSEQUENCES: usize = 200;
 
 impl Story {
-    /// The [stops](Story::stops) and the phases of scripted calls, in order. Links that change at one instant share a
-    /// beat. Beats may differ between releases, so anything that is saved must count stops instead.
+    /// The moments at which *Next* stops, in order: the [stops](Story::stops), the phases of scripted calls, and a
+    /// final beat that lets the messages in flight arrive. Links that are cut or healed at the same instant share one
+    /// beat.
+    ///
+    /// Beats may differ between releases, so a saved position must count stops instead.
     pub fn beats(&self, session: &dyn Session) -> Vec<Key> {
         let trace = session.trace();
         if trace.has_moves() {
@@ -43,7 +48,8 @@ impl Story {
             beats.extend(self.last_retry(trace, call));
         }
 
-        // A server's timeout may decide a call, and belongs to none of its phases.
+        // A server's timeout may decide a call, as when a 2PC coordinator gives up on a vote. The timeout starts its
+        // own wave, so no phase of the call covers it, and it needs its own beat.
         for episode in self.episodes(Key::end_of(trace.reached())) {
             let is_scripted = episode.calls().any(|call| matches!(call.source, OpSource::Entry(_)));
             beats.extend((is_scripted && self.call_at(episode.event()).is_none()).then(|| episode.lead().at));
@@ -55,20 +61,22 @@ impl Story {
         beats
     }
 
-    /// The first beat of a call: its server has sent its first messages, or its client has asked several servers.
-    /// `None` if its only request never arrives.
+    /// The end of a call's first phase. If the client sends one request, this is when the server has handled it. If the
+    /// client sends several, this is when it has sent them. `None` if the only request never arrives.
     pub fn opening_of(&self, trace: &Trace, call: OpId) -> Option<Key> {
         self.phases(trace, trace.ops().find(|it| it.id == call)?).first().copied()
     }
 
-    /// The timeout at which a client begins the attempt that is answered, unless that is its first.
+    /// The timeout at which the client began the attempt that was answered. `None` if the call has no answer, or its
+    /// first attempt was answered.
     fn last_retry(&self, trace: &Trace, call: &OpRecord) -> Option<Key> {
         let answer = EventId { node: call.id.client, index: call.returned? };
         let attempt = &self.waves[self.waves.id_of(answer)?];
         Some(trace.event(attempt.earlier.and(Some(attempt.first))?)?.key)
     }
 
-    /// The last step that the messages in flight at `now` lead to, apart from routine and from late replies.
+    /// The final beat: the last step after `now` that is not routine and belongs to a wave which had begun by `now`.
+    /// `None` if all such steps only receive late replies and send nothing, or if the last is still part of the set-up.
     fn last_consequence(&self, session: &dyn Session, now: Key) -> Option<Key> {
         let trace = session.trace();
         let was_under_way = |id| {
@@ -95,7 +103,8 @@ impl Story {
         let mut ends = Vec::new();
         for steps in phases.skip(usize::from(has_one_request)).take(MOST_HOPS) {
             if let Some(end) = self.end_of_phase(trace, &steps) {
-                // A quorum has overtaken the straggler that would end an earlier phase.
+                // A slow node may finish an earlier phase after a quorum has already finished this one. Drop the end of
+                // that earlier phase, so that the phases stay in order.
                 ends.retain(|&earlier| earlier < end);
                 ends.push(end);
             }
@@ -103,8 +112,8 @@ impl Story {
         ends
     }
 
-    /// The phase's last outcome or later change of role. Without an outcome, its last step that does more than take
-    /// note of a reply.
+    /// The moment at which a phase ends. If its steps have outcomes, this is the last outcome, or a later change of
+    /// role in the phase. Otherwise it is the last step that does more than silently receive a reply.
     fn end_of_phase(&self, trace: &Trace, steps: &[EventId]) -> Option<Key> {
         let key = |&step: &EventId| Some(trace.event(step)?.key);
         let outcome = steps.iter().filter_map(key).filter(|&at| !self.outcomes_at(at).is_empty()).max();
@@ -115,7 +124,8 @@ impl Story {
     }
 }
 
-/// The events that handle the messages of `step`. On a slow disk, a handler goes on in further events.
+/// The events that handle the messages which `step` sends, including the events in which those handlers continue after
+/// a write to a slow disk.
 fn handlers(trace: &Trace, step: EventId) -> impl Iterator<Item = EventId> {
     let arrivals = trace.sends(step).filter_map(move |seq| {
         let id = MsgId::new(step.node, seq);
@@ -137,7 +147,7 @@ fn is_news(trace: &Trace, step: EventId) -> bool {
     !trace.sends(step).is_empty() || !handles_reply(trace, step)
 }
 
-/// Whether the step's message answers one from the step's own node.
+/// Whether the message that the step handles is a reply, that is, was caused by a message from the step's own node.
 fn handles_reply(trace: &Trace, step: EventId) -> bool {
     let causes = successors(Some(step), |&event| trace.cause(event));
     let mut messages = causes.filter_map(|event| trace.received_at(event).next());

@@ -1,8 +1,14 @@
-//! Finds the outcomes that a wrong clock has caused, by running the scenario again with that clock true.
+//! Finds the outcomes that a wrong clock caused, so that a heading can add `C's clock is fast`. The method is to run
+//! the scenario again with that one clock corrected (a *true run*), and to compare the outcomes.
 //!
-//! An outcome is the clock's doing if the other run lacks it. So is one that the clock's own timer has moved in time.
-//! Any other shift may be chance, since a message's random delay depends on its number. So may a missing outcome, if
-//! messages are lost at random and a drift has renumbered them.
+//! The clock is blamed for an outcome in two cases:
+//!
+//! - The outcome does not happen in the true run.
+//! - The outcome happens at another time, the clock drifts, and a timer of the clock's own node set the outcome off.
+//!
+//! Other shifts in time may be chance: drift can change the order in which messages are sent, and a message's random
+//! delay depends on its sequence number. Random loss depends on that number too. So if the clock drifts and the network
+//! loses messages at random, even a missing outcome is blamed on the clock only if the node's own timer set it off.
 
 use super::{Episode, Kind, Outcome, Story};
 use crate::engine::Engine;
@@ -14,20 +20,22 @@ use crate::skew::Skew;
 use crate::time::Ns;
 use crate::trace::EventKind;
 
-/// Each clock costs a run, and each outcome a replay. Beyond these limits, no clock is blamed.
+/// Each wrong clock costs another run, and each outcome a replay. Clocks, events and outcomes beyond these three limits
+/// are not examined, so no clock is blamed there.
 const MAX_CLOCKS: usize = 3;
 const MAX_EVENTS: u64 = 10_000;
 const MAX_OUTCOMES: usize = 300;
 
-/// An outcome that comes at most this much later with a true clock is the same outcome.
+/// An outcome of the true run with the same title counts as the same outcome if it comes earlier, or at most this much
+/// later.
 const SLACK: Ns = Ns::s(1);
 const MIN_SHIFT: Ns = Ns::ms(5);
 
-/// The outcomes of the run in which one node's clock is true.
+/// The outcomes of a rerun in which the clock of `node` is correct.
 #[derive(Debug)]
 pub(super) struct TrueRun {
     node: NodeId,
-    /// The span in which the two runs can be compared. It begins with the skew.
+    /// The two runs can be compared in `from..until`. `from` is the time at which the clock first goes wrong.
     from: Ns,
     until: Ns,
     titles: Vec<(Ns, String)>,
@@ -36,7 +44,7 @@ pub(super) struct TrueRun {
 #[derive(Clone, Copy)]
 pub(crate) struct Blame {
     pub skew: Skew,
-    /// The outcome's time with a true clock. `None` if it does not happen then.
+    /// The time of the outcome in the true run. `None` if the true run lacks the outcome.
     pub otherwise: Option<Ns>,
 }
 
@@ -56,7 +64,8 @@ impl Story {
         })
     }
 
-    /// Says that the script's last wrong clock has changed no outcome, and why.
+    /// A sentence which explains that a wrong clock has had no effect. It is about the clock that went wrong last, if
+    /// that happened after the start. `None` if either run has had an outcome between then and `now`.
     pub(crate) fn idle_skew(&self, session: &dyn Session, now: Key) -> Option<String> {
         let trace = session.trace();
         let run = self.true_runs(session).first().filter(|run| Ns::ZERO < run.from && now.at < run.until)?;
@@ -82,7 +91,8 @@ impl TrueRun {
         run.run_until(session.trace().reached() + SLACK + SLACK, MAX_EVENTS);
         let story = Story::of(run.trace());
 
-        // A story leaves out repeats and stragglers, so the declared outcomes are read from the lanes.
+        // A story leaves out repeats and stragglers, so read the declared outcomes from the trace as well. Otherwise an
+        // outcome would seem to be missing from the true run, and the clock would be blamed wrongly.
         let declared = run.trace().lanes().flat_map(|(node, lane)| {
             lane.headlines
                 .iter()
@@ -113,7 +123,8 @@ impl TrueRun {
     }
 }
 
-/// Keeps the clock's entries, so that the node's events keep their numbers.
+/// The scenario with the clock of `node` corrected. The script's clock entries are neutralised instead of removed, so
+/// that the node's events keep their indices.
 fn with_true_clock(scenario: &Scenario, node: NodeId) -> Scenario {
     let mut scenario = scenario.clone();
     if let Some(spec) = scenario.clocks.get_mut(&node) {
@@ -129,7 +140,8 @@ fn with_true_clock(scenario: &Scenario, node: NodeId) -> Scenario {
     scenario
 }
 
-/// An entry names a message or a timer by its number, which may mean another one in the other run.
+/// Whether a script entry affects the same message or timer in both runs. An entry names its target by sequence number,
+/// and in the true run that number may belong to a different one. The runs cannot be compared after such an entry.
 fn has_same_target(entry: &Entry, runs: [&dyn Session; 2]) -> bool {
     match entry.action.target() {
         Target::Message(id) | Target::Copy(id) => {
@@ -145,14 +157,15 @@ fn has_same_target(entry: &Entry, runs: [&dyn Session; 2]) -> bool {
 }
 
 impl Episode<'_> {
-    /// The timer that has set the episode off by running out.
+    /// The timeout that started the wave of the lead outcome. `None` if something else started it, or if a fault fired
+    /// the timer early.
     pub fn timeout(self, session: &dyn Session) -> Option<EventId> {
         let origin = self.story.origin(self.event())?;
         let is_timer = session.trace().event(origin)?.kind == EventKind::Timer;
         (is_timer && crate::words::earliness(session, origin).is_none()).then_some(origin)
     }
 
-    /// The wrong clock without which the heading's outcome would not happen, or not then.
+    /// The wrong clock without which the lead outcome would not have happened, or would have happened at another time.
     pub(crate) fn blame(self, session: &dyn Session) -> Option<Blame> {
         let lead = self.lead();
         let now = lead.at.at;
@@ -178,7 +191,8 @@ impl Episode<'_> {
         )
     }
 
-    /// The clock that the heading names. Of several consequences in a row, only the first and a violation name it.
+    /// The wrong clock that the heading should mention. When several episodes in a row are blamed on a clock, only the
+    /// first mentions it, to avoid repetition. A violation always does.
     pub(super) fn named_clock(self, session: &dyn Session) -> Option<Skew> {
         let skew = self.blame(session)?.skew;
         let earlier = &self.story.outcomes[..self.story.outcomes.partition_point(|it| it.at < self.first())];

@@ -1,7 +1,10 @@
-//! Finds the first outcome in which two runs differ.
+//! Compares the stories of two runs, such as a run with a crash and one without, and finds the first outcome in which
+//! they differ.
 //!
-//! Two outcomes are the same if their phrases have the same subject, verb and object, and they answer the same call.
-//! Times and reasons may differ. A stall counts only if it lasts.
+//! The comparison works on *deeds*: outcomes together with their phrases. Two deeds are the same if they belong to the
+//! same call (or to none) and their phrases have the same subject, verb and object. Times and reasons may differ, and
+//! two stalls of one call are always the same. Two deeds are *rivals* if they concern the same call or topic, like the
+//! commit and the abort of one transaction. A stall counts only if the run never gets past it.
 
 use std::collections::BTreeSet;
 
@@ -13,16 +16,16 @@ use crate::order::Key;
 use crate::session::Session;
 use crate::time::Ns;
 
-/// Each outcome costs a replay, so a comparison ends after this many.
+/// A comparison covers at most this many outcomes of each run, because getting each phrase costs a replay.
 const MOST_OUTCOMES: usize = 2_000;
 
-/// An outcome stands against an unrelated one only if at most so many common ones lie between them.
+/// Two deeds that are not rivals are presented as alternatives only if at most this many common deeds lie between them.
 const MOST_BETWEEN: usize = 2;
 
-/// A takeover is a run's ending only if it is among the first so many outcomes that differ.
+/// A change of leader is reported as the difference only if it is among this many first deeds that the other run lacks.
 const MOST_TO_TAKEOVER: usize = 8;
 
-/// An outcome with its words.
+/// An outcome together with its phrase.
 #[derive(Clone)]
 pub(crate) struct Deed {
     pub at: Key,
@@ -32,30 +35,33 @@ pub(crate) struct Deed {
     kind: Kind,
 }
 
-/// Arrays and indices have the first run at 0, and the second at 1.
+/// The first difference between two runs. In the arrays and in `run`, 0 is the first run and 1 is the second.
 pub(crate) enum Difference {
     /// Each run has an outcome that the other lacks.
     Both([Deed; 2]),
+    /// One run has an outcome, and the other has nothing comparable in its place.
     OnlyIn {
         run: usize,
         deed: Deed,
-        /// Whether the other run has such outcomes too, but fewer.
+        /// Whether the other run has the same outcome too, only fewer times.
         is_surplus: bool,
-        /// The first common outcome that precedes `deed` only in the other run.
+        /// The first common outcome that comes after `deed` in this run, but more than 1 ms before the time of `deed`
+        /// in the other run.
         overtaken: Option<Box<[Deed; 2]>>,
     },
-    /// All outcomes are the same, and this is the first with another detail.
+    /// Both runs have the same outcomes, and this is the first whose detail differs.
     Detail([Deed; 2]),
-    /// All outcomes are the same, and this is the first at another time.
+    /// Both runs have the same outcomes and details, and this is the first whose time differs by 1 ms or more.
     Time([Deed; 2]),
     None,
 }
 
 pub(crate) struct Contrast {
     pub difference: Difference,
-    /// The end of the time that was compared.
+    /// The runs were compared up to this time.
     pub until: Ns,
-    /// The first violation that only one run has, with that run.
+    /// A violation that only one run has, and the index of that run. The second run's first such violation is
+    /// preferred.
     pub violation: Option<(usize, Deed)>,
 }
 
@@ -93,13 +99,17 @@ impl Deed {
         self.call == other.call && (both_wait || self.has_title_of(&other.phrase))
     }
 
-    /// Whether both end one call, or one topic.
+    /// Whether both deeds concern the same call or the same topic, and so are alternative results of one thing.
     fn is_rival(&self, other: &Deed) -> bool {
         self.call.is_some() && self.call == other.call
             || self.topic().is_some() && self.topic() == other.topic()
     }
 
-    /// Whether a run has this outcome although its deeds lack it, as they lack stragglers and passing stalls.
+    /// Whether this deed also happens in the given run, although that run's list of deeds omits it.
+    ///
+    /// The list omits stragglers and stalls that the run gets past. If replica D prepares in time in one run and late
+    /// in the other, only the first list says so, but the runs do not really differ. So this searches all of the run's
+    /// headlines, or all of its stalls.
     fn is_untold_in(&self, session: &dyn Session, story: &Story) -> bool {
         match self.kind {
             Kind::Declared(declaration) => session.trace().lanes().any(|(node, lane)| {
@@ -118,7 +128,9 @@ impl Deed {
 }
 
 impl Story {
-    /// The outcomes up to `until`, without passing stalls, and without those that are told again after a fault.
+    /// The outcomes up to `until`, with their phrases. Leaves out outcomes that the story repeats after a fault, and
+    /// stalls that the run gets past: the call is answered later or, for a stall without a call, any node later
+    /// declares an outcome or becomes the leader.
     fn deeds(&self, session: &dyn Session, until: Ns) -> Vec<Deed> {
         let is_passing = |place: usize, outcome: &Outcome| {
             let mut later = self.outcomes[place + 1..].iter();
@@ -163,7 +175,8 @@ impl Contrast {
             return Contrast { difference: slight(&common), until, violation };
         };
 
-        // The run that lags behind may lack an outcome only because its time is up.
+        // The slower run may lack this outcome only because the compared time ended before it got there. That is not a
+        // real difference, so end the comparison just before the outcome.
         let lag =
             common.iter().map(|pair| pair[1 - run].at.at.since(pair[run].at.at)).fold(Ns::ZERO, Ns::max);
         let is_last = own[1 - run].is_empty() && common.iter().all(|pair| pair[run].at < first.at);
@@ -186,8 +199,9 @@ impl Contrast {
     }
 }
 
-/// The outcome with which a server takes the lead. It says more than the suspicions before it, but less than a call's
-/// result or a violation.
+/// The deed in which a server becomes the leader, if it comes early in `own`. It describes a difference better than the
+/// timeouts and suspicions that led to it. A call's result or a violation is better still, so the search stops at
+/// either.
 fn takeover(session: &dyn Session, own: &[Deed]) -> Option<Deed> {
     let early = own.iter().take_while(|it| it.call.is_none() && !matches!(it.kind, Kind::Violation(_)));
     early.take(MOST_TO_TAKEOVER).find(|it| it.is_takeover(session)).cloned()
@@ -196,7 +210,7 @@ fn takeover(session: &dyn Session, own: &[Deed]) -> Option<Deed> {
 /// Removes the outcomes that both runs have, and returns them in the first run's order.
 fn take_common([first, second]: &mut [Vec<Deed>; 2]) -> Vec<[Deed; 2]> {
     let mut common = Vec::new();
-    // Of several outcomes with one title, those with the same topic belong together.
+    // Several deeds may have the same title. Pair those with the same topic first, and the rest in a second pass.
     for needs_topic in [true, false] {
         first.retain(|deed| {
             let place =
@@ -209,7 +223,9 @@ fn take_common([first, second]: &mut [Vec<Deed>; 2]) -> Vec<[Deed; 2]> {
     common
 }
 
-/// Sets the earliest of the `own` outcomes, which is in `run`, against one of the other run.
+/// Finds a counterpart in the other run for the earliest differing deed, `own[run][0]`. `own` holds each run's deeds
+/// that the other run lacks. The counterpart is a rival if there is one, or else the other run's first differing deed,
+/// if that is close enough.
 fn first_difference(run: usize, own: &[Vec<Deed>; 2], common: &[[Deed; 2]]) -> Difference {
     let first = &own[run][0];
     let others = &own[1 - run];
@@ -232,7 +248,8 @@ fn first_difference(run: usize, own: &[Vec<Deed>; 2], common: &[[Deed; 2]]) -> D
         return Difference::OnlyIn { run, deed: first.clone(), is_surplus, overtaken };
     };
 
-    // An abort stands against its node's commit, and not against a vote that led there.
+    // A slightly later deed of this run may match `next` better than `first` does. If B aborts t1 in the other run,
+    // contrast that with B's commit of t1, and not with a vote that led to the commit.
     let near = || own[run].iter().take_while(|it| is_near(run, it));
     let rival = near().find(|it| it.is_rival(next)).or_else(|| {
         near()
@@ -242,7 +259,8 @@ fn first_difference(run: usize, own: &[Vec<Deed>; 2], common: &[[Deed; 2]]) -> D
     both(rival.unwrap_or(first), next)
 }
 
-/// The first difference between outcomes that are the same. A detail may hold a value, so it precedes any time.
+/// The first difference in detail or time between two runs that have the same outcomes. A differing detail wins over
+/// any differing time, even an earlier one, because a detail may contain a value.
 fn slight(common: &[[Deed; 2]]) -> Difference {
     let detail = common.iter().find(|[one, other]| one.phrase.text() != other.phrase.text());
     let time = common.iter().find(|[one, other]| one.at.at.0.abs_diff(other.at.at.0) >= Ns::ms(1).0);

@@ -1,4 +1,8 @@
-//! The one forward pass that finds a run's outcomes, and gives each its messages.
+//! Builds a story in one forward pass over the trace.
+//!
+//! For each event, the pass collects the possible outcomes, drops those that would tell the reader nothing, lets each
+//! remaining one claim the messages that led to it, and decides whether it joins the last episode. Whenever a wave runs
+//! out of messages in flight, the pass checks for a stall.
 
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
@@ -14,34 +18,38 @@ use crate::protocol::{Rank, Status, Weight};
 use crate::sorted::{Map, Set};
 use crate::trace::{Cause, EventKind, EventRecord, FateKind, Lane, Trace};
 
-/// The number of earlier outcomes, or of a node's headlines, that a search looks at.
+/// A backward search looks at no more than this many outcomes, or headlines of one node.
 const RECENT: usize = 64;
 
-/// An answer shows at most this many attempts at its call.
+/// An answer claims the messages of at most this many attempts at its call.
 const ATTEMPTS: usize = 3;
 
 struct Cutter<'a> {
     trace: &'a Trace,
     story: Story,
-    /// The index of the first outcome after the last fault. A fault makes earlier outcomes worth telling again.
+    /// The index of the first outcome after the last fault. Checks for repeats look back only this far, because the
+    /// same outcome is worth reporting again after a fault.
     since_fault: usize,
     /// The number of moves that have begun.
     moves: usize,
-    /// The index of the first outcome that may share an episode with the next one. No episode spans two moves.
+    /// The index of the first outcome of the current move. Later outcomes cannot join an episode before this index, so
+    /// each move gets its own episodes. A move that has no title, or overlaps the previous one, does not advance it.
     since_move: usize,
-    /// Whether there has been a call or a fault. A run without clients has no set-up: it is all subject.
+    /// Whether there has been a call, a fault or a move. Outcomes before that get the rank `Setup`. True from the start
+    /// in a run without clients, where the servers' own activity is what the reader came to see.
     has_begun: bool,
-    /// The messages that the user has delivered since the last outcome.
+    /// The messages handled since the last outcome whose fate the script changed, for example by delaying them. The
+    /// next outcome claims them, so that the user's own edits stay visible.
     by_hand: Vec<MsgId>,
-    /// The number of violations so far.
+    /// The number of the trace's violations that the pass has consumed.
     violations: usize,
-    /// The number of outcomes that monitors have seen so far.
+    /// The number of the trace's monitor outcomes that the pass has consumed.
     observed: usize,
     /// The questions that an outcome has settled.
     settled: BTreeSet<u64>,
-    /// By lane: the calls that have no answer yet, with the event that will bring it.
+    /// For each lane, the calls that have no answer yet, each with the index of the event that will answer it.
     open_calls: Vec<Vec<(u32, OpId)>>,
-    /// By topic: the servers that a spread has reached.
+    /// For the topic of each spread, the servers that it has reached.
     spreads: Map<u64, Set<NodeId>>,
 }
 
@@ -128,8 +136,9 @@ impl Cutter<'_> {
         let outcomes = found.iter().map(|&(kind, rank)| Outcome::new(event.key, id, kind, rank, trigger));
         let news: Vec<Outcome> = outcomes.filter(|outcome| !self.is_repeat(outcome)).collect();
 
-        // An event's outcomes stay together, so one of them takes all into the column of its topic. A fault ends
-        // that column: one heading cannot tell what came both before and after it.
+        // The outcomes of one event stay together: if any of them continues a topic of the last episode, all of them
+        // join it. A fault in between prevents that, because one heading cannot describe both what happened before the
+        // fault and what happened after it.
         let joins = news.iter().any(|&Outcome { kind, .. }| {
             let mut open = self.last_episode().take(self.story.outcomes.len() - self.since_fault);
             open.any(|earlier| earlier.kind.has_topic_of(kind)) && !self.begins_round(id, kind)
@@ -145,14 +154,16 @@ impl Cutter<'_> {
         }
     }
 
-    /// Whether a spread comes to `event` from a node that it has reached only in the last episode.
+    /// Whether `event` begins the next round of a spread, and so needs an episode of its own. It does if the sender was
+    /// itself reached in the last episode: A telling B and C is one round, and B telling D begins the next.
     fn begins_round(&self, event: EventId, kind: Kind) -> bool {
         let Some(message) = input(self.trace, event).filter(|_| kind.spreads()) else { return false };
         self.last_episode()
             .any(|earlier| earlier.kind.has_topic_of(kind) && earlier.event.node == message.node)
     }
 
-    /// A partition has an event at each node, and is one fault, also if other events of that instant lie between them.
+    /// Records a fault. A partition or a heal has one event at each node, but is recorded as a single fault, even if
+    /// other events of the same instant lie between them.
     fn fault(&mut self, id: EventId, event: &EventRecord) {
         let stop = self.trace.stop_of(id).unwrap_or(event.key);
         let faults = &mut self.story.faults;
@@ -206,17 +217,19 @@ impl Cutter<'_> {
         }
 
         for (_, call) in open.extract_if(.., |&mut (returned, _)| returned == id.index) {
-            // A call that returns at once, as the start of a rumour does, has only begun its story.
+            // A call that returns in the step that invoked it, such as one that starts a rumour, has achieved nothing
+            // yet. Its answer gets a low rank, unless the step has another outcome.
             let is_minor = is_background(call) || event.kind == EventKind::Op && found.is_empty();
             found.push((Kind::Answer(call), if is_minor { Rank::Background } else { Rank::Turn }));
         }
     }
 
-    /// Tells of a stall if the wave has ended, and its call or its candidate still waits.
+    /// Reports a stall if the wave has nothing left in flight and somebody still waits: its call after a lost message,
+    /// or the candidate whose timer started the wave.
     fn settle(&mut self, id: WaveId, now: Key) {
         let trace = self.trace;
         let wave = &mut self.story.waves[id];
-        // No single node can know that nothing is in flight.
+        // A trace that shows only one node's view has no stalls: a single node cannot know that nothing is in flight.
         if !wave.settle(now) || wave.unclaimed.is_empty() || trace.viewer().is_some() {
             return;
         }
@@ -228,13 +241,14 @@ impl Cutter<'_> {
             return;
         }
 
-        // A wave does not count its duplicates.
+        // `in_flight` leaves out duplicates, so look for them here: one that is still in flight may end the wait.
         let mut legs = wave.unclaimed.iter().flat_map(|&id| Leg::forms(trace, id, now));
         if legs.any(|leg| leg.id.is_copy() && leg.fate == FateKind::InFlight) {
             return;
         }
 
-        // A count is out of date once its node has said more on that topic, or has taken another role.
+        // Use the wave's count only if it is still current. It is stale once its node has declared a later headline on
+        // the same topic, or has changed its role or epoch.
         let progress = wave.progress.filter(|&(event, Declaration { topic, .. })| {
             let count = trace.node_count_until(event.node, now);
             let said = trace.lane(event.node).map_or(&[][..], |lane| headlines_until(lane, count));
@@ -244,7 +258,8 @@ impl Cutter<'_> {
                 && status == trace.status(event.node, now)
         });
 
-        // Once the answer to a call is lost, no server's count explains the wait.
+        // If the answer to the client was lost, that loss is the reason for the wait, and a server's count would
+        // mislead.
         let progress = progress.filter(|(event, _)| {
             event.node.is_client() || !is_answer_lost(trace, call, &wave.unclaimed, now)
         });
@@ -306,7 +321,7 @@ impl Cutter<'_> {
         self.story.outcomes.push(outcome);
     }
 
-    /// Whether a monitor has told of the outcome's topic in an earlier column.
+    /// Whether a monitor has already reported the outcome's topic in an earlier episode.
     fn follows_monitor(&self, outcome: &Outcome) -> bool {
         let own_column = if outcome.joins { self.last_episode().count() } else { 0 };
         let mut earlier = self.story.outcomes.iter().rev().skip(own_column).take(RECENT);
@@ -329,13 +344,16 @@ impl Cutter<'_> {
         self.trace.event(self.story.waves[wave].first).map_or(Key::START, |event| event.key)
     }
 
-    /// Whether another node has declared the same since the last fault, as when one more learns the chosen value.
+    /// Whether an outcome on the same topic has been declared since the last fault, as when one more Paxos learner
+    /// learns the chosen value. Such an echo gets a low rank. A spread is exempt: reaching more nodes is its point.
     fn is_echo(&self, outcome: &Outcome) -> bool {
         let mut declared = self.recent().filter(|earlier| matches!(earlier.kind, Kind::Declared(_)));
         !outcome.kind.spreads() && declared.any(|earlier| earlier.kind.has_topic_of(outcome.kind))
     }
 
-    /// Whether a node completes a phase that its wave has left behind, as the last replica of PBFT does.
+    /// Whether the outcome is a straggler: a node completes a phase that other nodes of the same wave have already been
+    /// reported to complete. If the last PBFT replica prepares after the others have committed, an episode for it would
+    /// make the story seem to go backward.
     fn is_straggler(&self, outcome: &Outcome) -> bool {
         let mut of_wave = self.recent().take_while(|earlier| earlier.wave == outcome.wave);
         outcome.rank <= Rank::Step
@@ -343,7 +361,8 @@ impl Cutter<'_> {
             && of_wave.any(|earlier| earlier.kind.has_topic_of(outcome.kind))
     }
 
-    /// Whether a stall would only say that a node is still as an earlier episode has left it.
+    /// Whether a stall has neither a call nor a count, and its event already has an outcome in an episode before the
+    /// last one. Such a stall would only say, out of order, that the node is still where that episode left it.
     fn is_afterthought(&self, outcome: &Outcome) -> bool {
         let has_its_event = |earlier: &Outcome| earlier.event == outcome.event;
         outcome.kind == Kind::Stall { call: None, progress: None }
@@ -351,7 +370,8 @@ impl Cutter<'_> {
             && !self.last_episode().any(has_its_event)
     }
 
-    /// A move that fails as an earlier one did is no repeat.
+    /// Whether the outcome repeats one since the last fault. A stall or a monitor's outcome is compared only within the
+    /// current move: a user whose second move fails like the first must still see it fail.
     fn is_repeat(&self, outcome: &Outcome) -> bool {
         let is_failure = matches!(outcome.kind, Kind::Stall { .. } | Kind::Observed { .. });
         let since = if is_failure { self.since_move } else { 0 };
@@ -371,11 +391,13 @@ impl Cutter<'_> {
                 Kind::Stall { call: None, .. } | Kind::Stall { progress: Some(_), .. },
                 Kind::Stall { call: None, .. },
             ) => is_same_node,
-            // Servers that are too few for a quorum may split their votes in every term.
+            // Too few servers for a quorum may split their votes in every term. Each term is a different topic, so
+            // compare the wording, and report the split vote once.
             (Kind::Observed { place, .. }, Kind::Observed { place: other, .. }) => {
                 self.trace.observed[place].phrase == self.trace.observed[other].phrase
             }
-            // Another attempt is news only if it is the first that gets somewhere.
+            // When a retry of the same call stalls too, report it only if it has a count, wait or setback and the
+            // earlier stall had none.
             (Kind::Stall { call, progress }, Kind::Stall { call: other, progress: further }) => {
                 call == other && (progress.is_some() || further.is_none())
             }
@@ -383,10 +405,12 @@ impl Cutter<'_> {
         }
     }
 
-    /// Whether `outcome` belongs in the column of `earlier`: it has the same event, or is the resulting answer.
+    /// Whether `outcome` belongs in the episode of `earlier`, for example because both have the same event, or because
+    /// `outcome` is the answer that `earlier` led to.
     fn follows(&self, earlier: &Outcome, outcome: &Outcome) -> bool {
         match (earlier.kind, outcome.kind) {
-            // The loss of an answer must not hide the outcome that it tells of.
+            // A stalled call joins an outcome of the same instant, unless the call's answer was lost. The stall would
+            // then take over the heading, and hide the commit that the lost answer was to report.
             (_, Kind::Stall { call: call @ Some(_), .. }) => {
                 earlier.at.instant() == outcome.at.instant()
                     && !is_answer_lost(self.trace, call, &outcome.messages, outcome.at)
@@ -397,7 +421,7 @@ impl Cutter<'_> {
                 count.awaits == Some(topic)
             }
 
-            // The candidates of a split vote stand at the same time.
+            // Candidates whose elections overlap in time, as in a split vote, share an episode.
             (Kind::Stall { call: None, .. }, Kind::Stall { call: None, .. }) => {
                 outcome.wave.is_some_and(|wave| self.began(wave) < earlier.at)
             }
@@ -408,8 +432,9 @@ impl Cutter<'_> {
         }
     }
 
-    /// Whether this is a background answer whose messages were mostly sent before the last episode's first outcome.
-    /// Its arrows would tangle with those of that episode.
+    /// Whether the outcome is an answer of rank `Background`, and most of its messages were sent before the last
+    /// episode's first outcome. In a column of its own, its arrows would tangle with that episode's, so it joins the
+    /// episode without its messages.
     fn overlaps(&self, outcome: &Outcome) -> bool {
         let is_answer = outcome.rank == Rank::Background && matches!(outcome.kind, Kind::Answer(_));
         let Some(first) = self.last_episode().last().filter(|_| is_answer) else { return false };
@@ -417,7 +442,9 @@ impl Cutter<'_> {
         2 * sent.filter(|message| message.sent < first.at.instant()).count() > outcome.messages.len()
     }
 
-    /// Takes the messages that led to an outcome, unless an earlier outcome has them.
+    /// Claims the messages that led to an outcome and that no earlier outcome has claimed. These are the messages of
+    /// its wave that were handled in its causal past (for a stall, all of the wave's), and the evidence that its kind
+    /// adds. A violation gets its evidence even if that is already claimed.
     fn claim(&mut self, outcome: &Outcome) -> Vec<MsgId> {
         let trace = self.trace;
         let leads_there = |id: &mut MsgId| {
@@ -451,7 +478,12 @@ impl Cutter<'_> {
         messages
     }
 
-    /// The last attempts at an answered call. Earlier attempts count only since another wave's last outcome.
+    /// The attempts whose messages an answer may claim, latest first. Empty if the outcome is not an answer.
+    ///
+    /// Suppose that c1 asks B, which knows no leader, then times out and asks A, which answers. The answer's episode
+    /// shows both attempts. The walk back stops at an attempt that lost a message, which is the subject of a stall
+    /// instead. It also stops at an attempt that began before the latest outcome of another wave, because that
+    /// attempt's arrows would reach back into an earlier episode.
     fn attempts(&self, outcome: &Outcome) -> Vec<WaveId> {
         let Kind::Answer(call) = outcome.kind else { return Vec::new() };
         let waves = &self.story.waves;
@@ -507,7 +539,8 @@ pub(crate) fn headlines_at(trace: &Trace, event: EventId) -> &[Headline] {
     &all[all.iter().rposition(|it| it.event < event.index).map_or(0, |place| place + 1)..]
 }
 
-/// The messages that counted toward a topic at the node of `outcome`, each with the node's request for it.
+/// The replies that the node of `outcome` counted toward `topic`, each preceded by the node's request, if it sent one.
+/// For a Raft election, these are the votes and the requests for them.
 fn counted(trace: &Trace, outcome: EventId, topic: u64) -> impl Iterator<Item = MsgId> {
     let said = trace.lane(outcome.node).map_or(&[][..], |lane| headlines_until(lane, outcome.index));
     let steps = said.iter().rev().take(RECENT).filter(move |it| it.topic == topic && it.rank.is_none());
@@ -519,7 +552,7 @@ fn counted(trace: &Trace, outcome: EventId, topic: u64) -> impl Iterator<Item = 
     )
 }
 
-/// The reason for a timeout: the lost messages of the step that set its timer.
+/// If `event` is a timeout, the lost messages of the step that set the timer. They show why the timer ran out.
 fn lost_before(trace: &Trace, event: EventId) -> impl Iterator<Item = MsgId> {
     let timeout = trace.event(event).filter(|it| it.kind == EventKind::Timer);
     let sent = timeout.and(trace.cause(event)).into_iter().flat_map(|setter| trace.sends(setter));
@@ -528,7 +561,8 @@ fn lost_before(trace: &Trace, event: EventId) -> impl Iterator<Item = MsgId> {
     })
 }
 
-/// The message that a step handles. On a slow disk, the step began at an earlier event.
+/// The message that a step handles, if any. If `event` continues a step after a write to a slow disk, this is the
+/// message that began the step.
 pub(crate) fn input(trace: &Trace, event: EventId) -> Option<MsgId> {
     match trace.event(event)?.cause {
         Cause::Message(id) => Some(id),
@@ -543,7 +577,10 @@ pub(super) fn change_at(lane: &Lane, event: u32) -> Option<(Status, Status)> {
     lane.statuses[place.checked_sub(1)?].1.zip(lane.statuses[place].1)
 }
 
-/// A server that coordinates a client's request has won nothing, and one that is done with it has lost nothing.
+/// Whether a server becomes the leader or steps down at this event, judged by its status: a leader has a thick lane.
+///
+/// A per-request coordinator has a thick lane too, but wins and loses no election. So a change that a client's message
+/// causes does not count, and stepping down counts only if the server moves to a higher epoch.
 pub(super) fn leadership(lane: &Lane, id: EventId, event: &EventRecord) -> Option<Kind> {
     let (before, after) = change_at(lane, id.index).filter(|_| !id.node.is_client())?;
     let is_asked = matches!(event.cause, Cause::Message(request) if request.node.is_client());
@@ -554,7 +591,8 @@ pub(super) fn leadership(lane: &Lane, id: EventId, event: &EventRecord) -> Optio
     }
 }
 
-/// Whether a timer made a server a candidate at `event`, and the server has not changed since.
+/// Whether a timer made a server a candidate at `event`, and the server has the same role and epoch at `now`. False if
+/// the event's last headline says that the server has stopped waiting.
 fn still_stands(trace: &Trace, event: EventId, now: Key) -> bool {
     let is_timer =
         !event.node.is_client() && trace.event(event).is_some_and(|it| it.kind == EventKind::Timer);

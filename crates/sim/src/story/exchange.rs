@@ -1,4 +1,7 @@
-//! Follows a request and its own reply, as far as they have got at a moment.
+//! Follows a request and the reply that it causes, as far as they have travelled at a given moment.
+//!
+//! The pair is an *exchange*, and each of the two messages is a *leg*. The *forms* of a message are the original and
+//! any duplicates or forgeries of it.
 
 use super::cut::{headlines_at, input};
 use crate::ids::{EventId, MsgId, NodeId};
@@ -6,22 +9,25 @@ use crate::order::Key;
 use crate::protocol::headline::Role;
 use crate::trace::{Cause, FateKind, Trace};
 
-/// The number of a node's messages in which to look for a deferred reply.
+/// A node may reply in a later step than the one that handled the request. The search for the reply looks at this many
+/// of the node's next messages.
 const LATER_MESSAGES: usize = 64;
 /// The longest chain of causes that a search follows.
 const HOPS: usize = 24;
 
-/// A message as of a moment.
+/// A message and its fate as known at a given moment.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Leg {
     pub id: MsgId,
     pub to: NodeId,
     pub fate: FateKind,
-    /// The receiver's step. On a slow disk, its latest event.
+    /// The step that handled the message, if it has arrived. If a slow disk splits that step into several events, the
+    /// latest of them so far.
     pub handler: Option<EventId>,
 }
 
-/// One node's part in an attempt. Where all tell all, a reply has no request.
+/// A request to one peer and that peer's reply. In an all-to-all phase, such as PBFT's prepare, the peer sends its vote
+/// unasked, so there may be a reply without a request.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Exchange {
     pub peer: NodeId,
@@ -32,7 +38,8 @@ pub(crate) struct Exchange {
 }
 
 impl Leg {
-    /// A duplicate or a forgery stands for the message if it has got further.
+    /// The form of the message that arrived first, or else one that is in flight, or else a lost one. So a message does
+    /// not count as lost if a duplicate or a forgery of it gets through.
     pub fn of(trace: &Trace, id: MsgId, now: Key) -> Option<Leg> {
         Leg::forms(trace, id, now).min_by_key(|leg| leg.lateness())
     }
@@ -45,7 +52,7 @@ impl Leg {
         std::iter::once(id).chain(ids).filter_map(move |id| Leg::exactly(trace, id, now))
     }
 
-    /// Orders a message's forms by their arrival. Lost ones come last.
+    /// A sort key for a message's forms: delivered ones in order of arrival, then those in flight, then lost ones.
     fn lateness(self) -> (bool, u32) {
         (self.is_lost(), self.handler.map_or(u32::MAX, |step| step.index))
     }
@@ -57,7 +64,8 @@ impl Leg {
             .contains(&message.fate.event)
             .then_some(EventId { node: message.to, index: message.fate.event });
 
-        // The playhead may stand between two arrivals of one instant.
+        // Several messages may arrive at one instant, and `now` may lie between them. So a message counts as delivered
+        // only once its handler has run.
         let fate = match message.fate_at(now.instant()) {
             _ if handler.is_some() => FateKind::Delivered,
             FateKind::Delivered => FateKind::InFlight,
@@ -70,7 +78,8 @@ impl Leg {
         !matches!(self.fate, FateKind::Delivered | FateKind::InFlight)
     }
 
-    /// A retry that flies toward a cut or a crashed node has got less far than the attempt that was lost there.
+    /// Scores how far the message got; higher is further. A message in flight over a cut link or toward a crashed node
+    /// scores lowest, so that a doomed retry does not hide the earlier attempt that was lost there.
     fn reach(self, trace: &Trace, now: Key) -> u8 {
         match self.fate {
             FateKind::InFlight
@@ -91,8 +100,8 @@ impl Exchange {
         Exchange { peer, request: None, reply: None, refusal: None }
     }
 
-    /// Follows a request to its receiver, and the reply that it causes to `collector`. Each duplicate of the request
-    /// may cause a reply, so this takes the one that has got furthest.
+    /// Follows a request to its receiver, and the resulting reply to `collector`, the node that counts the replies.
+    /// Each duplicate of the request may cause its own reply, so this returns the exchange that got furthest.
     pub fn follow(trace: &Trace, request: MsgId, collector: NodeId, now: Key) -> Option<Exchange> {
         let all = Exchange::forms(trace, request, collector, now);
         all.min_by_key(|it| (it.reply.is_none(), it.last_leg().map(Leg::lateness)))
@@ -152,7 +161,7 @@ impl Exchange {
         self.reply.is_some_and(|reply| reply.handler.is_some())
     }
 
-    /// Orders attempts by how far they have got.
+    /// A sort key for how far the exchange got; greater is further. Any exchange with a reply beats one without.
     pub fn reach(&self, trace: &Trace, now: Key) -> (bool, Option<u8>) {
         (self.reply.is_some(), self.last_leg().map(|leg| leg.reach(trace, now)))
     }
@@ -178,7 +187,8 @@ pub(crate) fn causes(trace: &Trace, event: EventId) -> impl Iterator<Item = Even
     std::iter::successors(Some(event), cause).take(HOPS)
 }
 
-/// On a slow disk, a step has an event for each write.
+/// The first event of the step that contains `event`. On a slow disk a step spans several events: one where it begins,
+/// and one more each time a write completes.
 pub(crate) fn step_start(trace: &Trace, event: EventId) -> EventId {
     let is_start = |&id: &EventId| trace.event(id).is_some_and(|it| !matches!(it.cause, Cause::Write(_)));
     causes(trace, event).find(is_start).unwrap_or(event)

@@ -1,5 +1,7 @@
-//! Puts outcomes into words, and joins those of an episode. A declared phrase costs a replay, so each is computed when
-//! it is first read.
+//! Puts outcomes into words, and merges the phrases of an episode's outcomes into one heading.
+//!
+//! The trace does not store the phrases that a protocol declares. Getting one means replaying its handler, so each
+//! phrase is computed when it is first read, and then cached.
 
 use std::fmt;
 
@@ -14,26 +16,27 @@ use crate::sorted::Set;
 use crate::trace::EventKind;
 use crate::words;
 
-/// A heading counts the nodes or things that are more than these.
+/// A heading lists at most this many nodes or things by name. Beyond that it gives a number: `4 nodes`.
 const MOST_NAMED: usize = 3;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Heading {
-    /// `x=2 is committed`.
+    /// The main statement, such as `x=2 is committed`.
     pub title: String,
-    /// `A counts 3 of 5`. May be empty.
+    /// The reason or continuation, such as `A counts 3 of 5`. May be empty.
     pub detail: String,
     joint: Joint,
 }
 
 impl Heading {
-    /// Splits the text of a [headline](crate::protocol::Ctx::headline).
+    /// Splits the text of a [headline](crate::protocol::Ctx::headline) into title and detail.
     pub fn of(text: &str) -> Heading {
         Heading::from(Phrase::of_text(NodeId::server(0), text.to_owned()))
     }
 
-    /// The heading without its reason: `x=1 is on a majority, but A may not commit it`.
+    /// The heading without its reason. A clause after a comma is part of the statement, and stays:
+    /// `x=1 is on a majority, but A may not commit it`.
     pub fn statement(&self) -> Heading {
         let rest = self.detail.split(": ").next().filter(|_| self.joint == Joint::Comma);
         Heading { detail: rest.unwrap_or_default().to_owned(), ..self.clone() }
@@ -65,7 +68,9 @@ impl Story {
         (!outcomes.is_empty()).then(|| Episode { story: self, outcomes }.heading(session))
     }
 
-    /// The caption of the outcomes at exactly this moment: their one decision, or else their heading.
+    /// The caption for the outcomes at exactly this moment. This is the sentence in which the protocol explains its
+    /// decision, if all declared outcomes share that sentence and the heading blames no clock. Otherwise the caption is
+    /// built from the heading.
     pub fn caption_at(&self, session: &dyn Session, at: Key) -> Option<String> {
         let heading = self.heading_at(session, at)?;
         let episode = Episode { story: self, outcomes: self.outcomes_at(at) };
@@ -106,7 +111,7 @@ impl Story {
         Some(match outcome.kind {
             Kind::Declared(declaration) => declared(declaration)?,
             Kind::Observed { place, .. } => trace.observed[place].phrase.clone(),
-            // A role may be a noun or a verb, so no sentence suits them all.
+            // A protocol may name a role with a noun or with a verb. No sentence fits both, so use a colon.
             Kind::Leads => Phrase::titled(format!("{node}: {}", role()?)),
             Kind::StepsDown if trace.event(outcome.event)?.kind == EventKind::Timer => {
                 Phrase::new(node, "times", "out").clause(format!("and is {}", role()?))
@@ -156,23 +161,26 @@ impl<'a> Episode<'a> {
         let Heading { title, detail, joint } = phrase.into();
         let named = |text| session.scenario().named_of_all(text);
 
-        // A call's text is the user's, and a value in it may look like a node.
+        // Do not put the scenario's node names into a title that quotes a call. The user wrote that text, and the `A`
+        // in `put x A` is a value.
         let quotes_call =
             matches!(self.lead().kind, Kind::Answer(_) | Kind::Stall { call: Some(_), progress: None });
         Heading { title: if quotes_call { title } else { named(title) }, detail: named(detail), joint }
     }
 
-    /// The heading as far as the protocol has declared it, without the clock that is to blame.
+    /// The heading without the remark about a wrong clock, such as `C's clock is fast`.
     pub fn declared_heading(self, session: &dyn Session) -> Heading {
         self.named(session, self.joined(session).0)
     }
 
-    /// The moment at which all that the heading says has happened. The episode may end later, with the answer.
+    /// The moment by which everything that the heading says has happened. The episode may end later, for example when
+    /// the client gets its answer.
     pub fn moment(self, session: &dyn Session) -> Key {
         self.joined(session).1
     }
 
-    /// The sentence that explains the heading. A stall has none: its count was made earlier.
+    /// The protocol's sentence about the decision behind the lead outcome. `None` for a stall: its sentence would
+    /// describe the earlier step that declared the count, and not the stall.
     pub(crate) fn decision(self, session: &dyn Session) -> Option<String> {
         let lead = Some(self.lead()).filter(|it| !matches!(it.kind, Kind::Stall { .. }))?;
         Some(session.scenario().named(self.phrase(session, lead).decision.clone()?))
@@ -182,7 +190,8 @@ impl<'a> Episode<'a> {
         outcome.phrase.get_or_init(|| self.story.words(session, outcome).unwrap_or_default())
     }
 
-    /// Joins the lead with the other outcomes of its event, or else with those of the nodes that did the same.
+    /// Merges the lead's phrase with the other outcomes of the same event, or else with those of other nodes that did
+    /// the same thing. Also returns the moment by which all the merged outcomes have happened.
     fn joined(self, session: &dyn Session) -> (Phrase, Key) {
         let lead = self.lead();
         let phrase = self.phrase(session, lead).clone();
@@ -220,7 +229,8 @@ impl<'a> Episode<'a> {
         (joined, lead.at)
     }
 
-    /// Adds the candidates that stall as the lead does. A reason stays if it is true of them all.
+    /// Extends the lead's phrase to the other candidates that stalled in the same way, as in a split vote. The reason
+    /// is kept only if it is the same for all of them.
     fn with_other_stalls(self, session: &dyn Session, phrase: Phrase) -> (Phrase, Key) {
         let lead = self.lead();
         let is_alike = |outcome: &&'a Outcome| {
@@ -240,7 +250,8 @@ impl<'a> Episode<'a> {
         (with_nodes(phrase, lead.event.node, others), last.at.max(lead.at))
     }
 
-    /// Adds the nodes that did as the lead did, and the reach of a spread.
+    /// Extends the lead's phrase to the other nodes that did the same thing: `B, C and D vote yes`. For a spread, also
+    /// appends how far it has got: `3 of 5 reached`.
     fn with_other_nodes(self, session: &dyn Session, mut phrase: Phrase, topic: u64) -> (Phrase, Key) {
         let lead = self.lead();
         let is_alike = |outcome: &&'a Outcome| {
@@ -260,7 +271,8 @@ impl<'a> Episode<'a> {
             _ => None,
         });
         if !alike.is_empty() {
-            // A detail may be true only of the lead. It stays if it is the lead's reason for what the others then do.
+            // The lead's detail may be false of the other nodes. Keep it if they all share it, or if it is the lead's
+            // reason and the others act later: `B aborts t1: all reports are uncertain; then C and D abort t1`.
             let is_shared = alike.iter().all(|it| self.phrase(session, it).detail == phrase.detail);
             let is_first = phrase.joint == Joint::Colon && alike.iter().all(|it| it.at.at > lead.at.at);
             let others: Set<NodeId> = alike.iter().map(|it| it.event.node).collect();
@@ -278,12 +290,14 @@ impl<'a> Episode<'a> {
     }
 }
 
-/// A request of one word, such as `run`, would read as a word of the sentence.
+/// Makes a request fit to be the subject of a sentence. A one-word request such as `run` is quoted, because it would
+/// otherwise read as an ordinary word: `the call “run” has to wait`.
 fn call_as_subject(request: String) -> String {
     if request.contains(' ') { request } else { format!("the call “{request}”") }
 }
 
-/// `B, C and D vote yes`, or else `B drops its copy, and so does C`. A detail that suits only one node is left out.
+/// Extends a phrase about `lead` to several nodes: `B, C and D vote yes`, or, if the phrase has no plural,
+/// `B drops its copy, and so does C`. A detail that fits only one node is left out.
 fn with_nodes(phrase: Phrase, lead: NodeId, mut others: Set<NodeId>) -> Phrase {
     if let Some(verb) = phrase.plural_verb() {
         others.insert(lead);
@@ -301,7 +315,8 @@ fn with_nodes(phrase: Phrase, lead: NodeId, mut others: Set<NodeId>) -> Phrase {
     phrase.clause(format!("and {likewise} {}{reason}", other_nodes(&others)))
 }
 
-/// `then C and D commit t1`. `None` unless the phrase has a reason to keep, and words for several nodes.
+/// Words for the nodes that followed the lead: `then C and D commit t1`. `None` if the phrase has no reason that also
+/// suits several nodes, or if a plural verb is needed and the phrase has none.
 fn then(phrase: &Phrase, others: &Set<NodeId>) -> Option<String> {
     phrase.plural_detail.as_ref().filter(|reason| !reason.is_empty())?;
     let verb = if others.len() == 1 { phrase.verb.clone() } else { phrase.plural_verb()? };
@@ -319,7 +334,7 @@ fn appended(phrase: Phrase, words: String) -> Phrase {
     Phrase { detail: format!("{}; {words}", phrase.detail), ..phrase }
 }
 
-/// `C steps down and deletes x=1`.
+/// Joins two phrases with "and", naming a shared subject only once: `C steps down and deletes x=1`.
 fn and(first: Phrase, second: &Phrase) -> Phrase {
     if first.subject == second.subject && !second.verb.is_empty() {
         first.continued(format!("and {}", second.deed()))

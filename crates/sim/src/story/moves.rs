@@ -1,4 +1,5 @@
-//! The beats and captions of a run of [moves](crate::scenario::moves).
+//! The beats and captions of a run of [moves](crate::scenario::moves). A move is one action of the user, such as "A
+//! times out", together with the messages that follow from it.
 
 use super::{Episode, Kind, Story};
 use crate::ids::MsgId;
@@ -8,7 +9,8 @@ use crate::time::Ns;
 use crate::words;
 
 impl Episode<'_> {
-    /// Whether the outcome sends news to other servers, as a coordinator's decision does. A reply is no such news.
+    /// Whether the step that declares the lead outcome also informs other servers, as a 2PC coordinator does when it
+    /// decides. Routine messages, messages that never arrive, and a reply to the step's own sender do not count.
     fn has_sequel(self, session: &dyn Session) -> bool {
         let trace = session.trace();
         let lead = self.lead();
@@ -25,7 +27,8 @@ impl Episode<'_> {
 }
 
 impl Story {
-    /// A move stops at each outcome, and goes on from the last one to its end if only routine follows.
+    /// The beats of a run of moves: each episode of a move, the start of each further move that overlaps it, and its
+    /// end. The beat of the last episode is merged with the move's end, unless that episode informs other servers.
     pub(super) fn beats_of_moves(&self, session: &dyn Session) -> Vec<Key> {
         let mut beats = Vec::new();
         for overlapping in session.trace().moves().chunk_by(|one, next| next.at <= one.end) {
@@ -48,7 +51,8 @@ impl Story {
         beats.into_iter().map(Key::end_of).collect()
     }
 
-    /// The caption of the outcome for which a move stops at `now`. The last event there may be mere routine.
+    /// The caption for the beat of a move at `now`. It describes the outcome behind the beat, because the last event
+    /// before `now` may be only a heartbeat.
     pub fn caption_of_move(&self, session: &dyn Session, now: Key) -> Option<String> {
         let episode = self.outcome_of_move(session, now)?;
         let moment = episode.moment(session);
@@ -58,7 +62,8 @@ impl Story {
         Some(words::outcome_caption(session, &episode.heading(session), moment, None))
     }
 
-    /// The outcome for which a move stops at `now`.
+    /// The episode that the beat at `now` presents: the current move's latest episode, if it happens at `now`, or if
+    /// the move has ended and the episode informed no other servers.
     pub fn outcome_of_move(&self, session: &dyn Session, now: Key) -> Option<Episode<'_>> {
         let last =
             session.trace().moves().iter().rfind(|it| it.at <= now.at && now == Key::end_of(now.at))?;

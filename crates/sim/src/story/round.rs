@@ -1,4 +1,8 @@
-//! Finds the requests and replies that belong to a node's count.
+//! Reconstructs a *round*: one attempt by a node to collect a quorum, such as a Raft candidate asking for votes.
+//!
+//! A protocol reports only its count: who may vote, who has been counted, and how many are needed. To explain why the
+//! count is short, this file searches the trace for the request to each voter and for that voter's reply. No protocol
+//! says which messages those are, so the search compares the messages' kinds, epochs, labels and causes.
 
 use std::cmp::Reverse;
 
@@ -13,30 +17,31 @@ use crate::protocol::headline::{Headline, Role};
 use crate::session::Session;
 use crate::trace::Trace;
 
-/// The number of a node's messages, or headlines, that a search looks at.
+/// A search looks at no more than this many of a node's messages or headlines.
 const SEARCHED: usize = 1_000;
-/// The number of a round's counts that are read. Each costs a replay.
+/// At most this many earlier counts of a round are read, because each costs a replay.
 const COUNTS: usize = 16;
-/// The number of first, and of latest, messages on a link that are read.
+/// A search for retries reads this many of the first messages to a peer, and this many of the latest. Other short
+/// searches in this file use the same limit.
 const ATTEMPTS: usize = 32;
 
-/// A node's attempt to collect answers, as of a moment.
+/// One attempt by a node to collect a quorum, as it stands at `now`.
 pub(crate) struct Round<'a> {
     session: &'a dyn Session,
     story: &'a Story,
     now: Key,
     pub topic: u64,
-    /// The step of the count.
+    /// The step that declared `count`.
     pub event: EventId,
     pub count: Count,
-    /// The step of the round's first count.
+    /// The step that declared the round's first count.
     first: EventId,
     /// The replies that have raised the count, latest first.
     replies: Vec<MsgId>,
 }
 
 impl Headline {
-    /// Whether it is a count or a wait.
+    /// Whether the headline is a count or a wait, that is, a step toward an outcome.
     pub(crate) fn is_progress(&self) -> bool {
         self.rank.is_none() && self.role == Role::Plain
     }
@@ -53,21 +58,21 @@ pub(crate) fn latest_headlines(
     all.iter().rev().take(SEARCHED).map(move |it| (EventId { node, index: it.event }, it))
 }
 
-/// The words of an event's last count or wait for `topic`.
+/// The phrase of the last count or wait that `event` declares for `topic`.
 pub(crate) fn progress(session: &dyn Session, event: EventId, topic: u64) -> Option<Phrase> {
     let place =
         headlines_at(session.trace(), event).iter().rposition(|it| it.topic == topic && it.is_progress())?;
     session.phrases(event).into_iter().nth(place)
 }
 
-/// The reason of the refusal that an event declares.
+/// The reason that a node gives for refusing at `event`, such as `A's log is behind`.
 pub(crate) fn objection(session: &dyn Session, event: EventId) -> Option<String> {
     let place = headlines_at(session.trace(), event).iter().position(|it| it.role == Role::Refusal)?;
     Some(session.phrases(event).into_iter().nth(place)?.detail)
 }
 
 impl<'a> Round<'a> {
-    /// `None` unless `event` has a count for `topic`.
+    /// The round that leads up to the count which `event` declares for `topic`. `None` if it declares no such count.
     pub fn of(
         session: &'a dyn Session,
         story: &'a Story,
@@ -80,7 +85,9 @@ impl<'a> Round<'a> {
         let mut counted = count.counted.clone();
         let mut round = Round { session, story, now, topic, event, count, first: event, replies: Vec::new() };
 
-        // One topic may serve several phases or ballots. Within a round, the count only grows.
+        // Walk back through the node's earlier counts to find where the round began. The topic alone does not tell,
+        // because one topic may cover several phases or ballots. Within a round the set of counted voters only grows,
+        // so a count that is not a subset of the next one belongs to an earlier round.
         let of_topic = latest_headlines(trace, event.node, trace.event(event)?.key)
             .filter(|(id, it)| it.topic == topic && *id != event);
         let mut earlier =
@@ -103,7 +110,8 @@ impl<'a> Round<'a> {
         Some(round)
     }
 
-    /// The node's exchange with each voter. Of several attempts, it is the one that has got furthest.
+    /// The counting node's exchange with each voter. For a voter that is not counted and was asked several times, this
+    /// is the refusal if there is one, or else the attempt that best explains the missing vote.
     pub fn own_exchanges(&self) -> Vec<Exchange> {
         let trace = self.session.trace();
         let opener = self.opener();
@@ -119,7 +127,8 @@ impl<'a> Round<'a> {
         self.count.voters.iter().map(of_voter).collect()
     }
 
-    /// Like [`Round::own_exchanges`], but a learner's votes answer the requests of a third node, such as a proposer.
+    /// Like [`Round::own_exchanges`], but also covers a node that counts votes which it never asked for. A Paxos
+    /// learner, for example, counts the acceptors' replies to the proposer's requests, so those requests are followed.
     pub fn exchanges(&self) -> Vec<Exchange> {
         let relayed = self.relayed().unwrap_or_default();
         let mut exchanges = self.own_exchanges();
@@ -133,7 +142,9 @@ impl<'a> Round<'a> {
         exchanges
     }
 
-    /// Follows the third node's broadcast that has caused the first vote. `None` if this node asks for itself.
+    /// The exchanges that begin with another node's broadcast and end at the counting node: proposer to acceptor to
+    /// learner. The broadcast is the one that led to the round's first count. `None` if the counting node asks the
+    /// voters itself.
     fn relayed(&self) -> Option<Vec<Exchange>> {
         let trace = self.session.trace();
         let node = self.event.node;
@@ -149,7 +160,8 @@ impl<'a> Round<'a> {
             .filter(|it| it.peer != node)
             .collect();
 
-        // A learner sends the voters nothing, or only a vote like theirs.
+        // The node is a mere learner if its first counting step sent the voters nothing, or only the same kind of
+        // message that the voters or the broadcaster send. Any other message is a request of its own.
         let own = sent_in(trace, self.first, self.now)
             .find(|&id| receiver(trace, id).is_some_and(|to| self.count.voters.contains(&to)));
         let replies =
@@ -159,7 +171,8 @@ impl<'a> Round<'a> {
         is_learner.then_some(exchanges)
     }
 
-    /// The step that has asked. Some nodes begin to count only at the first reply.
+    /// The step that sent the round's requests. This is usually the step of the first count, but some protocols declare
+    /// no count until the first reply arrives. Then it is the step that sent the request for that reply.
     fn opener(&self) -> EventId {
         let trace = self.session.trace();
         let first_reply = input(trace, self.first).filter(|id| self.replies.contains(id));
@@ -180,6 +193,7 @@ impl<'a> Round<'a> {
         Some(Exchange { refusal: Some(step), ..exchange.unwrap_or(Exchange::empty(peer)) })
     }
 
+    /// The exchange that shows why `peer`, which has not refused, is missing from the count.
     fn uncounted(&self, opener: EventId, peer: NodeId) -> Option<Exchange> {
         let trace = self.session.trace();
         let node = self.event.node;
@@ -188,12 +202,14 @@ impl<'a> Round<'a> {
             requests.extend(self.of_wave(node, peer).next().or_else(|| self.earlier_request(peer)));
         }
 
-        // An answer that has come and has not counted leaves the matter to the other attempts.
+        // An attempt whose reply arrived but was not counted does not explain what the node still waits for. So prefer
+        // the unanswered attempts, and among them the one that got furthest.
         let attempts = requests.iter().filter_map(|&id| Exchange::follow(trace, id, node, self.now));
         let furthest = attempts.min_by_key(|it| (it.is_answered(), Reverse(it.reach(trace, self.now))));
         let furthest = furthest.map(|it| Exchange { refusal: None, ..it });
 
-        // Where all tell all, the peer's word is like the others', and answers no request of this node.
+        // In an all-to-all phase, such as PBFT's prepare, the peer's vote is not a reply to a request from this node.
+        // So also look for an undelivered message from the peer that resembles the counted votes or this node's own.
         let Some(model) = self.replies.first().or(requests.first()).and_then(|&id| self.session.message(id))
         else {
             return furthest;
@@ -210,14 +226,15 @@ impl<'a> Round<'a> {
         }
     }
 
-    /// A request from an earlier phase of the topic. One request may bring first a vote, and then a log.
+    /// A request to `peer` that the node sent before this round, in an earlier phase of the same topic. One request may
+    /// serve two rounds, when the peer answers it first with a vote and later with its log.
     fn earlier_request(&self, peer: NodeId) -> Option<MsgId> {
         let trace = self.session.trace();
         let counts = latest_headlines(trace, self.event.node, trace.event(self.event)?.key)
             .filter(|(_, it)| it.topic == self.topic);
         let of_counts = counts.take(COUNTS).flat_map(|(step, _)| sent_in(trace, step, self.now));
 
-        // Where all tell all, the node may have sent its own word before it began to count.
+        // In an all-to-all phase, the node's own vote takes the place of a request, and may precede its first count.
         let reply = self.replies.first().and_then(|&id| self.session.message(id));
         let latest = sent_since(trace, EventId { index: 1, ..self.event }, self.now).rev().take(ATTEMPTS);
         let like_reply = latest.filter(|&id| {
@@ -226,13 +243,15 @@ impl<'a> Round<'a> {
         of_counts.chain(like_reply).find(|&id| receiver(trace, id) == Some(peer))
     }
 
-    /// The opener's request to `peer` and its retries, in order.
+    /// The request that the step `opener` sent to `peer`, and its retries, in order.
     fn requests(&self, opener: EventId, peer: NodeId) -> Vec<MsgId> {
         let trace = self.session.trace();
         let is_to_peer = |&id: &MsgId| receiver(trace, id) == Some(peer);
         let is_to_voter = |&id: &MsgId| receiver(trace, id).is_some_and(|to| self.count.voters.contains(&to));
 
-        // A step may send several messages to each voter. A node that counts itself asks first, and then tells its own vote.
+        // Choose one message as the model of a request, since a step may send several to each voter. On a tie,
+        // `max_by_key` takes the last. A node that counts itself sends its request first and its own vote second, so
+        // reverse the order for such a node.
         let mut sent: Vec<MsgId> = sent_in(trace, opener, self.now).filter(is_to_voter).collect();
         if self.count.counted.contains(&opener.node) {
             sent.reverse();
@@ -253,7 +272,8 @@ impl<'a> Round<'a> {
             let call = self.call_behind(sender);
             let is_for_other_call = call.is_some() && call != self.call_behind(opener);
 
-            // A leader's retry may carry further entries, and so have another label.
+            // A retry usually has the same label as the request. But a leader's retry may carry more log entries, which
+            // changes the label, so a message with an epoch, or from the same wave, need not match it.
             let is_same = view.label == model.label
                 || view.epoch.is_some()
                 || self.story.are_of_one_wave(sender, opener);
@@ -263,13 +283,14 @@ impl<'a> Round<'a> {
         candidates
     }
 
-    /// The call of an event's wave, or of the step that has set its chain of timers.
+    /// The client call behind an event: the call of its wave, or else the first call found by following its causes
+    /// back, also through timers. That links a server's retry timer to the call during which it was first set.
     fn call_behind(&self, event: EventId) -> Option<OpId> {
         let chain = std::iter::successors(Some(event), |&id| self.session.trace().cause(id));
         chain.take(ATTEMPTS).find_map(|id| self.story.call_at(id)).map(|call| call.id)
     }
 
-    /// The messages of the count's wave on one link, latest first.
+    /// The messages from `from` to `to` that belong to the same wave as the count, latest first.
     fn of_wave(&self, from: NodeId, to: NodeId) -> impl Iterator<Item = MsgId> {
         let trace = self.session.trace();
         sent_since(trace, EventId { node: from, index: 1 }, self.now).rev().take(SEARCHED).filter(

@@ -1,4 +1,5 @@
-//! Tells routine from news, so that a reader who goes message by message is spared heartbeats and futile repeats.
+//! Decides which events are *routine*, so that a reader who steps through a run message by message can skip heartbeats
+//! and futile retries.
 
 use super::Story;
 use super::cut::change_at;
@@ -7,12 +8,12 @@ use crate::order::Key;
 use crate::session::Session;
 use crate::trace::{Cause, FateKind};
 
-/// The number of a node's earlier messages in which to look for a repeat.
+/// To recognise a retry, a message is compared with this many of its sender's earlier messages.
 const EARLIER: u32 = 32;
 
 impl Story {
-    /// Whether an event has no outcome, changes no role, and handles and sends only routine messages.
-    /// A heartbeat that a move has asked for is no routine.
+    /// Whether an event is routine: it has no outcome, changes no role, and handles and sends only routine messages or
+    /// futile retries. If the user's move asked for a heartbeat, its wave is not routine: the user wants to see it.
     pub fn is_routine(&self, session: &dyn Session, id: EventId) -> bool {
         let trace = session.trace();
         let is_move = |first: &EventId| {
@@ -42,7 +43,8 @@ impl Story {
         has_routine_cause && trace.sends(id).all(|seq| says_nothing_new(session, MsgId::new(id.node, seq)))
     }
 
-    /// The next moment that is no routine: a step, or a stall. `None` if the computed run has none.
+    /// The next moment after `now` that has an outcome or an event that is not routine. `None` if the run, as far as it
+    /// is computed, has none.
     pub fn step(&self, session: &dyn Session, now: Key) -> Option<Key> {
         let trace = session.trace();
         let outcome = self.outcomes.get(self.outcomes.partition_point(|it| it.at <= now)).map(|it| it.at);
@@ -65,7 +67,9 @@ impl Story {
     }
 }
 
-/// Whether a message is routine, or repeats one that could not get through or is not known to have.
+/// Whether a message is routine or a futile retry. A retry is futile if an earlier message with the same label and
+/// receiver hit a cut link or a crashed node, and no later message to that receiver has been delivered. In a trace that
+/// shows only one node's view, it is enough that the earlier message is not known to have arrived.
 fn says_nothing_new(session: &dyn Session, id: MsgId) -> bool {
     let trace = session.trace();
     let Some((record, content)) = trace.message(id).zip(session.message(id)) else { return false };

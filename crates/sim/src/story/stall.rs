@@ -1,4 +1,5 @@
-//! Finds the reason for a stall, in words that are true at its moment.
+//! Finds the reason that a stall's heading gives, such as `B is down`. The reason must be true at the moment of the
+//! stall, so it says `B was down` if B has recovered since it missed the message.
 
 use super::cut::{headlines_until, input};
 use super::exchange::{Leg, is_cut, receiver, sent_in, sent_since};
@@ -11,11 +12,14 @@ use crate::session::Session;
 use crate::sorted::Set;
 use crate::trace::{FateKind, Trace};
 
-/// The number of nodes, and of their latest waits, in which to look for a count.
+/// The search for a count looks at this many nodes besides the sender and one receiver, and at this many of each node's
+/// latest counts and waits.
 const SEARCHED: usize = 8;
 
 impl Tally {
-    /// A reason that says more than the count: too many refuse, too few are up, or no request has arrived.
+    /// Explains why the quorum was not reached: too few voters are up, too many refuse, or the requests to all other
+    /// voters were lost in the same way. `None` if none of these holds; the heading then keeps the protocol's own
+    /// reason, such as `it counts 2 of 5`.
     pub(crate) fn reason(&self, session: &dyn Session, now: Key) -> Option<String> {
         let all = self.parts.len();
         let is_down = |node: NodeId| session.trace().status(node, now).is_none();
@@ -62,7 +66,8 @@ impl Tally {
 }
 
 impl Story {
-    /// The reason for a stall without a count: the only server that got the call is down, or a message is lost.
+    /// The reason for a stall that has no count: the client asked a single server and that server is down, or else a
+    /// message was lost.
     pub(super) fn cause(&self, session: &dyn Session, stall: &Outcome) -> Option<String> {
         let trace = session.trace();
         let first = self.waves[stall.wave?].first;
@@ -78,7 +83,9 @@ impl Story {
 }
 
 impl Outcome {
-    /// Whether a message is lost with all its duplicates and retries, and so is each like answer to a duplicate of its request.
+    /// Whether the content of a message never reached its receiver, so that its loss can be blamed for the stall. The
+    /// message and its duplicates must be lost, and no retry may have arrived. If the message is a reply, the same
+    /// replies to duplicates of its request must be lost too.
     fn lacks(&self, session: &dyn Session, id: MsgId) -> bool {
         let trace = session.trace();
         let is_lost = |id| Leg::of(trace, id, self.at).is_some_and(Leg::is_lost);
@@ -101,7 +108,10 @@ impl Outcome {
         is_lost(id) && !is_resent() && self.messages.iter().copied().filter(is_twin).all(is_lost)
     }
 
-    /// Whether a broadcast has only missed a voter that is down, while enough others are up for the latest count.
+    /// Whether the protocol tolerates the loss of this message: it is part of a broadcast, its receiver is a voter that
+    /// is down, and enough voters are up for a quorum. With 2 of 3 Raft servers up, the third one's crash does not
+    /// explain a stall. The quorum comes from a recent count. `None` if the receiver is up, the step sent to no server
+    /// that is up, or no count is found.
     fn is_tolerated(&self, session: &dyn Session, id: MsgId) -> Option<bool> {
         let trace = session.trace();
         let is_up = |&node: &NodeId| trace.status(node, self.at).is_some();
@@ -118,7 +128,11 @@ impl Outcome {
         Some(!count.has_shape && count.voters.contains(&down) && up >= count.needed)
     }
 
-    /// Names a lost message to the caller, or else one whose sender has got no further.
+    /// Describes the lost messages that are to blame for the stall: `A's message to c1 is lost`.
+    ///
+    /// Lost messages to the waiting client come first. If there are none, any other lost message qualifies, unless a
+    /// quorum tolerates its loss or its sender has declared an outcome since, which shows that the sender did not need
+    /// it. The text covers the last such message, and those from the same sender that were lost in the same way.
     fn loss(&self, session: &dyn Session) -> Option<String> {
         let trace = session.trace();
         let messages = self.messages.iter().filter_map(|&id| Some((id, trace.message(id)?)));

@@ -1,4 +1,5 @@
-//! Assembles a stall's tally from a node's count, the other nodes' refusals, and the fates of the messages between them.
+//! Builds the tally of a stall: for each voter, whether it was counted and, if not, why. The sources are the waiting
+//! node's count, the voters' refusals, and the fates of the messages between them.
 
 use super::exchange::Exchange;
 use super::round::{Round, objection};
@@ -8,14 +9,15 @@ use crate::order::Key;
 use crate::session::Session;
 use crate::trace::{FateKind, MessageRecord};
 
-/// The nodes that could count toward an outcome, and the part of each.
+/// The state of a quorum that a node is collecting, voter by voter. For example: A needs 2 votes and has its own, B
+/// refused, and the request to C was lost.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Tally {
     /// The node that counts.
     pub node: NodeId,
     pub needed: usize,
-    /// Each node that could be counted.
+    /// Each voter, and what became of its vote.
     pub parts: Vec<(NodeId, Part)>,
     pub(crate) has_shape: bool,
 }
@@ -24,26 +26,28 @@ pub struct Tally {
 #[non_exhaustive]
 pub enum Part {
     Counted,
-    /// With the refuser's reason.
+    /// The voter refused, for this reason.
     Refused(String),
-    /// The counting node's request was lost, or found it down.
+    /// The request to the voter was lost, or arrived while the voter was down.
     RequestLost(MsgId),
     AnswerLost(MsgId),
-    /// The counting node's message has reached it, and it has sent nothing that counts.
+    /// The voter has not refused and no message is lost, but the counting node has received nothing from it that
+    /// counts.
     Asked,
-    /// The counting node has sent it nothing in this attempt.
+    /// The counting node has sent the voter nothing in this round.
     NotAsked,
 }
 
 impl Tally {
-    /// The least number of answers that the node lacks.
+    /// The number of further answers that the node needs. Only a lower bound if the quorum must also have a certain
+    /// shape, as in a grid or a joint configuration.
     pub fn missing(&self) -> usize {
         self.needed.saturating_sub(self.parts.iter().filter(|(_, part)| *part == Part::Counted).count())
     }
 }
 
 impl Episode<'_> {
-    /// The tally of each of its stalls in which a node counts answers.
+    /// A tally for each of the episode's stalls in which a node was counting answers.
     pub fn tallies(self, session: &dyn Session) -> Vec<Tally> {
         self.outcomes.iter().filter_map(|outcome| self.story.tally(session, outcome)).collect()
     }

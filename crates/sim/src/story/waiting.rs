@@ -1,4 +1,4 @@
-//! Says who still waits when a story ends, and for what.
+//! Writes the caption for the end of a story: which servers and which call are still waiting, and for what.
 
 use super::Story;
 use super::exchange::is_cut;
@@ -13,8 +13,8 @@ use crate::trace::Trace;
 use crate::{why, words};
 
 impl Story {
-    /// The caption after the last beat: the servers and the call that wait to the run's end, or else a violation or
-    /// the last outcome.
+    /// The caption after the last beat. It names the servers and the call that are still waiting when the run ends. If
+    /// nobody waits, it mentions a wrong clock that had no effect, or else a violation or the last outcome.
     pub fn conclusion(&self, session: &dyn Session) -> String {
         let trace = session.trace();
         let end = Key::end_of(trace.reached());
@@ -51,7 +51,8 @@ impl Story {
         words::abridged(start, text.as_deref().unwrap_or("No call waits."))
     }
 
-    /// A violation, or else the last outcome with the faults that remain.
+    /// Describes how the run ended: its last violation, or else its last outcome, together with the wrong clock that
+    /// caused it or the servers that are still down.
     fn result(&self, session: &dyn Session, end: Key) -> Option<String> {
         let episodes = self.episodes(end);
         if let Some(violation) = episodes.iter().rfind(|it| it.rank() == Rank::Violation) {
@@ -86,8 +87,9 @@ impl Story {
     }
 }
 
-/// Whether a server has been in one waiting role since the last outcome. In a run with calls, a dashed lane from the
-/// start is a helper's, such as a master's.
+/// Whether a server is in a waiting role (a dashed lane, like a candidate's) at `end`, and had the same status at
+/// `since`. In a run with clients, a server whose lane is dashed from the start is not waiting: it is an auxiliary
+/// node, such as the master in chain replication.
 fn is_stuck(trace: &Trace, node: NodeId, end: Key, since: Key) -> bool {
     let first = trace.lane(node).and_then(|lane| lane.statuses.iter().find_map(|it| it.1));
     let is_helper =
@@ -96,9 +98,11 @@ fn is_stuck(trace: &Trace, node: NodeId, end: Key, since: Key) -> bool {
     !is_helper && status.is_some_and(|it| it.weight == Weight::Dashed) && status == trace.status(node, since)
 }
 
-/// `B and C still wait for A, which is down`. Tells of the first waiting server, and of those that wait for the same.
+/// Describes the first server that waits for an unavailable peer, together with the servers that wait for the same
+/// peers for the same reasons: `B and C still wait for A, which is down`.
 pub(crate) fn waiting_servers(session: &dyn Session, now: Key) -> Option<String> {
-    // A leader goes on probing a lost server, and needs no answer. Nor does a replica once all calls have theirs.
+    // Not every pending timer means that a server is blocked. A leader keeps probing a failed server without needing
+    // its answer, and a replica needs no answer once every call has been answered.
     let trace = session.trace();
     let is_all_answered = trace.ops().next().is_some() && trace.ops().all(|call| call.returned.is_some());
     let can_wait = |node: NodeId| {
@@ -128,7 +132,7 @@ pub(crate) fn waiting_servers(session: &dyn Session, now: Key) -> Option<String>
     )))
 }
 
-/// The lasting fault that keeps `peer` from answering `node`.
+/// The fault that still keeps `peer` from answering `node` at `now`, in words. `None` if there is none.
 fn absence(session: &dyn Session, node: NodeId, peer: NodeId, now: Key) -> Option<&'static str> {
     let trace = session.trace();
     let has_asked_in_vain = || is_cut(trace, node, peer, now) && !has_heard_last(session, node, peer, now);
@@ -139,7 +143,8 @@ fn absence(session: &dyn Session, node: NodeId, peer: NodeId, now: Key) -> Optio
     }
 }
 
-/// Whether the node's last step has handled a message from `peer`, as a follower's does behind a one-way cut.
+/// Whether the node's latest event handled a message from `peer`. A follower behind a one-way cut cannot reach its
+/// leader but still hears from it, and so is not waiting for it.
 fn has_heard_last(session: &dyn Session, node: NodeId, peer: NodeId, now: Key) -> bool {
     let trace = session.trace();
     trace.received_at(EventId { node, index: trace.node_count_until(node, now) }).any(|id| id.node == peer)

@@ -1,4 +1,8 @@
-//! Assigns each step to a wave, and notices when nothing of a wave is in flight.
+//! Assigns each step to a wave, and tracks how many of each wave's messages are in flight.
+//!
+//! A call, a timer or a boot starts a wave. A step that handles a message, or that continues after a disk write,
+//! belongs to the wave that sent the message or began the write. A client's retry timer starts another wave, so one
+//! call may have several waves: its *attempts*.
 
 use std::collections::VecDeque;
 use std::ops::{Index, IndexMut};
@@ -8,7 +12,8 @@ use crate::ids::{EventId, MsgId, NodeId, Nodes};
 use crate::order::Key;
 use crate::trace::{Cause, EventKind, EventRecord, FateKind, OpRecord, Trace};
 
-/// A wave remembers at least this many of its latest messages. Some waves never end.
+/// A wave keeps at least this many of its latest unclaimed messages, and at most twice as many. The limit is needed
+/// because some waves never end, such as that of a circling token.
 const REMEMBERED: usize = 200;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -18,15 +23,17 @@ pub(super) struct WaveId(u32);
 pub(super) struct Wave {
     pub first: EventId,
     pub last: EventId,
-    /// The call of which this wave is an attempt.
+    /// The client call that this wave tries to complete.
     pub call: Option<OpRecord>,
     /// The same call's previous attempt.
     pub earlier: Option<WaveId>,
-    /// The messages that no outcome has taken.
+    /// The wave's messages that no outcome has claimed yet.
     pub unclaimed: Vec<MsgId>,
-    /// The latest step that counted toward an outcome which has not come.
+    /// The latest count, wait or setback declared in this wave, with its event. It explains the stall if the wave ends
+    /// without the outcome. Nothing replaces a setback.
     pub progress: Option<(EventId, Declaration)>,
     pub has_lost: bool,
+    /// The number of messages in flight, not counting duplicates, plus the number of unfinished disk writes.
     pub in_flight: u32,
     /// The first moment at which nothing was in flight, and whether a message had been lost by then.
     ended: Option<(Key, bool)>,
@@ -36,13 +43,14 @@ pub(super) struct Wave {
 pub(super) struct Waves {
     nodes: Nodes,
     all: Vec<Wave>,
-    /// By lane and event. A fault belongs to no wave.
+    /// The wave of each event, indexed by lane and then by event. `None` for a fault, which belongs to no wave.
     ids: Vec<Vec<Option<WaveId>>>,
-    /// By lane: a client's latest attempt.
+    /// For each client's lane, the latest attempt at one of its calls.
     attempts: Vec<Option<WaveId>>,
-    /// By lane: the latest message to the node.
+    /// For each lane, the latest message sent to its node.
     incoming: Vec<Option<MsgId>>,
-    /// The coming losses of messages in flight, in order.
+    /// The messages in flight that the trace shows will be lost: the moment of each loss and its wave, sorted by
+    /// moment.
     losses: VecDeque<(Key, WaveId)>,
 }
 
@@ -92,14 +100,18 @@ impl Waves {
         self.attempts[self.nodes.index(client)?]
     }
 
-    /// Whether the latest message to a client is in flight. It may be the answer, from another wave than the call's.
+    /// Whether the latest message to `client` is still in flight. That message may be the answer to its call even if
+    /// another wave sent it, so the call must not count as stalled yet.
     pub fn is_sending_to(&self, trace: &Trace, client: NodeId, now: Key) -> bool {
         let latest = self.nodes.index(client).and_then(|lane| trace.message(self.incoming[lane]?));
         latest.is_some_and(|message| message.is_under_way(now.instant()))
     }
 
-    /// Enters the run's next event. For a step, returns the wave that triggered it and the wave of its messages. They
-    /// differ if another wave answers a client, whose messages stay with its own attempt.
+    /// Records the run's next event. Returns `None` for a fault. For a step, returns the wave that triggered the step,
+    /// and the wave to which the step and the messages it sends belong.
+    ///
+    /// The two differ when another wave reaches a client that has an unanswered call. If c1's unlock makes the server
+    /// grant the lock to c2, then c1's wave triggers c2's step, but whatever c2 sends next belongs to c2's own attempt.
     pub fn enter(&mut self, trace: &Trace, id: EventId, event: &EventRecord) -> Option<[WaveId; 2]> {
         let lane = self.nodes.index(id.node)?;
         if !event.kind.is_activation() {
@@ -125,7 +137,8 @@ impl Waves {
             self.attempts[lane].filter(|&attempt| self[attempt].open_call(trace, event.key).is_some());
         let wave = attempt.filter(|_| !is_own).unwrap_or(trigger);
 
-        // A call that has waited, as for a lock, is woken by another's wave. The message that wakes it is its own.
+        // Another wave has woken a waiting call, for example by granting it a lock. Move that message to the call's own
+        // wave, so that it appears in the call's episode.
         if let Cause::Message(message) = event.cause
             && wave != trigger
             && self.claim(trace, message)
@@ -142,7 +155,8 @@ impl Waves {
         Some([trigger, wave])
     }
 
-    /// A client's timer starts another attempt at the call for which it was set.
+    /// Starts a wave at the event `id`. If the event is a client's timer, and the call during which the timer was set
+    /// is still unanswered, the wave is another attempt at that call.
     fn start(&mut self, trace: &Trace, id: EventId, event: &EventRecord, cause: Option<WaveId>) -> WaveId {
         let earlier = cause.filter(|_| id.node.is_client());
         let call = match event.cause {
@@ -177,7 +191,8 @@ impl Waves {
             self.incoming[lane] = Some(id);
         }
 
-        // A forged message travels in its original's place, so the wave does not count as stalled.
+        // Queue the loss of a message that will never arrive. A message that was replaced by a forgery is not lost: the
+        // forgery travels in its place, so the wave has not stalled.
         if let Some(message) = trace.message(id)
             && !matches!(message.fate.kind, FateKind::Delivered | FateKind::InFlight)
             && trace.replaced_by(id).is_none()
@@ -188,7 +203,7 @@ impl Waves {
         }
     }
 
-    /// Takes the next loss before `limit`.
+    /// Applies the next queued loss before `limit` to its wave, and returns its moment and that wave.
     pub fn next_loss(&mut self, limit: Key) -> Option<(Key, WaveId)> {
         let (at, id) = self.losses.front().copied().filter(|&(at, _)| at < limit)?;
         self.losses.pop_front();
@@ -197,7 +212,8 @@ impl Waves {
         Some((at, id))
     }
 
-    /// Takes a message for an outcome. Returns false if another outcome has it.
+    /// Removes a message from the unclaimed messages of its sender's wave, so that only one outcome shows it. Returns
+    /// false if the message is not among them, usually because another outcome has claimed it.
     pub fn claim(&mut self, trace: &Trace, message: MsgId) -> bool {
         let Some(id) = trace.sender(message).and_then(|sender| self.id_of(sender)) else { return false };
         let unclaimed = &mut self[id].unclaimed;
@@ -205,7 +221,8 @@ impl Waves {
     }
 }
 
-/// A partition has an event at each node. A message that it catches in flight counts as lost after the last of them.
+/// Delays the loss of a message that a partition catches in flight until just after the partition's last event. A
+/// partition has one event at each node, and the stall that it causes must come after all of them.
 fn after_cuts(trace: &Trace, lost: Key) -> Key {
     let later = trace.order()[trace.count_until(lost)..].iter().filter_map(|&id| trace.event(id));
     let of_instant = later.take_while(|event| event.key.instant() == lost.instant());
