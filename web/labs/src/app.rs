@@ -23,6 +23,7 @@ use crate::lectures;
 use crate::manual;
 use crate::reader::progress::use_progress;
 use crate::reader::short;
+use crate::route::Route;
 use crate::source::{self, Opening};
 
 #[component]
@@ -53,31 +54,31 @@ pub fn App() -> Html {
         let refused = refused.setter();
         Callback::from(move |_: MouseEvent| refused.set(None))
     };
-    let shown = end::page(&place, &progress).unwrap_or_else(|| match &*place {
-        Place::Lab { id, .. } if id == class::ROUTE => class::homework(progress),
-        Place::Lab { id, .. } if id.starts_with(class::PROGRAM) => class::program(id),
-        Place::Lab { id, step } if class::is_practice(id) => class::topics(id, step + 1, progress),
-        Place::Lab { id, .. } if id == short::ROUTE => home::short::page(&progress),
-        Place::Home => {
-            html! { <Home key="home" {progress} strange={None::<String>} {open} /> }
-        }
-        Place::Lab { id, .. } if lectures::is_route(id) => lectures::page(id),
-        Place::Lab { id, .. } if manual::is_route(id) => manual::page(id),
-        Place::Lab { id, step } => match ((*opened).clone().filter(|_| id == OPENED), summary_of(id)) {
+    let shown = match Route::of(&place) {
+        Route::Home => html! { <Home key="home" {progress} strange={None::<String>} {open} /> },
+        Route::ShortCourse => home::short::page(&progress),
+        Route::End(course) => end::closing_page(place.fragment(), course, progress),
+        Route::Review(review) => end::review_page(place.fragment(), review, progress),
+        Route::Homework => class::homework(progress),
+        Route::Program(name) => class::program(name),
+        Route::Practice { path, number } => class::topics(path, number, progress),
+        Route::Lecture { path } => lectures::page(path),
+        Route::Manual { path } => manual::page(path),
+        Route::Lab { id, step } => match ((*opened).clone().filter(|_| id == OPENED), summary_of(id)) {
             // All opened files share one route, so the key includes the lab's pointer to remount the page for each
             // file.
             (Some(known), _) => {
                 let key = format!("{id} {:p}", Rc::as_ptr(&known.lab));
-                html! { <Page {key} step={*step} {known} {progress} {has_navigated} /> }
+                html! { <Page {key} {step} {known} {progress} {has_navigated} /> }
             }
             (_, Some(summary)) => {
-                html! { <Fetching key={id.clone()} {summary} step={*step} {progress} {has_navigated} /> }
+                html! { <Fetching key={id} {summary} {step} {progress} {has_navigated} /> }
             }
             _ => {
-                html! { <Home key="home" {progress} strange={id.clone()} {open} /> }
+                html! { <Home key="home" {progress} strange={id.to_owned()} {open} /> }
             }
         },
-    });
+    };
     html! {
         <div class={classes!("labs", shade, size)} ondragover={Callback::from(|event: DragEvent| event.prevent_default())} {ondrop}>
             <div class="alerts" role="alert">{ refused.as_ref().map(|refused| alert(refused, dismiss)) }</div>

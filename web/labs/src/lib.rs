@@ -1,6 +1,6 @@
 //! The routes under `labs/`: the list of labs, a lab, lectures, homework and the manual.
 //!
-//! Read `app.rs` first, which picks the route, and then `lab/page.rs`, which mounts the sandbox beside a lab's text. `slide` draws
+//! Read `route.rs` and `app.rs` first, which pick the page, and then `lab/page.rs`, which mounts the sandbox beside a lab's text. `slide` draws
 //! the beats of a presented lab or lecture, and `reader/progress.rs` stores the reader's answers.
 
 #![deny(clippy::unwrap_used)]
@@ -14,6 +14,7 @@ pub mod lab;
 pub mod lectures;
 mod manual;
 pub mod reader;
+mod route;
 pub mod slide;
 pub mod source;
 pub mod step;

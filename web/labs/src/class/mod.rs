@@ -29,14 +29,8 @@ use crate::reader::drill::{Drill, DrillAction};
 use crate::reader::mastery::{Attempt, Mastery};
 use crate::reader::progress::{Progress, ProgressAction};
 use crate::reader::standing::counted;
+use crate::route::{HOMEWORK, PROGRAM, REVIEW, Route};
 
-pub const ROUTE: &str = "homework";
-/// Begins the route of a programming exercise.
-pub const PROGRAM: &str = "program/";
-/// These begin the routes of a topic's drill, of its missed cases, and of one fixed question.
-const PRACTICE: &str = "practice";
-const REVIEW: &str = "review";
-const QUESTION: &str = "question";
 /// The window event that fires when files are added to `INBOX`.
 const ARRIVED: &str = "lightcone-homework";
 
@@ -127,10 +121,6 @@ pub fn practice(step: PracticeStep) -> Html {
     html! { <div {key} class="practice"><Lazy {part} /></div> }
 }
 
-pub fn is_practice(route: &str) -> bool {
-    matches!(route.split('/').next(), Some(PRACTICE | REVIEW | QUESTION))
-}
-
 pub fn topics(route: &str, number: usize, progress: UseReducerHandle<Progress>) -> Html {
     html! { <div key={route} class="home"><Lazy part={CLASS.with(Wanted::Topics(route.to_owned(), number, progress))} /></div> }
 }
@@ -147,16 +137,15 @@ pub fn missed_cases(progress: &Progress) -> Vec<Html> {
 }
 
 pub fn homework(progress: UseReducerHandle<Progress>) -> Html {
-    html! { <div key={ROUTE} class="home"><Lazy part={CLASS.with(Wanted::Homework(progress))} /></div> }
+    html! { <div key={HOMEWORK} class="home"><Lazy part={CLASS.with(Wanted::Homework(progress))} /></div> }
 }
 
-pub fn program(route: &str) -> Html {
-    let name = route.trim_start_matches(PROGRAM).to_owned();
-    html! { <div key={PROGRAM} class="home"><Lazy part={CLASS.with(Wanted::Program(name))} /></div> }
+pub fn program(name: &str) -> Html {
+    html! { <div key={PROGRAM} class="home"><Lazy part={CLASS.with(Wanted::Program(name.to_owned()))} /></div> }
 }
 
 fn is_open() -> bool {
-    matches!(Place::current(), Place::Lab { id, .. } if id == ROUTE)
+    matches!(Route::of(&Place::current()), Route::Homework)
 }
 
 /// Opens dropped entries with a folder among them. It is assumed to contain hand-ins or an exercise.
@@ -188,7 +177,7 @@ pub fn open_files(files: Vec<File>, open_other: impl FnOnce(File) + 'static) {
 /// Queues files for the homework page, and navigates to it.
 fn deliver(files: Vec<Upload>) {
     INBOX.with_borrow_mut(|inbox| inbox.extend(files));
-    Place::Lab { id: ROUTE.to_owned(), step: 0 }.go();
+    Place::Lab { id: HOMEWORK.to_owned(), step: 0 }.go();
     if let Ok(event) = Event::new(ARRIVED) {
         let _ = window().dispatch_event(&event);
     }

@@ -15,7 +15,6 @@ use lightcone_web::sandbox::top::banner::with_code;
 use lightcone_web::state::code;
 use yew::prelude::*;
 
-use super::PROGRAM;
 use super::exercise::Sheet;
 use super::homework::Shared;
 use super::practice::QuestionSheet;
@@ -25,6 +24,7 @@ use crate::reader::backup::{is_unsaved, use_keeping};
 use crate::reader::progress::Progress;
 use crate::reader::standing::counted;
 use crate::reader::storage::{DRAFT, Draft, store, stored};
+use crate::route::{HOMEWORK, PROGRAM};
 
 const OWN_COPY: &str = "You have opened the lecturer's own copy, with hidden cases or solutions. Do not pass it on. \
     “For lecturers” has the link and the file for students.";
@@ -130,7 +130,7 @@ pub fn Student(props: &Props) -> Html {
 fn assignment_address() -> String {
     let homework = stored(ASSIGNMENT).and_then(|text| Homework::read(&text).ok());
     let text = homework.map(|homework| homework.for_students()).unwrap_or_default();
-    format!("{}#{}?{}", dom::page(), super::ROUTE, js_sys::encode_uri_component(&text))
+    format!("{}#{}?{}", dom::page(), HOMEWORK, js_sys::encode_uri_component(&text))
 }
 
 type Change = Callback<Box<dyn FnOnce(&mut Draft)>>;

@@ -3,7 +3,6 @@
 mod page;
 mod question;
 
-use lightcone_web::routes::lab::place::Place;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
@@ -11,17 +10,12 @@ use crate::reader::progress::Progress;
 use crate::reader::review::Review;
 use crate::reader::way::Course;
 
-/// Renders a closing page or a question of a review. `None` for any other place.
-pub fn page(place: &Place, progress: &UseReducerHandle<Progress>) -> Option<Html> {
-    let Place::Lab { id, step } = place else { return None };
-    let key = place.fragment();
-    let progress = progress.clone();
+pub fn closing_page(key: String, course: Course, progress: UseReducerHandle<Progress>) -> Html {
+    html! { <page::End {key} {course} {progress} /> }
+}
 
-    if let Some(course) = [Course::Short, Course::Whole].into_iter().find(|course| course.end_route() == id) {
-        return Some(html! { <page::End {key} {course} {progress} /> });
-    }
-    let review = Review::parse(id, *step)?;
-    Some(html! { <question::Question {key} {review} {progress} /> })
+pub fn review_page(key: String, review: Review, progress: UseReducerHandle<Progress>) -> Html {
+    html! { <question::Question {key} {review} {progress} /> }
 }
 
 /// Returns the ref for a page's heading, which takes the focus: the button that led here is gone.

@@ -6,25 +6,22 @@ use lightcone_web::routes::lab::place::Place;
 use lightcone_web::state::keep;
 use yew::prelude::*;
 
+use crate::lectures;
 use crate::reader::short;
-use crate::{class, lectures};
+use crate::route::Route;
 
 /// The session storage key of the origin page's URL fragment.
 const KEPT: &str = "lightcone.labs.origin";
 
 pub fn remember(place: &Place) {
-    match place {
-        Place::Home => keep::set(KEPT, "#"),
-        Place::Lab { id, .. } if id == class::ROUTE => keep::set(KEPT, &place.fragment()),
-        Place::Lab { id, .. } if lectures::is_route(id) => {
-            keep::set(KEPT, lectures::outline_of(id).as_deref().unwrap_or("#"));
-        }
-        Place::Lab { id, .. } if id == short::ROUTE => keep::set(KEPT, &place.fragment()),
+    match Route::of(place) {
+        Route::Home | Route::Homework | Route::ShortCourse => keep::set(KEPT, &place.fragment()),
+        Route::Lecture { path } => keep::set(KEPT, lectures::outline_of(path).as_deref().unwrap_or("#")),
         // A fresh tab has no origin, but its reader may be in the middle of the short course.
-        Place::Lab { id, .. } if short::place_of(id).is_some() && keep::get(KEPT).is_none() => {
+        Route::Lab { id, .. } if short::place_of(id).is_some() && keep::get(KEPT).is_none() => {
             keep::set(KEPT, &format!("#{}", short::ROUTE));
         }
-        Place::Lab { .. } => {}
+        _ => {}
     }
 }
 
@@ -35,10 +32,10 @@ pub fn links() -> Html {
 
 fn link() -> Html {
     let href = keep::get(KEPT).unwrap_or_else(|| "#".to_owned());
-    let name = match href.trim_start_matches('#') {
-        "" => "Labs",
-        class::ROUTE => "Homework",
-        short::ROUTE => "Course",
+    let name = match Route::of(&Place::parse(&href)) {
+        Route::Home => "Labs",
+        Route::Homework => "Homework",
+        Route::ShortCourse => "Course",
         _ => "Lecture",
     };
     html! { <a class="button quiet" {href}>{ icon(Sign::Right) }<span>{ name }</span></a> }

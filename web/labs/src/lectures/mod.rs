@@ -22,16 +22,11 @@ use yew::prelude::*;
 
 use crate::base::course::Refused;
 use crate::reader::way;
-
-const LIST: &str = "lectures";
+use crate::route;
 
 /// A position in a presentation: (slide, key press within it, pauses passed), all from 0. Slide 0 is the lecture's title, and
 /// slide 1 its first item. Pauses are counted apart, so that adding one to a lab changes no saved address.
 type Spot = (usize, usize, usize);
-
-pub fn is_route(id: &str) -> bool {
-    id == LIST || id.starts_with(ROUTE)
-}
 
 /// Splits a route into the lecture's address and an optional position.
 fn parse(route: &str) -> Option<(&str, Option<Spot>)> {
@@ -98,7 +93,7 @@ lazy::chunk! {
 }
 
 pub fn page(route: &str) -> Html {
-    html! { <Lazy key={LIST} part={LECTURES.with(route.to_owned())} /> }
+    html! { <Lazy key={route::LECTURES} part={LECTURES.with(route.to_owned())} /> }
 }
 
 #[derive(Properties, PartialEq)]

@@ -26,10 +26,6 @@ lazy::chunk! {
     };
 }
 
-pub fn is_route(id: &str) -> bool {
-    id.split('/').next() == Some(ROUTE)
-}
-
 pub fn page(route: &str) -> Html {
     html! { <Lazy key={ROUTE} part={MANUAL.with(route.to_owned())} /> }
 }

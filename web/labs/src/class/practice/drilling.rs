@@ -14,10 +14,11 @@ use yew::prelude::*;
 
 use super::sheet::{QuestionSheet, run_link};
 use super::tally;
+use crate::class::PracticeStep;
 use crate::class::exercise::{sheets_button, use_drill};
-use crate::class::{PRACTICE, PracticeStep, QUESTION};
 use crate::reader::drill::DrillAction;
 use crate::reader::mastery::Level;
+use crate::route::{PRACTICE, QUESTION};
 
 /// The number of seeds of each case. It keeps a question's address short.
 const SEEDS: u64 = 10_000;

@@ -14,11 +14,12 @@ use yew::prelude::*;
 
 use self::drilling::{Drilling, WithCode};
 pub use self::sheet::QuestionSheet;
+use super::PracticeStep;
 use super::exercise::Practising;
-use super::{PRACTICE, PracticeStep, QUESTION, REVIEW};
 use crate::reader::drill;
 use crate::reader::mastery::{Level, Mastery, SKETCH};
 use crate::reader::progress::Progress;
+use crate::route::{PRACTICE, QUESTION, REVIEW};
 
 /// The endless questions of a practice step.
 pub fn drill(step: PracticeStep) -> Html {

@@ -10,7 +10,7 @@ use yew::prelude::*;
 
 use super::drilling::use_question;
 use super::sheet::{QuestionSheet, run_link};
-use crate::class::{PRACTICE, QUESTION};
+use crate::route::{PRACTICE, QUESTION};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {

@@ -1,0 +1,69 @@
+//! The pages under `labs/`. A `Place` is only the syntax of an address, and a `Route` is the page that it names.
+
+use lightcone_web::base::site::manual;
+use lightcone_web::routes::lab::place::Place;
+
+use crate::reader::review::Review;
+use crate::reader::short;
+use crate::reader::way::Course;
+
+pub const HOMEWORK: &str = "homework";
+pub const PROGRAM: &str = "program/";
+pub const LECTURES: &str = "lectures";
+/// These begin the addresses of a topic's drill, of its missed cases, and of one fixed question.
+pub const PRACTICE: &str = "practice";
+pub const REVIEW: &str = "review";
+pub const QUESTION: &str = "question";
+
+/// A page with parts of its own, such as the manual, gets the whole `path` and reads the rest of it.
+pub enum Route<'a> {
+    /// The list of labs.
+    Home,
+    ShortCourse,
+    /// The closing page of a course.
+    End(Course),
+    /// A question that the reader has missed, asked again.
+    Review(Review),
+    Homework,
+    /// A programming exercise, by its name.
+    Program(&'a str),
+    /// `number` is the number at the end of the address, or 1.
+    Practice {
+        path: &'a str,
+        number: usize,
+    },
+    /// The list of lectures, or one of them.
+    Lecture {
+        path: &'a str,
+    },
+    Manual {
+        path: &'a str,
+    },
+    /// Any other address, whether or not a lab has this id.
+    Lab {
+        id: &'a str,
+        step: usize,
+    },
+}
+
+impl Route<'_> {
+    pub fn of(place: &Place) -> Route<'_> {
+        let Place::Lab { id: path, step } = place else { return Route::Home };
+        if let Some(course) = [Course::Short, Course::Whole].into_iter().find(|it| it.end_route() == path) {
+            return Route::End(course);
+        }
+        if let Some(review) = Review::parse(path, *step) {
+            return Route::Review(review);
+        }
+
+        match (path.as_str(), path.split('/').next()) {
+            (short::ROUTE, _) => Route::ShortCourse,
+            (HOMEWORK, _) => Route::Homework,
+            (_, Some(PRACTICE | REVIEW | QUESTION)) => Route::Practice { path, number: step + 1 },
+            (_, Some(manual::ROUTE)) => Route::Manual { path },
+            _ if path.starts_with(PROGRAM) => Route::Program(path.trim_start_matches(PROGRAM)),
+            _ if path == LECTURES || path.starts_with(lightcone_lectures::ROUTE) => Route::Lecture { path },
+            _ => Route::Lab { id: path, step: *step },
+        }
+    }
+}
