@@ -6,7 +6,7 @@ use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::{Progress, Session};
 
 /// A run with more events counts as non-terminating.
-const MOST_EVENTS: u64 = 1_000_000;
+const MAX_EVENTS: u64 = 1_000_000;
 
 /// Yields `scenarios` (protocol, seed) pairs, cycling through the protocols. The total is fixed, so engine tests do not
 /// slow down as protocols are added.
@@ -21,7 +21,7 @@ pub fn begin(entry: &ProtocolEntry, scenario: &Scenario) -> Box<dyn Session> {
 
 pub fn whole(mut run: Box<dyn Session>) -> Box<dyn Session> {
     let until = run.scenario().until;
-    assert_eq!(run.run_until(until, MOST_EVENTS), Progress::Done);
+    assert_eq!(run.run_until(until, MAX_EVENTS), Progress::Done);
     run
 }
 
@@ -36,7 +36,7 @@ pub fn json(scenario: &Scenario) -> String {
 
 pub fn in_steps(entry: &ProtocolEntry, scenario: &Scenario) -> Box<dyn Session> {
     let mut run = begin(entry, scenario);
-    let mut steps = MOST_EVENTS / 7;
+    let mut steps = MAX_EVENTS / 7;
     while run.run_until(scenario.until, 7) == Progress::More {
         steps = steps.checked_sub(1).expect("it ends");
     }

@@ -164,7 +164,7 @@ fn counter(history: &History, initial: Option<&Value>) -> Result<Verdict, BadHis
 }
 
 /// The maximum number of ranges of possible sums. Beyond it, the verdict is unknown.
-const MOST_RANGES: usize = 10_000;
+const MAX_RANGES: usize = 10_000;
 
 /// Checks that each final read returns the sum of all adds acknowledged before it, plus any subset of the uncertain
 /// adds. This is the rule of Maelstrom's `pn-counter` workload.
@@ -190,14 +190,14 @@ fn final_sums(history: &History, initial: i128) -> Result<Verdict, BadHistory> {
             initial + adds.iter().filter(|(add, _)| is_sure(add)).map(|(_, added)| added).sum::<i128>();
         let mut possible = vec![(sure, sure)];
         for (_, added) in adds.iter().filter(|(add, _)| may_be(add)) {
-            if possible.len() > MOST_RANGES {
+            if possible.len() > MAX_RANGES {
                 break;
             }
             possible = joined(
                 possible.iter().flat_map(|&(from, to)| [(from, to), (from + added, to + added)]).collect(),
             );
         }
-        if possible.len() > MOST_RANGES {
+        if possible.len() > MAX_RANGES {
             return Ok(Verdict::Unknown(
                 "too many additions of unknown outcome make too many sums".to_owned(),
             ));

@@ -64,7 +64,7 @@ pub(crate) const WAITS: u32 = u32::MAX;
 /// A special outcome number: the node is down, so the message is lost.
 pub(crate) const LOST: u32 = u32::MAX - 1;
 
-pub(crate) const MOST_OPS: usize = 64;
+pub(crate) const MAX_OPS: usize = 64;
 
 /// Cached properties of a node state. `Tables::timers_set` and `Tables::reached` hold its timers and milestones.
 #[derive(Clone, Copy, Debug)]
@@ -290,12 +290,12 @@ impl Tables {
     /// Returns the script entry id for a client's operation. The replay uses the same id, so that messages containing
     /// it match.
     pub fn entry_of(&self, client: NodeId, number: u32) -> EntryId {
-        EntryId(self.first_entry + u32::from(client.number()) * MOST_OPS as u32 + number)
+        EntryId(self.first_entry + u32::from(client.number()) * MAX_OPS as u32 + number)
     }
 
     /// Returns the first entry id after those reserved for the calls of up to 16 clients.
     pub fn first_after_calls(&self) -> EntryId {
-        EntryId(self.first_entry + 16 * MOST_OPS as u32)
+        EntryId(self.first_entry + 16 * MAX_OPS as u32)
     }
 
     pub fn bytes(&self) -> u64 {

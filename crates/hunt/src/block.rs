@@ -49,7 +49,7 @@ const SYSTEMS: usize = 4;
 const LATER: Ns = Ns::ms(30);
 
 /// A hunt gives up once this many runs of a program were endless, if they are most of its runs.
-const MOST_ENDLESS: u64 = 5;
+const MAX_ENDLESS: u64 = 5;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
@@ -260,7 +260,7 @@ impl Block {
         {
             self.endless_runs += 1;
             self.tally.is_given_up |=
-                self.endless_runs >= MOST_ENDLESS && self.endless_runs * 2 > self.tally.runs;
+                self.endless_runs >= MAX_ENDLESS && self.endless_runs * 2 > self.tally.runs;
         } else {
             self.tally.overloaded_runs += 1;
         }

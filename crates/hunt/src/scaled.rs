@@ -15,7 +15,7 @@ use crate::trial::{Failure, Finding, Judgement, Trial};
 use crate::{convergence, coverage, deadline, script};
 
 /// A run is cut short after this work, and judged as far as it got.
-const MOST_WORK: u64 = 25_000;
+const MAX_WORK: u64 = 25_000;
 
 /// A draft gets another cluster of faults while its runs so far had fewer events than this.
 const DRAFT_EVENTS: usize = 800;
@@ -49,7 +49,7 @@ impl Scaled {
             tally.overloaded_runs += u64::from(trial.is_endless);
             *tally.unjudged.entry(reason).or_default() += 1;
         }
-        let may_run_away = hunt.fails_runaways && trial.work() > MOST_WORK;
+        let may_run_away = hunt.fails_runaways && trial.work() > MAX_WORK;
         let runaway = || may_run_away.then(|| Failure::of_runaway(&*trial.session)).flatten();
         if let Some(failure) = judgement.failure.or_else(runaway) {
             let until = trial.scenario.until;
@@ -67,7 +67,7 @@ impl Scaled {
 fn play(hunt: &Hunt, mut draft: Draft, dice: &mut Dice, tally: &mut Tally) -> Option<(Trial, Judgement)> {
     let (scenario, reading) = Reading::after(draft.clone(), dice);
     let (trial, judgement) = Trial::until(hunt, scenario, |trial, now| {
-        trial.work() > MOST_WORK || now >= reading.sent && !reading.is_worth_waiting(trial, now)
+        trial.work() > MAX_WORK || now >= reading.sent && !reading.is_worth_waiting(trial, now)
     })
     .ok()?;
     tally.add_work(&*trial.session);
@@ -77,7 +77,7 @@ fn play(hunt: &Hunt, mut draft: Draft, dice: &mut Dice, tally: &mut Tally) -> Op
         |scenario: &Scenario| trial.promises.hazards_of_network(&scenario.network) != Hazards::NONE;
     if judgement.failure.is_none()
         && is_lossy(&draft.scenario)
-        && trial.work() < MOST_WORK
+        && trial.work() < MAX_WORK
         && !reading.is_settled(&trial)
     {
         draft.scenario = script::pin_chance(&*trial.session, &draft.scenario, draft.end() + LAST_WRITE);

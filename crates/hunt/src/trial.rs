@@ -15,7 +15,7 @@ use crate::runaway::NO_RUNAWAY;
 use crate::untimed::Steps;
 use crate::{convergence, history, script, service};
 
-const MOST_EVENTS: u64 = 200_000;
+const MAX_EVENTS: u64 = 200_000;
 
 /// The least work between two searches for the onset of a runaway.
 const PORTION: u64 = 200;
@@ -254,7 +254,7 @@ impl Trial {
             && !is_enough(&self, now)
         {
             now = (now + SLICE).min(self.scenario.until);
-            let left = MOST_EVENTS.saturating_sub(self.work());
+            let left = MAX_EVENTS.saturating_sub(self.work());
             if self.session.run_until(now, left) == Progress::More {
                 return self.stop(scope);
             }
@@ -274,7 +274,7 @@ impl Trial {
             if failure.is_some()
                 || progress == Progress::Done
                 || self.session.runaway().is_some()
-                || work >= MOST_EVENTS
+                || work >= MAX_EVENTS
             {
                 return (self, Judgement { failure, unjudged: None });
             }
@@ -289,9 +289,9 @@ impl Trial {
         let unjudged = Some(match self.session.runaway() {
             Some(runaway) => runaway.to_string(),
             None if self.is_endless => format!(
-                "the run has more than {MOST_EVENTS} events. Do messages or timers multiply? Slow handlers count as several events"
+                "the run has more than {MAX_EVENTS} events. Do messages or timers multiply? Slow handlers count as several events"
             ),
-            None => format!("the run has more than {MOST_EVENTS} events"),
+            None => format!("the run has more than {MAX_EVENTS} events"),
         });
 
         let mut failure = self.case().broken_invariant(scope);

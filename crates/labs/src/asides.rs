@@ -2,7 +2,7 @@
 
 use crate::error::instead;
 use crate::lab::Step;
-use crate::marks::Mark;
+use crate::marks::Markup;
 use crate::prose::Block;
 
 #[derive(Clone, Copy)]
@@ -40,11 +40,11 @@ impl Aside {
 
     pub fn mark(self, block: &mut Block) {
         match block {
-            Block::Paragraph(content) => content.push(Mark::Fold(self).inline()),
+            Block::Paragraph(content) => content.push(Markup::Fold(self).inline()),
             Block::List { items, .. } => {
                 for block in items.iter_mut().flatten() {
                     if let Block::Paragraph(content) = block {
-                        content.push(Mark::ListFold(self).inline());
+                        content.push(Markup::ListFold(self).inline());
                     }
                 }
             }
@@ -53,11 +53,12 @@ impl Aside {
     }
 
     fn marks(self, block: &Block) -> bool {
-        let has =
-            |block: &Block, mark: Mark| matches!(block, Block::Paragraph(it) if it.contains(&mark.inline()));
+        let has = |block: &Block, mark: Markup| matches!(block, Block::Paragraph(it) if it.contains(&mark.inline()));
         match block {
-            Block::List { items, .. } => items.iter().flatten().any(|block| has(block, Mark::ListFold(self))),
-            _ => has(block, Mark::Fold(self)),
+            Block::List { items, .. } => {
+                items.iter().flatten().any(|block| has(block, Markup::ListFold(self)))
+            }
+            _ => has(block, Markup::Fold(self)),
         }
     }
 }

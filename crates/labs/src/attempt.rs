@@ -19,10 +19,10 @@ use crate::scene::{ALL, EFFECT, Scene, Scenes, all_found, evidence, stop, within
 use crate::sequel::Sequel;
 
 /// Headings take some of the reader's attention, so a board labels fewer groups of messages than a scene.
-const MOST_ON_BOARD: usize = 8;
+const MAX_ON_BOARD: usize = 8;
 
 /// A run that is too long for the board is drawn as a scene, whose many faint arrows leave little room for labels.
-const MOST_IN_CROWD: usize = 4;
+const MAX_IN_CROWD: usize = 4;
 
 #[derive(Clone, Debug)]
 #[non_exhaustive]
@@ -79,7 +79,7 @@ impl Scenes<'_> {
 
         let from = task.outcome.from.filter(|&from| from <= first && decisive.is_some());
         let span = (from.unwrap_or(opening.span.0).min(start.at).min(playhead.at), playhead.at);
-        let is_crowded = || groups(&*run, &[ALL.to_owned()], span) > MOST_ON_BOARD;
+        let is_crowded = || groups(&*run, &[ALL.to_owned()], span) > MAX_ON_BOARD;
         let is_board = task.outcome.board.or(of.board()).unwrap_or_else(|| {
             opening.is_board || !sequel.is_empty(playhead) && !needs_axis(of, &facts) && is_crowded()
         });
@@ -102,7 +102,7 @@ impl Scenes<'_> {
             Some(within(all_found(&*run, &on, span), span))
         };
 
-        let focus = focus_of(if is_board { MOST_ON_BOARD } else { MOST_GROUPS });
+        let focus = focus_of(if is_board { MAX_ON_BOARD } else { MOST_GROUPS });
         let mut scene = Scene {
             view: View { focus, marked, ..opening.view },
             playhead,
@@ -114,7 +114,7 @@ impl Scenes<'_> {
             ..opening
         };
         if !is_solved && matches!(scene.board(of.desk()), Err(NoBoard::TooLong)) {
-            scene.view.focus = focus_of(MOST_IN_CROWD);
+            scene.view.focus = focus_of(MAX_IN_CROWD);
         }
         Ok(judge.attempt(task, self.without_idle_clients(step, scene), sequel.summary(playhead)))
     }

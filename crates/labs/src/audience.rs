@@ -1,7 +1,7 @@
 //! A lab's text for slides and handouts: without the sentences that tell a reader how to work the page.
 
 use crate::lab::{Lab, Step};
-use crate::marks::{Mark, MarkedTexts};
+use crate::marks::{MarkedTexts, Markup};
 use crate::prose::{Block, Inline, paragraphs, plain};
 
 impl Lab {
@@ -95,8 +95,8 @@ impl Filter {
     }
 
     fn paragraph(&mut self, content: &mut Vec<Inline>) {
-        let starts = [Mark::Direction.inline(), Mark::GuessedDirection.inline()];
-        let end = Mark::DirectionEnd.inline();
+        let starts = [Markup::Direction.inline(), Markup::GuessedDirection.inline()];
+        let end = Markup::DirectionEnd.inline();
 
         let mut is_after_space = true;
         let mut inlines = std::mem::take(content).into_iter().peekable();
@@ -110,7 +110,7 @@ impl Filter {
 
             let mut direction: Vec<Inline> = inlines.by_ref().take_while(|inline| *inline != end).collect();
             self.directions.push(plain(&direction).trim().to_owned());
-            self.has_guesses |= inline == Mark::GuessedDirection.inline();
+            self.has_guesses |= inline == Markup::GuessedDirection.inline();
 
             // A link without words is a pause or a fold.
             direction.retain(|inline| matches!(inline, Inline::Link { content, .. } if content.is_empty()));

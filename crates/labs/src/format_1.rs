@@ -5,7 +5,7 @@ use std::slice;
 
 use crate::asides::Aside;
 use crate::lab::{Choice, Lab, Step, Task};
-use crate::marks::Mark;
+use crate::marks::Markup;
 use crate::prose::{Block, Inline, Target, append, paragraphs, plain};
 use crate::tools::TOOLS;
 
@@ -57,12 +57,12 @@ fn with_directions(content: &[Inline], has_controls: bool) -> Option<Vec<Inline>
     let mut marked = Vec::new();
     for mut sentence in sentences(content) {
         if is_direction(&sentence, has_controls) {
-            sentence.insert(0, Mark::GuessedDirection.inline());
-            sentence.push(Mark::DirectionEnd.inline());
+            sentence.insert(0, Markup::GuessedDirection.inline());
+            sentence.push(Markup::DirectionEnd.inline());
         }
         sentence.into_iter().for_each(|inline| append(&mut marked, inline));
     }
-    marked.contains(&Mark::DirectionEnd.inline()).then_some(marked)
+    marked.contains(&Markup::DirectionEnd.inline()).then_some(marked)
 }
 
 fn is_direction(sentence: &[Inline], has_controls: bool) -> bool {

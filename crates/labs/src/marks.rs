@@ -28,7 +28,7 @@ const STRAY_FOLD: &str =
     "a fold's mark goes on a line of its own, before a paragraph or a whole list of a step";
 
 #[derive(Clone, Copy)]
-pub(crate) enum Mark {
+pub(crate) enum Markup {
     Direction,
     /// The start of a direction that format 1 has found by its words.
     GuessedDirection,
@@ -38,14 +38,14 @@ pub(crate) enum Mark {
     ListFold(Aside),
 }
 
-impl Mark {
+impl Markup {
     pub fn inline(self) -> Inline {
         let name = match self {
-            Mark::Direction => "direction",
-            Mark::GuessedDirection => "guessed-direction",
-            Mark::DirectionEnd => "direction-end",
-            Mark::Fold(aside) => aside.name(),
-            Mark::ListFold(aside) => &format!("{}-list", aside.name()),
+            Markup::Direction => "direction",
+            Markup::GuessedDirection => "guessed-direction",
+            Markup::DirectionEnd => "direction-end",
+            Markup::Fold(aside) => aside.name(),
+            Markup::ListFold(aside) => &format!("{}-list", aside.name()),
         };
         Inline::Link { to: Target::Lab(format!("mark/{name}")), content: Vec::new() }
     }
@@ -117,12 +117,12 @@ impl MarkReader {
         }
         if tag == CLOSE {
             self.open.take().ok_or_else(|| error(at, UNOPENED))?;
-            return Ok(Mark::DirectionEnd.inline());
+            return Ok(Markup::DirectionEnd.inline());
         }
 
         self.finish()?;
         self.open = Some(at);
-        Ok(Mark::Direction.inline())
+        Ok(Markup::Direction.inline())
     }
 }
 
@@ -185,7 +185,7 @@ impl Step {
     /// Stores the marks that `find` gives for the texts of the question and the task, and leaves those texts plain.
     pub(crate) fn mark_texts(&mut self, find: impl Fn(&str) -> Option<Vec<Inline>>) {
         self.each_text(|text, marked| {
-            if let Some(content) = find(text).filter(|it| it.contains(&Mark::DirectionEnd.inline())) {
+            if let Some(content) = find(text).filter(|it| it.contains(&Markup::DirectionEnd.inline())) {
                 *text = plain(&content);
                 marked.insert(text.clone(), content);
             }

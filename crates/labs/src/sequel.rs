@@ -11,11 +11,11 @@ use crate::evidence::with_causes;
 use crate::judge::end;
 
 /// Each heading costs a replay, so only this many episodes of each run are compared.
-const MOST_COMPARED: usize = 100;
+const MAX_COMPARED: usize = 100;
 /// The turning point is among the first so many episodes that differ.
-const MOST_AHEAD: usize = 2;
+const MAX_AHEAD: usize = 2;
 /// An episode brings at most this many messages into focus.
-const MOST_MESSAGES: usize = 12;
+const MAX_MESSAGES: usize = 12;
 
 pub(crate) struct Sequel<'a> {
     run: &'a dyn Session,
@@ -54,7 +54,7 @@ impl<'a> Sequel<'a> {
     pub fn turning_point(&self, last_change: Ns) -> Option<Key> {
         let later = self.episodes(end(self.run)).filter(|it| it.end().at >= last_change);
         let news = later.filter(|&it| it.rank() != Rank::Background && self.differs(it));
-        news.take(MOST_AHEAD).max_by_key(|it| it.rank()).map(Episode::end)
+        news.take(MAX_AHEAD).max_by_key(|it| it.rank()).map(Episode::end)
     }
 
     pub fn is_empty(&self, now: Key) -> bool {
@@ -93,7 +93,7 @@ impl<'a> Sequel<'a> {
                     .then(|| format!("headline {} \"{}\"", event.node, episode.declared_heading(self.run))),
             );
             subjects.extend(episode.calls().take(1).map(|call| format!("call {call}")));
-            subjects.extend(episode.messages().take(MOST_MESSAGES).map(|id| id.to_string()));
+            subjects.extend(episode.messages().take(MAX_MESSAGES).map(|id| id.to_string()));
         }
         subjects
     }
@@ -112,7 +112,7 @@ impl<'a> Sequel<'a> {
         };
 
         let ended = trace.messages().filter(|(_, it)| self.start.at <= it.sent.0 && it.fate.lost.0 <= now.at);
-        let messages = ended.map(|(id, _)| id).filter(is_obstacle).take(MOST_MESSAGES);
+        let messages = ended.map(|(id, _)| id).filter(is_obstacle).take(MAX_MESSAGES);
         let last = trace.last_event(now).filter(|&id| is_related(id));
         let replies = last.into_iter().flat_map(|id| with_causes(trace, id, episode.end().at));
         messages.map(|id| id.to_string()).chain(replies).collect()
@@ -146,5 +146,5 @@ fn between<'a>(
     now: Key,
 ) -> impl Iterator<Item = Episode<'a>> {
     let later = story.episodes(now).into_iter().filter(move |it| it.end() > start && it.moment(run) > start);
-    later.take(MOST_COMPARED)
+    later.take(MAX_COMPARED)
 }

@@ -53,9 +53,9 @@ pub(crate) const NAMES: [&str; 30] = [
 
 /// The fuel of a message, a timer or a note. The engine keeps each for the whole run.
 const EFFECT: usize = 40;
-const MOST_DECLARED: usize = 100;
+const MAX_DECLARED: usize = 100;
 /// The most conditions that an inspected step reports.
-const MOST_CONDITIONS: usize = 300;
+const MAX_CONDITIONS: usize = 300;
 /// The longest answer to a client, in bytes.
 const LONGEST_ANSWER: usize = 100_000;
 
@@ -288,7 +288,7 @@ impl<'a, 'c> Api<'a, 'c> {
         {
             return refuse(format!("`{function}` was already called for \"{}\"", declared.name));
         }
-        if start.declared.len() >= MOST_DECLARED {
+        if start.declared.len() >= MAX_DECLARED {
             return refuse("a program may have 100 handlers, properties and pictures");
         }
         start.declared.push(declared);
@@ -489,7 +489,7 @@ impl Host for Api<'_, '_> {
 
     fn condition(&mut self, line: u32, values: String, holds: bool) {
         self.conditions += 1;
-        if let (Effects::Real(ctx), ..=MOST_CONDITIONS) = (&mut self.effects, self.conditions) {
+        if let (Effects::Real(ctx), ..=MAX_CONDITIONS) = (&mut self.effects, self.conditions) {
             ctx.check(&line.to_string(), holds, || values);
         }
     }

@@ -16,7 +16,7 @@ use crate::server::Script;
 const SEARCHED_EVENTS: u32 = 5_000;
 /// The bytes of a value's text that are compared, and of all texts in one search.
 const COMPARED: usize = 200_000;
-const MOST_COMPARED: usize = 50_000_000;
+const MAX_COMPARED: usize = 50_000_000;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -102,7 +102,7 @@ impl Probe {
     }
 
     fn is_spent(&self) -> bool {
-        self.compared > MOST_COMPARED
+        self.compared > MAX_COMPARED
     }
 
     /// Whether the value differs from the one at the previous call.

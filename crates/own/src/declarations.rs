@@ -7,7 +7,7 @@ use lightcone_sim::time::Ns;
 
 use crate::js::{Heap, Kind, Result, Value, refuse};
 
-pub(crate) const MOST_SERVERS: u16 = 25;
+pub(crate) const MAX_SERVERS: u16 = 25;
 pub(crate) const SERVICE: &str = "service";
 pub(crate) const ONE_LEADER: &str = "one leader a term";
 
@@ -174,13 +174,13 @@ impl Settings {
             };
             match key {
                 "title" => self.title = Some(heap.show_bare(&value, 60)),
-                "servers" => self.servers = whole(1, MOST_SERVERS)?,
+                "servers" => self.servers = whole(1, MAX_SERVERS)?,
                 "clients" => self.clients = Some(whole(0, 16)?),
                 "calls" => self.calls = texts(heap, &value, key)?,
                 "every" => self.every = time(heap, &value, "`every`")?,
                 "count" if value.as_number() == Some(f64::INFINITY) => self.count = None,
                 "count" => self.count = Some(whole(0, 10_000)?.into()),
-                "faulty" => self.faulty = Some(whole(0, MOST_SERVERS)?),
+                "faulty" => self.faulty = Some(whole(0, MAX_SERVERS)?),
                 "retries" => self.retries = value.is_truthy(),
                 "timeout" => self.timeout = Some(time(heap, &value, "`timeout`")?.max(Ns::ms(1))),
                 "routine" => self.routine = texts(heap, &value, key)?,

@@ -21,7 +21,7 @@ use serde_json::{Map, Value as Json};
 use crate::api::Effects;
 use crate::change::Probe;
 use crate::client::{Client, Ret};
-use crate::declarations::{MOST_SERVERS, ONE_LEADER, Purpose, SERVICE};
+use crate::declarations::{MAX_SERVERS, ONE_LEADER, Purpose, SERVICE};
 use crate::js::{Graph, Value};
 use crate::names::lasting;
 use crate::server::{Script, Server};
@@ -235,8 +235,8 @@ impl Protocol for Own {
     ];
 
     fn new(params: Params, nodes: Nodes) -> Result<Own, String> {
-        if nodes.servers > MOST_SERVERS {
-            return Err(format!("a program runs on {MOST_SERVERS} servers at most"));
+        if nodes.servers > MAX_SERVERS {
+            return Err(format!("a program runs on {MAX_SERVERS} servers at most"));
         }
         let world = World::new(nodes, params.values);
         let started = |source: &str| {

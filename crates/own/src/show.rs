@@ -19,10 +19,10 @@ use crate::server::Server;
 const FIELD: usize = 200;
 const ITEM: usize = 24;
 const LABEL: usize = 32;
-const MOST_FIELDS: usize = 100;
-const MOST_WAITING: usize = 8;
+const MAX_FIELDS: usize = 100;
+const MAX_WAITING: usize = 8;
 /// The most items of a picture. A set says how many more it has, and a log shows its end.
-const MOST_ITEMS: usize = 24;
+const MAX_ITEMS: usize = 24;
 /// The fields of a message or a log entry that set its colour.
 const EPOCHS: [&str; 5] = ["term", "ballot", "epoch", "view", "round"];
 
@@ -58,12 +58,12 @@ pub(crate) fn view(own: &Own, state: &State, disk: &Disk) -> View {
     let graph = server.graph(&disk.stored);
     let mut heap = Heap::of(graph);
     let mut fields = Vec::new();
-    for (global, value) in own.script.program.globals().zip(&*server.values).take(MOST_FIELDS) {
+    for (global, value) in own.script.program.globals().zip(&*server.values).take(MAX_FIELDS) {
         if heap.is_disk(value) && heap.kind(value) == Some(Kind::Object) {
             let entries = heap.thaw(value.clone()).and_then(|root| heap.entries(&root)).unwrap_or_default();
             let names: Option<Vec<_>> =
                 entries.iter().map(|(key, _)| own.script.words.get(key.as_text()?)).collect();
-            if let Some(names) = names.filter(|names| (1..MOST_FIELDS).contains(&names.len())) {
+            if let Some(names) = names.filter(|names| (1..MAX_FIELDS).contains(&names.len())) {
                 fields.extend(
                     names
                         .into_iter()
@@ -81,8 +81,8 @@ pub(crate) fn view(own: &Own, state: &State, disk: &Disk) -> View {
     }
 
     let mut waiting: Vec<String> =
-        own.script.program.waiting_calls(&heap, graph).take(MOST_WAITING + 1).collect();
-    if let Some(more) = waiting.get_mut(MOST_WAITING) {
+        own.script.program.waiting_calls(&heap, graph).take(MAX_WAITING + 1).collect();
+    if let Some(more) = waiting.get_mut(MAX_WAITING) {
         *more = "…".to_owned();
     }
     if !waiting.is_empty() {
@@ -222,10 +222,10 @@ fn picture_of(
                 Some(Kind::Set) => heap.show_bare(key, ITEM),
                 _ => format!("{}={}", heap.show_bare(key, ITEM), heap.show_bare(item, ITEM)),
             };
-            let more = (entries.len() > MOST_ITEMS).then(|| format!("{} more", entries.len() - MOST_ITEMS));
+            let more = (entries.len() > MAX_ITEMS).then(|| format!("{} more", entries.len() - MAX_ITEMS));
             return Ok(Some(Picture::set(
                 name,
-                entries.iter().take(MOST_ITEMS).map(text).chain(more).map(Item::new),
+                entries.iter().take(MAX_ITEMS).map(text).chain(more).map(Item::new),
             )));
         }
     };
@@ -234,7 +234,7 @@ fn picture_of(
 
 fn log_picture(heap: &mut Heap, name: &'static str, log: &Value, committed: usize) -> Result<Picture> {
     let (mut items, &Value::Live(log)) = (Vec::new(), log) else { return Ok(Picture::set(name, [])) };
-    let before = heap.places(log).saturating_sub(MOST_ITEMS);
+    let before = heap.places(log).saturating_sub(MAX_ITEMS);
     for place in before..heap.places(log) {
         let entry = heap.item(log, place)?;
         items.push(LogItem {
@@ -327,7 +327,7 @@ pub(crate) fn facts(own: &Own, msg: &Msg) -> Vec<(&'static str, i64)> {
         let number = value.as_number().filter(|number| number.fract() == 0.0 && number.abs() < 1e15)?;
         Some((own.script.words.get(key.as_text()?)?, number as i64))
     };
-    entries.iter().filter_map(fact).take(MOST_ITEMS).collect()
+    entries.iter().filter_map(fact).take(MAX_ITEMS).collect()
 }
 
 pub(crate) fn with_fact(own: &Own, msg: &Msg, name: &str, value: i64) -> Option<Msg> {

@@ -17,7 +17,7 @@ const FAMILY: &str = "Lightcone Sans";
 /// The maximum width and height of an image.
 const MOST_PX: f32 = 32_000.0;
 /// The maximum number of pixels: 256 MB at four bytes each.
-const MOST_PX_IN_ALL: f32 = 64e6;
+const MAX_PX_IN_ALL: f32 = 64e6;
 /// The number of frames by which rendering may run ahead of encoding.
 const FRAMES_AHEAD: usize = 32;
 /// SVG has 96 px per inch, whereas PDF has 72 points per inch.
@@ -39,7 +39,7 @@ impl fmt::Display for PaintError {
             PaintError::Large(width, height) => write!(
                 f,
                 "it would be {width} × {height} px, and at most {MOST_PX} a side and {} million in all are drawn",
-                MOST_PX_IN_ALL / 1e6
+                MAX_PX_IN_ALL / 1e6
             ),
             PaintError::Written(why) => write!(f, "it could not be written: {why}"),
         }
@@ -142,7 +142,7 @@ impl Painter {
         let tree = self.tree(svg)?;
         let [width, height] =
             [tree.size().width(), tree.size().height()].map(|side| (side * density).ceil().max(1.0));
-        let fits = width.max(height) <= MOST_PX && width * height <= MOST_PX_IN_ALL;
+        let fits = width.max(height) <= MOST_PX && width * height <= MAX_PX_IN_ALL;
         let drawn = if fits { Pixmap::new(width as u32, height as u32) } else { None };
         let mut drawn = drawn.ok_or(PaintError::Large(width, height))?;
         resvg::render(&tree, Transform::from_scale(density, density), &mut drawn.as_mut());

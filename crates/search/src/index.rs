@@ -21,7 +21,7 @@ const SENTENCE_WEIGHT: f32 = 0.15;
 /// Favours the labs of the short course, which introduce their subjects.
 const SHORT_COURSE_FACTOR: f32 = 1.12;
 /// The share of the best score that a hit needs.
-const LEAST_SHARE: f32 = 0.33;
+const MIN_SHARE: f32 = 0.33;
 
 struct IndexedSentence {
     document: usize,
@@ -104,7 +104,7 @@ impl Index {
         }
 
         let scores = self.score(&query);
-        let least = highest(&scores.documents) * LEAST_SHARE;
+        let least = highest(&scores.documents) * MIN_SHARE;
         let mut places: Vec<usize> = (0..self.documents.len()).collect();
         places.retain(|&place| scores.documents[place] > least);
         places.sort_by(|&one, &other| scores.documents[other].total_cmp(&scores.documents[one]));

@@ -16,7 +16,7 @@ use lightcone_sim::scenario::{Action, Reorder, Scenario};
 use lightcone_sim::time::Ns;
 use serde_json::json;
 
-const MOST_BLIND_RUNS: u64 = 500;
+const MAX_BLIND_RUNS: u64 = 500;
 
 /// Returns a protocol's non-default variants, parsed from its error message for an unknown variant.
 fn variants(entry: &ProtocolEntry) -> Vec<String> {
@@ -80,7 +80,7 @@ fn main() {
                 format!("{seconds:.2} | {whole:.2} | {count} | {}", shrunk.failure.guarantee)
             });
             let seed =
-                (1..=runs.clamp(100, MOST_BLIND_RUNS)).find(|&seed| blind_run_fails(entry, &scenario, seed));
+                (1..=runs.clamp(100, MAX_BLIND_RUNS)).find(|&seed| blind_run_fails(entry, &scenario, seed));
             (planted, blind) = (planted + 1, blind + usize::from(seed.is_some()));
             let baseline = seed.map_or("missed".to_owned(), |seed| seed.to_string());
             println!("| {} | {variant} | {runs} | {found} | {baseline} |", entry.name);

@@ -35,7 +35,7 @@ const OVER_CONNECTIONS: u64 = 3;
 /// The number of individual message latencies in the golden file.
 const LATENCIES: usize = 32;
 /// A run with more events counts as non-terminating.
-const MOST_EVENTS: u64 = 1_000_000;
+const MAX_EVENTS: u64 = 1_000_000;
 
 #[derive(Clone, Debug)]
 pub struct Case {
@@ -48,7 +48,7 @@ impl Case {
     /// Runs to the end in batches of `stride` events, as the page does between frames.
     pub fn run(&self, stride: u64) -> Result<Box<dyn Session>, String> {
         let mut run = (self.protocol.start)(self.scenario.clone()).map_err(|error| self.wrong(&error))?;
-        let mut strides = MOST_EVENTS / stride;
+        let mut strides = MAX_EVENTS / stride;
         while run.run_until(self.scenario.until, stride) == Progress::More {
             strides = strides.checked_sub(1).ok_or_else(|| self.wrong("it does not end"))?;
         }
@@ -140,7 +140,7 @@ fn random(
     let mut random = Random::new(seed);
     let mut scenario = carried(random.scenario(protocol, 3..=5));
     let calm = Case { name: format!("{}, calm {seed}", protocol.name), protocol, scenario: scenario.clone() };
-    random.add_faults(&mut scenario, &*calm.run(MOST_EVENTS)?, protocol.ops);
+    random.add_faults(&mut scenario, &*calm.run(MAX_EVENTS)?, protocol.ops);
     Ok(scenario)
 }
 
@@ -158,7 +158,7 @@ fn everything(
         chance::add_settings(seed, &mut scenario);
     }
     let calm = Case { name: format!("{}, calm {seed}", protocol.name), protocol, scenario: scenario.clone() };
-    let calm = calm.run(MOST_EVENTS)?;
+    let calm = calm.run(MAX_EVENTS)?;
     random.add_faults(&mut scenario, &*calm, protocol.ops);
     random.add_model_deeds(&mut scenario, &*calm, true);
     Ok(scenario)
@@ -176,7 +176,7 @@ pub fn latencies(run: &dyn Session) -> Vec<(String, String)> {
 pub fn computed(cases: &[Case]) -> Result<Vec<(String, String)>, String> {
     let mut lines = Vec::new();
     for case in cases {
-        let run = case.run(MOST_EVENTS)?;
+        let run = case.run(MAX_EVENTS)?;
         lines.push((case.name.clone(), case.outcome(&*run)?));
         if case.name == "raft, exponential latency" {
             lines.extend(latencies(&*run));

@@ -6,11 +6,11 @@ use lightcone_formats::link::Document;
 use lightcone_lectures::Beat;
 use yew::Callback;
 
-use super::{Player, Stops, obey, toggle_presenting};
+use super::{Player, Stops, execute, toggle_presenting};
 use crate::base::store::Store;
 use crate::state::actions::Actions;
-use crate::state::lecture::Order;
-use crate::state::work::Work;
+use crate::state::doc::OpenDocument;
+use crate::state::lecture::PlayerCommand;
 
 pub struct Beats {
     /// Never empty.
@@ -21,11 +21,11 @@ pub struct Beats {
 }
 
 impl Stops for Beats {
-    fn count(&self, _: &Work) -> usize {
+    fn count(&self, _: &OpenDocument) -> usize {
         self.beats.len()
     }
 
-    fn index(&self, _: &Work) -> usize {
+    fn index(&self, _: &OpenDocument) -> usize {
         *self.position.get()
     }
 
@@ -52,17 +52,19 @@ impl Player<Beats> {
     }
 
     /// Carries out an order in a presentation.
-    pub fn obey(&self, order: Order) {
+    pub fn execute(&self, command: PlayerCommand) {
         let is_on_detour = self.is_on_detour();
-        match order {
-            Order::Step | Order::Highlight(true) if !is_on_detour => self.advance(true),
-            Order::StepBack | Order::Highlight(false) if !is_on_detour => self.advance(false),
-            Order::ToStart if !is_on_detour => self.go(0),
-            Order::Detour if self.has_tools() => self.begin_detour(&self.actions.work.get()),
-            Order::Present | Order::Back if self.actions.lecture.get().black => self.obey(Order::Black),
-            Order::Back if is_on_detour => self.actions.return_to_beat(),
-            Order::Present | Order::Back => toggle_presenting(&self.actions),
-            _ => obey(&self.actions, order),
+        match command {
+            PlayerCommand::Step | PlayerCommand::Highlight(true) if !is_on_detour => self.advance(true),
+            PlayerCommand::StepBack | PlayerCommand::Highlight(false) if !is_on_detour => self.advance(false),
+            PlayerCommand::ToStart if !is_on_detour => self.go(0),
+            PlayerCommand::Detour if self.has_tools() => self.begin_detour(&self.actions.doc.get()),
+            PlayerCommand::Present | PlayerCommand::Back if self.actions.lecture.get().black => {
+                self.execute(PlayerCommand::Black)
+            }
+            PlayerCommand::Back if is_on_detour => self.actions.return_to_beat(),
+            PlayerCommand::Present | PlayerCommand::Back => toggle_presenting(&self.actions),
+            _ => execute(&self.actions, command),
         }
     }
 }

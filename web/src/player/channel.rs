@@ -13,7 +13,7 @@ use web_sys::{BroadcastChannel, MessageEvent};
 use yew::prelude::*;
 
 use crate::base::dom;
-use crate::state::lecture::Order;
+use crate::state::lecture::PlayerCommand;
 
 /// The contents of the presenter window.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -75,24 +75,30 @@ impl Drop for Channel {
     }
 }
 
-/// Sends the state to the notes window, if there is one, and passes its orders to `obey`. `number` names their channel.
+/// Sends the state to the notes window, if there is one, and passes its commands to `execute`. `number` names their channel.
 #[hook]
-pub fn use_channel(number: Option<u64>, presenter_state: Option<PresenterState>, obey: Callback<Order>) {
+pub fn use_channel(
+    number: Option<u64>,
+    presenter_state: Option<PresenterState>,
+    execute: Callback<PlayerCommand>,
+) {
     let channel = use_mut_ref(|| None::<Channel>);
     let last_sent = use_mut_ref(PresenterState::default);
-    let obeys = use_mut_ref(|| obey.clone());
-    *obeys.borrow_mut() = obey;
+    let obeys = use_mut_ref(|| execute.clone());
+    *obeys.borrow_mut() = execute;
     if let Some(now) = presenter_state.filter(|now| *last_sent.borrow() != *now) {
         channel.borrow().iter().for_each(|channel| channel.send(&now));
         *last_sent.borrow_mut() = now;
     }
     use_effect_with(number, move |&number| {
         let way: Rc<RefCell<Option<Channel>>> = channel.clone();
-        let on_message = move |order| match order {
-            Order::ReportState => way.borrow().iter().for_each(|channel| channel.send(&*last_sent.borrow())),
-            order => {
-                let obey = obeys.borrow().clone();
-                obey.emit(order);
+        let on_message = move |command| match command {
+            PlayerCommand::ReportState => {
+                way.borrow().iter().for_each(|channel| channel.send(&*last_sent.borrow()))
+            }
+            command => {
+                let execute = obeys.borrow().clone();
+                execute.emit(command);
             }
         };
         if let Some(number) = number {

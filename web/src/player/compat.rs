@@ -8,12 +8,12 @@ use std::rc::Rc;
 
 use lightcone_sim::order::Key;
 
-use super::{Stops, obey};
+use super::{Stops, execute};
 use crate::state::actions::Actions;
+use crate::state::doc::OpenDocument;
 use crate::state::gesture;
-use crate::state::lecture::Order;
+use crate::state::lecture::PlayerCommand;
 use crate::state::run::Run;
-use crate::state::work::Work;
 
 /// The maximum number of stops. The rest of the run can be reached by playing.
 const MOST: usize = 10_000;
@@ -41,20 +41,20 @@ impl Events {
         Events { by_episodes: true, ..Events::starting_at(Key::START) }
     }
 
-    fn moments(&self, work: &Work) -> Rc<Moments> {
+    fn moments(&self, doc: &OpenDocument) -> Rc<Moments> {
         let mut cache = self.cache.borrow_mut();
-        cache.take_if(|moments| moments.run != work.run);
-        cache.get_or_insert_with(|| Rc::new(Moments::of(work, self))).clone()
+        cache.take_if(|moments| moments.run != doc.run);
+        cache.get_or_insert_with(|| Rc::new(Moments::of(doc, self))).clone()
     }
 }
 
 impl Moments {
-    fn of(work: &Work, &Events { first, by_episodes, .. }: &Events) -> Moments {
-        let session = work.run.session();
-        let end = work.origin.until.max(first.at);
+    fn of(doc: &OpenDocument, &Events { first, by_episodes, .. }: &Events) -> Moments {
+        let session = doc.run.session();
+        let end = doc.origin.until.max(first.at);
         let next = |&now: &Key| session.trace().step(now).filter(|next| next.at <= end);
         let keys: Vec<Key> = if by_episodes {
-            let mut stops = work.run.story().stops();
+            let mut stops = doc.run.story().stops();
             // Deliveries by hand continue from the last event, which need not be an outcome.
             let last = session.trace().last_event(Key::end_of(end)).and_then(|id| session.trace().event(id));
             let held = last
@@ -68,26 +68,26 @@ impl Moments {
 
         let last = keys.last().copied().unwrap_or(first);
         let is_held = gesture::holds_all(&*session, last) && !gesture::pending(&*session, last).is_empty();
-        Moments { run: work.run.clone(), keys, is_held }
+        Moments { run: doc.run.clone(), keys, is_held }
     }
 }
 
 impl Stops for Events {
-    fn count(&self, work: &Work) -> usize {
-        let moments = self.moments(work);
+    fn count(&self, doc: &OpenDocument) -> usize {
+        let moments = self.moments(doc);
         moments.keys.len() + usize::from(moments.is_held)
     }
 
-    fn index(&self, work: &Work) -> usize {
-        self.moments(work).keys.partition_point(|&key| key <= work.now).saturating_sub(1)
+    fn index(&self, doc: &OpenDocument) -> usize {
+        self.moments(doc).keys.partition_point(|&key| key <= doc.now).saturating_sub(1)
     }
 
     fn show(&self, actions: &Actions, index: usize) {
-        let moments = self.moments(&actions.work.get());
+        let moments = self.moments(&actions.doc.get());
         let last = moments.keys.len() - 1;
         actions.go(moments.keys[index.min(last)]);
         if index > last {
-            obey(actions, Order::Step);
+            execute(actions, PlayerCommand::Step);
         }
     }
 

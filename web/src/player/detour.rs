@@ -10,15 +10,15 @@ use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::sorted::Set;
 use yew::{AttrValue, Callback};
 
-use super::{Player, obey, presenter};
+use super::{Player, execute, presenter};
 use crate::base::store::Subscription;
 use crate::state::actions::Actions;
-use crate::state::lecture::Order;
-use crate::state::look::{Look, LookAction};
-use crate::state::offer::Offer;
+use crate::state::config::Config;
+use crate::state::doc::{DocumentAction, OpenDocument};
+use crate::state::lecture::PlayerCommand;
 use crate::state::opening::{Detour, Scenes};
 use crate::state::run::is_same_run;
-use crate::state::work::{Work, WorkAction};
+use crate::state::view_state::{ViewAction, ViewState};
 
 impl Player {
     /// Whether the beat shows a run that the lecturer can change.
@@ -28,7 +28,7 @@ impl Player {
             Content::Lab(beat) => beat.source().exercise.is_none(),
             Content::Story(_) => true,
         };
-        has_run && self.actions.is_ready() && !is_recorded(&self.actions.work.get().scenario)
+        has_run && self.actions.is_ready() && !is_recorded(&self.actions.doc.get().scenario)
     }
 
     pub fn is_on_detour(&self) -> bool {
@@ -38,17 +38,17 @@ impl Player {
     /// Begins a detour whenever the lecturer edits the beat's run.
     pub fn track_edits(&self) -> Subscription {
         let player = self.clone();
-        let before = RefCell::new(self.actions.work.get());
-        self.actions.work.subscribe(move || {
-            let work = player.actions.work.get();
-            let before = before.replace(work.clone());
-            if !is_same_run(&before.scenario, &work.scenario) && player.actions.is_scene_edited() {
+        let before = RefCell::new(self.actions.doc.get());
+        self.actions.doc.subscribe(move || {
+            let doc = player.actions.doc.get();
+            let before = before.replace(doc.clone());
+            if !is_same_run(&before.scenario, &doc.scenario) && player.actions.is_scene_edited() {
                 player.begin_detour(&before);
             }
         })
     }
 
-    pub(super) fn begin_detour(&self, at_beat: &Work) {
+    pub(super) fn begin_detour(&self, at_beat: &OpenDocument) {
         let actions = &self.actions;
         if self.is_on_detour() || !actions.lecture.get().on {
             return;
@@ -59,9 +59,10 @@ impl Player {
         actions.set_detour(Some(Detour { from: at_beat.stop.unwrap_or(at_beat.now), question }));
 
         if is_asking {
-            let mut look = Look { panels: None, rule: Some(false), ..(*actions.look.get()).clone() };
-            look.view.hidden_nodes = Set::new();
-            actions.look.set(look);
+            let mut view_state =
+                ViewState { panels: None, rule: Some(false), ..(*actions.view_state.get()).clone() };
+            view_state.view.hidden_nodes = Set::new();
+            actions.view_state.set(view_state);
         } else {
             actions.explain_detour();
         }
@@ -80,28 +81,28 @@ impl Actions {
     /// The same stores, on the terms of a sandbox that no author has arranged.
     #[must_use]
     pub fn for_detour(&self) -> Actions {
-        let player = Callback::from(|(actions, order): (Actions, Order)| match order {
-            Order::Back => actions.return_to_beat(),
-            _ => obey(&actions, order),
+        let player = Callback::from(|(actions, command): (Actions, PlayerCommand)| match command {
+            PlayerCommand::Back => actions.return_to_beat(),
+            _ => execute(&actions, command),
         });
-        let offer = Offer {
+        let config = Config {
             player,
             presenter: Some(presenter()),
-            own_files: self.offer.own_files,
-            ..Offer::default()
+            own_files: self.config.own_files,
+            ..Config::default()
         };
-        Actions { offer: Rc::new(offer), ..self.clone() }
+        Actions { config: Rc::new(config), ..self.clone() }
     }
 
     /// Replaces the author's picture with the sandbox's, whose headings, rule and reasons may answer an open question.
     pub(crate) fn explain_detour(&self) {
         self.set_detour(self.detour().map(|detour| Detour { question: None, ..detour }));
-        self.work.dispatch(WorkAction::Reveal);
-        self.work.dispatch(WorkAction::Present(true));
+        self.doc.dispatch(DocumentAction::Reveal);
+        self.doc.dispatch(DocumentAction::Present(true));
         self.pick.set(None);
 
-        let authored = self.look.get();
-        let look = Look {
+        let authored = self.view_state.get();
+        let view_state = ViewState {
             view: View {
                 focus: None,
                 marked: None,
@@ -112,10 +113,10 @@ impl Actions {
             sight: authored.sight,
             illustration: authored.illustration.clone(),
             turned: authored.turned,
-            ..Look::default()
+            ..ViewState::default()
         };
-        let look = self.for_detour().with_usual_view(&self.work.get(), look);
-        self.look.dispatch(LookAction::Replace(Box::new(look)));
+        let view_state = self.for_detour().with_usual_view(&self.doc.get(), view_state);
+        self.view_state.dispatch(ViewAction::Replace(Box::new(view_state)));
     }
 
     /// Ends the detour, if there is one. The caller then shows another document.
@@ -123,7 +124,7 @@ impl Actions {
         if self.detour().is_some() {
             self.set_detour(None);
             self.pop.set(None);
-            self.work.dispatch(WorkAction::Present(false));
+            self.doc.dispatch(DocumentAction::Present(false));
         }
     }
 

@@ -1,6 +1,6 @@
-//! The player: executes the commands (`Order`s) from clickers, keys, buttons and the presenter window.
+//! The player: executes the commands (`PlayerCommand`s) from clickers, keys, buttons and the presenter window.
 //!
-//! There are two moves: by one beat (`Order::Highlight`), and by one message (`Order::Step`). `obey` makes them in the
+//! There are two moves: by one beat (`PlayerCommand::Highlight`), and by one message (`PlayerCommand::Step`). `execute` makes them in the
 //! displayed run, whose beats are its outcomes, faults and phases, or a lesson's scenes.
 //!
 //! A [`Player`] moves through numbered [`Stops`]: the [`Beats`] of a lab, a lecture or a step that builds up, or the
@@ -24,13 +24,13 @@ use self::stage::STAGE;
 use crate::base::dom;
 use crate::base::lazy::Lazy;
 use crate::state::actions::{Actions, Pop};
-use crate::state::lecture::{Lecture, Order};
-use crate::state::offer::{Offer, StageProps};
-use crate::state::work::{Work, WorkAction};
+use crate::state::config::{Config, StageProps};
+use crate::state::doc::{DocumentAction, OpenDocument};
+use crate::state::lecture::{Lecture, PlayerCommand};
 
-/// The offer that every route adds to: the sandbox's keys and buttons move through the run on the screen.
-pub fn offer() -> Offer {
-    Offer { player: Callback::from(|(actions, order)| obey(&actions, order)), ..Offer::default() }
+/// The configuration that every route adds to: the sandbox's keys and buttons move through the run on the screen.
+pub fn config() -> Config {
+    Config { player: Callback::from(|(actions, command)| execute(&actions, command)), ..Config::default() }
 }
 
 /// The presenter of whichever run is on the screen.
@@ -39,38 +39,38 @@ pub fn presenter() -> Callback<StageProps, Html> {
 }
 
 /// Carries out an order on the run that is on the screen.
-fn obey(actions: &Actions, order: Order) {
-    let (lecture, work) = (*actions.lecture.get(), &actions.work);
+fn execute(actions: &Actions, command: PlayerCommand) {
+    let (lecture, doc) = (*actions.lecture.get(), &actions.doc);
 
     // These menus would cover what the move shows.
-    if matches!(order, Order::Highlight(_) | Order::Step)
+    if matches!(command, PlayerCommand::Highlight(_) | PlayerCommand::Step)
         && matches!(*actions.pop.get(), Some(Pop::Skew | Pop::Message(..)))
     {
         actions.pop.set(None);
     }
 
-    match order {
-        Order::ReportState | Order::Detour => {}
-        Order::Step => work.dispatch(WorkAction::Step),
-        Order::StepBack => work.dispatch(WorkAction::StepBack),
-        Order::Highlight(on) => work.dispatch(WorkAction::Highlight(on)),
-        Order::Play => work.dispatch(WorkAction::TogglePlay),
-        Order::ToStart => work.dispatch(WorkAction::ToStart),
+    match command {
+        PlayerCommand::ReportState | PlayerCommand::Detour => {}
+        PlayerCommand::Step => doc.dispatch(DocumentAction::Step),
+        PlayerCommand::StepBack => doc.dispatch(DocumentAction::StepBack),
+        PlayerCommand::Highlight(on) => doc.dispatch(DocumentAction::Highlight(on)),
+        PlayerCommand::Play => doc.dispatch(DocumentAction::TogglePlay),
+        PlayerCommand::ToStart => doc.dispatch(DocumentAction::ToStart),
         // The presenter window may darken the screen before the presentation has started.
-        Order::Black => actions.lecture.set(Lecture { on: true, black: !lecture.black, ..lecture }),
-        Order::Laser => actions.lecture.set(Lecture { laser: !lecture.laser, ..lecture }),
-        Order::Notes => {
+        PlayerCommand::Black => actions.lecture.set(Lecture { on: true, black: !lecture.black, ..lecture }),
+        PlayerCommand::Laser => actions.lecture.set(Lecture { laser: !lecture.laser, ..lecture }),
+        PlayerCommand::Notes => {
             let number = lecture.window.unwrap_or_else(dom::chance);
             let is_open = open_window(number);
             let window = lecture.window.or(is_open.then_some(number));
             actions.lecture.set(Lecture { window, is_blocked: !is_open, ..lecture });
             if !is_open {
-                work.dispatch(WorkAction::Complain(NOT_OPENED.to_owned()));
+                doc.dispatch(DocumentAction::Complain(NOT_OPENED.to_owned()));
             }
         }
-        Order::Present | Order::Back => {
-            work.dispatch(WorkAction::Pause);
-            work.dispatch(WorkAction::Present(!lecture.on));
+        PlayerCommand::Present | PlayerCommand::Back => {
+            doc.dispatch(DocumentAction::Pause);
+            doc.dispatch(DocumentAction::Present(!lecture.on));
             toggle_presenting(actions);
         }
     }
@@ -88,10 +88,10 @@ fn toggle_presenting(actions: &Actions) {
 /// The places at which a player stops, counted from 0.
 pub trait Stops {
     /// At least 1.
-    fn count(&self, work: &Work) -> usize;
+    fn count(&self, doc: &OpenDocument) -> usize;
 
     /// The stop that is on the screen, or the last one that the playhead has passed.
-    fn index(&self, work: &Work) -> usize;
+    fn index(&self, doc: &OpenDocument) -> usize;
 
     /// Puts a stop on the screen. `index` is less than the count.
     fn show(&self, actions: &Actions, index: usize);
@@ -109,11 +109,11 @@ pub struct Player<S: ?Sized = Beats> {
 
 impl<S: Stops + ?Sized> Player<S> {
     pub fn count(&self) -> usize {
-        self.stops.count(&self.actions.work.get())
+        self.stops.count(&self.actions.doc.get())
     }
 
     pub fn index(&self) -> usize {
-        self.stops.index(&self.actions.work.get())
+        self.stops.index(&self.actions.doc.get())
     }
 
     pub fn is_at_end(&self) -> bool {

@@ -12,7 +12,7 @@ use crate::base::lazy::{self, Lazy};
 use crate::base::parts::button::Button;
 use crate::player::channel::{Channel, PresenterState};
 use crate::sandbox::hooks::keys::{Command, Pressed, command};
-use crate::state::lecture::Order;
+use crate::state::lecture::PlayerCommand;
 use crate::state::preferences::{Preferences, use_dark};
 
 /// Returns the channel number from a URL such as `?notes=17`, or `None` if this is not a presenter window.
@@ -41,21 +41,23 @@ fn Notes(props: &NotesProps) -> Html {
     let presenter_state = use_state_eq(|| None::<PresenterState>);
     let channel = use_mut_ref(|| None::<Channel>);
     let seconds = use_state_eq(|| 0_u32);
-    let order = {
+    let command = {
         let channel = channel.clone();
-        Callback::from(move |order: Order| channel.borrow().iter().for_each(|channel| channel.send(&order)))
+        Callback::from(move |command: PlayerCommand| {
+            channel.borrow().iter().for_each(|channel| channel.send(&command))
+        })
     };
     use_effect_with(props.number, {
         let set = presenter_state.setter();
         move |&number| {
             let opened = Channel::open(number, move |received| set.set(Some(received)));
-            opened.send(&Order::ReportState);
+            opened.send(&PlayerCommand::ReportState);
             *channel.borrow_mut() = Some(opened);
             move || drop(channel.borrow_mut().take())
         }
     });
-    use_ticking(&seconds, &order, presenter_state.is_none());
-    use_orders(&order);
+    use_ticking(&seconds, &command, presenter_state.is_none());
+    use_key_commands(&command);
     let dark = use_dark(Preferences::recall().shade);
     let class = classes!("page", "notes-page", "large", if dark { "dark" } else { "light" });
     let Some(presenter_state) = (*presenter_state).clone() else {
@@ -63,9 +65,9 @@ fn Notes(props: &NotesProps) -> Html {
             <main {class}><p role="status">{ "Waiting for the lecture window. If you closed it, start the lecture again and reopen the notes from there." }</p></main>
         };
     };
-    let press = |order_of: Order| {
-        let order = order.clone();
-        Callback::from(move |_| order.emit(order_of))
+    let press = |pressed: PlayerCommand| {
+        let command = command.clone();
+        Callback::from(move |_| command.emit(pressed))
     };
     let plays = presenter_state.playing.unwrap_or(false);
     let (sign, play) = if plays { (Sign::Pause, "Pause") } else { (Sign::Play, "Play") };
@@ -90,11 +92,11 @@ fn Notes(props: &NotesProps) -> Html {
             <p class="small notes-how" hidden={is_bare}>{ "Your own notes appear here. Click an event and choose “Pin a note”. The note appears when the run reaches that event." }</p>
             <section class="notes-part" aria-label="Your notes" hidden={presenter_state.coming.is_empty()}><h2>{ "Your notes ahead" }</h2>{ for presenter_state.coming.into_iter().map(|text| html! { <p>{ text }</p> }) }</section>
             <footer class="transport-keys" role="group" aria-label="Playhead">
-                { Button::new(Sign::ToStart, "To start", press(Order::ToStart)).html() }
-                { Button::new(Sign::StepBack, "Step back", press(Order::StepBack)).html() }
-                { Button::new(Sign::Step, "Step", press(Order::Step)).worded().class("strong").html() }
-                <span hidden={presenter_state.playing.is_none()}>{ Button::new(sign, play, press(Order::Play)).worded().html() }</span>
-                { Button::new(Sign::Moon, "Dark screen", press(Order::Black)).worded().pressed(presenter_state.black).html() }
+                { Button::new(Sign::ToStart, "To start", press(PlayerCommand::ToStart)).html() }
+                { Button::new(Sign::StepBack, "Step back", press(PlayerCommand::StepBack)).html() }
+                { Button::new(Sign::Step, "Step", press(PlayerCommand::Step)).worded().class("strong").html() }
+                <span hidden={presenter_state.playing.is_none()}>{ Button::new(sign, play, press(PlayerCommand::Play)).worded().html() }</span>
+                { Button::new(Sign::Moon, "Dark screen", press(PlayerCommand::Black)).worded().pressed(presenter_state.black).html() }
             </footer>
         </main>
     }
@@ -102,16 +104,16 @@ fn Notes(props: &NotesProps) -> Html {
 
 /// Ticks the lecture clock. While the main page is `silent`, also requests its state every second.
 #[hook]
-fn use_ticking(seconds: &UseStateHandle<u32>, order: &Callback<Order>, silent: bool) {
+fn use_ticking(seconds: &UseStateHandle<u32>, command: &Callback<PlayerCommand>, silent: bool) {
     let now = use_mut_ref(|| 0_u32);
     *now.borrow_mut() = **seconds;
-    let (set, order) = (seconds.setter(), order.clone());
+    let (set, command) = (seconds.setter(), command.clone());
     use_effect_with(silent, move |&silent| {
         let interval = Interval::new(1_000, move || {
             let next = *now.borrow() + 1;
             set.set(next);
             if silent {
-                order.emit(Order::ReportState);
+                command.emit(PlayerCommand::ReportState);
             }
         });
         move || drop(interval)
@@ -119,8 +121,8 @@ fn use_ticking(seconds: &UseStateHandle<u32>, order: &Callback<Order>, silent: b
 }
 
 #[hook]
-fn use_orders(order: &Callback<Order>) {
-    let order = order.clone();
+fn use_key_commands(send: &Callback<PlayerCommand>) {
+    let send = send.clone();
     use_effect_with((), move |()| {
         let options = EventListenerOptions::enable_prevent_default();
         let listener = EventListener::new_with_options(&document(), "keydown", options, move |event| {
@@ -132,17 +134,17 @@ fn use_orders(order: &Callback<Order>) {
                 shift: event.shift_key(),
                 alt: event.alt_key(),
             };
-            let key_order = match command(pressed) {
-                Some(Command::Step | Command::Space) => Order::Step,
-                Some(Command::StepBack) => Order::StepBack,
-                Some(Command::Highlight(on)) => Order::Highlight(on),
-                Some(Command::Play) => Order::Play,
-                Some(Command::ToStart) => Order::ToStart,
-                Some(Command::Blank) => Order::Black,
+            let key_command = match command(pressed) {
+                Some(Command::Step | Command::Space) => PlayerCommand::Step,
+                Some(Command::StepBack) => PlayerCommand::StepBack,
+                Some(Command::Highlight(on)) => PlayerCommand::Highlight(on),
+                Some(Command::Play) => PlayerCommand::Play,
+                Some(Command::ToStart) => PlayerCommand::ToStart,
+                Some(Command::Blank) => PlayerCommand::Black,
                 _ => return,
             };
             event.prevent_default();
-            order.emit(key_order);
+            send.emit(key_command);
         });
         move || drop(listener)
     });

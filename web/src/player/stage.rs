@@ -18,10 +18,10 @@ use crate::sandbox::top::teach;
 use crate::sandbox::transport::NEXT_HIGHLIGHT;
 use crate::sandbox::transport::verbs::PresentedVerbs;
 use crate::state::actions::use_actions;
-use crate::state::lecture::{Caption, Lecture, Order};
-use crate::state::offer::StageProps;
+use crate::state::config::StageProps;
+use crate::state::doc::OpenDocument;
+use crate::state::lecture::{Caption, Lecture, PlayerCommand};
 use crate::state::run::protocol;
-use crate::state::work::Work;
 use crate::state::{gesture, words};
 
 lazy::chunk! {
@@ -31,30 +31,30 @@ lazy::chunk! {
 
 #[component]
 fn Stage(props: &StageProps) -> Html {
-    let StageProps { work, lecture, caption, lesson, has_strip } = props;
+    let StageProps { doc, lecture, caption, lesson, has_strip } = props;
     let (actions, lecture) = (&use_actions(), *lecture);
-    let obey = use_callback(actions.clone(), |order, actions| actions.order(order));
+    let execute = use_callback(actions.clone(), |command, actions| actions.command(command));
     let detour = use_store(&actions.scenes).detour.clone();
     // On a detour, the lecture keeps the presenter window.
     let window = lecture.window.filter(|_| detour.is_none());
-    use_channel(window, window.map(|_| presenter_state(work, lecture)), obey);
-    let trouble = use_trouble(work, lecture.on);
+    use_channel(window, window.map(|_| presenter_state(doc, lecture)), execute);
+    let trouble = use_trouble(doc, lecture.on);
     if !lecture.on {
         return html! { <div hidden=true /> };
     }
-    let (events, _) = work.place();
-    let ask = work.lesson_notes().filter(|_| !work.is_answered()).map(|[_, question, _]| question.clone());
+    let (events, _) = doc.place();
+    let ask = doc.lesson_notes().filter(|_| !doc.is_answered()).map(|[_, question, _]| question.clone());
     let end = if detour.is_some() {
-        Button::new(Sign::Undo, "Back to the lecture", actions.ordering(Order::Back))
+        Button::new(Sign::Undo, "Back to the lecture", actions.on_command(PlayerCommand::Back))
             .worded()
             .class("way-back")
     } else {
-        Button::new(Sign::Cross, "End the lecture", actions.ordering(Order::Present)).class("quiet")
+        Button::new(Sign::Cross, "End the lecture", actions.on_command(PlayerCommand::Present)).class("quiet")
     };
 
     // The sentence of the beat's own last event could answer its question.
     let question = detour.as_ref().and_then(|detour| detour.question.clone());
-    let is_at_beat = detour.as_ref().is_some_and(|it| it.from == work.now) && !actions.is_scene_edited();
+    let is_at_beat = detour.as_ref().is_some_and(|it| it.from == doc.now) && !actions.is_scene_edited();
     let caption = question
         .clone()
         .filter(|_| is_at_beat)
@@ -77,9 +77,9 @@ fn Stage(props: &StageProps) -> Html {
             { has_strip.then(rule::strip) }
             <div class="row caption-keys" role="group" aria-label="Lecture">
                 <div class="transport-keys worded">
-                    { Button::new(Sign::StepBack, "Back to the previous highlight", actions.ordering(Order::Highlight(false))).text("Back").hint("Page Up").html() }
-                    { Button::new(Sign::Next, NEXT_HIGHLIGHT, actions.ordering(Order::Highlight(true))).text("Next").hint("Page Down").class("strong next-key").html() }
-                    { Button::new(Sign::Step, "One message", actions.ordering(Order::Step)).worded().hint("→").html() }
+                    { Button::new(Sign::StepBack, "Back to the previous highlight", actions.on_command(PlayerCommand::Highlight(false))).text("Back").hint("Page Up").html() }
+                    { Button::new(Sign::Next, NEXT_HIGHLIGHT, actions.on_command(PlayerCommand::Highlight(true))).text("Next").hint("Page Down").class("strong next-key").html() }
+                    { Button::new(Sign::Step, "One message", actions.on_command(PlayerCommand::Step)).worded().hint("→").html() }
                 </div>
                 <p class="caption-place" hidden={detour.is_some()}>{ format!("event {events}") }</p>
                 <PresentedVerbs />
@@ -105,15 +105,15 @@ pub fn over_all(lecture: Lecture) -> Html {
 
 /// Returns the error raised since the playhead last moved, if any. Older errors would confuse the audience.
 #[hook]
-fn use_trouble(work: &Work, on: bool) -> Option<AttrValue> {
+fn use_trouble(doc: &OpenDocument, on: bool) -> Option<AttrValue> {
     let since = use_mut_ref(|| None);
-    let (here, count) = ((on, work.now), work.trouble.as_ref().map(|trouble| trouble.count));
+    let (here, count) = ((on, doc.now), doc.trouble.as_ref().map(|trouble| trouble.count));
     let mut since = since.borrow_mut();
     if since.is_none_or(|(moment, _)| moment != here) {
         *since = Some((here, count));
     }
     let is_new = since.is_some_and(|(_, known)| known != count);
-    work.trouble.as_ref().filter(|_| is_new).map(|trouble| trouble.text.clone())
+    doc.trouble.as_ref().filter(|_| is_new).map(|trouble| trouble.text.clone())
 }
 
 #[derive(Properties, PartialEq)]
@@ -144,43 +144,43 @@ fn Laser(props: &LaserProps) -> Html {
 }
 
 /// Describes the next event, or the first pending item if all messages are held.
-fn upcoming(work: &Work) -> String {
-    let session = work.run.session();
-    if gesture::holds_all(&*session, work.now) {
-        let first = gesture::pending(&*session, work.now).into_iter().next();
+fn upcoming(doc: &OpenDocument) -> String {
+    let session = doc.run.session();
+    if gesture::holds_all(&*session, doc.now) {
+        let first = gesture::pending(&*session, doc.now).into_iter().next();
         return first.map_or("Nothing waits.".to_owned(), |pending| pending.label);
     }
-    work.step_in(&work.run, work.now).map_or("The run is over.".to_owned(), |next| work.sentence_at(next))
+    doc.step_in(&doc.run, doc.now).map_or("The run is over.".to_owned(), |next| doc.sentence_at(next))
 }
 
 /// Describes the clicker's next stop. Empty during playback, when it is not needed.
-fn upcoming_highlight(work: &Work) -> String {
-    if work.playing {
+fn upcoming_highlight(doc: &OpenDocument) -> String {
+    if doc.playing {
         return String::new();
     }
-    let Some(next) = work.beats().into_iter().find(|&stop| stop > work.now) else {
+    let Some(next) = doc.beats().into_iter().find(|&stop| stop > doc.now) else {
         return String::new();
     };
-    work.sentence_at(next)
+    doc.sentence_at(next)
 }
 
-fn presenter_state(work: &Work, lecture: Lecture) -> PresenterState {
-    let (session, scenario) = (work.run.session(), &*work.scenario);
-    let (trace, place) = (session.trace(), work.place());
-    let here = trace.last_event(work.now);
+fn presenter_state(doc: &OpenDocument, lecture: Lecture) -> PresenterState {
+    let (session, scenario) = (doc.run.session(), &*doc.scenario);
+    let (trace, place) = (session.trace(), doc.place());
+    let here = trace.last_event(doc.now);
     let notes = scenario.script.iter().filter_map(|entry| match &entry.action {
         Action::Note { event, text } => Some((trace.event(*event)?.key, *event, text.clone())),
         _ => None,
     });
     let mut notes: Vec<_> = notes.collect();
     notes.sort_by_key(|note| note.0);
-    let coming = notes.iter().filter(|note| note.0 > work.now);
+    let coming = notes.iter().filter(|note| note.0 > doc.now);
     PresenterState {
         title: protocol(&scenario.protocol).map_or(String::new(), |entry| entry.title.to_owned()),
-        place: format!("{} · event {} of {}", words::moment(trace, work.now.at), place.0, place.1),
-        now: work.sentence_at(work.now),
-        next: upcoming(work),
-        highlight: upcoming_highlight(work),
+        place: format!("{} · event {} of {}", words::moment(trace, doc.now.at), place.0, place.1),
+        now: doc.sentence_at(doc.now),
+        next: upcoming(doc),
+        highlight: upcoming_highlight(doc),
         coming: coming
             .take(3)
             .map(|(key, _, text)| format!("{}: {text}", words::moment(trace, key.at)))
@@ -188,10 +188,10 @@ fn presenter_state(work: &Work, lecture: Lecture) -> PresenterState {
         remarks: notes.iter().filter(|note| Some(note.1) == here).map(|note| note.2.clone()).collect(),
         prose: teach::NOTES
             .iter()
-            .zip(work.lesson_notes().into_iter().flatten())
+            .zip(doc.lesson_notes().into_iter().flatten())
             .map(|(word, note)| format!("{word}: {note}"))
             .collect(),
-        playing: Some(work.playing),
+        playing: Some(doc.playing),
         black: lecture.black,
     }
 }

@@ -23,12 +23,12 @@ use crate::player;
 use crate::routes::welcome;
 use crate::sandbox::open::ready;
 use crate::state::actions::Actions;
-use crate::state::look::Look;
-use crate::state::offer::Offer;
+use crate::state::config::Config;
+use crate::state::doc::branches::Branches;
+use crate::state::doc::{History, OpenDocument};
 use crate::state::opening::Opening;
 use crate::state::opening::not_opened;
-use crate::state::work::branches::Branches;
-use crate::state::work::{History, Work};
+use crate::state::view_state::ViewState;
 use crate::state::{keep, link};
 
 /// The address is written this many ms after the last change.
@@ -46,7 +46,7 @@ thread_local! {
 #[derive(Default)]
 struct Address {
     /// Every document that was opened on this page, by number, as it was left.
-    documents: Map<u32, (Rc<Work>, Rc<Look>)>,
+    documents: Map<u32, (Rc<OpenDocument>, Rc<ViewState>)>,
     current: u32,
     highest: u32,
     /// The undo history that was last stored, and its document's number.
@@ -72,22 +72,23 @@ fn next_number() -> u32 {
 
 /// Opens the document of the address, and keeps the address up to date from then on. The protocol's code must be loaded.
 pub fn start() -> Option<Actions> {
-    let offer = Offer {
+    let config = Config {
         is_hosted: dom::is_framed(),
         fills_window: true,
         has_storage: true,
         presenter: Some(player::presenter()),
         oncopy: Callback::from(|()| flush()),
-        ..player::offer()
+        ..player::config()
     };
-    let actions = Actions::new(first_document()?, offer);
+    let actions = Actions::new(first_document()?, config);
 
     let on_change = {
         let actions = actions.clone();
-        move || record(actions.work.get(), actions.look.get())
+        move || record(actions.doc.get(), actions.view_state.get())
     };
     on_change();
-    let subscriptions = vec![actions.work.subscribe(on_change.clone()), actions.look.subscribe(on_change)];
+    let subscriptions =
+        vec![actions.doc.subscribe(on_change.clone()), actions.view_state.subscribe(on_change)];
     ADDRESS.with_borrow_mut(|address| address.subscriptions = subscriptions);
     EventListener::new(&window(), "pagehide", |_| flush()).forget();
     EventListener::new(&document(), "visibilitychange", |_| flush()).forget();
@@ -99,42 +100,42 @@ pub fn start() -> Option<Actions> {
 }
 
 /// Records the current document, and schedules a URL update if the change affects its link.
-fn record(work: Rc<Work>, look: Rc<Look>) {
+fn record(doc: Rc<OpenDocument>, view_state: Rc<ViewState>) {
     ADDRESS.with_borrow_mut(|address| {
-        let is_same = address.documents.get(&address.current).is_some_and(|(old, old_look)| {
-            (old.number, old.now, old.quiz, &old.scenario, old_look)
-                == (work.number, work.now, work.quiz, &work.scenario, &look)
+        let is_same = address.documents.get(&address.current).is_some_and(|(old, old_view_state)| {
+            (old.number, old.now, old.quiz, &old.scenario, old_view_state)
+                == (doc.number, doc.now, doc.quiz, &doc.scenario, &view_state)
         });
         if !is_same {
             address.timer = Some(Timeout::new(LATER, flush));
         }
-        address.current = work.number;
-        address.documents.insert(work.number, (work, look));
+        address.current = doc.number;
+        address.documents.insert(doc.number, (doc, view_state));
     });
 }
 
 /// Adds a history entry for a document that is about to open.
-fn push(work: &Work, look: &Look) {
+fn push(doc: &OpenDocument, view_state: &ViewState) {
     flush();
-    let url = format!("#{}", write_down(work, look));
-    let _ = history().push_state_with_url(&work.number.into(), "", Some(&url));
+    let url = format!("#{}", write_down(doc, view_state));
+    let _ = history().push_state_with_url(&doc.number.into(), "", Some(&url));
 }
 
 /// Restores the undo history and branches from session storage, if `is_kept`.
-fn remembering((mut work, look): (Work, Look), is_kept: bool) -> (Work, Look) {
+fn remembering((mut doc, view_state): (OpenDocument, ViewState), is_kept: bool) -> (OpenDocument, ViewState) {
     if is_kept {
-        work.remember(keep::history(work.number));
-        work.branches = keep::branches(work.number);
-        fetch_ahead(&work);
+        doc.remember(keep::history(doc.number));
+        doc.branches = keep::branches(doc.number);
+        fetch_ahead(&doc);
     }
-    (work, look)
+    (doc, view_state)
 }
 
 /// Prefetches protocol code that undo, redo or switching branches may need.
-fn fetch_ahead(work: &Work) {
-    let History { past, future } = work.history();
+fn fetch_ahead(doc: &OpenDocument) {
+    let History { past, future } = doc.history();
     let scenarios = past.iter().chain(&**future).map(|moment| &moment.scenario);
-    let mut scenarios = scenarios.chain(work.branches.list.iter().map(|branch| &branch.scenario));
+    let mut scenarios = scenarios.chain(doc.branches.list.iter().map(|branch| &branch.scenario));
     if let Some(wanted) = scenarios.find(|scenario| !chunk::is_here(scenario)).cloned() {
         spawn_local(async move {
             let _ = chunk::fetch(&wanted).await;
@@ -152,7 +153,7 @@ pub fn scenario_at_start() -> Option<Scenario> {
 }
 
 /// Starts the document that the address asks for. If that fails, starts the default document with an error banner.
-fn first_document() -> Option<(Work, Look)> {
+fn first_document() -> Option<(OpenDocument, ViewState)> {
     let fragment = dom::fragment();
     let kept = number_at_start().and_then(|number| Some((number, recall(number, &fragment)?)));
     let (number, found) = match kept.clone() {
@@ -163,16 +164,16 @@ fn first_document() -> Option<(Work, Look)> {
     let is_kept = kept.is_some();
     let opened =
         found.and_then(|document| ready(number, &document)).map(|opened| remembering(opened, is_kept));
-    let (work, look) = opened
+    let (doc, view_state) = opened
         .or_else(|bad| {
             let first = link::first().ok_or(bad.clone())?;
-            let (mut work, look) = ready(number, &first)?;
-            work.complain(not_opened("This link", &bad));
-            Ok::<_, String>((work, look))
+            let (mut doc, view_state) = ready(number, &first)?;
+            doc.complain(not_opened("This link", &bad));
+            Ok::<_, String>((doc, view_state))
         })
         .ok()?;
     let _ = history_replace(number, &fragment);
-    Some((work, look))
+    Some((doc, view_state))
 }
 
 fn state_number() -> Option<u32> {
@@ -199,13 +200,13 @@ fn history_replace(number: u32, fragment: &str) -> Result<(), JsValue> {
 
 /// Saves a document in session storage, and returns its URL fragment. If that would be too long for a link, returns
 /// only the protocol's name.
-fn write_down(work: &Work, look: &Look) -> String {
-    let document = link::address_document(work, look);
+fn write_down(doc: &OpenDocument, view_state: &ViewState) -> String {
+    let document = link::address_document(doc, view_state);
     let mut fragment = link::fragment(&document);
     if link::is_too_long(&fragment) {
-        fragment = work.scenario.protocol.clone();
+        fragment = doc.scenario.protocol.clone();
     }
-    keep::keep_document(work.number, &fragment, dom::fragment().trim_start_matches('#'), &to_json(&document));
+    keep::keep_document(doc.number, &fragment, dom::fragment().trim_start_matches('#'), &to_json(&document));
     fragment
 }
 
@@ -221,26 +222,26 @@ pub fn flush() {
 
 fn write(address: &mut Address) {
     address.timer = None;
-    let Some((work, look)) = address.documents.get(&address.current) else { return };
-    let fragment = write_down(work, look);
-    let is_own = state_number() == Some(work.number);
+    let Some((doc, view_state)) = address.documents.get(&address.current) else { return };
+    let fragment = write_down(doc, view_state);
+    let is_own = state_number() == Some(doc.number);
     if dom::fragment().trim_start_matches('#') != fragment || !is_own {
         // If the history entry is not this document's, as after a link that failed to open, clear the key so that a
         // reload retries the link.
-        keep::set(REPLACED, &if is_own { work.number.to_string() } else { String::new() });
-        let _ = history_replace(work.number, &fragment);
+        keep::set(REPLACED, &if is_own { doc.number.to_string() } else { String::new() });
+        let _ = history_replace(doc.number, &fragment);
     }
     let is_kept =
-        |(number, history): &(u32, History)| *number == work.number && history.is_same(work.history());
+        |(number, history): &(u32, History)| *number == doc.number && history.is_same(doc.history());
     if !address.history.as_ref().is_some_and(is_kept) {
-        keep::keep_history(work.number, work.history());
-        address.history = Some((work.number, work.history().clone()));
+        keep::keep_history(doc.number, doc.history());
+        address.history = Some((doc.number, doc.history().clone()));
     }
     // Branches rarely change, and an unchanged list keeps its pointer.
-    let is_kept = |kept: &Branches| Rc::ptr_eq(&kept.list, &work.branches.list) && *kept == work.branches;
-    if !work.branches.list.is_empty() && !address.branches.as_ref().is_some_and(is_kept) {
-        keep::keep_branches(work.number, &work.branches);
-        address.branches = Some(work.branches.clone());
+    let is_kept = |kept: &Branches| Rc::ptr_eq(&kept.list, &doc.branches.list) && *kept == doc.branches;
+    if !doc.branches.list.is_empty() && !address.branches.as_ref().is_some_and(is_kept) {
+        keep::keep_branches(doc.number, &doc.branches);
+        address.branches = Some(doc.branches.clone());
     }
 }
 
@@ -253,10 +254,10 @@ fn navigate(actions: &Actions) {
         return;
     }
     let (fragment, number) = (dom::fragment(), state_number());
-    if let Some((work, look)) = ADDRESS.with_borrow(|address| address.documents.get(&number?).cloned()) {
-        let mut work = (*work).clone();
-        (work.playing, work.awaited) = (false, None);
-        return actions.replace((work, (*look).clone()));
+    if let Some((doc, view_state)) = ADDRESS.with_borrow(|address| address.documents.get(&number?).cloned()) {
+        let mut doc = (*doc).clone();
+        (doc.playing, doc.awaited) = (false, None);
+        return actions.replace((doc, (*view_state).clone()));
     }
     let stored = number.and_then(|number| recall(number, &fragment));
     let is_kept = stored.is_some();

@@ -11,27 +11,27 @@ use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
 use crate::render::epoch;
 use crate::state::actions::Actions;
-use crate::state::work::{Intervention, Work};
+use crate::state::doc::{Intervention, OpenDocument};
 use crate::state::{gesture, words};
 
 /// The maximum number of choices listed.
 const SHOWN: usize = 60;
 
 /// Renders the list. Clicking a choice delivers the message or fires the timer.
-pub fn choices(actions: &Actions, work: &Work) -> Html {
-    let session = work.run.session();
+pub fn choices(actions: &Actions, doc: &OpenDocument) -> Html {
+    let session = doc.run.session();
     let row = |pending: &Pending| {
         let (key, way, is_cut, happen, (word, lose)) = match pending.what {
             PendingWhat::Message { id, to } => (
                 id.to_string(),
-                words::route(&work.scenario, id, to),
-                gesture::is_cut(&*session, id, work.now),
+                words::route(&doc.scenario, id, to),
+                gesture::is_cut(&*session, id, doc.now),
                 Intervention::Deliver(id),
                 ("Drop", Action::Drop { message: id }),
             ),
             PendingWhat::Timer(timer) => (
                 timer.to_string(),
-                words::name(&work.scenario, timer.node),
+                words::name(&doc.scenario, timer.node),
                 false,
                 Intervention::Fire(timer),
                 ("Suppress", Action::Suppress { timer }),
@@ -46,7 +46,7 @@ pub fn choices(actions: &Actions, work: &Work) -> Html {
             </li>
         }
     };
-    let pending = gesture::pending(&*session, work.now);
+    let pending = gesture::pending(&*session, doc.now);
     html! {
         <section key="choices" class="next-choices" aria-label="Choose the next message">
             <h2>{ if pending.is_empty() { "Nothing is under way." } else { "What happens next?" } }</h2>

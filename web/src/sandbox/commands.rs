@@ -18,91 +18,91 @@ use crate::sandbox::panels::jump::jump;
 use crate::sandbox::top::chrome::toggle_panels;
 use crate::sandbox::transport::verbs::choose;
 use crate::state::actions::{Actions, Pop};
-use crate::state::lecture::{Lecture, Order};
-use crate::state::look::LookAction;
+use crate::state::doc::{DocumentAction, Intervention, OpenDocument};
+use crate::state::lecture::{Lecture, PlayerCommand};
 use crate::state::pick::Pick;
 use crate::state::picture::offered;
 use crate::state::preferences::PreferencesAction;
 use crate::state::requests::Request;
 use crate::state::search::SearchAction;
+use crate::state::view_state::ViewAction;
 use crate::state::words;
-use crate::state::work::{Intervention, Work, WorkAction};
 
 #[hook]
 pub fn use_commands(actions: &Actions, has_keys: bool) {
     let keyless = use_store(&actions.preferences).keyless;
-    let run = use_callback(actions.clone(), |command, actions| obey(actions, command));
+    let run = use_callback(actions.clone(), |command, actions| execute(actions, command));
     use_keys(has_keys.then_some(run), keyless);
     use_letting_go(&actions.root);
 }
 
-pub(crate) fn obey(actions: &Actions, command: Command) {
-    let (work, pick, pop) = (&*actions.work.get(), *actions.pick.get(), (*actions.pop.get()).clone());
+pub(crate) fn execute(actions: &Actions, command: Command) {
+    let (doc, pick, pop) = (&*actions.doc.get(), *actions.pick.get(), (*actions.pop.get()).clone());
     // A route that draws its own presentation also handles its keys, so act as if nothing were being presented.
     let Lecture { on: presenting, black: dark, .. } =
-        if actions.offer.presenter.is_none() { Lecture::default() } else { *actions.lecture.get() };
-    let order = |order| actions.order(order);
-    let dispatch = |action| actions.work.dispatch(action);
+        if actions.config.presenter.is_none() { Lecture::default() } else { *actions.lecture.get() };
+    let to_player = |command| actions.command(command);
+    let dispatch = |action| actions.doc.dispatch(action);
     let toggle = |other: Pop| actions.pop.set((pop.as_ref() != Some(&other)).then_some(other));
     // The import sheet hides the run, so ignore commands for it.
     if matches!(pop, Some(Pop::Files(..))) && !matches!(command, Command::Escape | Command::Large) {
         return;
     }
-    if matches!(command, Command::Partition | Command::Crash) && is_recorded(&work.scenario) {
-        return dispatch(WorkAction::Complain(words::unchangeable(&work.scenario).to_owned()));
+    if matches!(command, Command::Partition | Command::Crash) && is_recorded(&doc.scenario) {
+        return dispatch(DocumentAction::Complain(words::unchangeable(&doc.scenario).to_owned()));
     }
     match command {
         // While the screen is blanked, the first press only unblanks it.
         Command::Space | Command::Step | Command::StepBack | Command::Highlight(_) if dark => {
-            order(Order::Black);
+            to_player(PlayerCommand::Black);
         }
-        Command::Space if presenting => order(Order::Step),
-        Command::Blank if presenting => order(Order::Black),
-        Command::Laser if presenting => order(Order::Laser),
+        Command::Space if presenting => to_player(PlayerCommand::Step),
+        Command::Blank if presenting => to_player(PlayerCommand::Black),
+        Command::Laser if presenting => to_player(PlayerCommand::Laser),
         Command::Laser => {}
-        Command::Notes | Command::Present if actions.offer.presenter.is_none() => {}
-        Command::Notes => order(Order::Notes),
-        Command::Present => order(Order::Present),
-        Command::Play | Command::Space | Command::Blank => order(Order::Play),
-        Command::Step => order(Order::Step),
-        Command::StepBack => order(Order::StepBack),
-        Command::Highlight(on) => order(Order::Highlight(on)),
-        Command::Veil if work.is_story() => {
-            actions.look.dispatch(LookAction::AllMessages);
-            dispatch(WorkAction::Reveal);
+        Command::Notes | Command::Present if actions.config.presenter.is_none() => {}
+        Command::Notes => to_player(PlayerCommand::Notes),
+        Command::Present => to_player(PlayerCommand::Present),
+        Command::Play | Command::Space | Command::Blank => to_player(PlayerCommand::Play),
+        Command::Step => to_player(PlayerCommand::Step),
+        Command::StepBack => to_player(PlayerCommand::StepBack),
+        Command::Highlight(on) => to_player(PlayerCommand::Highlight(on)),
+        Command::Veil if doc.is_story() => {
+            actions.view_state.dispatch(ViewAction::AllMessages);
+            dispatch(DocumentAction::Reveal);
         }
         Command::Veil => {
-            dispatch(if work.hides() { WorkAction::Reveal } else { WorkAction::Veil(true) });
+            dispatch(if doc.hides() { DocumentAction::Reveal } else { DocumentAction::Veil(true) });
         }
-        Command::ToStart => order(Order::ToStart),
-        Command::ToEnd => dispatch(WorkAction::ToEnd),
+        Command::ToStart => to_player(PlayerCommand::ToStart),
+        Command::ToEnd => dispatch(DocumentAction::ToEnd),
         Command::Faster => actions.preferences.dispatch(PreferencesAction::Faster(true)),
         Command::Slower => actions.preferences.dispatch(PreferencesAction::Faster(false)),
-        Command::Undo => dispatch(WorkAction::Undo),
-        Command::Redo => dispatch(WorkAction::Redo),
-        Command::Branch => dispatch(WorkAction::Branch),
-        Command::Over if work.branches.shown().is_some() => {
+        Command::Undo => dispatch(DocumentAction::Undo),
+        Command::Redo => dispatch(DocumentAction::Redo),
+        Command::Branch => dispatch(DocumentAction::Branch),
+        Command::Over if doc.branches.shown().is_some() => {
             actions.preferences.dispatch(PreferencesAction::TurnOver)
         }
         Command::Over => {}
         Command::Help => toggle(Pop::Help),
         Command::Share => toggle(Pop::Share),
         Command::Partition => toggle(Pop::Partition(None, None)),
-        Command::Crash => crash(actions, work, pick, pop),
+        Command::Crash => crash(actions, doc, pick, pop),
         Command::See(sight) => {
-            let is_offered = offered(sight, &*work.run.session()) == sight;
+            let is_offered = offered(sight, &*doc.run.session()) == sight;
             if is_offered {
-                actions.look.dispatch(LookAction::See(sight));
+                actions.view_state.dispatch(ViewAction::See(sight));
             }
         }
         Command::Large => actions.preferences.dispatch(PreferencesAction::Enlarge),
         Command::Aside => toggle_panels(actions),
-        Command::Choose => choose(actions, work),
+        Command::Choose => choose(actions, doc),
         Command::Choice(is_down) => focus_choice(is_down),
-        Command::Fit => actions.look.dispatch(LookAction::Fit),
+        Command::Fit => actions.view_state.dispatch(ViewAction::Fit),
         Command::GoToPick => {
             // Release the borrow of the session before moving: a borrowed session cannot be computed further.
-            let key = picked_event(work, pick).map(|(_, key)| key);
+            let key = picked_event(doc, pick).map(|(_, key)| key);
             if let Some(key) = key {
                 actions.go(key);
             }
@@ -113,63 +113,63 @@ pub(crate) fn obey(actions: &Actions, command: Command) {
                 actions.pop.set(None);
             } else if pick.is_some() {
                 actions.pick.set(None);
-            } else if actions.look.get().is_answering() {
-                actions.look.dispatch(LookAction::Ask(None));
+            } else if actions.view_state.get().is_answering() {
+                actions.view_state.dispatch(ViewAction::Ask(None));
             } else if dark {
-                order(Order::Black);
-            } else if actions.look.get().search.request.is_some() {
-                actions.look.dispatch(LookAction::Search(SearchAction::Light(None)));
-            } else if work.computing().is_some_and(|computing| !computing.is_stopped) {
-                dispatch(WorkAction::Cancel);
+                to_player(PlayerCommand::Black);
+            } else if actions.view_state.get().search.request.is_some() {
+                actions.view_state.dispatch(ViewAction::Search(SearchAction::Light(None)));
+            } else if doc.computing().is_some_and(|computing| !computing.is_stopped) {
+                dispatch(DocumentAction::Cancel);
             } else if !actions.requests.send(Request::CancelHunt) && presenting {
-                order(Order::Back);
+                to_player(PlayerCommand::Back);
             }
         }
         Command::Why => actions.ask_why(),
         Command::Order => actions.ask_order(),
         Command::Search => search(),
         Command::Found(back) => {
-            actions.look.dispatch(LookAction::Search(SearchAction::Step(back)));
-            if actions.look.get().search.text.is_empty() {
+            actions.view_state.dispatch(ViewAction::Search(SearchAction::Step(back)));
+            if actions.view_state.get().search.text.is_empty() {
                 actions.requests.send(Request::Difference { is_back: back });
             }
         }
-        Command::Trace => dispatch(WorkAction::Trace),
+        Command::Trace => dispatch(DocumentAction::Trace),
         Command::Before => actions.toggle_endings(),
         Command::Agree => {
             actions.requests.send(Request::Cut);
         }
-        Command::ZoomIn => actions.look.dispatch(LookAction::Nearer(true)),
-        Command::ZoomOut => actions.look.dispatch(LookAction::Nearer(false)),
-        Command::Menu => menu(actions, work, pick),
-        Command::Jump if work.quiz => jump(actions, work, Landmark::Leader),
+        Command::ZoomIn => actions.view_state.dispatch(ViewAction::Nearer(true)),
+        Command::ZoomOut => actions.view_state.dispatch(ViewAction::Nearer(false)),
+        Command::Menu => menu(actions, doc, pick),
+        Command::Jump if doc.quiz => jump(actions, doc, Landmark::Leader),
         Command::Jump => toggle(Pop::Jump),
-        Command::NextLeader => jump(actions, work, Landmark::Leader),
-        Command::NextViolation => jump(actions, work, Landmark::Violation),
+        Command::NextLeader => jump(actions, doc, Landmark::Leader),
+        Command::NextViolation => jump(actions, doc, Landmark::Violation),
         Command::NextHere => {
-            let here = pick.map(Pick::node).or_else(|| work.last_event().map(|id| id.node));
+            let here = pick.map(Pick::node).or_else(|| doc.last_event().map(|id| id.node));
             if let Some(node) = here {
-                jump(actions, work, Landmark::At(node));
+                jump(actions, doc, Landmark::At(node));
             }
         }
         Command::PickEffect | Command::PickCause => {
             let next = {
-                let session = work.run.session();
+                let session = doc.run.session();
                 let trace = session.trace();
-                let from = pick.or(trace.last_event(work.now).map(Pick::Event));
+                let from = pick.or(trace.last_event(doc.now).map(Pick::Event));
                 let next = if command == Command::PickEffect {
                     from.and_then(|pick| pick.effect(trace))
                 } else {
                     from.and_then(|pick| pick.cause(trace))
                 };
-                next.filter(|next| !work.hides() || next.happened(trace, work.now))
+                next.filter(|next| !doc.hides() || next.happened(trace, doc.now))
             };
             if next.is_some() {
                 actions.pick.set(next);
             }
         }
         Command::PickHere | Command::PickNext | Command::PickBefore | Command::PickUp | Command::PickDown => {
-            if let Some(event) = pick_by_key(work, pick, command) {
+            if let Some(event) = pick_by_key(doc, pick, command) {
                 actions.pick.set(Some(Pick::Event(event)));
             }
         }
@@ -186,29 +186,30 @@ fn search() {
 }
 
 /// Crashes or recovers the node whose menu is open or whose event is selected. Otherwise toggles the node chooser.
-fn crash(actions: &Actions, work: &Work, pick: Option<Pick>, pop: Option<Pop>) {
+fn crash(actions: &Actions, doc: &OpenDocument, pick: Option<Pick>, pop: Option<Pop>) {
     let node = match (pop, pick) {
         (Some(Pop::Lane(node, ..)), _) => node,
         (None, Some(Pick::Event(EventId { node, .. }))) if !node.is_client() => node,
         (Some(Pop::Crash), _) => return actions.pop.set(None),
         _ => return actions.pop.set(Some(Pop::Crash)),
     };
-    let action = crash_or_recover(&*work.run.session(), work.now, node);
+    let action = crash_or_recover(&*doc.run.session(), doc.now, node);
     actions.pop.set(None);
     actions.act(Intervention::Now(action));
 }
 
 /// Opens the menu of the selection, or else of the latest event's node, next to its mark.
-fn menu(actions: &Actions, work: &Work, pick: Option<Pick>) {
-    let session = work.run.session();
+fn menu(actions: &Actions, doc: &OpenDocument, pick: Option<Pick>) {
+    let session = doc.run.session();
     let trace = session.trace();
     let beside =
         |mark: String| dom::middle(&format!("svg.body [data-target='{mark}']")).unwrap_or((360.0, 180.0));
-    let pop = match pick.or(trace.last_event(work.now).map(Pick::Event)) {
+    let pop = match pick.or(trace.last_event(doc.now).map(Pick::Event)) {
         Some(Pick::Message(id)) => Some(Pop::Message(id, beside(format!("message {id}")))),
         Some(Pick::Event(id)) => {
             let at = beside(format!("event {id}"));
-            let fault = pick.and_then(|pick| pick.fault(&*session)).filter(|_| !actions.offer.arranges_views);
+            let fault =
+                pick.and_then(|pick| pick.fault(&*session)).filter(|_| !actions.config.arranges_views);
             let lane = trace.event(id).map(|event| Pop::Lane(id.node, at, pick.map(|_| event.at())));
             fault.map(|fault| Pop::Fault(fault, at)).or(lane)
         }
@@ -218,18 +219,18 @@ fn menu(actions: &Actions, work: &Work, pick: Option<Pick>) {
     actions.pop.set(pop);
 }
 
-fn picked_event(work: &Work, pick: Option<Pick>) -> Option<(EventId, Key)> {
-    let session = work.run.session();
+fn picked_event(doc: &OpenDocument, pick: Option<Pick>) -> Option<(EventId, Key)> {
+    let session = doc.run.session();
     let id = pick?.event(session.trace())?;
     session.trace().event(id).map(|event| (id, event.key))
 }
 
 /// Returns the event that a key command selects, relative to the selection or else to the latest event.
-fn pick_by_key(work: &Work, pick: Option<Pick>, command: Command) -> Option<EventId> {
-    let picked = picked_event(work, pick).map(|(id, _)| id);
-    let session = work.run.session();
+fn pick_by_key(doc: &OpenDocument, pick: Option<Pick>, command: Command) -> Option<EventId> {
+    let picked = picked_event(doc, pick).map(|(id, _)| id);
+    let session = doc.run.session();
     let trace = session.trace();
-    let here = trace.last_event(work.now);
+    let here = trace.last_event(doc.now);
     let from = picked.or(here);
     match command {
         Command::PickNext => neighbour(trace, from, 1),

@@ -23,7 +23,7 @@ use crate::sandbox::transport::health::Health;
 use crate::sandbox::transport::verbs::{Switches, verbs};
 use crate::sandbox::transport::{Transport, keys, speeds, transport};
 use crate::state::actions::{Pop, use_actions};
-use crate::state::offer::StageProps;
+use crate::state::config::StageProps;
 use crate::state::run::is_program;
 use crate::state::words;
 
@@ -45,23 +45,23 @@ pub fn Footer(
     FooterProps { chrome, lesson, has_strip, is_narrow, is_bare, own_transport }: &FooterProps,
 ) -> Html {
     let actions = use_actions();
-    let (work, pop) = (use_store(&actions.work), use_store(&actions.pop));
+    let (doc, pop) = (use_store(&actions.doc), use_store(&actions.pop));
     let (speed, lecture) = (use_store(&actions.preferences).speed, *use_store(&actions.lecture));
-    let has_fog = use_store(&actions.look).viewer().is_some();
-    let notable = use_playback(&work, speed, actions.shown.clone());
-    use_computing(&work);
-    use_scenes(&actions, &work);
+    let has_fog = use_store(&actions.view_state).viewer().is_some();
+    let notable = use_playback(&doc, speed, actions.shown.clone());
+    use_computing(&doc);
+    use_scenes(&actions, &doc);
 
-    let invitation = if actions.offer.arranges_views { None } else { work.invitation() };
-    let has_site = !actions.offer.is_hosted && !dom::is_saved_file();
-    let lab = main_lab(&work.scenario.protocol)
-        .filter(|_| has_site && invitation.is_some() && !is_program(&work.scenario));
-    let caption = use_caption(&work, &notable, invitation);
+    let invitation = if actions.config.arranges_views { None } else { doc.invitation() };
+    let has_site = !actions.config.is_hosted && !dom::is_saved_file();
+    let lab = main_lab(&doc.scenario.protocol)
+        .filter(|_| has_site && invitation.is_some() && !is_program(&doc.scenario));
+    let caption = use_caption(&doc, &notable, invitation);
 
-    let presenter = actions.offer.presenter.as_ref().filter(|_| lecture.on || lecture.window.is_some());
+    let presenter = actions.config.presenter.as_ref().filter(|_| lecture.on || lecture.window.is_some());
     let stage = if let Some(presenter) = presenter {
         presenter.emit(StageProps {
-            work: work.clone(),
+            doc: doc.clone(),
             lecture,
             caption: caption.clone(),
             lesson: lesson.clone(),
@@ -70,55 +70,55 @@ pub fn Footer(
     } else {
         html! { <div key="stage" hidden=true /> }
     };
-    let keys = use_html((work.playing, work.is_story()), || keys(&actions, &work));
+    let keys = use_html((doc.playing, doc.is_story()), || keys(&actions, &doc));
     let speeds = use_html(speed, || speeds(&actions, speed));
     // A story that opens with a script is somebody's prepared run. A phone gives its picture the room of the verbs.
-    let is_prepared = *use_memo(work.number, |_| !work.scenario.script.is_empty());
-    let folds_verbs = *is_narrow && is_prepared && work.is_story() && !chrome.is_slim && !chrome.has_tools;
+    let is_prepared = *use_memo(doc.number, |_| !doc.scenario.script.is_empty());
+    let folds_verbs = *is_narrow && is_prepared && doc.is_story() && !chrome.is_slim && !chrome.has_tools;
     let buttons = use_html(
-        (chrome.clone(), folds_verbs, work.run.clone(), work.can_undo(), Switches::of(&work), pop.clone()),
+        (chrome.clone(), folds_verbs, doc.run.clone(), doc.can_undo(), Switches::of(&doc), pop.clone()),
         || {
             html! {
                 <>
                     if chrome.has_verbs && folds_verbs {
                         <div class="verbs">{ Button::new(Sign::Pointer, "What if…", actions.popping(Some(Pop::WhatIf))).worded().html() }</div>
                     } else if chrome.has_verbs {
-                        { verbs(&actions, &work, &pop) }
+                        { verbs(&actions, &doc, &pop) }
                     }
-                    if chrome.is_slim { { slim_buttons(&actions, chrome, &work, &pop) } }
+                    if chrome.is_slim { { slim_buttons(&actions, chrome, &doc, &pop) } }
                 </>
             }
         },
     );
-    let audit = use_audit(&actions, &work, own_transport.is_none());
+    let audit = use_audit(&actions, &doc, own_transport.is_none());
     if let Some(transport) = own_transport {
         return html! { <><AnswerLine offers={false} />{ transport.clone() }<Overlay /></> };
     }
 
     // An exercise expects answers of which no invariant knows.
-    let is_exercise = work.scenario.params.get(EXERCISE).is_some_and(|exercise| exercise != "");
-    let has_claims = actions.offer.arranges_views || lesson.is_some() || is_exercise;
+    let is_exercise = doc.scenario.params.get(EXERCISE).is_some_and(|exercise| exercise != "");
+    let has_claims = actions.config.arranges_views || lesson.is_some() || is_exercise;
     let shown = Transport {
         caption,
         lab,
         rule: (*has_strip && !lecture.on).then(rule::strip),
         has_answer_line: !is_bare,
         is_narrow: *is_narrow,
-        now: work.now,
-        when: words::moment(work.run.session().trace(), work.now.at),
-        until: work.scenario.until,
-        place: work.place(),
-        is_done: work.run.is_done(),
-        computing: work.computing(),
+        now: doc.now,
+        when: words::moment(doc.run.session().trace(), doc.now.at),
+        until: doc.scenario.until,
+        place: doc.place(),
+        is_done: doc.run.is_done(),
+        computing: doc.computing(),
         keys,
-        quiz: work.hides(),
+        quiz: doc.hides(),
         speeds,
         health: if has_fog {
             Health::Unsure("invariants are hidden".to_owned())
         } else {
-            Health::of(&work, &audit, has_claims)
+            Health::of(&doc, &audit, has_claims)
         },
-        advice: if work.hides() || has_fog { Html::default() } else { audit.advice },
+        advice: if doc.hides() || has_fog { Html::default() } else { audit.advice },
         buttons,
     };
     html! {
@@ -127,7 +127,7 @@ pub fn Footer(
             { stage }
             { transport(&actions, &shown) }
             <Overlay />
-            <p class="unseen" aria-live="polite" role="log" data-said={work.announcement.count.to_string()}>{ (!has_fog).then(|| work.announcement.text.clone()) }</p>
+            <p class="unseen" aria-live="polite" role="log" data-said={doc.announcement.count.to_string()}>{ (!has_fog).then(|| doc.announcement.text.clone()) }</p>
         </>
     }
 }

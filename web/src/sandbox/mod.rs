@@ -53,10 +53,10 @@ use crate::base::hooks::measure::use_size;
 use crate::base::hooks::media::{NARROW_PX, hall_px};
 use crate::base::hooks::store::{use_store, use_store_by};
 use crate::state::actions::{Actions, ImportTarget, use_actions};
+use crate::state::doc::OpenDocument;
 use crate::state::gesture;
 use crate::state::pick::Pick;
 use crate::state::preferences::use_dark;
-use crate::state::work::Work;
 
 /// The factor by which the key `t` enlarges the text of a presentation.
 const LARGER: f64 = 1.25;
@@ -69,7 +69,7 @@ pub struct SandboxProps {
 }
 
 /// Makes the sandbox a figure in another page: it has no bar or panels, and leaves keys and dropped files to the route.
-/// Unlike the route's offer, these values change while the sandbox is mounted.
+/// Unlike the route's configuration, these values change while the sandbox is mounted.
 #[derive(PartialEq)]
 pub struct Embedding {
     pub class: Classes,
@@ -90,13 +90,14 @@ pub struct Embedding {
 #[component]
 pub fn Sandbox(SandboxProps { actions, embedding }: &SandboxProps) -> Html {
     // If the sandbox fills the window, the first render need not wait for a measurement.
-    let size = use_size(&actions.root).or_else(|| actions.offer.fills_window.then(dom::window_size));
+    let size = use_size(&actions.root).or_else(|| actions.config.fills_window.then(dom::window_size));
     use_commands(actions, embedding.is_none());
     sketch::use_paste(actions);
     let ondrop = use_callback(actions.clone(), |event: DragEvent, actions| {
         let files = event.data_transfer().and_then(|data| data.files());
         let name = files.as_ref().and_then(|files| files.get(0)).map(|file| file.name().to_lowercase());
-        let is_for_route = |name: String| actions.offer.own_files.iter().any(|ending| name.ends_with(ending));
+        let is_for_route =
+            |name: String| actions.config.own_files.iter().any(|ending| name.ends_with(ending));
         if !name.is_some_and(is_for_route) {
             event.prevent_default();
             event.stop_propagation();
@@ -109,7 +110,7 @@ pub fn Sandbox(SandboxProps { actions, embedding }: &SandboxProps) -> Html {
         <ContextProvider<Actions> context={actions.clone()}>
             <div class="sandbox" ref={actions.root.clone()} {ondragover} {ondrop}>
                 if let Some(size) = size {
-                    <Layout embedding={embedding.clone()} narrow={size.0 <= NARROW_PX} spare_columns={rule::spare_columns(size.0)} hall_px={hall_px(size, actions.offer.is_hosted)} />
+                    <Layout embedding={embedding.clone()} narrow={size.0 <= NARROW_PX} spare_columns={rule::spare_columns(size.0)} hall_px={hall_px(size, actions.config.is_hosted)} />
                 }
             </div>
         </ContextProvider<Actions>>
@@ -125,8 +126,8 @@ struct LayoutProps {
     hall_px: f64,
 }
 
-fn holds_all(work: &Work) -> bool {
-    gesture::holds_all(&*work.run.session(), work.now)
+fn holds_all(doc: &OpenDocument) -> bool {
+    gesture::holds_all(&*doc.run.session(), doc.now)
 }
 
 /// Arranges the sandbox's parts. Stepping does not re-render this component, because the parts that show the playhead
@@ -134,15 +135,15 @@ fn holds_all(work: &Work) -> bool {
 #[component]
 fn Layout(&LayoutProps { ref embedding, narrow, spare_columns, hall_px }: &LayoutProps) -> Html {
     let actions = use_actions();
-    let work = use_store_by(&actions.work, |work| {
+    let doc = use_store_by(&actions.doc, |doc| {
         (
-            work.without_playhead(),
-            holds_all(work).then(|| work.scene().is_some()),
-            work.is_answered(),
-            work.computing(),
+            doc.without_playhead(),
+            holds_all(doc).then(|| doc.scene().is_some()),
+            doc.is_answered(),
+            doc.computing(),
         )
     });
-    let (look, preferences) = (use_store(&actions.look), use_store(&actions.preferences));
+    let (view_state, preferences) = (use_store(&actions.view_state), use_store(&actions.preferences));
     let (pick, pop, lecture) =
         (use_store(&actions.pick), use_store(&actions.pop), use_store(&actions.lecture));
     let elsewhere = use_state_eq(|| None::<Elsewhere>);
@@ -153,37 +154,37 @@ fn Layout(&LayoutProps { ref embedding, narrow, spare_columns, hall_px }: &Layou
     let is_embedded = embedding.is_some();
     let dark = embedding.map_or(dark, |embedding| embedding.dark);
     let narrow = embedding.map_or(narrow, |embedding| embedding.narrow);
-    let is_hosted = actions.offer.is_hosted;
-    let lesson = look.lesson.clone().filter(|_| !is_hosted && !is_embedded);
+    let is_hosted = actions.config.is_hosted;
+    let lesson = view_state.lesson.clone().filter(|_| !is_hosted && !is_embedded);
     use_lesson(&actions, &lesson);
     use_panel_list(&actions);
 
-    let is_bare = lecture.on || (look.bare && is_hosted);
+    let is_bare = lecture.on || (view_state.bare && is_hosted);
     // A selection made by the lab, rather than the reader, opens no panel, because the lab's text is about the diagram.
-    let is_lab_pick = is_hosted && *pick == look.opens.pick;
-    let seeks_second_event = look.pair().is_some() && matches!(*pick, Some(Pick::Event(_)));
+    let is_lab_pick = is_hosted && *pick == view_state.opens.pick;
+    let seeks_second_event = view_state.pair().is_some() && matches!(*pick, Some(Pick::Event(_)));
     let is_looking = pick.is_some() && !is_lab_pick && !seeks_second_event;
     let chrome = if is_embedded {
         Chrome::default()
     } else {
-        Chrome::new(&actions.offer, &work, &look, &preferences, is_looking || elsewhere.is_some())
+        Chrome::new(&actions.config, &doc, &view_state, &preferences, is_looking || elsewhere.is_some())
     };
-    let has_stage = lecture.on && actions.offer.presenter.is_some();
+    let has_stage = lecture.on && actions.config.presenter.is_some();
     let is_choosing = is_bare
         && (has_stage || (chrome.is_slim && chrome.shows("next")))
-        && holds_all(&work)
+        && holds_all(&doc)
         && !chrome.has_inboxes;
     let has_own_charts =
-        embedding.map_or(is_hosted || look.lesson.is_some(), |embedding| embedding.has_own_charts);
+        embedding.map_or(is_hosted || view_state.lesson.is_some(), |embedding| embedding.has_own_charts);
     // The pseudocode shares a column with a few panels, but gives way to all of them.
     // In a presentation's large type, it also gives way to waiting messages and to a lab's text.
     let has_room = spare_columns > u8::from(if is_bare { chrome.has_inboxes } else { chrome.only.is_none() });
     let is_cramped = narrow || (is_bare && !has_room);
-    let has_editor = chrome.has_editor == Some(true) && !is_bare && work.branches.shown().is_none();
+    let has_editor = chrome.has_editor == Some(true) && !is_bare && doc.branches.shown().is_none();
     let wants_rule = embedding.is_some_and(|embedding| embedding.wants_rule);
-    let has_rule = !has_editor && rule::is_wanted(&work, &look, is_cramped, wants_rule);
-    let is_strip_usual = spare_columns > 0 && rule::is_usual(&actions.offer, &work, &look);
-    let has_strip = !has_editor && !has_rule && rule::is_wanted(&work, &look, true, is_strip_usual);
+    let has_rule = !has_editor && rule::is_wanted(&doc, &view_state, is_cramped, wants_rule);
+    let is_strip_usual = spare_columns > 0 && rule::is_usual(&actions.config, &doc, &view_state);
+    let has_strip = !has_editor && !has_rule && rule::is_wanted(&doc, &view_state, true, is_strip_usual);
     let has_side = !is_bare && chrome.only.as_ref().is_none_or(|only| !only.is_empty());
     let class = classes!(
         "page",
@@ -193,7 +194,7 @@ fn Layout(&LayoutProps { ref embedding, narrow, spare_columns, hall_px }: &Layou
         is_looking.then_some("looking"),
         is_choosing.then_some("choosing"),
         narrow.then_some("narrow"),
-        work.scenario.has_moves().then_some("of-moves"),
+        doc.scenario.has_moves().then_some("of-moves"),
         has_editor.then_some("programming"),
         has_rule.then_some("ruled"),
         (has_rule && (is_choosing || (has_side && spare_columns < 2))).then_some("rule-above"),
@@ -203,12 +204,12 @@ fn Layout(&LayoutProps { ref embedding, narrow, spare_columns, hall_px }: &Layou
         // These are classes because `:has()` would restyle the whole page whenever a mark is added or removed.
         (has_stage && lecture.laser).then_some("pointing"),
         (has_stage && lecture.window.is_some()).then_some("noted"),
-        work.computing().filter(|computing| computing.is_awaited && !is_embedded).map(|_| "awaiting"),
-        pictures::compared(&work, &look, &preferences).0.map(|_| "comparing"),
-        look.viewer().map(|_| "in-fog"),
-        look.before.as_ref().map(|_| "both-endings"),
+        doc.computing().filter(|computing| computing.is_awaited && !is_embedded).map(|_| "awaiting"),
+        pictures::compared(&doc, &view_state, &preferences).0.map(|_| "comparing"),
+        view_state.viewer().map(|_| "in-fog"),
+        view_state.before.as_ref().map(|_| "both-endings"),
         lesson.as_ref().map(|_| "teaching"),
-        chart::wanted(&work, &look, has_own_charts).map(|_| "charted"),
+        chart::wanted(&doc, &view_state, has_own_charts).map(|_| "charted"),
     );
     let hall_px = hall_px * if preferences.large { LARGER } else { 1.0 };
     let text_px = if is_bare { hall_px } else { preferences.text_px() };
@@ -218,18 +219,18 @@ fn Layout(&LayoutProps { ref embedding, narrow, spare_columns, hall_px }: &Layou
         <div {class} ~style={style} data-step={embedding.map(|embedding| embedding.step.to_string())}>
             if !is_embedded {
                 if !chrome.is_slim {
-                    <Bar scenario={work.scenario.clone()} origin={work.origin.clone()} can_undo={work.can_undo()} can_redo={work.can_redo()} chrome={chrome.clone()} pop={(*pop).clone()} />
+                    <Bar scenario={doc.scenario.clone()} origin={doc.origin.clone()} can_undo={doc.can_undo()} can_redo={doc.can_redo()} chrome={chrome.clone()} pop={(*pop).clone()} />
                 }
-                { teach(&actions, &lesson, &work) }
-                { banners(&actions, &work) }
+                { teach(&actions, &lesson, &doc) }
+                { banners(&actions, &doc) }
             }
             <>{ program::workbench(has_editor, narrow) }</>
-            <@{if actions.offer.fills_window { "main" } else { "div" }} class="main">
+            <@{if actions.config.fills_window { "main" } else { "div" }} class="main">
                 <ContextProvider<HasInboxes> context={HasInboxes(chrome.has_inboxes)}>
-                    <Views {text_px} {narrow} {dark} {is_bare} {has_own_charts} {onelsewhere} steady={actions.offer.restarts_scenes} />
+                    <Views {text_px} {narrow} {dark} {is_bare} {has_own_charts} {onelsewhere} steady={actions.config.restarts_scenes} />
                 </ContextProvider<HasInboxes>>
                 if !is_embedded {
-                    { progress(&actions, work.computing()) }
+                    { progress(&actions, doc.computing()) }
                     <Aside {narrow} {is_lab_pick} {is_choosing} elsewhere={(*elsewhere).clone()} only={chrome.only.clone()} />
                 }
                 { has_rule.then(rule::place) }
@@ -253,22 +254,22 @@ struct AsideProps {
 #[component]
 fn Aside(props: &AsideProps) -> Html {
     let actions = use_actions();
-    let (work, look, pick) =
-        (use_throttled(&actions.work), use_store(&actions.look), use_store(&actions.pick));
+    let (doc, view_state, pick) =
+        (use_throttled(&actions.doc), use_store(&actions.view_state), use_store(&actions.pick));
     let preferences = use_store(&actions.preferences);
-    use_written(&actions, &look);
+    use_written(&actions, &view_state);
     let side = panels(SideProps {
-        work: work.clone(),
+        doc: doc.clone(),
         preferences: preferences.latest(),
         pick: *pick,
         is_lab_pick: props.is_lab_pick,
         elsewhere: props.elsewhere.clone(),
-        lanes: order(&look, &work),
+        lanes: order(&view_state, &doc),
         narrow: props.narrow,
-        request: look.search.request,
-        written: look.written.clone(),
+        request: view_state.search.request,
+        written: view_state.written.clone(),
         only: props.only.clone(),
     });
-    let choices = props.is_choosing.then(|| choices(&actions, &work));
+    let choices = props.is_choosing.then(|| choices(&actions, &doc));
     html! { <>{ side }{ choices.unwrap_or_else(|| html! { <span key="no choices" hidden=true /> }) }</> }
 }

@@ -21,11 +21,11 @@ use crate::sandbox::top::options::order;
 use crate::sandbox::views::sights::switch;
 use crate::sandbox::views::{VIEW, ViewProps};
 use crate::state::actions::{Actions, Pop, use_actions};
-use crate::state::look::Look;
+use crate::state::doc::OpenDocument;
+use crate::state::doc::branches::Branch;
 use crate::state::picture::Picture;
 use crate::state::preferences::Preferences;
-use crate::state::work::Work;
-use crate::state::work::branches::Branch;
+use crate::state::view_state::ViewState;
 
 #[derive(Properties, PartialEq)]
 pub struct ViewsProps {
@@ -45,14 +45,18 @@ pub struct ViewsProps {
 }
 
 /// Returns the branch to draw beside the run, and the branch to draw over it. At most one is `Some`.
-pub fn compared(work: &Work, look: &Look, preferences: &Preferences) -> (Option<Branch>, Option<Branch>) {
-    let branch = work
+pub fn compared(
+    doc: &OpenDocument,
+    view_state: &ViewState,
+    preferences: &Preferences,
+) -> (Option<Branch>, Option<Branch>) {
+    let branch = doc
         .branches
         .shown()
-        .filter(|_| look.before.is_none() && Picture::of(work, look).is_diagram())
+        .filter(|_| view_state.before.is_none() && Picture::of(doc, view_state).is_diagram())
         .cloned();
     // Two recorded logs share no time axis, so they cannot be overlaid.
-    if preferences.over && !is_recorded(&work.scenario) { (None, branch) } else { (branch, None) }
+    if preferences.over && !is_recorded(&doc.scenario) { (None, branch) } else { (branch, None) }
 }
 
 #[component]
@@ -60,7 +64,8 @@ pub fn Views(props: &ViewsProps) -> Html {
     let &ViewsProps { text_px, narrow, dark, steady, .. } = props;
     let actions = use_actions();
     use_memo(actions.clone(), Actions::track_story);
-    let (work, look, pick) = (use_store(&actions.work), use_store(&actions.look), *use_store(&actions.pick));
+    let (doc, view_state, pick) =
+        (use_store(&actions.doc), use_store(&actions.view_state), *use_store(&actions.pick));
     let (preferences, chosen) = (use_store(&actions.preferences), use_store(&actions.chosen));
     let options_open = *use_store(&actions.pop) == Some(Pop::Options);
     use_memo(actions.clone(), Actions::track_selection);
@@ -69,37 +74,37 @@ pub fn Views(props: &ViewsProps) -> Html {
     let marks = use_marks(&chosen);
     let lit = use_state_eq(|| None::<Lit>);
     let onlit = use_callback(lit.setter(), |lit, set| set.set(lit));
-    let first_sight = *use_memo((), |()| look.sight);
+    let first_sight = *use_memo((), |()| view_state.sight);
     let (shown, onelsewhere) = (actions.shown.clone(), props.onelsewhere.clone());
 
-    let (beside, over) = compared(&work, &look, &preferences);
+    let (beside, over) = compared(&doc, &view_state, &preferences);
     let with = EditorProps {
-        work: work.clone(),
+        doc: doc.clone(),
         shown: shown.clone(),
-        stamps: look.view.stamps,
+        stamps: view_state.view.stamps,
         pick,
         is_presented: props.is_bare,
     };
     let has_room = !props.is_bare && beside.is_none();
-    let editor = if has_room && look.has_text && work.scenario.has_moves() {
+    let editor = if has_room && view_state.has_text && doc.scenario.has_moves() {
         super::moves::editor()
     } else {
         // A lecturer draws logical clocks in front of the class.
-        let has_clocks = matches!(look.view.stamps, Stamps::Lamport | Stamps::Vector);
-        sketch::editor(&actions.offer, with, has_room || props.is_bare && has_clocks)
+        let has_clocks = matches!(view_state.view.stamps, Stamps::Lamport | Stamps::Vector);
+        sketch::editor(&actions.config, with, has_room || props.is_bare && has_clocks)
     };
-    let charts = charts(&work, &look, text_px, props.has_own_charts);
+    let charts = charts(&doc, &view_state, text_px, props.has_own_charts);
     let beside = beside.map(|branch| {
-        let (work, look, onelsewhere) = (work.clone(), look.clone(), onelsewhere.clone());
-        let with = BesideProps { branch, work, look, text_px, narrow, dark, pick, onlit, onelsewhere };
+        let (doc, view_state, onelsewhere) = (doc.clone(), view_state.clone(), onelsewhere.clone());
+        let with = BesideProps { branch, doc, view_state, text_px, narrow, dark, pick, onlit, onelsewhere };
         html! { <Lazy key="beside" part={BESIDE.with(with)} /> }
     });
-    let switch = switch(&actions, &look, &*work.run.session());
-    let picture = match (Picture::of(&work, &look), over) {
-        _ if look.viewer().is_some() => {
+    let switch = switch(&actions, &view_state, &*doc.run.session());
+    let picture = match (Picture::of(&doc, &view_state), over) {
+        _ if view_state.viewer().is_some() => {
             let with = yew::props!(PaneProps {
-                work,
-                look,
+                doc,
+                view_state,
                 text_px,
                 pick,
                 narrow,
@@ -110,27 +115,37 @@ pub fn Views(props: &ViewsProps) -> Html {
             });
             html! { <Lazy key="fog" part={FOG.with(with)} /> }
         }
-        _ if look.before.is_some() => {
+        _ if view_state.before.is_some() => {
             shown.clear();
-            endings::boards(&look, text_px, narrow)
+            endings::boards(&view_state, text_px, narrow)
         }
-        _ if look.question == Some(Question::Clocks) => {
+        _ if view_state.question == Some(Question::Clocks) => {
             shown.clear();
             clocks::picture(text_px, narrow)
         }
         (Picture::Other(sight), _) => {
             shown.clear();
-            let (lanes, chosen) = (order(&look, &work), !steady && sight != first_sight);
-            let with = ViewProps { sight, work, look, text_px, pick, lanes, narrow, options_open, chosen };
+            let (lanes, chosen) = (order(&view_state, &doc), !steady && sight != first_sight);
+            let with =
+                ViewProps { sight, doc, view_state, text_px, pick, lanes, narrow, options_open, chosen };
             html! { <Lazy key="view" part={VIEW.with(with)} /> }
         }
         (_, Some(branch)) => {
-            let with =
-                OverProps { branch, work, look, text_px, narrow, pick, options_open, shown, onelsewhere };
+            let with = OverProps {
+                branch,
+                doc,
+                view_state,
+                text_px,
+                narrow,
+                pick,
+                options_open,
+                shown,
+                onelsewhere,
+            };
             html! { <Lazy key="over" part={OVER.with(with)} /> }
         }
         (_, None) => html! {
-            <Pane key="space-time" {work} {look} {text_px} {pick} {narrow} {options_open} {dark} {marks} {shown} {steady} lit={(*lit).clone()} />
+            <Pane key="space-time" {doc} {view_state} {text_px} {pick} {narrow} {options_open} {dark} {marks} {shown} {steady} lit={(*lit).clone()} />
         },
     };
     html! {

@@ -25,35 +25,35 @@ use crate::sandbox::top::share::{SHARE, ShareProps};
 use crate::sandbox::topics::search::Topics;
 use crate::sandbox::transport::verbs::{servers_button, verbs};
 use crate::state::actions::{Actions, Pop, use_actions};
-use crate::state::look::Look;
+use crate::state::doc::OpenDocument;
 use crate::state::pick::Pick;
 use crate::state::preferences::Preferences;
+use crate::state::view_state::ViewState;
 use crate::state::words;
-use crate::state::work::Work;
 
 #[component]
 pub fn Overlay() -> Html {
     let actions = use_actions();
-    let (work, look) = (use_store(&actions.work), use_store(&actions.look));
+    let (doc, view_state) = (use_store(&actions.doc), use_store(&actions.view_state));
     let (pop, pick, preferences) =
         (use_store(&actions.pop), use_store(&actions.pick), use_store(&actions.preferences));
     use_pausing(&actions);
-    html! { <div class="popped">{ overlay(&actions, (&pop, *pick), &work, &look, &preferences) }</div> }
+    html! { <div class="popped">{ overlay(&actions, (&pop, *pick), &doc, &view_state, &preferences) }</div> }
 }
 
 fn overlay(
     actions: &Actions,
     (pop, pick): (&Option<Pop>, Option<Pick>),
-    work: &Handle<Work>,
-    look: &Handle<Look>,
+    doc: &Handle<OpenDocument>,
+    view_state: &Handle<ViewState>,
     preferences: &Preferences,
 ) -> Html {
-    let scenario = work.scenario.clone();
-    let nodes = || RunProps { actions: actions.clone(), work: work.clone(), lanes: order(look, work) };
+    let scenario = doc.scenario.clone();
+    let nodes = || RunProps { actions: actions.clone(), doc: doc.clone(), lanes: order(view_state, doc) };
     match pop.clone() {
         None => html! { <span key="nothing" /> },
         Some(Pop::Lane(node, at, when)) => {
-            let (run, now, lanes) = (work.run.clone(), work.now, order(look, work));
+            let (run, now, lanes) = (doc.run.clone(), doc.now, order(view_state, doc));
             // A move is made at the playhead. Any other time is clamped to the end of the run.
             let when = when.filter(|_| !scenario.has_moves()).map(|when| when.min(scenario.until));
             let menu = Menu::Lane(LaneMenuProps { node, at, when, run, scenario, now, lanes });
@@ -64,18 +64,18 @@ fn overlay(
             menus(format!("span {node} {from} {to}"), menu)
         }
         Some(Pop::Message(id, at)) => {
-            menus(format!("message {id}"), Menu::Message(MessageMenuProps { id, at, work: work.clone() }))
+            menus(format!("message {id}"), Menu::Message(MessageMenuProps { id, at, doc: doc.clone() }))
         }
         Some(Pop::Inbox(node, at)) => {
-            html! { <Lazy key="inbox" part={INBOX.with(Waiting::Messages(actions.clone(), work.clone(), node, at))} /> }
+            html! { <Lazy key="inbox" part={INBOX.with(Waiting::Messages(actions.clone(), doc.clone(), node, at))} /> }
         }
         Some(Pop::Timers(at)) => {
-            html! { <Lazy key="timers" part={INBOX.with(Waiting::Timers(actions.clone(), work.clone(), at))} /> }
+            html! { <Lazy key="timers" part={INBOX.with(Waiting::Timers(actions.clone(), doc.clone(), at))} /> }
         }
         Some(Pop::Jump) => {
-            let when = words::moment(work.run.session().trace(), work.now.at);
+            let when = words::moment(doc.run.session().trace(), doc.now.at);
             let title = format!("Jump ahead from {when}");
-            let with = JumpProps { work: work.clone(), node: pick.map(Pick::node) };
+            let with = JumpProps { doc: doc.clone(), node: pick.map(Pick::node) };
             html! { <Sheet key="jump" {title} name="jump"><Lazy part={JUMP.with(with)} /></Sheet> }
         }
         Some(Pop::Fault(id, at)) => menus(format!("fault {id}"), Menu::Fault(nodes(), id, at)),
@@ -91,26 +91,26 @@ fn overlay(
         Some(Pop::WhatIf) => {
             html! {
                 <Sheet key="what-if" title="What if…" name="what-if">
-                    { verbs(actions, work, pop) }
+                    { verbs(actions, doc, pop) }
                     <div class="verbs">{ servers_button(actions, &scenario, pop) }</div>
                 </Sheet>
             }
         }
         Some(Pop::Servers) => menus("servers".to_owned(), Menu::Servers(nodes())),
         Some(Pop::More) => {
-            let (actions, work, preferences) = (actions.clone(), work.clone(), preferences.clone());
-            let is_slim = look.panels.is_some() && actions.offer.is_hosted;
-            menus("more".to_owned(), Menu::More(More { actions, work, preferences, is_slim }))
+            let (actions, doc, preferences) = (actions.clone(), doc.clone(), preferences.clone());
+            let is_slim = view_state.panels.is_some() && actions.config.is_hosted;
+            menus("more".to_owned(), Menu::More(More { actions, doc, preferences, is_slim }))
         }
         Some(Pop::Partition(first, when)) => {
-            let now = when.map_or(work.now, Key::end_of);
+            let now = when.map_or(doc.now, Key::end_of);
             let takes_lanes = scenario.has_moves();
             let title = if takes_lanes {
                 "Partition: click the nodes to cut off".to_owned()
             } else {
                 format!("Partition at {}", words::clock(now.at))
             };
-            let with = PartitionProps { scenario, run: work.run.clone(), now, when, first };
+            let with = PartitionProps { scenario, run: doc.run.clone(), now, when, first };
             html! {
                 <Sheet key="partition" {title} name="partition" {takes_lanes}>
                     <Lazy part={PARTITION.with(with)} />
@@ -123,8 +123,8 @@ fn overlay(
         Some(Pop::Share) => {
             let with = ShareProps {
                 pick: *actions.pick.get(),
-                work: work.clone(),
-                look: look.clone(),
+                doc: doc.clone(),
+                view_state: view_state.clone(),
                 shown: actions.shown.clone(),
             };
             html! { <Sheet key="share" title="Share" name="share"><Lazy part={SHARE.with(with)} /></Sheet> }
@@ -133,21 +133,21 @@ fn overlay(
             html! { <Sheet key="topics" title="Search by topic" name="topics"><Topics /></Sheet> }
         }
         Some(Pop::Help) => {
-            html! { <Sheet key="help" title="Help" name="help"><Lazy part={HELP.with(actions.offer.is_hosted)} /></Sheet> }
+            html! { <Sheet key="help" title="Help" name="help"><Lazy part={HELP.with(actions.config.is_hosted)} /></Sheet> }
         }
         Some(Pop::Files(files, goes)) => {
             let with = ImportProps { files, goes, text_px: preferences.text_px() };
             html! { <Lazy key="files" part={IMPORT.with(with)} /> }
         }
         Some(Pop::Pattern) => {
-            html! { <Lazy key="pattern" part={FIND.with(Find::Pad(look.search.text.clone()))} /> }
+            html! { <Lazy key="pattern" part={FIND.with(Find::Pad(view_state.search.text.clone()))} /> }
         }
         Some(Pop::Options) => {
             let options = Options {
                 actions: actions.clone(),
-                look: look.clone(),
-                work: work.clone(),
-                lanes: order(look, work),
+                view_state: view_state.clone(),
+                doc: doc.clone(),
+                lanes: order(view_state, doc),
                 large: preferences.large,
                 keyless: preferences.keyless,
                 shade: preferences.shade,

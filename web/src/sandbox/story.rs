@@ -4,42 +4,42 @@ use yew::prelude::*;
 
 use crate::base::store::Subscription;
 use crate::state::actions::Actions;
-use crate::state::look::{Look, LookAction};
+use crate::state::doc::{DocumentAction, OpenDocument};
 use crate::state::picture::Picture;
-use crate::state::work::{Work, WorkAction};
+use crate::state::view_state::{ViewAction, ViewState};
 
 impl Actions {
     pub(super) fn prefers_story(&self) -> bool {
-        !self.offer.arranges_views && self.preferences.get().story
+        !self.config.arranges_views && self.preferences.get().story
     }
 
     /// Chooses the view of a document that names none. The choice is made once, so that no edit turns the story on.
-    pub(crate) fn with_usual_view(&self, work: &Work, look: Look) -> Look {
-        let is_usual = || self.prefers_story() && work.suits_story();
-        Look { story: Some(look.story.unwrap_or_else(is_usual)), ..look }
+    pub(crate) fn with_usual_view(&self, doc: &OpenDocument, view_state: ViewState) -> ViewState {
+        let is_usual = || self.prefers_story() && doc.suits_story();
+        ViewState { story: Some(view_state.story.unwrap_or_else(is_usual)), ..view_state }
     }
 
-    /// Keeps `Work::wants_story` equal to `Look::wants_story`.
+    /// Keeps `OpenDocument::wants_story` equal to `ViewState::wants_story`.
     pub(super) fn track_story(&self) -> [Subscription; 2] {
         let actions = self.clone();
         let copy = move || {
-            let is_wanted = actions.look.get().wants_story();
-            if actions.work.get().wants_story != is_wanted {
-                actions.work.dispatch(WorkAction::WantStory(is_wanted));
+            let is_wanted = actions.view_state.get().wants_story();
+            if actions.doc.get().wants_story != is_wanted {
+                actions.doc.dispatch(DocumentAction::WantStory(is_wanted));
             }
         };
         copy();
-        [self.look.subscribe(copy.clone()), self.work.subscribe(copy)]
+        [self.view_state.subscribe(copy.clone()), self.doc.subscribe(copy)]
     }
 
     /// Shows the story, and ends everything that needs all messages.
     pub(super) fn show_story(&self) {
         self.pick.set(None);
         self.chosen.set(None);
-        if self.work.get().changed() == Some(true) {
-            self.work.dispatch(WorkAction::Trace);
+        if self.doc.get().changed() == Some(true) {
+            self.doc.dispatch(DocumentAction::Trace);
         }
-        self.look.dispatch(LookAction::Story);
+        self.view_state.dispatch(ViewAction::Story);
     }
 }
 
@@ -51,7 +51,7 @@ pub(super) fn switch(actions: &Actions, picture: Picture, has_state: bool) -> Ht
         (
             "All messages",
             "Draw every message, on an axis that scrolls",
-            actions.looking(LookAction::AllMessages),
+            actions.on_view_action(ViewAction::AllMessages),
         )
     } else {
         let actions = actions.clone();
@@ -69,7 +69,7 @@ pub(super) fn switch(actions: &Actions, picture: Picture, has_state: bool) -> Ht
             <button type="button" class="story-switch" aria-label={label} title={hint} {onclick}>{ first }<span>{ rest }</span></button>
             if is_states || is_story && has_state {
                 <button type="button" class="story-switch" aria-pressed={is_states.to_string()} title="Draw each node's state at every outcome"
-                    onclick={actions.looking(LookAction::States(!is_states))}>{ "States" }</button>
+                    onclick={actions.on_view_action(ViewAction::States(!is_states))}>{ "States" }</button>
             }
         </div>
     }

@@ -14,9 +14,9 @@ use yew::prelude::*;
 use crate::base::hooks::media::{STILL, matches};
 use crate::base::store::Store;
 use crate::state::calls::Verb;
-use crate::state::lecture::{Lecture, Order};
-use crate::state::look::{Look, LookAction};
-use crate::state::offer::Offer;
+use crate::state::config::Config;
+use crate::state::doc::{DocumentAction, Intervention, OpenDocument};
+use crate::state::lecture::{Lecture, PlayerCommand};
 use crate::state::opening::{Opening, Scenes};
 use crate::state::pick::Pick;
 use crate::state::pointer::{Click, Phrases};
@@ -24,15 +24,15 @@ use crate::state::preferences::{Preferences, PreferencesAction};
 use crate::state::requests::Requests;
 use crate::state::shown::Shown;
 use crate::state::verdict::Chosen;
-use crate::state::work::{Intervention, Work, WorkAction};
+use crate::state::view_state::{ViewAction, ViewState};
 
 /// The stores of one sandbox. Clones share them. Holding this value subscribes to nothing.
 #[derive(Clone, PartialEq)]
 pub struct Actions {
-    pub offer: Rc<Offer>,
+    pub config: Rc<Config>,
     /// The document, its run and the playhead.
-    pub work: Store<Work>,
-    pub look: Store<Look>,
+    pub doc: Store<OpenDocument>,
+    pub view_state: Store<ViewState>,
     pub preferences: Store<Preferences>,
     pub lecture: Store<Lecture>,
     pub pick: Store<Option<Pick>>,
@@ -119,30 +119,30 @@ pub enum ImportTarget {
 
 impl Actions {
     /// Passes an order to the route's player.
-    pub fn order(&self, order: Order) {
-        self.offer.player.emit((self.clone(), order));
+    pub fn command(&self, command: PlayerCommand) {
+        self.config.player.emit((self.clone(), command));
     }
 
-    pub fn ordering(&self, order: Order) -> Callback<MouseEvent> {
+    pub fn on_command(&self, command: PlayerCommand) -> Callback<MouseEvent> {
         let actions = self.clone();
-        Callback::from(move |_| actions.order(order))
+        Callback::from(move |_| actions.command(command))
     }
 
     pub fn act(&self, intervention: Intervention) {
         match intervention {
             Intervention::Now(Action::Crash { node })
-                if self.work.get().messages_under_way().iter().any(|id| id.node == node) =>
+                if self.doc.get().messages_under_way().iter().any(|id| id.node == node) =>
             {
                 self.pop.set(Some(Pop::CrashWithMessages(node)));
             }
-            _ => self.work.dispatch(WorkAction::Do(intervention)),
+            _ => self.doc.dispatch(DocumentAction::Do(intervention)),
         }
     }
 
     /// Has a spare client call `op` at `server`, and closes the open menu.
     pub fn call(&self, op: String, server: NodeId) {
         self.pop.set(None);
-        self.work.dispatch(WorkAction::Call { op, server, is_still: matches(STILL) });
+        self.doc.dispatch(DocumentAction::Call { op, server, is_still: matches(STILL) });
     }
 
     /// Returns a click handler that makes or changes a move, and closes the open menu.
@@ -150,7 +150,7 @@ impl Actions {
         let actions = self.clone();
         Callback::from(move |_| {
             actions.pop.set(None);
-            actions.work.dispatch(WorkAction::Move(gesture.clone()));
+            actions.doc.dispatch(DocumentAction::Move(gesture.clone()));
         })
     }
 
@@ -175,14 +175,14 @@ impl Actions {
         })
     }
 
-    pub fn working(&self, action: WorkAction) -> Callback<MouseEvent> {
-        let work = self.work.clone();
-        Callback::from(move |_| work.dispatch(action.clone()))
+    pub fn working(&self, action: DocumentAction) -> Callback<MouseEvent> {
+        let doc = self.doc.clone();
+        Callback::from(move |_| doc.dispatch(action.clone()))
     }
 
-    pub fn looking(&self, action: LookAction) -> Callback<MouseEvent> {
-        let look = self.look.clone();
-        Callback::from(move |_| look.dispatch(action.clone()))
+    pub fn on_view_action(&self, action: ViewAction) -> Callback<MouseEvent> {
+        let view_state = self.view_state.clone();
+        Callback::from(move |_| view_state.dispatch(action.clone()))
     }
 
     pub fn preferring(&self, action: PreferencesAction) -> Callback<MouseEvent> {
@@ -205,13 +205,13 @@ impl Actions {
     }
 
     pub fn go(&self, now: Key) {
-        self.work.dispatch(WorkAction::Pause);
-        self.work.dispatch(WorkAction::Go(now));
+        self.doc.dispatch(DocumentAction::Pause);
+        self.doc.dispatch(DocumentAction::Go(now));
     }
 
     /// Replaces the current document's scenario, and reruns it.
     pub fn apply(&self, scenario: Scenario) {
-        self.work.dispatch(WorkAction::Apply(Box::new(scenario)));
+        self.doc.dispatch(DocumentAction::Apply(Box::new(scenario)));
     }
 
     pub fn take(&self, files: Option<web_sys::FileList>, goes: ImportTarget) {

@@ -1,7 +1,7 @@
 //! Persists a tab's documents, undo histories and branches across reloads, as plain text in session storage.
 //!
 //! Best effort: full or blocked storage is silently ignored, and unreadable data is treated as absent.
-//! A sandbox uses the storage only if its route offers it (`Offer::has_storage`).
+//! A sandbox uses the storage only if its route offers it (`Config::has_storage`).
 
 use std::rc::Rc;
 
@@ -10,16 +10,16 @@ use lightcone_formats::link::Document;
 use serde::{Deserialize, Serialize};
 use web_sys::Storage;
 
+use crate::state::doc::branches::{Branch, Branches};
+use crate::state::doc::{History, Moment};
 use crate::state::link;
-use crate::state::work::branches::{Branch, Branches};
-use crate::state::work::{History, Moment};
 
 /// The version of the history format.
 const FORM: &str = "1";
 /// The maximum number of stored undo entries, and likewise of redo entries.
 const MOST: usize = 60;
 /// The size limit of a stored history.
-const MOST_BYTES: usize = 400_000;
+const MAX_BYTES: usize = 400_000;
 
 /// Returns session storage, or `None` if it is blocked.
 fn tab() -> Option<Storage> {
@@ -101,7 +101,7 @@ fn history_place(number: u32) -> String {
 /// Stores a history as one link per line, prefixed with `-` for undo or `+` for redo. Each stack is written with its
 /// top entry last.
 pub fn keep_history(number: u32, history: &History) {
-    set(&history_place(number), &text_of(history, MOST_BYTES));
+    set(&history_place(number), &text_of(history, MAX_BYTES));
 }
 
 /// Serialises a history. Returns an empty string if it exceeds `most` bytes.
@@ -146,7 +146,7 @@ struct KeptBranch {
 
 pub fn keep_branches(number: u32, branches: &Branches) {
     // The branches share one size budget. Histories that exceed it are dropped.
-    let mut room = MOST_BYTES;
+    let mut room = MAX_BYTES;
     let kept = |branch: &Branch| {
         let history = text_of(&branch.history, room);
         room -= history.len();

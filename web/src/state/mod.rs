@@ -3,8 +3,8 @@
 
 pub mod actions;
 pub mod code;
+pub mod config;
 pub mod keep;
-pub mod offer;
 pub mod persistence;
 pub mod preferences;
 pub mod requests;
@@ -12,6 +12,6 @@ pub mod texts;
 pub mod warnings;
 
 pub use lightcone_web_state::{
-    calls, gesture, lecture, link, look, opening, panels, pick, picture, pointer, run, search, servers,
-    shown, verdict, words, work,
+    calls, doc, gesture, lecture, link, opening, panels, pick, picture, pointer, run, search, servers, shown,
+    verdict, view_state, words,
 };

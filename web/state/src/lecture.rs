@@ -1,12 +1,12 @@
-//! The state of a presentation, its orders and its caption.
+//! The state of a presentation, its commands and its caption.
 
 use implicit_clone::unsync::IString;
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 use serde::{Deserialize, Serialize};
 
+use crate::doc::OpenDocument;
 use crate::words;
-use crate::work::Work;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Lecture {
@@ -21,7 +21,7 @@ pub struct Lecture {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Order {
+pub enum PlayerCommand {
     /// The presenter window asks for the current state.
     #[serde(rename = "Tell")]
     ReportState,
@@ -64,8 +64,8 @@ impl Caption {
 
     /// Replaces the caption with the document's notice, or with the invitation of a quiet start.
     #[must_use]
-    pub fn with_notice(self, work: &Work, invitation: Option<String>) -> Caption {
-        if let Some(notice) = &work.notice {
+    pub fn with_notice(self, doc: &OpenDocument, invitation: Option<String>) -> Caption {
+        if let Some(notice) = &doc.notice {
             // An invitation ends with the thing to try.
             let advice = invitation.as_deref().and_then(|text| text.rsplit_once(". "));
             let text =
@@ -74,7 +74,7 @@ impl Caption {
         }
         match invitation.filter(|_| !self.is_wrong) {
             Some(text) => Caption { text: text.into(), is_wrong: false },
-            None => match work.advice_on_move() {
+            None => match doc.advice_on_move() {
                 Some(advice) => Caption { text: format!("{} {advice}", self.text).into(), ..self },
                 None => self,
             },
@@ -82,7 +82,7 @@ impl Caption {
     }
 }
 
-impl Work {
+impl OpenDocument {
     /// The lesson's caption for this moment, or else the violation there, or else the last event.
     pub fn caption_at(&self, at: Key) -> Caption {
         let broken = broken(&*self.run.session(), at);

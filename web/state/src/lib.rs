@@ -1,17 +1,17 @@
-//! The page's state: the document with its run, playhead and edits (`work`), its view (`look`) and the selection (`pick`).
+//! The page's state: the document with its run, playhead and edits (`doc`), its view (`view_state`) and the selection (`pick`).
 //!
 //! This crate uses neither Yew nor the browser, so its tests run natively. The page passes the wall clock in, as a
-//! [`run::Clock`]. Start with `work/mod.rs`: each press of a key or button becomes a `WorkAction`, which turns one document into
+//! [`run::Clock`]. Start with `doc/mod.rs`: each press of a key or button becomes a `DocumentAction`, which turns one document into
 //! the next.
 
 #![deny(clippy::unwrap_used)]
 
 pub mod calls;
+pub mod doc;
 mod fog;
 pub mod gesture;
 pub mod lecture;
 pub mod link;
-pub mod look;
 pub mod memory;
 pub mod opening;
 pub mod panels;
@@ -25,5 +25,5 @@ pub mod shown;
 mod start;
 pub mod store;
 pub mod verdict;
+pub mod view_state;
 pub mod words;
-pub mod work;

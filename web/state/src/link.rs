@@ -8,27 +8,27 @@ use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 
-use crate::look::Look;
+use crate::doc::OpenDocument;
 use crate::run::{Run, protocol, protocols, unknown_protocol};
-use crate::work::Work;
+use crate::view_state::ViewState;
 
 /// Captures the current document for a link or a file, with a checksum of the run.
-pub fn document(work: &Work, look: &Look) -> Document {
-    sealed(work, look, Seal::of(&*work.run.session(), work.now))
+pub fn document(doc: &OpenDocument, view_state: &ViewState) -> Document {
+    sealed(doc, view_state, Seal::of(&*doc.run.session(), doc.now))
 }
 
 /// Captures the document for the address bar. The URL changes at every step, so this uses the run's cached checksum.
-pub fn address_document(work: &Work, look: &Look) -> Document {
-    sealed(work, look, work.run.seal(work.now, work.scenario.until))
+pub fn address_document(doc: &OpenDocument, view_state: &ViewState) -> Document {
+    sealed(doc, view_state, doc.run.seal(doc.now, doc.scenario.until))
 }
 
-fn sealed(work: &Work, look: &Look, seal: Seal) -> Document {
+fn sealed(doc: &OpenDocument, view_state: &ViewState, seal: Seal) -> Document {
     Document {
-        scenario: (*work.scenario).clone(),
-        playhead: Some(work.now),
-        view: look.for_run(work).to_map(),
+        scenario: (*doc.scenario).clone(),
+        playhead: Some(doc.now),
+        view: view_state.for_run(doc).to_map(),
         sealed: Some(seal),
-        quiz: work.quiz,
+        quiz: doc.quiz,
     }
 }
 

@@ -8,10 +8,10 @@ use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 
-use crate::look::{Look, ViewKind};
+use crate::doc::OpenDocument;
 use crate::pick::Pick;
 use crate::run::{Clock, is_program, protocol};
-use crate::work::Work;
+use crate::view_state::{ViewKind, ViewState};
 use crate::{link, words};
 
 /// A link may put the playhead this far past the end of its run, which is then extended.
@@ -76,7 +76,12 @@ impl Opening {
 
 /// Starts a document's run, and reads its view. The protocol's code must be loaded. `is_still` says that the reader
 /// prefers reduced motion.
-pub fn start(number: u32, document: &Document, clock: Clock, is_still: bool) -> Result<(Work, Look), String> {
+pub fn start(
+    number: u32,
+    document: &Document,
+    clock: Clock,
+    is_still: bool,
+) -> Result<(OpenDocument, ViewState), String> {
     let mut document = document.clone();
     if let Some(entry) = protocol(&document.scenario.protocol) {
         document.complete_sketch(entry);
@@ -84,48 +89,47 @@ pub fn start(number: u32, document: &Document, clock: Clock, is_still: bool) -> 
     let end = document.scenario.until;
     let wild = document.playhead.filter(|now| now.at > end && now.at.since(end) > BEYOND);
     let now = if wild.is_some() { Some(Key::end_of(end)) } else { document.playhead };
-    let mut work = Work::open(number, document.scenario.clone(), now, document.quiz, clock)?;
+    let mut doc = OpenDocument::open(number, document.scenario.clone(), now, document.quiz, clock)?;
     if let Some(wild) = wild {
         let (wild, end) = (words::clock(wild.at), words::clock(end));
-        work.complain(format!(
+        doc.complain(format!(
             "This run ends at {end}, so the playhead is there. The link asks for {wild}, which is too far past the end."
         ));
     }
 
-    let mut look = Look::of(&document);
+    let mut view_state = ViewState::of(&document);
     if document.playhead.is_none() {
-        if let Some(still) = link::still_moment(&work.run) {
-            work.now = still;
-        } else if work.scenario.has_moves() || is_quiet(&work.scenario) && work.scenario.script.is_empty() {
-            work.now = work.quiet_start();
-            if let Some(kind) = work.opening_illustration().filter(|_| document.view.is_empty()) {
-                look.sight = ViewKind::Illustration(kind);
+        if let Some(still) = link::still_moment(&doc.run) {
+            doc.now = still;
+        } else if doc.scenario.has_moves() || is_quiet(&doc.scenario) && doc.scenario.script.is_empty() {
+            doc.now = doc.quiet_start();
+            if let Some(kind) = doc.opening_illustration().filter(|_| document.view.is_empty()) {
+                view_state.sight = ViewKind::Illustration(kind);
             }
-        } else if is_still || is_program(&work.scenario) {
-            work.now = link::representative_moment(&work.run, work.scenario.until);
+        } else if is_still || is_program(&doc.scenario) {
+            doc.now = link::representative_moment(&doc.run, doc.scenario.until);
         } else {
-            work.now = link::first_moment(&work.run);
-            work.playing = true;
+            doc.now = link::first_moment(&doc.run);
+            doc.playing = true;
         }
     }
-    if let Some(differs) = link::verdict(&document, &work.run) {
-        work.complain(differs);
+    if let Some(differs) = link::verdict(&document, &doc.run) {
+        doc.complain(differs);
     }
-    work.playing |= look.opens.plays;
-    if let Some(stop) = look.opens.stop {
-        work.play_to(stop, is_still);
+    doc.playing |= view_state.opens.plays;
+    if let Some(stop) = view_state.opens.stop {
+        doc.play_to(stop, is_still);
     }
-    Ok((work, look))
+    Ok((doc, view_state))
 }
 
 /// Returns the document's initial selection, unless it is missing from the run, is hidden by a quiz, or playback has
 /// yet to reach its stop.
-pub fn picked(work: &Work, look: &Look) -> Option<Pick> {
-    let session = work.run.session();
-    let is_seen = |pick: &Pick| {
-        pick.exists(session.trace()) && (!work.quiz || pick.happened(session.trace(), work.now))
-    };
-    look.opens.pick.filter(is_seen).filter(|_| work.stop.is_none())
+pub fn picked(doc: &OpenDocument, view_state: &ViewState) -> Option<Pick> {
+    let session = doc.run.session();
+    let is_seen =
+        |pick: &Pick| pick.exists(session.trace()) && (!doc.quiz || pick.happened(session.trace(), doc.now));
+    view_state.opens.pick.filter(is_seen).filter(|_| doc.stop.is_none())
 }
 
 pub fn not_opened(what: &str, why: &str) -> String {

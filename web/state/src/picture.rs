@@ -8,12 +8,12 @@ use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 
-use crate::look::{Look, Opens, ViewKind};
+use crate::doc::OpenDocument;
 use crate::search::Search;
-use crate::work::Work;
+use crate::view_state::{Opens, ViewKind, ViewState};
 
 /// The lanes of more nodes do not fit into one view.
-pub const MOST_NODES: usize = 32;
+pub const MAX_NODES: usize = 32;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Picture {
@@ -28,17 +28,17 @@ pub enum Picture {
 }
 
 impl Picture {
-    pub fn of(work: &Work, look: &Look) -> Picture {
-        let sight = offered(look.sight, &*work.run.session());
+    pub fn of(doc: &OpenDocument, view_state: &ViewState) -> Picture {
+        let sight = offered(view_state.sight, &*doc.run.session());
         match sight {
-            ViewKind::SpaceTime if work.is_story() => {
-                if look.states && look.question.is_none() {
+            ViewKind::SpaceTime if doc.is_story() => {
+                if view_state.states && view_state.question.is_none() {
                     Picture::States
                 } else {
                     Picture::Story
                 }
             }
-            ViewKind::SpaceTime if look.view.focus.is_some() || work.scene().is_some() => Picture::Scene,
+            ViewKind::SpaceTime if view_state.view.focus.is_some() || doc.scene().is_some() => Picture::Scene,
             ViewKind::SpaceTime => Picture::AllMessages,
             other => Picture::Other(other),
         }
@@ -66,7 +66,7 @@ pub fn offered(requested: ViewKind, session: &dyn Session) -> ViewKind {
     if is_offered { requested } else { ViewKind::SpaceTime }
 }
 
-impl Work {
+impl OpenDocument {
     /// Whether the story is on the screen, with messages or with states.
     pub fn is_story(&self) -> bool {
         self.wants_story && self.can_be_story()
@@ -81,7 +81,7 @@ impl Work {
     pub fn can_be_story(&self) -> bool {
         let has_own_view =
             self.scene().is_some() || is_recorded(&self.scenario) || self.branches.shown().is_some();
-        if has_own_view || self.run.nodes().len() > MOST_NODES {
+        if has_own_view || self.run.nodes().len() > MAX_NODES {
             return false;
         }
 
@@ -100,15 +100,15 @@ impl Work {
 }
 
 /// Whether the run has calls and outcomes, but no message leads to any outcome. A gossip's call returns at once.
-fn has_only_bare_outcomes(work: &Work) -> bool {
-    let story = work.run.story();
-    let has_calls = work.run.session().trace().ops().next().is_some();
+fn has_only_bare_outcomes(doc: &OpenDocument) -> bool {
+    let story = doc.run.story();
+    let has_calls = doc.run.session().trace().ops().next().is_some();
     has_calls
         && !story.is_empty()
         && story.episodes(Key::end_of(Ns::NEVER)).iter().all(|episode| episode.messages().next().is_none())
 }
 
-impl Look {
+impl ViewState {
     /// Whether the story is chosen, and no option needs all messages.
     pub fn wants_story(&self) -> bool {
         let view = &self.view;
@@ -121,9 +121,9 @@ impl Look {
         is_chosen && is_usual && !is_framed && !is_searched && !self.is_inspecting
     }
 
-    /// Returns this look with all that `wants_story` asks for.
+    /// Returns this view state with all that `wants_story` asks for.
     #[must_use]
-    pub fn into_story(self) -> Look {
+    pub fn into_story(self) -> ViewState {
         let view = View {
             scale: TimeScale::Warped,
             fold_routine: true,
@@ -131,7 +131,7 @@ impl Look {
             focus: None,
             ..self.view
         };
-        Look {
+        ViewState {
             story: Some(true),
             sight: ViewKind::SpaceTime,
             is_inspecting: false,

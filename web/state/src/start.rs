@@ -8,14 +8,14 @@ use lightcone_sim::scenario::Action;
 use lightcone_sim::session::PendingItem;
 use lightcone_sim::time::Ns;
 
+use crate::doc::OpenDocument;
 use crate::run::protocol;
-use crate::work::Work;
 use crate::{calls, gesture};
 
-/// The protocols whose illustration tells more than their messages. `Look::of` opens any run of `services` as tiers.
+/// The protocols whose illustration tells more than their messages. `ViewState::of` opens any run of `services` as tiers.
 const ILLUSTRATED: [&str; 3] = ["sharding", "plumtree", "itc"];
 
-impl Work {
+impl OpenDocument {
     /// The moment at which a quiet run opens: when it is ready for calls. Without calls, the set-up is the subject.
     pub fn quiet_start(&self) -> Key {
         if self.scenario.has_moves() {

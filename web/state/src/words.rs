@@ -10,7 +10,7 @@ use lightcone_sim::trace::FateKind;
 use lightcone_sim::words::{caption, title};
 pub use lightcone_sim::words::{clock, list, moment, name, percent};
 
-use crate::work::{Fault, Intervention};
+use crate::doc::{Fault, Intervention};
 
 /// Parses a time typed by the user. Requires a unit except for 0, because a bare number would mean nanoseconds, as in
 /// files.

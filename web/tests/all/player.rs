@@ -12,23 +12,24 @@ use lightcone_web::base::store::{Reducer, Store};
 use lightcone_web::player::{self, Beats, Events, Player, Stops};
 use lightcone_web::state::actions::{Actions, Pop};
 use lightcone_web::state::calls::verbs;
-use lightcone_web::state::lecture::Order;
+use lightcone_web::state::doc::{DocumentAction, Intervention, OpenDocument};
+use lightcone_web::state::lecture::PlayerCommand;
 use lightcone_web::state::link;
-use lightcone_web::state::look::Look;
 use lightcone_web::state::run::protocol;
-use lightcone_web::state::work::{Intervention, Work, WorkAction};
+use lightcone_web::state::view_state::ViewState;
 use wasm_bindgen_test::wasm_bindgen_test;
 use yew::Callback;
 
 fn raft() -> Actions {
     let scenario = (protocol("raft").expect("raft is registered").scenario)(None);
-    let work = Work::open(1, scenario, Some(Key::end_of(Ns::ms(2_380))), false, || 0.0).expect("it runs");
-    Actions::new((work, Look::default()), player::offer())
+    let doc =
+        OpenDocument::open(1, scenario, Some(Key::end_of(Ns::ms(2_380))), false, || 0.0).expect("it runs");
+    Actions::new((doc, ViewState::default()), player::config())
 }
 
 fn player_of_events() -> Player<Events> {
     let actions = raft();
-    Player { stops: Rc::new(Events::starting_at(actions.work.get().now)), actions }
+    Player { stops: Rc::new(Events::starting_at(actions.doc.get().now)), actions }
 }
 
 #[wasm_bindgen_test(unsupported = test)]
@@ -38,9 +39,9 @@ fn each_stop_of_a_run_is_one_step_in_the_sandbox() {
     assert!(player.count() > 100);
 
     for index in 0..player.count() {
-        assert_eq!((player.index(), player.actions.work.get().now), (index, sandbox.work.get().now));
+        assert_eq!((player.index(), player.actions.doc.get().now), (index, sandbox.doc.get().now));
         player.advance(true);
-        sandbox.order(Order::Step);
+        sandbox.command(PlayerCommand::Step);
     }
     assert!(player.is_at_end());
 
@@ -57,7 +58,7 @@ fn the_stops_follow_an_edit_and_the_last_releases_a_held_message() {
     player.actions.act(Intervention::Now(Action::HoldAll { on: true }));
     assert!(player.count() < unedited);
 
-    let entries = || player.actions.work.get().scenario.script.len();
+    let entries = || player.actions.doc.get().scenario.script.len();
     let held = entries();
     player.go(usize::MAX);
     assert_eq!(entries(), held + 1);
@@ -84,29 +85,30 @@ fn a_press_past_either_end_opens_no_scene() {
     assert_eq!(*opened.borrow(), ["three", "two"]);
 }
 
-fn quiet_story(seed: u64) -> Rc<Work> {
+fn quiet_story(seed: u64) -> Rc<OpenDocument> {
     let scenario = Scenario { seed, ..link::from_link("raft?quiet").expect("a link").scenario };
-    let work = Work::open(1, scenario, Some(Key::end_of(Ns::ms(500))), false, || 0.0).expect("it runs");
-    Rc::new(work).reduce(WorkAction::WantStory(true))
+    let doc =
+        OpenDocument::open(1, scenario, Some(Key::end_of(Ns::ms(500))), false, || 0.0).expect("it runs");
+    Rc::new(doc).reduce(DocumentAction::WantStory(true))
 }
 
 #[test]
 fn phases_add_no_numbered_step_to_an_embed() {
     for seed in 1..=6 {
-        let work = quiet_story(seed);
-        let op = verbs(&work.scenario)[0].fresh_op(&*work.run.session());
-        let work = work.reduce(WorkAction::Call { op, server: NodeId::server(2), is_still: true });
+        let doc = quiet_story(seed);
+        let op = verbs(&doc.scenario)[0].fresh_op(&*doc.run.session());
+        let doc = doc.reduce(DocumentAction::Call { op, server: NodeId::server(2), is_still: true });
 
-        let stops = work.run.story().stops().len();
-        assert!(work.beats().len() > stops, "seed {seed}");
-        assert_eq!(Events::of_story().count(&work), 1 + stops, "seed {seed}");
+        let stops = doc.run.story().stops().len();
+        assert!(doc.beats().len() > stops, "seed {seed}");
+        assert_eq!(Events::of_story().count(&doc), 1 + stops, "seed {seed}");
     }
 }
 
 #[test]
 fn next_closes_the_skew_bar() {
-    let actions = Actions::new(((*quiet_story(1)).clone(), Look::default()), player::offer());
+    let actions = Actions::new(((*quiet_story(1)).clone(), ViewState::default()), player::config());
     actions.pop.set(Some(Pop::Skew));
-    actions.order(Order::Highlight(true));
+    actions.command(PlayerCommand::Highlight(true));
     assert_eq!(*actions.pop.get(), None);
 }

@@ -67,7 +67,7 @@ pub(super) struct Node {
 }
 
 /// An edge between nodes: (from, to, reason, round in which it was derived).
-type Step = (usize, usize, Reason, u32);
+type DerivedEdge = (usize, usize, Reason, u32);
 
 struct Deduction {
     nodes: Vec<Node>,
@@ -229,7 +229,7 @@ impl Deduction {
             if let Err(circle) = self.sort() {
                 let all = self.reasons(&circle);
                 let call = |node: usize| self.nodes[node].call;
-                let link = |&(from, to, why, _): &Step| {
+                let link = |&(from, to, why, _): &DerivedEdge| {
                     let why = match why {
                         Reason::Overwrote(read) => Reason::Overwrote(call(read) as usize),
                         Reason::Overwritten(write) => {
@@ -264,7 +264,7 @@ impl Deduction {
     }
 
     /// Computes each node's predecessors (`first`) in topological order, or returns a cycle.
-    fn sort(&mut self) -> Result<(), Vec<Step>> {
+    fn sort(&mut self) -> Result<(), Vec<DerivedEdge>> {
         let count = self.nodes.len();
         let mut next = vec![Vec::new(); count];
         let mut left: Vec<usize> = self.nodes.iter().map(|node| node.links.len()).collect();
@@ -295,7 +295,7 @@ impl Deduction {
         if sorted == count { Ok(()) } else { Err(self.circle(&left)) }
     }
 
-    fn circle(&self, left: &[usize]) -> Vec<Step> {
+    fn circle(&self, left: &[usize]) -> Vec<DerivedEdge> {
         // Every unsorted node has an unsorted predecessor, so walking backwards ends in a cycle.
         let mut start = left.iter().position(|&left| left > 0).unwrap_or(0);
         for _ in 0..self.nodes.len() {
@@ -306,8 +306,8 @@ impl Deduction {
     }
 
     /// Returns the shortest path from `start` to `end`, using only links derived before `round`.
-    fn path(&self, start: usize, end: usize, round: u32) -> Vec<Step> {
-        let mut after: BTreeMap<usize, Step> = BTreeMap::new();
+    fn path(&self, start: usize, end: usize, round: u32) -> Vec<DerivedEdge> {
+        let mut after: BTreeMap<usize, DerivedEdge> = BTreeMap::new();
         let mut open = VecDeque::from([end]);
         while let Some(to) = open.pop_front().filter(|_| !after.contains_key(&start)) {
             for &(from, why, when) in self.nodes[to].links.iter().filter(|&&(.., when)| when < round) {
@@ -330,7 +330,7 @@ impl Deduction {
     }
 
     /// Returns the calls on a cycle, and the calls from which its links were derived.
-    fn reasons(&self, circle: &[Step]) -> Vec<u32> {
+    fn reasons(&self, circle: &[DerivedEdge]) -> Vec<u32> {
         let mut open = circle.to_vec();
         let mut known = BTreeSet::new();
         let mut nodes = BTreeSet::new();

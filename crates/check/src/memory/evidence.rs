@@ -9,7 +9,7 @@ use crate::judge::Budget;
 use crate::value::Notation;
 use crate::verdict::{Edge, Evidence, Relation};
 
-use super::graph::{Reason, Step};
+use super::graph::{OrderEdge, Reason};
 use super::meter::Meter;
 use super::registers::{Registers, writes};
 use super::rules::{Clash, Guarantees, ResolvedHistory, Rule};
@@ -43,15 +43,15 @@ pub(super) fn of(
         let text = "A value was written more than once, and whichever of these writes each read saw, it does not fit.";
         return Evidence { anomaly: None, text: text.to_owned(), operations, cycle: Vec::new() };
     };
-    let to_place = |step: Step| {
+    let to_place = |step: OrderEdge| {
         let why = match step.why {
             Reason::WroteAfter { read } => Reason::WroteAfter { read: place(read) },
             Reason::Seen { read, known } => Reason::Seen { read: place(read), known },
             why => why,
         };
-        Step { from: place(step.from), to: place(step.to), why }
+        OrderEdge { from: place(step.from), to: place(step.to), why }
     };
-    let circle: Vec<Step> = together(circle).into_iter().map(to_place).collect();
+    let circle: Vec<OrderEdge> = together(circle).into_iter().map(to_place).collect();
     let text = words.sum(rule, pattern, &circle, &operations);
     Evidence {
         anomaly: pattern,
@@ -86,7 +86,7 @@ fn smallest(registers: &Registers, rule: Rule, mut operations: BTreeSet<u32>) ->
 }
 
 /// Rotates a cycle so that it ends with the impossible observation, and merges consecutive session steps.
-fn together(mut circle: Vec<Step>) -> Vec<Step> {
+fn together(mut circle: Vec<OrderEdge>) -> Vec<OrderEdge> {
     let ends = |why: Reason| match why {
         Reason::Session => 0,
         Reason::Read | Reason::WroteAfter { .. } => 1,
@@ -96,7 +96,7 @@ fn together(mut circle: Vec<Step>) -> Vec<Step> {
     if let Some(last) = (0..circle.len()).max_by_key(|&at| ends(circle[at].why)) {
         circle.rotate_left(last + 1);
     }
-    let mut steps: Vec<Step> = Vec::new();
+    let mut steps: Vec<OrderEdge> = Vec::new();
     for step in circle {
         match steps.last_mut() {
             Some(last) if last.why == Reason::Session && step.why == Reason::Session => last.to = step.to,
@@ -162,7 +162,7 @@ impl OpFormatter<'_> {
         }
     }
 
-    fn edge(&self, &Step { from, to, why }: &Step) -> Edge {
+    fn edge(&self, &OrderEdge { from, to, why }: &OrderEdge) -> Edge {
         let (first, second) = (self.who(from), self.who(to));
         let (key, older, newer) = (self.key(to), self.value(from), self.value(to));
         let (relation, text) = match why {
@@ -199,7 +199,7 @@ impl OpFormatter<'_> {
         Edge { from, to, relation, key, text }
     }
 
-    fn sum(&self, rule: Rule, pattern: Option<&str>, circle: &[Step], operations: &[u32]) -> String {
+    fn sum(&self, rule: Rule, pattern: Option<&str>, circle: &[OrderEdge], operations: &[u32]) -> String {
         let reader = circle.iter().find_map(|step| match step.why {
             Reason::Seen { read, .. } => Some(read),
             Reason::Unwritten => Some(step.from),
@@ -213,7 +213,7 @@ impl OpFormatter<'_> {
             (Some("CyclicCF"), _) => {
                 return "Clients saw writes in orders that contradict each other, so there is no one order of writes on which all of them could agree in the end.".to_owned();
             }
-            (_, [.., Step { from, to, why: Reason::Unwritten }]) => {
+            (_, [.., OrderEdge { from, to, why: Reason::Unwritten }]) => {
                 let (key, value) = (self.key(*to), self.value(*to));
                 let (writer, found) = (self.who(*to), self.value(*from));
                 if writer == who {
@@ -228,7 +228,7 @@ impl OpFormatter<'_> {
                     )
                 }
             }
-            (Some("WriteCORead"), [.., Step { from, to, .. }]) => {
+            (Some("WriteCORead"), [.., OrderEdge { from, to, .. }]) => {
                 let (key, old, new) = (self.key(*to), self.value(*to), self.value(*from));
                 format!("{who} read {old} from {key} although it knew that {new} had been written after it.")
             }

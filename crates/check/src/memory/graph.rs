@@ -20,7 +20,7 @@ pub(super) enum Reason {
 }
 
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Step {
+pub(super) struct OrderEdge {
     pub from: u32,
     pub to: u32,
     pub why: Reason,
@@ -65,7 +65,7 @@ impl Pasts {
 #[derive(Clone)]
 pub(super) struct Graph {
     operations: usize,
-    pub steps: Vec<Step>,
+    pub steps: Vec<OrderEdge>,
     /// Linked adjacency lists: `last` holds each node's latest outgoing step, and `earlier` links each step to the
     /// previous one from the same node.
     last: Vec<u32>,
@@ -82,7 +82,7 @@ impl Graph {
     pub fn add(&mut self, from: u32, to: u32, why: Reason) {
         self.earlier.push(self.last[from as usize]);
         self.last[from as usize] = self.steps.len() as u32;
-        self.steps.push(Step { from, to, why });
+        self.steps.push(OrderEdge { from, to, why });
     }
 
     /// Returns the node for the client's view at the time of an operation.
@@ -162,7 +162,7 @@ impl Graph {
     }
 
     /// Adds a tentative step. `settle` propagates its consequences, and `forget` removes it.
-    pub fn suppose(&mut self, step: Step, pasts: &mut Pasts) {
+    pub fn suppose(&mut self, step: OrderEdge, pasts: &mut Pasts) {
         self.add(step.from, step.to, step.why);
         pasts.news.insert(step.from);
     }
@@ -205,7 +205,7 @@ impl Graph {
     }
 
     /// Returns a cycle, if any. It is the shortest one if at most 64 nodes are on or after a cycle.
-    pub fn circle(&self, meter: &mut Meter) -> Result<Option<Vec<Step>>, Exhausted> {
+    pub fn circle(&self, meter: &mut Meter) -> Result<Option<Vec<OrderEdge>>, Exhausted> {
         meter.spend(self.steps.len() + self.last.len())?;
         let (sorted, fine) = self.sorted();
         let left = &sorted[fine..];
@@ -221,11 +221,11 @@ impl Graph {
             node = before[node as usize];
         }
         let others = if left.len() <= 64 { left } else { &[] };
-        let mut shortest: Option<Vec<Step>> = None;
+        let mut shortest: Option<Vec<OrderEdge>> = None;
         for &node in others.iter().chain([&node]) {
             let circle = self.path(node, node, self.steps.len() as u32, meter)?;
             let is_shorter =
-                |circle: &Vec<Step>| shortest.as_ref().is_none_or(|known| circle.len() < known.len());
+                |circle: &Vec<OrderEdge>| shortest.as_ref().is_none_or(|known| circle.len() < known.len());
             if let Some(circle) = circle.filter(is_shorter) {
                 shortest = Some(circle);
             }
@@ -240,7 +240,7 @@ impl Graph {
         to: u32,
         known: u32,
         meter: &mut Meter,
-    ) -> Result<Option<Vec<Step>>, Exhausted> {
+    ) -> Result<Option<Vec<OrderEdge>>, Exhausted> {
         meter.spend(self.last.len())?;
         let mut by = vec![NONE; self.last.len()];
         let mut next = VecDeque::from([from]);
@@ -269,11 +269,11 @@ impl Graph {
     }
 
     /// Returns a set of operations that suffices to derive `steps`.
-    pub fn reasons(&self, steps: &[Step], meter: &mut Meter) -> Result<BTreeSet<u32>, Exhausted> {
+    pub fn reasons(&self, steps: &[OrderEdge], meter: &mut Meter) -> Result<BTreeSet<u32>, Exhausted> {
         let mut operations = BTreeSet::new();
         let mut explained = BTreeSet::new();
         let mut left = steps.to_vec();
-        while let Some(Step { from, to, why }) = left.pop() {
+        while let Some(OrderEdge { from, to, why }) = left.pop() {
             // Session order is transitive, so a session's intermediate operations are not needed.
             if why != Reason::Session {
                 operations.extend([self.operation(from), self.operation(to)]);

@@ -21,7 +21,7 @@
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::graph::{Graph, Pasts, Reason, Step};
+use super::graph::{Graph, OrderEdge, Pasts, Reason};
 use super::meter::{Exhausted, Meter};
 use super::registers::{Access, Registers, Sessions};
 
@@ -58,7 +58,7 @@ pub(super) struct Clash {
     /// The name of the violation in Bouajjani et al., such as `CyclicCO`. `None` if the model's violations have no
     /// names.
     pub pattern: Option<&'static str>,
-    pub circle: Vec<Step>,
+    pub circle: Vec<OrderEdge>,
     pub operations: BTreeSet<u32>,
 }
 
@@ -66,12 +66,15 @@ impl Clash {
     fn new(
         pattern: Option<&'static str>,
         graph: &Graph,
-        circle: Vec<Step>,
+        circle: Vec<OrderEdge>,
         meter: &mut Meter,
     ) -> Budgeted<Clash> {
         let operations = graph.reasons(&circle, meter)?;
-        let over =
-            |step: Step| Step { from: graph.operation(step.from), to: graph.operation(step.to), ..step };
+        let over = |step: OrderEdge| OrderEdge {
+            from: graph.operation(step.from),
+            to: graph.operation(step.to),
+            ..step
+        };
         Ok(Clash { pattern, operations, circle: circle.into_iter().map(over).collect() })
     }
 }
@@ -151,7 +154,7 @@ impl<'a> ResolvedHistory<'a> {
 
     /// Returns the constraints that a read implies: the latest visible writes to its key precede the write that it
     /// returned. If it returned the initial value, the read must precede those writes instead.
-    fn orders(&self, read: u32, graph: &Graph, pasts: &Pasts) -> Vec<Step> {
+    fn orders(&self, read: u32, graph: &Graph, pasts: &Pasts) -> Vec<OrderEdge> {
         self.orders_of(read, self.visible_writes(read, graph, pasts), graph, pasts)
     }
 
@@ -167,7 +170,7 @@ impl<'a> ResolvedHistory<'a> {
         visible
     }
 
-    fn orders_of(&self, read: u32, mut visible: Vec<u64>, graph: &Graph, pasts: &Pasts) -> Vec<Step> {
+    fn orders_of(&self, read: u32, mut visible: Vec<u64>, graph: &Graph, pasts: &Pasts) -> Vec<OrderEdge> {
         let source = self.sources[read as usize];
         let mut steps = Vec::new();
         for word in (0..visible.len()).rev() {
@@ -180,12 +183,12 @@ impl<'a> ResolvedHistory<'a> {
                     *left &= !past;
                 }
                 steps.push(match source {
-                    Some(source) => Step {
+                    Some(source) => OrderEdge {
                         from: write,
                         to: source,
                         why: Reason::Seen { read, known: graph.steps.len() as u32 },
                     },
-                    None => Step { from: read, to: write, why: Reason::Unwritten },
+                    None => OrderEdge { from: read, to: write, why: Reason::Unwritten },
                 });
             }
         }
@@ -195,7 +198,7 @@ impl<'a> ResolvedHistory<'a> {
     /// Builds the contradiction for a step that closes a cycle in `graph`.
     fn closes(
         &self,
-        step: Step,
+        step: OrderEdge,
         graph: &Graph,
         pattern: Option<&'static str>,
         meter: &mut Meter,
@@ -234,7 +237,7 @@ impl<'a> ResolvedHistory<'a> {
         let mut graph = self.happened_before(|_| true);
         let pasts = graph.pasts(meter)?;
         let orders = self.registers.reads().flat_map(|(read, _)| self.orders(read, &graph, &pasts));
-        let orders: Vec<Step> = orders.filter(|step| step.why != Reason::Unwritten).collect();
+        let orders: Vec<OrderEdge> = orders.filter(|step| step.why != Reason::Unwritten).collect();
         for step in orders {
             graph.add(step.from, step.to, step.why);
         }
@@ -289,7 +292,7 @@ impl<'a> ResolvedHistory<'a> {
         for &read in reads {
             // Under PRAM the graph has no reads-from edges, so add this client's here.
             if let Some(write) = self.sources[read as usize].filter(|&write| !pasts.has(read, write)) {
-                graph.suppose(Step { from: write, to: read, why: Reason::Read }, pasts);
+                graph.suppose(OrderEdge { from: write, to: read, why: Reason::Read }, pasts);
             }
         }
         let mut is_new = true;

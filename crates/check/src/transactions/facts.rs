@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use ecow::EcoString;
 use serde_json::Value;
 
-use super::transcript::{Access, Step, Transcript};
+use super::transcript::{Access, KeyAccess, Transcript};
 use super::words;
 use crate::history::{History, OpStatus};
 use crate::judge::{BadHistory, Question};
@@ -20,7 +20,7 @@ pub(super) struct Facts<'a> {
     pub notation: Notation,
     pub data: Data,
     pub keys: Vec<EcoString>,
-    pub steps: Vec<Vec<Step<'a>>>,
+    pub steps: Vec<Vec<KeyAccess<'a>>>,
     /// Whether each transaction committed: it was acknowledged, or its outcome is unknown and one of its writes was
     /// read.
     pub committed: Vec<bool>,
@@ -185,7 +185,7 @@ impl<'a> Facts<'a> {
         let mut own: BTreeMap<u32, Vec<&Value>> = BTreeMap::new();
         let mut before: BTreeMap<u32, &[Value]> = BTreeMap::new();
         let steps = std::mem::take(&mut self.steps[transaction as usize]);
-        let writes = |step: &&Step<'_>| matches!(step.access, Access::Write(_));
+        let writes = |step: &&KeyAccess<'_>| matches!(step.access, Access::Write(_));
         let keys: BTreeSet<u32> = steps.iter().filter(writes).map(|step| step.key).collect();
         for (at, step) in (0..).zip(&steps) {
             let whole = match step.access {
@@ -440,7 +440,7 @@ fn longest<'a>(reads: &[Observation<'a>]) -> &'a [Value] {
         .unwrap_or(&[])
 }
 
-fn written<'a>(steps: &[Vec<Step<'a>>]) -> Vec<WriteRecord<'a>> {
+fn written<'a>(steps: &[Vec<KeyAccess<'a>>]) -> Vec<WriteRecord<'a>> {
     let mut written = Vec::new();
     for (writer, steps) in (0..).zip(steps) {
         let mut later = BTreeSet::new();

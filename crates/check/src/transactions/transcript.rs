@@ -11,7 +11,7 @@ use crate::judge::{BadHistory, Question};
 use crate::model::Data;
 
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(super) struct Step<'a> {
+pub(super) struct KeyAccess<'a> {
     /// An index into `Transcript::keys`.
     pub key: u32,
     pub access: Access<'a>,
@@ -29,7 +29,7 @@ pub(super) enum Access<'a> {
 #[derive(Debug, Default)]
 pub(super) struct Transcript<'a> {
     pub keys: Vec<EcoString>,
-    pub steps: Vec<Vec<Step<'a>>>,
+    pub steps: Vec<Vec<KeyAccess<'a>>>,
 }
 
 impl<'a> Transcript<'a> {
@@ -70,7 +70,7 @@ impl<'a> Reader<'a> {
         })
     }
 
-    fn operation(&mut self, operation: &'a Operation) -> Result<Vec<Step<'a>>, BadHistory> {
+    fn operation(&mut self, operation: &'a Operation) -> Result<Vec<KeyAccess<'a>>, BadHistory> {
         let committed = operation.outcome == OpStatus::Ok;
         let writes = if self.question.data == Data::ListAppend { "append" } else { "write" };
         match (operation.f.as_str(), &operation.key) {
@@ -85,12 +85,12 @@ impl<'a> Reader<'a> {
             }
             ("read", Some(key)) if committed => {
                 let read = self.read(operation, key, &operation.told)?;
-                Ok(vec![Step { key: self.key(key.clone()), access: Access::Read(read) }])
+                Ok(vec![KeyAccess { key: self.key(key.clone()), access: Access::Read(read) }])
             }
             ("read", Some(_)) => Ok(Vec::new()),
             (f, Some(key)) if f == writes => {
                 let written = self.write(operation, key, &operation.asked)?;
-                Ok(vec![Step { key: self.key(key.clone()), access: Access::Write(written) }])
+                Ok(vec![KeyAccess { key: self.key(key.clone()), access: Access::Write(written) }])
             }
             (f, _) => {
                 let text = format!("`{}` is no transaction; its `f` would be `txn`", shown(&f.into()));
@@ -105,7 +105,7 @@ impl<'a> Reader<'a> {
         operation: &'a Operation,
         value: &'a Value,
         is_result: bool,
-    ) -> Result<Vec<Step<'a>>, BadHistory> {
+    ) -> Result<Vec<KeyAccess<'a>>, BadHistory> {
         let write = if self.question.data == Data::ListAppend { "append" } else { "w" };
         let steps = match value {
             Value::Null => return Ok(Vec::new()),
@@ -139,7 +139,7 @@ impl<'a> Reader<'a> {
                     return Err(bad(operation, text));
                 }
             };
-            read.push(Step { key: self.key(name), access });
+            read.push(KeyAccess { key: self.key(name), access });
         }
         Ok(read)
     }

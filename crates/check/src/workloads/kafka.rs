@@ -34,7 +34,7 @@ pub const UNEXPECTED: &str = "unexpected-message";
 /// One example of each anomaly in a history. Causes come before their likely effects.
 pub fn anomalies(history: &History) -> Result<Vec<Evidence>, BadHistory> {
     let steps = history.operations.iter().enumerate().map(|(at, operation)| steps(at, operation));
-    let steps: Vec<Vec<Step<'_>>> = steps.collect::<Result<_, _>>()?;
+    let steps: Vec<Vec<LogCall<'_>>> = steps.collect::<Result<_, _>>()?;
     let mut checker = Checker { history, logs: BTreeMap::new(), found: Vec::new() };
     steps.iter().flatten().for_each(|step| checker.index(step));
     steps.iter().flatten().for_each(|step| checker.check_source(step));
@@ -56,12 +56,12 @@ fn placed(sighting: Sighting<'_>) -> String {
     format!("{}{offset}", shown(sighting.message))
 }
 
-enum Step<'h> {
+enum LogCall<'h> {
     Send(EcoString, Sighting<'h>),
     Poll(EcoString, Vec<Sighting<'h>>),
 }
 
-fn steps(at: usize, operation: &Operation) -> Result<Vec<Step<'_>>, BadHistory> {
+fn steps(at: usize, operation: &Operation) -> Result<Vec<LogCall<'_>>, BadHistory> {
     match &*operation.f {
         "send" | "poll" | "txn" => {}
         "assign" | "subscribe" | "crash" | "debug-topic-partitions" => return Ok(Vec::new()),
@@ -82,14 +82,14 @@ fn steps(at: usize, operation: &Operation) -> Result<Vec<Step<'_>>, BadHistory> 
         match step.as_array().ok_or_else(form)?.as_slice() {
             [f, key, message] if is(f, "send") => {
                 let sent = pair(message).unwrap_or(Sighting { at, offset: None, message });
-                steps.push(Step::Send(text(key), sent));
+                steps.push(LogCall::Send(text(key), sent));
             }
             [f] | [f, Value::Null] if is(f, "poll") => {}
             [f, Value::Object(keys)] if is(f, "poll") => {
                 // Maelstrom accepts null for an empty list, as Go writes it.
                 for (key, pairs) in keys.iter().filter(|(_, pairs)| !pairs.is_null()) {
                     let polled = pairs.as_array().and_then(|pairs| pairs.iter().map(pair).collect());
-                    steps.push(Step::Poll(key.as_str().into(), polled.ok_or_else(form)?));
+                    steps.push(LogCall::Poll(key.as_str().into(), polled.ok_or_else(form)?));
                 }
             }
             _ => return Err(form()),
@@ -132,13 +132,13 @@ impl<'h> Checker<'h> {
         }
     }
 
-    fn index(&mut self, step: &Step<'h>) {
+    fn index(&mut self, step: &LogCall<'h>) {
         match step {
-            Step::Send(key, sent) => {
+            LogCall::Send(key, sent) => {
                 self.logs.entry(key.clone()).or_default().senders.insert(identity(sent.message), sent.at);
                 self.place(key, *sent);
             }
-            Step::Poll(key, polled) => {
+            LogCall::Poll(key, polled) => {
                 for &polled in polled {
                     let log = self.logs.entry(key.clone()).or_default();
                     log.polls.entry(identity(polled.message)).or_insert(polled.at);
@@ -172,8 +172,8 @@ impl<'h> Checker<'h> {
         }
     }
 
-    fn check_source(&mut self, step: &Step<'h>) {
-        let Step::Poll(key, polled) = step else { return };
+    fn check_source(&mut self, step: &LogCall<'h>) {
+        let LogCall::Poll(key, polled) = step else { return };
         for &polled in polled {
             let text = |checker: &Self, but: &str| {
                 format!("{} polled {} of key {key}, but {but}.", checker.client(polled.at), placed(polled))
@@ -189,7 +189,7 @@ impl<'h> Checker<'h> {
     }
 
     /// Checks that the offsets of each client's sends and polls increase, and that polls skip no message.
-    fn check_clients(&mut self, steps: &[Vec<Step<'h>>]) {
+    fn check_clients(&mut self, steps: &[Vec<LogCall<'h>>]) {
         type Positions<'h> = BTreeMap<EcoString, Sighting<'h>>;
         let operations = &self.history.operations;
         // With `subscribe`, a key may be reassigned to another client and back between two polls.
@@ -204,13 +204,13 @@ impl<'h> Checker<'h> {
             }
             for step in steps {
                 match step {
-                    Step::Send(_, sent) if sent.offset.is_none() => {}
-                    Step::Send(key, sent) => {
+                    LogCall::Send(_, sent) if sent.offset.is_none() => {}
+                    LogCall::Send(key, sent) => {
                         if let Some(before) = sends.insert(key.clone(), *sent) {
                             self.check_sends(key, before, *sent);
                         }
                     }
-                    Step::Poll(key, polled) => {
+                    LogCall::Poll(key, polled) => {
                         let before = polls.remove(key).filter(|_| !subscribes);
                         let all: Vec<_> = before.into_iter().chain(polled.iter().copied()).collect();
                         all.windows(2).for_each(|pair| self.check_polls(key, pair[0], pair[1]));
@@ -256,8 +256,8 @@ impl<'h> Checker<'h> {
         }
     }
 
-    fn check_polled(&mut self, step: &Step<'h>) {
-        let &Step::Send(ref key, sent) = step else { return };
+    fn check_polled(&mut self, step: &LogCall<'h>) {
+        let &LogCall::Send(ref key, sent) = step else { return };
         let log = &self.logs[key];
         let is_acknowledged = self.history.operations[sent.at].outcome == OpStatus::Ok;
         if !is_acknowledged || log.polls.contains_key(&identity(sent.message)) {

@@ -7,7 +7,7 @@ use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use lightcone_test_data::{is_sample, sample};
 
-const MOST_EVENTS: u64 = 50_000;
+const MAX_EVENTS: u64 = 50_000;
 
 /// Returns a protocol's default scenario, one whose clients use every operation, and its examples.
 fn scenarios(entry: &ProtocolEntry) -> Vec<Scenario> {
@@ -21,7 +21,7 @@ fn scenarios(entry: &ProtocolEntry) -> Vec<Scenario> {
 fn ran(entry: &ProtocolEntry, scenario: Scenario) -> Option<Box<dyn Session>> {
     let until = scenario.until;
     let mut session = (entry.start)(scenario).ok()?;
-    session.run_until(until, MOST_EVENTS);
+    session.run_until(until, MAX_EVENTS);
     Some(session)
 }
 

@@ -22,22 +22,22 @@ use super::slice::{Slicer, beginning};
 use super::{Cause, Failed};
 
 /// The number of events that fill a slide. Only those that the verdict names may exceed it.
-const MOST_EVENTS: usize = 40;
+const MAX_EVENTS: usize = 40;
 
 /// The most changes that are drawn only to explain other changes.
-const MOST_INDIRECT: usize = 4;
+const MAX_INDIRECT: usize = 4;
 
 /// The most calls that are drawn: the latest.
-const MOST_CALLS: usize = 5;
+const MAX_CALLS: usize = 5;
 
 /// If a run has more clients than these, only those with evidence get a lane.
-const MOST_CLIENTS: u16 = 6;
+const MAX_CLIENTS: u16 = 6;
 
 /// The number of steps that stand for a long call.
-const MOST_STEPS: usize = 12;
+const MAX_STEPS: usize = 12;
 
 /// An open call that is younger than this is merely under way.
-const LEAST_WAIT: Ns = Ns::ms(300);
+const MIN_WAIT: Ns = Ns::ms(300);
 
 /// The time without service after which the hunter reports a client.
 const GRACE: Ns = Ns::s(10);
@@ -81,7 +81,7 @@ pub fn find_evidence(session: &dyn Session, sentence: &str, at: Ns, cause: Optio
     evidence.first_sign = cause.map_or(end, |cause| cause.key);
     let wrong = wrong_steps(&slicer, cause, &named);
     evidence.events.extend(wrong.iter().copied());
-    evidence.events.extend(named.iter().take(MOST_CALLS).flat_map(|call| outline(&slicer, call)));
+    evidence.events.extend(named.iter().take(MAX_CALLS).flat_map(|call| outline(&slicer, call)));
     evidence.events.extend(slicer.events().filter(|&event| earliness(session, event).is_some()));
 
     if let Some(call) = unanswered {
@@ -98,7 +98,7 @@ pub fn find_evidence(session: &dyn Session, sentence: &str, at: Ns, cause: Optio
         add_causes(&mut evidence.events, &slicer, &wrong, &compared);
     }
 
-    if trace.nodes().clients > MOST_CLIENTS {
+    if trace.nodes().clients > MAX_CLIENTS {
         let clients = (0..trace.nodes().clients).map(NodeId::client);
         evidence.bystanders =
             clients.filter(|&client| evidence.events.iter().all(|event| event.node != client)).collect();
@@ -109,7 +109,7 @@ pub fn find_evidence(session: &dyn Session, sentence: &str, at: Ns, cause: Optio
 /// Adds the changes that the `wrong` steps depend on, and then `calls`, for as long as there is room.
 fn add_causes(kept: &mut Set<EventId>, slicer: &Slicer<'_>, wrong: &[EventId], calls: &[OpRecord]) {
     let mut add = |events: &[EventId]| {
-        let fits = kept.len() + events.iter().filter(|&event| !kept.contains(event)).count() <= MOST_EVENTS;
+        let fits = kept.len() + events.iter().filter(|&event| !kept.contains(event)).count() <= MAX_EVENTS;
         kept.extend(events.iter().copied().filter(|_| fits));
         fits
     };
@@ -127,7 +127,7 @@ fn add_causes(kept: &mut Set<EventId>, slicer: &Slicer<'_>, wrong: &[EventId], c
         add(&slicer.way_to(sending));
     }
 
-    let calls = calls.iter().take(MOST_CALLS);
+    let calls = calls.iter().take(MAX_CALLS);
     for answer in calls.clone().filter_map(|call| slicer.end_of(call)).map(|end| slicer.way_to(end)) {
         if add(&answer)
             && let Some(last_change) = ways_to_changes(&answer).first()
@@ -136,7 +136,7 @@ fn add_causes(kept: &mut Set<EventId>, slicer: &Slicer<'_>, wrong: &[EventId], c
         }
     }
 
-    let indirect = ways_to_changes(&direct.concat()).into_iter().take(MOST_INDIRECT);
+    let indirect = ways_to_changes(&direct.concat()).into_iter().take(MAX_INDIRECT);
     for events in indirect.chain(calls.map(|call| outline(slicer, call))) {
         add(&events);
     }
@@ -151,15 +151,15 @@ fn wrong_steps(slicer: &Slicer<'_>, cause: Option<&Cause>, named: &[OpRecord]) -
     if let Some(violation) = trace.violations().iter().find(|violation| steps.contains(&violation.event)) {
         steps.extend(violation.evidence.iter().filter(|event| event.index > 1));
     }
-    steps.extend(named.iter().take(MOST_CALLS).filter_map(|call| slicer.end_of(call)));
+    steps.extend(named.iter().take(MAX_CALLS).filter_map(|call| slicer.end_of(call)));
     steps.into_iter().flat_map(|step| slicer.way_to(step)).collect()
 }
 
 /// A call's steps. Of a long call, such as one with many retries, only the first.
 fn outline(slicer: &Slicer<'_>, call: &OpRecord) -> Vec<EventId> {
     let mut steps = slicer.steps_of(call);
-    if steps.len() > 2 * MOST_STEPS {
-        steps.truncate(MOST_STEPS);
+    if steps.len() > 2 * MAX_STEPS {
+        steps.truncate(MAX_STEPS);
     }
     steps
 }
@@ -189,7 +189,7 @@ fn unanswered_call(slicer: &Slicer<'_>, judged: Option<&Failure>) -> Option<OpRe
     let at = slicer.end.at;
     let is_violation = slicer.session.trace().violations().iter().any(|it| slicer.time_of(it.event) == at);
     let waits =
-        |call: &OpRecord| slicer.end_of(call).is_none() && slicer.time_of(beginning(call)) + LEAST_WAIT <= at;
+        |call: &OpRecord| slicer.end_of(call).is_none() && slicer.time_of(beginning(call)) + MIN_WAIT <= at;
     unanswered.find(waits).filter(|_| judged.is_none() && !is_violation)
 }
 

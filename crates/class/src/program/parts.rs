@@ -9,7 +9,7 @@ const SCENARIOS: &str = "Named scenarios";
 /// The part of the hunt.
 const RANDOM: &str = "Random faults";
 
-const MOST_POINTS: u32 = 1000;
+const MAX_POINTS: u32 = 1000;
 
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -67,8 +67,8 @@ impl Problem {
             if part.cases.is_empty() && part.withheld == 0 {
                 return Err(format!("the part “{name}” has no case"));
             }
-            if part.points > MOST_POINTS {
-                return Err(format!("the part “{name}” has more than {MOST_POINTS} points"));
+            if part.points > MAX_POINTS {
+                return Err(format!("the part “{name}” has more than {MAX_POINTS} points"));
             }
         }
         if self.points() == 0 {

@@ -14,7 +14,7 @@ use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{EventKind, FateKind, OpRecord};
 
 /// The most steps on the way to one event.
-const MOST_HOPS: usize = 8;
+const MAX_HOPS: usize = 8;
 
 /// The number of a run's last events in which changes are searched. Each costs a replay.
 const SEARCHED_EVENTS: usize = 3_000;
@@ -77,7 +77,7 @@ impl<'a> Slicer<'a> {
     /// `event`, and the steps before it, back to a client's request or a timer.
     pub fn way_to(&self, event: EventId) -> Vec<EventId> {
         let before = |&step: &EventId| self.trigger(step).filter(|_| step == event || !step.node.is_client());
-        successors(Some(event), before).take(MOST_HOPS).collect()
+        successors(Some(event), before).take(MAX_HOPS).collect()
     }
 
     /// A call's events at its client, and the servers' steps that its requests set off, in the run's order.

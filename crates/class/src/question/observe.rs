@@ -22,14 +22,14 @@ pub(super) trait Practised: Protocol {
     const ASSUMPTIONS: &'static str;
 
     /// The fields of the reacting node's state that decide its step. The caller sets the row's title.
-    fn own_state(step: &Step<Self>) -> Option<Row>;
+    fn own_state(step: &ObservedStep<Self>) -> Option<Row>;
 
     fn message(msg: &Self::Msg) -> Option<Row>;
 
     fn timeout(timer: &Self::Timer) -> &'static str;
 
     /// All parts that can be asked. Answers come from `step.after` and `step.sent`, and choices must not.
-    fn reaction(step: &Step<Self>) -> Option<Vec<Part>>;
+    fn reaction(step: &ObservedStep<Self>) -> Option<Vec<Part>>;
 
     /// The rows of a judgement.
     fn overview(servers: &[Server<Self>]) -> Vec<Row>;
@@ -50,7 +50,7 @@ pub(super) struct Server<P: Protocol> {
     pub disk: P::Stable,
 }
 
-pub(super) struct Step<P: Protocol> {
+pub(super) struct ObservedStep<P: Protocol> {
     /// For a restart, the state before the crash.
     pub before: Server<P>,
     pub message: Option<P::Msg>,
@@ -178,7 +178,7 @@ fn reaction<P: Practised>(run: &Run<P>, event: EventId) -> Option<Situation> {
 
     let sent = trace.sends(event).map(|seq| MsgId::new(node, seq));
     let to_servers = sent.filter(|&id| trace.message(id).is_some_and(|it| !it.to.is_client()));
-    let step = Step {
+    let step = ObservedStep {
         before: server_at(run, node, previous.key)?,
         message,
         after: server_at(run, node, record.key)?,

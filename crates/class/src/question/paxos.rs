@@ -10,14 +10,14 @@ use lightcone_kit::words::TextOr;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::run::Run;
 
-use super::observe::{Practised, Server, Step};
+use super::observe::{ObservedStep, Practised, Server};
 use super::part::NONE;
 use super::{Part, Row};
 
 impl Practised for Paxos {
     const ASSUMPTIONS: &'static str = "Delayed accepts of the proposals shown may still arrive. All other ballots so far are given up. Any proposer may start a higher one, with a value of its own.";
 
-    fn own_state(Step { before, message, .. }: &Step<Paxos>) -> Option<Row> {
+    fn own_state(ObservedStep { before, message, .. }: &ObservedStep<Paxos>) -> Option<Row> {
         let Some(Msg::Promise { .. }) = message else { return Some(acceptor(before)) };
         let Proposer { wish, phase, .. } = proposer(before)?;
         let row =
@@ -49,7 +49,9 @@ impl Practised for Paxos {
         "You time out"
     }
 
-    fn reaction(step @ Step { before, message, after, sent, .. }: &Step<Paxos>) -> Option<Vec<Part>> {
+    fn reaction(
+        step @ ObservedStep { before, message, after, sent, .. }: &ObservedStep<Paxos>,
+    ) -> Option<Vec<Part>> {
         const REJECT: &str = "reject, or stay silent";
         let own = before.disk.accepted.as_ref();
         let promise = |accepted| format!("promise, reporting {}", report(accepted));
@@ -130,7 +132,7 @@ fn acceptor(server: &Server<Paxos>) -> Row {
         .field("accepted", report(server.disk.accepted.as_ref()))
 }
 
-fn proposal(step: &Step<Paxos>, reported: Option<&Proposal>) -> Option<Part> {
+fn proposal(step: &ObservedStep<Paxos>, reported: Option<&Proposal>) -> Option<Part> {
     let Proposer { wish, phase, .. } = proposer(&step.before)?;
     let mut reports = Vec::from_iter(reported);
     if let Phase::Prepare { promises, .. } = phase {

@@ -9,7 +9,7 @@ use lightcone_transactions::two_phase_commit::coordinator::TxnPhase;
 use lightcone_transactions::two_phase_commit::messages::{Msg, Record, Timer, Txn};
 use lightcone_transactions::two_phase_commit::{COORDINATOR, State, TwoPhaseCommit};
 
-use super::observe::{self, Practised, Step};
+use super::observe::{self, ObservedStep, Practised};
 use super::{Part, Row};
 
 type Server = observe::Server<TwoPhaseCommit>;
@@ -22,7 +22,7 @@ const OPTIONS: [&str; 4] = ["only commit", "only abort", "commit or abort", "nei
 impl Practised for TwoPhaseCommit {
     const ASSUMPTIONS: &'static str = "A node can ask every server that is up, but cannot read the log of one that is down. A participant that has not voted aborts when asked.";
 
-    fn own_state(Step { before, .. }: &Step<Self>) -> Option<Row> {
+    fn own_state(ObservedStep { before, .. }: &ObservedStep<Self>) -> Option<Row> {
         Some(state(before, latest(before)?))
     }
 
@@ -42,7 +42,7 @@ impl Practised for TwoPhaseCommit {
         }
     }
 
-    fn reaction(Step { before, after, sent, .. }: &Step<Self>) -> Option<Vec<Part>> {
+    fn reaction(ObservedStep { before, after, sent, .. }: &ObservedStep<Self>) -> Option<Vec<Part>> {
         let txn = latest(before)?;
         let (records, messages) = match before.id {
             COORDINATOR => ([NOTHING, "commit", "abort", "end"], &[NOTHING, "commit", "abort"][..]),

@@ -24,11 +24,11 @@ use crate::simulation::Simulation;
 const LONG_PX: f64 = 1_600.0;
 
 /// The maximum number of pixels in a GIF frame. Encoding holds five frames in memory, at four bytes per pixel.
-const MOST_GIF_PX: f64 = 64e6;
+const MAX_GIF_PX: f64 = 64e6;
 /// Above this many pixels per frame, encoding a GIF takes seconds.
 const SLOW_GIF_PX: f64 = 2e6;
 /// The maximum width and height of a GIF, equal to the limit of `--size`.
-const MOST_GIF_SIDE_PX: f64 = 20_000.0;
+const MAX_GIF_SIDE_PX: f64 = 20_000.0;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Kind {
@@ -155,7 +155,7 @@ fn write_film(
     let (width, height) = layout.size();
     let density = f64::from(picture.density);
     let (width, height) = ((width * density).ceil(), (height * density).ceil());
-    if width * height > MOST_GIF_PX || width.max(height) > MOST_GIF_SIDE_PX {
+    if width * height > MAX_GIF_PX || width.max(height) > MAX_GIF_SIDE_PX {
         return Failure::bad(format!(
             "{}: a GIF of {width} × {height} px is too large to play. Use --size slide or --overview, or draw a part of the run with --from and --to",
             picture.output.display()

@@ -30,7 +30,7 @@ const USUAL_RUNS: u64 = 5_000;
 const EXTRA_SHRINKING_TIME: Duration = Duration::from_secs(10);
 
 /// The maximum number of non-fault lines in a printed story. The earliest are dropped.
-const MOST_LINES: usize = 30;
+const MAX_LINES: usize = 30;
 
 struct Report<'a> {
     entry: &'a ProtocolEntry,
@@ -285,7 +285,7 @@ fn print_found(found: &Value, out: &mut dyn Write) -> io::Result<()> {
     let seconds = |value: &Value| clock(Ns(value["at_ns"].as_u64().unwrap_or_default()));
     writeln!(out, "\n{}\nFaults have a *, and the failure has a !.\n", text(&found["system"]))?;
     let lines = found["story"].as_array().map_or(&[][..], Vec::as_slice);
-    let mut skipped = lines.iter().filter(|line| line["fault"] == false).count().saturating_sub(MOST_LINES);
+    let mut skipped = lines.iter().filter(|line| line["fault"] == false).count().saturating_sub(MAX_LINES);
     if skipped > 0 {
         writeln!(out, "  ({skipped} early calls, answers and changes of role are left out)")?;
     }

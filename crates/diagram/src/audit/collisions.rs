@@ -1,6 +1,6 @@
 //! The findings that need only the shapes: text that is too small, cut, or on top of something else.
 
-use crate::audit::reading::{Mark, Written, marks};
+use crate::audit::reading::{AuditedShape, Written, marks};
 use crate::audit::{Finding, Kind};
 use crate::base::scene::{Layer, Shape, Target};
 use crate::layout::geometry::Area;
@@ -16,7 +16,7 @@ const BOXES: [&str; 5] = ["node", "queue", "state-box", "il-box", "il-key"];
 const SLACK: f64 = 1.0;
 
 /// The arrows that a reader follows. Routine messages and dense bundles are drawn faintly, as a background.
-pub(super) fn strong_arrows(layers: &[Layer]) -> Vec<Mark<'_>> {
+pub(super) fn strong_arrows(layers: &[Layer]) -> Vec<AuditedShape<'_>> {
     let mut arrows = marks(layers, &["arrow", "last-arrow"]);
     arrows
         .retain(|arrow| arrow.shape.is("in-focus") || !arrow.shape.is("routine") && !arrow.shape.is("dense"));
@@ -43,10 +43,11 @@ pub(super) fn collisions(
             });
         };
         let letters: Vec<Area> = text.lines.iter().map(|line| line.padded(-SLACK, -SLACK)).collect();
-        let is_under = |mark: &&Mark<'_>| letters.iter().any(|line| mark.touches(line));
-        let is_own = |mark: &Mark<'_>| mark.shape.target.is_some() && mark.shape.target == text.shape.target;
+        let is_under = |mark: &&AuditedShape<'_>| letters.iter().any(|line| mark.touches(line));
+        let is_own =
+            |mark: &AuditedShape<'_>| mark.shape.target.is_some() && mark.shape.target == text.shape.target;
 
-        let is_around = |mark: &Mark<'_>| {
+        let is_around = |mark: &AuditedShape<'_>| {
             let is_box = match mark.shape.kind() {
                 // The ring around a cluster's node or a log's entry.
                 "violation" => !matches!(mark.shape.target, Some(Target::Event(_))),

@@ -6,7 +6,7 @@ use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::sorted::{Map, Set};
 
 use crate::audit::collisions::DOTS;
-use crate::audit::reading::Mark;
+use crate::audit::reading::AuditedShape;
 use crate::base::scene::{Geometry, Scene, Shape, Target, shapes};
 use crate::layout::geometry::{Area, Line};
 
@@ -43,7 +43,7 @@ struct Dot {
 impl Dot {
     fn of(shape: &Shape) -> Option<Dot> {
         let Some(Target::Event(event)) = shape.target else { return None };
-        let bounds = DOTS.contains(&shape.kind()).then(|| Mark::of(shape).bounds())?;
+        let bounds = DOTS.contains(&shape.kind()).then(|| AuditedShape::of(shape).bounds())?;
         let (wide, high) = bounds.reach();
         Some(Dot { event, centre: (bounds.x, bounds.y), radius: wide.min(high) })
     }

@@ -5,7 +5,7 @@ use lightcone_sim::session::Session;
 use lightcone_sim::trace::Trace;
 
 use crate::audit::collisions::{DOTS, collisions, strong_arrows};
-use crate::audit::reading::{Mark, Written, marks, texts};
+use crate::audit::reading::{AuditedShape, Written, marks, texts};
 use crate::audit::{Finding, Kind, Report};
 use crate::base::place::{Place, at};
 use crate::base::scene::{Scene, Shape, Target, shapes};
@@ -22,11 +22,11 @@ pub(super) struct Body<'a> {
     layout: &'a Layout,
     window: (f64, f64),
     written: Vec<Written<'a>>,
-    dots: Vec<Mark<'a>>,
-    arrows: Vec<Mark<'a>>,
-    bars: Vec<Mark<'a>>,
+    dots: Vec<AuditedShape<'a>>,
+    arrows: Vec<AuditedShape<'a>>,
+    bars: Vec<AuditedShape<'a>>,
     /// The messages' shafts, heads and dotted paths, routine and faint ones too.
-    messages: Vec<Mark<'a>>,
+    messages: Vec<AuditedShape<'a>>,
 }
 
 impl<'a> Body<'a> {
@@ -35,7 +35,8 @@ impl<'a> Body<'a> {
             let (from, to) = area.corners(scene.flow);
             to.along > window.0 + ALIKE && from.along < window.1 - ALIKE
         };
-        let seen = |marks: Vec<Mark<'a>>| marks.into_iter().filter(|mark| in_sight(mark.bounds())).collect();
+        let seen =
+            |marks: Vec<AuditedShape<'a>>| marks.into_iter().filter(|mark| in_sight(mark.bounds())).collect();
         Body {
             scene,
             layout,
@@ -46,7 +47,7 @@ impl<'a> Body<'a> {
             bars: seen(marks(&scene.layers, &["op"])),
             messages: shapes(scene)
                 .filter(|it| ["arrow", "ghost", "head"].contains(&it.kind()))
-                .map(Mark::of)
+                .map(AuditedShape::of)
                 .collect(),
         }
     }
@@ -99,7 +100,7 @@ impl<'a> Body<'a> {
     /// The last message is drawn much heavier than all others. For a label that lies along it, they are background.
     fn lies_along_last_arrow(&self, written: &Written<'_>) -> bool {
         let area = written.area();
-        let is_along = |arrow: &Mark<'_>| {
+        let is_along = |arrow: &AuditedShape<'_>| {
             let (cos, sin) = Area::along(arrow.lines[0]).turn;
             (cos * area.turn.1 - sin * area.turn.0).abs() < 0.02 && arrow.distance(&area) < written.size / 2.0
         };
@@ -162,12 +163,13 @@ impl<'a> Body<'a> {
     fn is_at_its_mark(&self, written: &Written<'_>, text: &Text) -> bool {
         let flow = self.scene.flow;
         let area = written.leader.map_or(written.area(), |line| Area::point(line.from));
-        let nearest = |marks: &[Mark<'_>], is_own: bool| {
+        let nearest = |marks: &[AuditedShape<'_>], is_own: bool| {
             let marks = marks.iter().filter(|mark| self.is_of(text, mark.shape) == is_own);
             marks.map(|mark| mark.distance(&area)).fold(f64::INFINITY, f64::min)
         };
         let nearest_dot = |counts: &dyn Fn(Place) -> bool| {
-            let dots = self.dots.iter().map(Mark::bounds).filter(|dot| counts(flow.place(dot.x, dot.y)));
+            let dots =
+                self.dots.iter().map(AuditedShape::bounds).filter(|dot| counts(flow.place(dot.x, dot.y)));
             dots.map(|dot| area.distance((dot.x, dot.y))).fold(f64::INFINITY, f64::min)
         };
 

@@ -26,7 +26,7 @@ pub(super) struct Written<'a> {
 }
 
 /// Any shape that is no text.
-pub(super) struct Mark<'a> {
+pub(super) struct AuditedShape<'a> {
     pub shape: &'a Shape,
     /// The straight pieces of its outline.
     pub lines: Vec<Line>,
@@ -56,9 +56,9 @@ impl Written<'_> {
     }
 }
 
-impl Mark<'_> {
-    pub fn of(shape: &Shape) -> Mark<'_> {
-        Mark { shape, lines: outline(shape) }
+impl AuditedShape<'_> {
+    pub fn of(shape: &Shape) -> AuditedShape<'_> {
+        AuditedShape { shape, lines: outline(shape) }
     }
 
     pub fn bounds(&self) -> Area {
@@ -103,10 +103,10 @@ pub(super) fn texts(layers: &[Layer]) -> Vec<Written<'_>> {
 }
 
 /// The shapes of these kinds, unless they are dimmed.
-pub(super) fn marks<'a>(layers: &'a [Layer], kinds: &[&str]) -> Vec<Mark<'a>> {
+pub(super) fn marks<'a>(layers: &'a [Layer], kinds: &[&str]) -> Vec<AuditedShape<'a>> {
     let shapes = layers.iter().flat_map(|layer| layer.shapes.iter());
     let strong = shapes.filter(|shape| kinds.contains(&shape.kind()) && !shape.is("dim"));
-    strong.map(Mark::of).collect()
+    strong.map(AuditedShape::of).collect()
 }
 
 fn outline(shape: &Shape) -> Vec<Line> {

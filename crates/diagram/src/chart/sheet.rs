@@ -10,7 +10,7 @@ use crate::base::text::{bold_width, shorten, width};
 /// The outer margin, in px.
 pub(super) const EDGE: f64 = 4.0;
 /// The minimum height of a panel, in lines of text.
-const LEAST_LINES: f64 = 6.0;
+const MIN_LINES: f64 = 6.0;
 /// The maximum number of rows for the names of marks. Names that do not fit are omitted.
 const MARK_ROWS: usize = 2;
 /// A horizontal axis that reaches this many ms is labelled in seconds.
@@ -67,7 +67,7 @@ fn laid_out(plot: &Plot, size: Size) -> PlotLayout {
     let count = plot.panels.len().max(1) as f64;
     let mark_rows = if plot.marks.is_empty() { 0.0 } else { leading };
     let high =
-        ((size.height - y - mark_rows - 2.6 * leading) / count - 2.0 * leading).max(LEAST_LINES * leading);
+        ((size.height - y - mark_rows - 2.6 * leading) / count - 2.0 * leading).max(MIN_LINES * leading);
     let axes: Vec<FittedAxis> = plot.panels.iter().map(|it| panel::axis(it, high / leading / 2.0)).collect();
     let numbers =
         axes.iter().flat_map(FittedAxis::round_values).map(|(_, value)| width(&exact(value), text_px));

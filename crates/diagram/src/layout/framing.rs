@@ -34,7 +34,7 @@ const TIGHTEST: f64 = 0.3;
 const MARGIN: (f64, f64) = (2.2, 4.0);
 
 /// If the focus window has more dimmed messages than this, none of them is drawn.
-const MOST_DIM: usize = 240;
+const MAX_DIM: usize = 240;
 
 /// The number of times that a focus is laid out again to make room for cramped texts.
 const RETRIES: usize = 2;
@@ -308,7 +308,7 @@ impl<'a> Framing<'a> {
                 }
             }
         }
-        let is_crowded = dim.len() > MOST_DIM;
+        let is_crowded = dim.len() > MAX_DIM;
         for (lane, place) in dim.into_iter().filter(|_| is_crowded) {
             folds.messages[lane][place].folded = true;
         }

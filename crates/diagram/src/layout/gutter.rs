@@ -22,7 +22,7 @@ const ABOVE: f64 = 4.6;
 pub(crate) const LINE: f64 = 1.1;
 
 /// The maximum number of lines over which roles are staggered.
-const MOST_LINES: f64 = 4.0;
+const MAX_LINES: f64 = 4.0;
 
 /// The minimum gap between adjacent heads, in em.
 pub(crate) const APART: f64 = 0.5;
@@ -34,7 +34,7 @@ pub(crate) fn gutter(session: &dyn Session, lanes: &Lanes, view: &View) -> f64 {
         let roles = shown.iter().flat_map(|&node| roles(session, node));
         let lines = roles.map(|role| lines_for(&role, lanes.gap, text)).fold(1.0, f64::max);
         let rows = names::rows(session, lanes, view) as f64;
-        return text * (ABOVE + LINE * (lines.min(MOST_LINES) + rows - 2.0));
+        return text * (ABOVE + LINE * (lines.min(MAX_LINES) + rows - 2.0));
     }
     let name = names::width(session, lanes, view);
     let least = if names::are_whole(session, view) { name + text * 1.5 } else { 0.0 };

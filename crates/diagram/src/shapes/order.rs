@@ -27,7 +27,7 @@ const APART: f64 = 0.5;
 const HEIGHT: f64 = 1.5;
 
 /// The most places along the axis that are tried for the legend.
-const MOST_PLACES: u32 = 60;
+const MAX_PLACES: u32 = 60;
 
 /// The places for an event's name, in em from its dot, the best first.
 const AROUND: [(f64, f64); 8] =
@@ -129,7 +129,7 @@ impl Layout {
             Flow::TopToBottom => vec![far, half.across],
         };
 
-        let steps = (((to - from - 2.0 * half.along) / em) as u32).min(MOST_PLACES);
+        let steps = (((to - from - 2.0 * half.along) / em) as u32).min(MAX_PLACES);
         rows.into_iter().flat_map(move |across| {
             (0..=steps).map(move |step| {
                 let inset = half.along + f64::from(step) * em;

@@ -14,7 +14,7 @@ pub(crate) struct Batch {
     pub missing: Vec<CacheMiss>,
     /// The nesting depth of immediate deliveries.
     depth: u32,
-    /// Whether a chain of immediate deliveries exceeded `MOST_AT_ONCE`.
+    /// Whether a chain of immediate deliveries exceeded `MAX_AT_ONCE`.
     pub is_endless: bool,
     /// The parent state, to which the changes apply.
     pub before: Vec<u32>,
@@ -23,7 +23,7 @@ pub(crate) struct Batch {
 }
 
 /// The maximum nesting depth of immediate deliveries. A deeper chain counts as endless.
-const MOST_AT_ONCE: u32 = 200;
+const MAX_AT_ONCE: u32 = 200;
 
 #[derive(Clone, Copy, Debug)]
 struct Entry {
@@ -90,7 +90,7 @@ impl Batch {
     /// Returns an empty batch for an immediate delivery, or `None` if the nesting is too deep.
     pub fn nested(&self) -> Option<Batch> {
         let depth = self.depth + 1;
-        (depth <= MOST_AT_ONCE).then(|| Batch { depth, ..Batch::default() })
+        (depth <= MAX_AT_ONCE).then(|| Batch { depth, ..Batch::default() })
     }
 
     pub fn len(&self) -> usize {

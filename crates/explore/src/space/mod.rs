@@ -30,7 +30,7 @@ use crate::intern::{Interner, Memo, scattered};
 use crate::model::{Model, SystemState, Traits};
 use crate::played::Runs;
 use crate::start::AnyStart;
-use crate::tables::{Input, MOST_OPS, Tables};
+use crate::tables::{Input, MAX_OPS, Tables};
 use crate::typed::AnyModel;
 
 /// The reason why a system cannot be explored.
@@ -62,10 +62,10 @@ pub(crate) struct Rules {
 }
 
 /// The maximum number of servers, and also of clients.
-const MOST_NODES: u16 = 16;
+const MAX_NODES: u16 = 16;
 
 pub fn supports(nodes: Nodes) -> bool {
-    nodes.servers <= MOST_NODES && nodes.clients <= MOST_NODES
+    nodes.servers <= MAX_NODES && nodes.clients <= MAX_NODES
 }
 
 impl Rules {
@@ -73,22 +73,22 @@ impl Rules {
     fn check(&self, nodes: Nodes, calls: &[usize]) -> Result<(), TooBig> {
         if !supports(nodes) {
             return Err(TooBig(format!(
-                "the explorer supports at most {MOST_NODES} servers and {MOST_NODES} clients"
+                "the explorer supports at most {MAX_NODES} servers and {MAX_NODES} clients"
             )));
         }
         if Kind::ALL.into_iter().any(|kind| self.budgets.most(kind).is_some_and(|most| most >= 1 << BITS)) {
             return Err(TooBig("the explorer supports at most 15 faults of a kind".to_owned()));
         }
-        if self.ticks.is_some_and(|ticks| ticks.unit.0 == 0 || ticks.most > MOST_TICKS) {
+        if self.ticks.is_some_and(|ticks| ticks.unit.0 == 0 || ticks.most > MAX_TICKS) {
             return Err(TooBig(format!(
-                "clocks can advance at most {MOST_TICKS} times, each time by more than 0"
+                "clocks can advance at most {MAX_TICKS} times, each time by more than 0"
             )));
         }
         if calls.len() > usize::from(nodes.clients) {
             return Err(TooBig("the operations name more clients than the system has".to_owned()));
         }
-        if calls.iter().any(|&calls| calls > MOST_OPS) {
-            return Err(TooBig(format!("a client can call {MOST_OPS} times at most")));
+        if calls.iter().any(|&calls| calls > MAX_OPS) {
+            return Err(TooBig(format!("a client can call {MAX_OPS} times at most")));
         }
         Ok(())
     }
@@ -130,7 +130,7 @@ fn counter_print(at: usize, word: u32) -> u64 {
     scattered((at as u64) << 32 | u64::from(word))
 }
 
-const MOST_TICKS: u8 = 100;
+const MAX_TICKS: u8 = 100;
 
 impl StateSpace {
     pub fn new(model: AnyModel, assumptions: AnyAssumptions) -> Result<StateSpace, TooBig> {

@@ -19,13 +19,13 @@ pub struct Drawing {
     /// The alternative text.
     pub(crate) description: String,
     /// In painter's order.
-    pub(crate) marks: Vec<Mark>,
+    pub(crate) marks: Vec<Primitive>,
     /// The scene's sentences for the author, which have no marks.
     pub(crate) remarks: Vec<String>,
 }
 
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct Mark {
+pub(crate) struct Primitive {
     /// Consecutive marks with the same name here form a group, such as an arrow's line and head.
     pub group: String,
     pub name: String,
@@ -75,7 +75,7 @@ impl Drawing {
         let scale = sheet.size.0 / wide;
         let mut marks = Vec::new();
         let mut add = |layer: &Layer, (dx, dy): Point, window: Option<Bounds>| {
-            for mark in layer.shapes.iter().filter_map(|shape| Mark::of(layer, shape, &styles)) {
+            for mark in layer.shapes.iter().filter_map(|shape| Primitive::of(layer, shape, &styles)) {
                 let visible = match window {
                     Some(window) => outline::clipped(mark, window),
                     None => vec![mark],
@@ -113,7 +113,7 @@ impl Drawing {
     }
 
     /// The marks, scaled to fit `room` and centred in it.
-    pub(crate) fn fitted(&self, [left, top, right, bottom]: Bounds) -> Vec<Mark> {
+    pub(crate) fn fitted(&self, [left, top, right, bottom]: Bounds) -> Vec<Primitive> {
         let scale = self.scale_in([left, top, right, bottom]);
         let shift = ((left + right - self.size.0 * scale) / 2.0, (top + bottom - self.size.1 * scale) / 2.0);
         self.marks.iter().map(|mark| mark.clone().placed(scale, shift)).collect()
@@ -127,9 +127,9 @@ impl Drawing {
     }
 }
 
-impl Mark {
+impl Primitive {
     /// Returns `None` for the playhead, for the author's shapes and for invisible ones.
-    fn of(layer: &Layer, shape: &Shape, styles: &StyleSheet) -> Option<Mark> {
+    fn of(layer: &Layer, shape: &Shape, styles: &StyleSheet) -> Option<Primitive> {
         let (element, form) = match shape.geometry.clone() {
             Geometry::Text { x, y, anchor, rotate, size, content } => {
                 let content = content.replace(char::is_control, " ");
@@ -161,11 +161,11 @@ impl Mark {
         let is_visible = style.fill.or(style.stroke).is_some()
             && !shape.class.starts_with("now-")
             && !shape.is_for_author();
-        is_visible.then_some(Mark { group, name, form, style })
+        is_visible.then_some(Primitive { group, name, form, style })
     }
 
     /// Scales the mark, then shifts it.
-    fn placed(mut self, scale: f64, (dx, dy): Point) -> Mark {
+    fn placed(mut self, scale: f64, (dx, dy): Point) -> Primitive {
         let place = |(x, y): Point| (rounded(x * scale + dx), rounded(y * scale + dy));
         let length = |length: f64| rounded(length * scale);
         self.form = match self.form {

@@ -2,7 +2,7 @@
 
 use svgtypes::{SimplePathSegment, SimplifyingPathParser};
 
-use super::{Form, Mark, Style, rounded};
+use super::{Form, Primitive, Style, rounded};
 
 pub(crate) type Point = (f64, f64);
 /// Left, top, right, bottom.
@@ -118,7 +118,7 @@ pub(crate) fn path_data(segments: &[Segment]) -> String {
 }
 
 /// The parts of a mark within `window`. Fill and stroke become separate marks, so that no line runs along the cut.
-pub(super) fn clipped(mark: Mark, window: Bounds) -> Vec<Mark> {
+pub(super) fn clipped(mark: Primitive, window: Bounds) -> Vec<Primitive> {
     let [left, top, right, bottom] = mark.form.bounds();
     if left >= window[0] && top >= window[1] && right <= window[2] && bottom <= window[3] {
         return vec![mark];
@@ -155,7 +155,7 @@ pub(super) fn clipped(mark: Mark, window: Bounds) -> Vec<Mark> {
     ];
     let visible =
         parts.into_iter().filter(|(path, style)| !path.is_empty() && style.fill.or(style.stroke).is_some());
-    visible.map(|(path, style)| Mark { form: Form::Path(path), style, ..mark.clone() }).collect()
+    visible.map(|(path, style)| Primitive { form: Form::Path(path), style, ..mark.clone() }).collect()
 }
 
 /// The part of a line on the inner side of `window[side]`.

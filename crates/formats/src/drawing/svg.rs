@@ -5,7 +5,7 @@ use lightcone_diagram::text::with_direction;
 use lightcone_diagram::{Anchor, Theme, css, escape_markup, typeface};
 use roxmltree::{Document, Node};
 
-use super::{Drawing, Form, Mark, Paint, Style, StyleSheet, Text, outline, path_data};
+use super::{Drawing, Form, Paint, Primitive, Style, StyleSheet, Text, outline, path_data};
 
 impl Drawing {
     /// Converts a chart. A chart has no scene: it consists of SVG paths and texts that are styled by attributes.
@@ -56,7 +56,7 @@ impl Drawing {
     }
 }
 
-fn read(node: Node<'_, '_>) -> Option<Mark> {
+fn read(node: Node<'_, '_>) -> Option<Primitive> {
     let inherited = |name: &str| node.ancestors().find_map(|node| node.attribute(name));
     let number = |name: &str| inherited(name)?.parse::<f64>().ok();
     let (name, form) = match node.tag_name().name() {
@@ -76,10 +76,10 @@ fn read(node: Node<'_, '_>) -> Option<Mark> {
         }
         _ => return None,
     };
-    Some(Mark { group: "chart".to_owned(), name: name.to_owned(), form, style: Style::of(inherited) })
+    Some(Primitive { group: "chart".to_owned(), name: name.to_owned(), form, style: Style::of(inherited) })
 }
 
-fn write(Mark { form, style, .. }: &Mark) -> String {
+fn write(Primitive { form, style, .. }: &Primitive) -> String {
     let paint = |name: &str, paint: Option<Paint>| match paint {
         Some(Paint { colour, opacity }) => format!("{name}=\"#{colour}\" {name}-opacity=\"{opacity}\""),
         None => format!("{name}=\"none\""),

@@ -11,7 +11,7 @@ use super::lenient::Contradictions;
 use super::{BadTrace, Event, ExternalTrace, Lanes};
 
 #[derive(Deserialize)]
-struct Step {
+struct LoggedEvent {
     #[serde(rename = "type")]
     kind: String,
     details: Details,
@@ -57,7 +57,7 @@ async fn schedule(
     let (mut lanes, mut events, mut about) = (Lanes::default(), Vec::new(), None);
     let mut each = |json: &mut Json<'_>| {
         let line = json.line();
-        let Step { kind, details } = json.value()?;
+        let LoggedEvent { kind, details } = json.value()?;
         let log = details.log.unwrap_or_default();
         if kind == "AssertionFailure" && about.is_none() {
             about = details.error.into_iter().chain([log.clone()]).find(|why| !why.is_empty());

@@ -9,7 +9,7 @@ use super::{BadTrace, Event, ExternalTrace, Lanes, numbered};
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
-struct Step {
+struct LoggedStep {
     archetype_name: String,
     #[serde(rename = "self")]
     own: String,
@@ -42,7 +42,7 @@ pub(super) async fn read(
     let (mut lanes, mut events, mut cuts) = (Lanes::default(), Vec::new(), Cuts::default());
     for (line, step) in numbered(text) {
         pauses::after(line as usize, pause).await;
-        let Some(step) = cuts.line::<Step>(line, step)? else { continue };
+        let Some(step) = cuts.line::<LoggedStep>(line, step)? else { continue };
         let lane = lanes.place(&name(&step.archetype_name, &step.own));
         let event = Event { lane, label: label(&step), at: None, line };
         let clock =
@@ -58,7 +58,7 @@ fn name(archetype: &str, own: &str) -> String {
 }
 
 /// The step's label in the specification (`.pc`), marked if the step aborted.
-fn label(step: &Step) -> String {
+fn label(step: &LoggedStep) -> String {
     let place = step.cs_elements.iter().find(|element| element.name.name == ".pc" && element.tag == "read");
     let place =
         place.and_then(|place| place.value.as_str()).unwrap_or(&step.archetype_name).trim_matches('"');

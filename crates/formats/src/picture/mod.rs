@@ -44,7 +44,7 @@ pub const FRAMES_PER_S: u32 = 12;
 /// The playhead's speed in an animation.
 const PX_PER_S: f64 = 110.0;
 /// The maximum length of an animation, in seconds. Longer runs play faster.
-const MOST_S: f64 = 25.0;
+const MAX_S: f64 = 25.0;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Size {
@@ -418,7 +418,7 @@ impl PictureLayout {
     pub fn film(&self) -> Vec<Key> {
         let from = self.part.0;
         let way = (self.layout.x_of(self.ends.1.instant()).min(self.part.1) - from).max(0.0);
-        let seconds = (way / self.scale() / PX_PER_S).clamp(1.0, MOST_S);
+        let seconds = (way / self.scale() / PX_PER_S).clamp(1.0, MAX_S);
         let count = (seconds * f64::from(FRAMES_PER_S)).round();
         let moment = |place: u32| self.layout.time_at(from + way * f64::from(place) / count);
         (0..=count as u32).map(|place| Key::end_of(moment(place))).collect()

@@ -7,7 +7,7 @@ mod pptx;
 use lightcone_diagram::text::{bold_width, width};
 use lightcone_diagram::{Anchor, Theme, css};
 
-use crate::drawing::{Bounds, Drawing, Form, Mark, Paint, Style, StyleSheet, Text, rounded};
+use crate::drawing::{Bounds, Drawing, Form, Paint, Primitive, Style, StyleSheet, Text, rounded};
 
 /// A slide's width and height in px.
 pub const SIZE: (f64, f64) = (1280.0, 720.0);
@@ -138,7 +138,7 @@ impl TextBox {
         self.lines().last().map_or(0.0, |((_, top), _)| top + self.size * LEADING)
     }
 
-    fn marks(&self, styles: &StyleSheet) -> Vec<Mark> {
+    fn marks(&self, styles: &StyleSheet) -> Vec<Primitive> {
         let [left, top, right, bottom] = self.room;
         let (colour, anchor, x, top) = match self.role {
             Role::Title => ("ink", Anchor::Start, left, (top + bottom - self.height()) / 2.0),
@@ -148,7 +148,7 @@ impl TextBox {
             Role::Link => ("t1", Anchor::End, right, top),
         };
         let fill = Some(Paint { colour: styles.colour(colour), opacity: 1.0 });
-        let mark = |((across, down), content): ((f64, f64), String)| Mark {
+        let mark = |((across, down), content): ((f64, f64), String)| Primitive {
             group: String::new(),
             name: String::new(),
             form: Form::Text(Text {

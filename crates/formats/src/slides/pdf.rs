@@ -13,7 +13,7 @@ use subsetter::{GlyphRemapper, subset};
 use ttf_parser::{Face, GlyphId};
 
 use super::{Deck, Role, SIZE};
-use crate::drawing::{Drawing, Form, Mark, Paint, Rgb, Segment, Style, Text};
+use crate::drawing::{Drawing, Form, Paint, Primitive, Rgb, Segment, Style, Text};
 
 /// Points per px. A page is 160 mm wide, as a Beamer frame in 16:9.
 const SCALE: f32 = 453.543 / SIZE.0 as f32;
@@ -99,7 +99,7 @@ impl Resources<'_> {
         content.transform([SCALE, 0.0, 0.0, -SCALE, 0.0, PAGE.1]).set_line_join(LineJoinStyle::RoundJoin);
         let [red, green, blue] = shares(drawing.ground);
         content.set_fill_rgb(red, green, blue).rect(0.0, 0.0, SIZE.0 as f32, SIZE.1 as f32).fill_nonzero();
-        for Mark { form, style, .. } in &drawing.marks {
+        for Primitive { form, style, .. } in &drawing.marks {
             content.save_state();
             self.set_style(&mut content, style);
             match form {

@@ -15,7 +15,7 @@ use crate::dice::Dice;
 pub(crate) const LARGEST_BURST: u64 = 32;
 
 /// The most calls of a reading, at each server.
-const MOST_READS: usize = 3;
+const MAX_READS: usize = 3;
 
 #[derive(Clone)]
 pub(crate) struct Calls {
@@ -82,8 +82,8 @@ impl Calls {
     /// Picks a few different templates that read what the run has written.
     pub fn reading(&self, dice: &mut Dice) -> Vec<String> {
         let mut reading = Vec::new();
-        for read in (0..2 * MOST_READS).filter_map(|_| self.read(dice)) {
-            if reading.len() < MOST_READS && !reading.contains(&read) {
+        for read in (0..2 * MAX_READS).filter_map(|_| self.read(dice)) {
+            if reading.len() < MAX_READS && !reading.contains(&read) {
                 reading.push(read);
             }
         }

@@ -27,7 +27,7 @@ const LATER_FAULT: Ns = Ns::ms(1_500);
 const READ_GAP: Ns = Ns::ms(50);
 
 #[derive(Clone, Copy)]
-enum Step {
+enum Stimulus {
     Call,
     /// A few clients call at nearly the same time.
     Race,
@@ -44,18 +44,18 @@ enum Step {
 }
 
 /// Each step, and the percentage of runs that can take it.
-const STEPS: [(Step, u64); 11] = [
-    (Step::Call, 100),
-    (Step::Race, 50),
-    (Step::Burst, 45),
-    (Step::Read, 35),
-    (Step::Wait, 40),
-    (Step::Partition, 75),
-    (Step::Cut, 35),
-    (Step::Restart, 60),
-    (Step::CrashForGood, 35),
-    (Step::Pause, 20),
-    (Step::Jump, 12),
+const STEPS: [(Stimulus, u64); 11] = [
+    (Stimulus::Call, 100),
+    (Stimulus::Race, 50),
+    (Stimulus::Burst, 45),
+    (Stimulus::Read, 35),
+    (Stimulus::Wait, 40),
+    (Stimulus::Partition, 75),
+    (Stimulus::Cut, 35),
+    (Stimulus::Restart, 60),
+    (Stimulus::CrashForGood, 35),
+    (Stimulus::Pause, 20),
+    (Stimulus::Jump, 12),
 ];
 
 /// The faults of a cluster. A kind that is listed twice is twice as likely.
@@ -150,7 +150,7 @@ impl Draft {
     }
 
     fn take_steps(&mut self, dice: &mut Dice) {
-        let mut steps = vec![Step::Call; 2];
+        let mut steps = vec![Stimulus::Call; 2];
         for (step, share) in STEPS {
             if dice.percent(share) {
                 steps.extend(vec![step; dice.one_of([1, 1, 2])]);
@@ -164,11 +164,11 @@ impl Draft {
         let mut node = self.server(dice);
         for _ in 0..dice.between(4, 16) {
             match steps[dice.place(steps.len())] {
-                Step::Call => self.call(at, node, dice),
-                Step::Race => self.race(at, node, dice),
-                Step::Burst => self.call_in_burst(at, node, dice),
-                Step::Read => at = self.read(at, self.callers, dice),
-                Step::Wait => {
+                Stimulus::Call => self.call(at, node, dice),
+                Stimulus::Race => self.race(at, node, dice),
+                Stimulus::Burst => self.call_in_burst(at, node, dice),
+                Stimulus::Read => at = self.read(at, self.callers, dice),
+                Stimulus::Wait => {
                     at = at.max(self.end());
                     self.longest_fault = self.longest_fault.min(LATER_FAULT);
                 }
@@ -195,12 +195,12 @@ impl Draft {
             at = self.read(at, self.callers, dice) + READ_GAP;
         }
         if dice.percent(65) {
-            self.add_fault(Step::CrashForGood, at, self.server(dice), dice);
+            self.add_fault(Stimulus::CrashForGood, at, self.server(dice), dice);
         }
         if dice.percent(65) {
             self.longest_fault = Ns::ms(30);
             for server in (0..self.scenario.nodes).map(NodeId::server) {
-                self.add_fault(Step::Restart, at, server, dice);
+                self.add_fault(Stimulus::Restart, at, server, dice);
             }
         }
     }
@@ -210,28 +210,28 @@ impl Draft {
     }
 
     /// Adds a fault, unless the run's promise does not tolerate it.
-    fn add_fault(&mut self, step: Step, at: Ns, node: NodeId, dice: &mut Dice) {
+    fn add_fault(&mut self, step: Stimulus, at: Ns, node: NodeId, dice: &mut Dice) {
         let length = self.length(dice);
         let until = Some(at + length);
         let other = self.server(dice);
         let (begin, end) = match step {
             _ if !self.is_up(node, at) => return,
-            Step::Partition if self.scenario.nodes > 1 => {
+            Stimulus::Partition if self.scenario.nodes > 1 => {
                 let is_inside =
                     |&server: &NodeId| server == node || server == other && self.scenario.nodes > 3;
                 let (inside, outside) = (0..self.scenario.nodes).map(NodeId::server).partition(is_inside);
                 (Action::Partition { groups: vec![inside, outside], until, one_way: false }, None)
             }
-            Step::Cut if other != node => (Action::Cut { from: node, to: other, until }, None),
-            Step::Cut | Step::Partition if self.callers > 0 => {
+            Stimulus::Cut if other != node => (Action::Cut { from: node, to: other, until }, None),
+            Stimulus::Cut | Stimulus::Partition if self.callers > 0 => {
                 (Action::Cut { from: node, to: self.caller(dice), until }, None)
             }
-            Step::Restart if self.mix.hazards.has(Hazard::Restart) => {
+            Stimulus::Restart if self.mix.hazards.has(Hazard::Restart) => {
                 (Action::Crash { node }, Some(Action::Recover { node }))
             }
-            Step::CrashForGood if self.can_spare_a_server() => (Action::Crash { node }, None),
-            Step::Pause => (Action::Pause { node, vm: false }, Some(Action::Resume { node })),
-            Step::Jump => (Action::clock(node, Some(dice.one_of([-1, 1]) * length.0 as i64), None), None),
+            Stimulus::CrashForGood if self.can_spare_a_server() => (Action::Crash { node }, None),
+            Stimulus::Pause => (Action::Pause { node, vm: false }, Some(Action::Resume { node })),
+            Stimulus::Jump => (Action::clock(node, Some(dice.one_of([-1, 1]) * length.0 as i64), None), None),
             _ => return,
         };
 
@@ -305,7 +305,7 @@ impl Draft {
     fn call_in_burst(&mut self, at: Ns, node: NodeId, dice: &mut Dice) {
         if dice.percent(40) {
             // A server that misses a burst has much to catch up on.
-            self.add_fault(Step::Partition, at, self.server(dice), dice);
+            self.add_fault(Stimulus::Partition, at, self.server(dice), dice);
         }
 
         let is_series = dice.percent(35);

@@ -13,7 +13,7 @@ use super::nodes::server_sets;
 use crate::script::{self, Fault};
 use crate::trial::Trial;
 
-const MOST_EDITS: usize = 30;
+const MAX_EDITS: usize = 30;
 
 /// A sender and a receiver.
 type Link = (NodeId, NodeId);
@@ -129,7 +129,7 @@ pub(super) fn edits(trial: &Trial) -> Vec<Edit> {
 
     let mut distinct = Vec::new();
     for (_, edit) in edits {
-        if distinct.len() < MOST_EDITS && !distinct.contains(&edit) {
+        if distinct.len() < MAX_EDITS && !distinct.contains(&edit) {
             distinct.push(edit);
         }
     }

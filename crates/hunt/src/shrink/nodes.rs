@@ -5,7 +5,7 @@ use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::trace::Trace;
 
 /// Enough for all pairs among seven servers.
-const MOST_SETS: usize = 21;
+const MAX_SETS: usize = 21;
 
 /// Returns sets of `count` servers, each in ascending order. The sets of the last servers come first.
 pub(super) fn server_sets(servers: u16, count: u16) -> Vec<Vec<NodeId>> {
@@ -15,7 +15,7 @@ pub(super) fn server_sets(servers: u16, count: u16) -> Vec<Vec<NodeId>> {
             let lowest = set.first().map_or(servers, |node| node.number());
             (missing..lowest).rev().map(move |number| [&[NodeId::server(number)], &set[..]].concat())
         });
-        sets = longer.take(MOST_SETS).collect();
+        sets = longer.take(MAX_SETS).collect();
     }
     sets
 }

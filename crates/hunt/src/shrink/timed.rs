@@ -40,12 +40,12 @@ const FEW_FAULTS: usize = 4;
 pub(super) const SLACK: Ns = Ns::ms(400);
 
 /// The most runs of one edit. Each aims the faults at the messages and timers of the run before.
-const MOST_AIMS: usize = 4;
+const MAX_AIMS: usize = 4;
 
 /// A run with more events than these also gets random edits that take out time.
 const LONG_STORY: usize = 60;
 
-const MOST_SEEDS: u64 = 150;
+const MAX_SEEDS: u64 = 150;
 
 struct FailingRun {
     trial: Trial,
@@ -158,7 +158,7 @@ impl FaultShrinker {
                 }
             }
             Phase::Start if unwanted > 0 => {
-                self.phase = Phase::Seeds((budget / 8 / cost(&run.trial).max(1)).min(MOST_SEEDS))
+                self.phase = Phase::Seeds((budget / 8 / cost(&run.trial).max(1)).min(MAX_SEEDS))
             }
             &mut Phase::Seeds(seed @ 1..) => {
                 self.phase = Phase::Seeds(seed - 1);
@@ -265,7 +265,7 @@ impl FaultShrinker {
     fn attempt(&mut self, run: &FailingRun, edited: Scenario, gone: &[NodeId]) -> Option<FailingRun> {
         let aims = aim::aims(&run.trial, &edited, gone);
         let mut scenario = edited.clone();
-        for _ in 0..MOST_AIMS {
+        for _ in 0..MAX_AIMS {
             let (trial, failure) = self.play(scenario.clone())?;
             if let Some(failure) = failure {
                 return Some(FailingRun::new(trial, failure));

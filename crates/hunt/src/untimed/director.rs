@@ -9,7 +9,7 @@ use crate::coverage;
 use crate::dice::Dice;
 
 /// The most deliveries of one move, for each server. Some protocols never fall silent.
-const MOST_DELIVERIES: usize = 16;
+const MAX_DELIVERIES: usize = 16;
 
 /// The chances of small faults at each delivery, in percent.
 #[derive(Clone, Copy, Default)]
@@ -200,7 +200,7 @@ impl Director {
     }
 
     fn most_deliveries(&self) -> usize {
-        MOST_DELIVERIES * usize::from(self.schedule.trace().nodes().servers)
+        MAX_DELIVERIES * usize::from(self.schedule.trace().nodes().servers)
     }
 
     /// Delivers messages until `is_done`, or until none is in flight. Returns whether it is done.

@@ -13,10 +13,10 @@ use lightcone_sim::validate::{MAX_ENTRIES, MAX_UNTIL};
 pub(super) const TICK: Ns = Ns::ms(5);
 
 /// The most timers of one timeout. A protocol may count the ticks of a short timer before it acts.
-const MOST_TIMERS: u64 = 100;
+const MAX_TIMERS: u64 = 100;
 
 /// The most events of a run, with slow steps counted as several.
-const MOST_WORK: u64 = 20_000;
+const MAX_WORK: u64 = 20_000;
 
 /// A run's steps, each with a number that it keeps when other steps are removed.
 pub(crate) type Steps = Vec<(u32, Step)>;
@@ -109,7 +109,7 @@ impl Schedule {
 
     /// Whether the run is too long for more steps.
     pub fn is_full(&self) -> bool {
-        self.work() + self.messages.len() as u64 > MOST_WORK
+        self.work() + self.messages.len() as u64 > MAX_WORK
             || self.session().scenario().script.len() > MAX_ENTRIES / 4
     }
 
@@ -164,7 +164,7 @@ impl Schedule {
         let pause_ends = last.map_or(Ns::ZERO, |(due, _)| due);
         let began = self.next_time();
 
-        for fired in 0..MOST_TIMERS {
+        for fired in 0..MAX_TIMERS {
             let Some((due, timer)) = self.run.timers(node).min().filter(in_reach) else { return };
             // A node that is silent for so long has nothing to say.
             let is_silent = fired >= 3 && due > began + Ns::ms(1_200);

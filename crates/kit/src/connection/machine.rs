@@ -15,7 +15,7 @@ use super::{Connected, Host, Timer};
 use crate::list::List;
 
 /// The cap on the retransmission time-out, as a multiple of its initial value.
-const MOST_BACKOFF: u64 = 16;
+const MAX_BACKOFF: u64 = 16;
 
 type HostOf<P> = Host<<P as Protocol>::State, <P as Protocol>::Msg>;
 type EndOf<P> = End<<P as Protocol>::Msg>;
@@ -330,7 +330,7 @@ impl<P: Protocol, U: ConnectionDefaults> Connected<P, U> {
             return self.break_off(host, peer, "has timed out", ctx);
         }
         end.tries += 1;
-        let (rto, most) = (end.rto, self.options.rto.0.saturating_mul(MOST_BACKOFF));
+        let (rto, most) = (end.rto, self.options.rto.0.saturating_mul(MAX_BACKOFF));
         end.rto = Ns(rto.0.saturating_mul(2).min(most));
         let again = match (end.phase, end.yours) {
             (Phase::SynSent, _) => Some(Segment::Syn(end.mine)),

@@ -5,7 +5,7 @@ use crate::options::Nemesis;
 use crate::record::{Ending, Fate, Fault, FaultKind, Loss, Message, Nanos, Record};
 
 /// The minimum delay that `reorder` adds.
-const LEAST_DETOUR: Nanos = 1_000_000;
+const MIN_DETOUR: Nanos = 1_000_000;
 
 fn nemesis(fault: &Fault) -> Nemesis {
     match fault.kind {
@@ -33,7 +33,7 @@ fn touches(record: &Record, fault: &Fault, message: &Message) -> bool {
         (FaultKind::Duplicate(_), _) => fault.is_active(sent) && message.copy_delivered.is_some(),
         (FaultKind::Reorder(share), Fate::Delivered(at)) => {
             let latency = record.test.latency.as_nanos() as Nanos;
-            *share > 0.0 && fault.is_active(sent) && at.saturating_sub(sent) >= latency + LEAST_DETOUR
+            *share > 0.0 && fault.is_active(sent) && at.saturating_sub(sent) >= latency + MIN_DETOUR
         }
         _ => false,
     }

@@ -10,7 +10,7 @@ use serde_json::Value;
 use super::client::{Client, error_code};
 use super::network::{Network, Packet};
 use super::problems::{Mistake, Problems};
-use super::workload::{self, Operation, Script, Step};
+use super::workload::{self, NextAction, Operation, Script};
 use super::{Random, Stream, limits, nanos};
 use crate::options::Options;
 use crate::record::{Entry, Error, MessageId, Nanos, PartyId, Workload};
@@ -167,15 +167,15 @@ impl Workers {
         network: &mut Network,
         now: Nanos,
         index: usize,
-        step: Step,
+        step: NextAction,
         reply: Option<MessageId>,
     ) -> Option<MessageId> {
         match step {
-            Step::Send(request) => {
+            NextAction::Send(request) => {
                 return Some(self.workers[index].client.as_mut()?.send(network, now, self.timeout, request));
             }
-            Step::Ok(value) => self.complete(network, now, index, Ok(value), reply),
-            Step::Crash => self.complete(network, now, index, Err(None), reply),
+            NextAction::Ok(value) => self.complete(network, now, index, Ok(value), reply),
+            NextAction::Crash => self.complete(network, now, index, Err(None), reply),
         }
         None
     }

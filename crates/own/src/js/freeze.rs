@@ -17,7 +17,7 @@ use super::value::{Body, Frozen, Kind, Shape, Summary, Value};
 
 /// A freezer's findings about an object.
 #[derive(Clone, Copy, Default)]
-pub(super) struct Mark {
+pub(super) struct Visit {
     /// The last freezer that has reached the object.
     pass: u32,
     is_shared: bool,
@@ -147,7 +147,7 @@ impl<'a> Freezer<'a> {
     fn reach(&mut self, object: usize) -> bool {
         let slot = &mut self.heap.slots[object];
         if slot.mark.pass != self.heap.pass {
-            slot.mark = Mark { pass: self.heap.pass, ..Mark::default() };
+            slot.mark = Visit { pass: self.heap.pass, ..Visit::default() };
             slot.is_on_disk |= self.target == Target::Disk;
             let (kind, has_links) = match &slot.content {
                 Content::Frozen(frozen) => (frozen.body.kind, frozen.summary.has_reference),

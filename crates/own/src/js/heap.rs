@@ -7,7 +7,7 @@ use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::freeze::Mark;
+use super::freeze::Visit;
 use super::graph::Graph;
 use super::list::List;
 use super::stop::{Result, refuse, type_error};
@@ -53,7 +53,7 @@ pub(super) struct Slot {
     pub is_on_disk: bool,
     /// The name of a built-in list that programs must not change.
     pub fixed: Option<&'static str>,
-    pub mark: Mark,
+    pub mark: Visit,
     /// The number of keys that are holes.
     pub removed: usize,
     /// The number of keys that searches have compared.
@@ -175,7 +175,7 @@ impl Heap {
             base,
             is_on_disk: false,
             fixed: None,
-            mark: Mark::default(),
+            mark: Visit::default(),
             removed: 0,
             compared: 0,
             index: None,

@@ -98,9 +98,9 @@ impl Program {
 
     /// The keys of an object literal, if they are a few distinct short names, and no `await` interrupts it.
     fn literal_keys(&self, id: ExprId) -> Option<List> {
-        const MOST_KEYS: usize = 30;
+        const MAX_KEYS: usize = 30;
         let ExprKind::Object(fields) = &self.expressions[id].kind else { return None };
-        let &(first_key, first_value) = fields.first().filter(|_| fields.len() <= MOST_KEYS)?;
+        let &(first_key, first_value) = fields.first().filter(|_| fields.len() <= MAX_KEYS)?;
 
         let mut keys = List::with_capacity(fields.len());
         for &(key, _) in fields {

@@ -23,7 +23,7 @@ const GIVEN_BY: [(&str, &[&str]); 4] = [
 /// The functions that send, each with the function that declares its handlers.
 const SENDERS: [(&str, &str); 3] = [("send", "on"), ("rpc", "onRequest"), ("quorum", "onRequest")];
 /// Later warnings suggest no name, because each suggestion compares all names.
-const MOST_HINTS: usize = 50;
+const MAX_HINTS: usize = 50;
 const LONGEST_NAME: usize = 40;
 
 /// A remark about a place in a program.
@@ -72,7 +72,7 @@ fn is_node_name(name: &str) -> bool {
 }
 
 fn hint(name: &str, known: &BTreeSet<&str>, earlier: &[Warning]) -> String {
-    if earlier.len() >= MOST_HINTS {
+    if earlier.len() >= MAX_HINTS {
         return String::new();
     }
     spelling::hint(name, &known.iter().copied().collect::<Vec<_>>())

@@ -20,7 +20,7 @@ const PARAMS: &str = "params";
 
 /// The most script entries that one user action adds and removes in total. Delaying a message for a second time reaches
 /// this limit: it replaces one `Hold` and one `Deliver` with another pair.
-const MOST_ENTRIES: usize = 4;
+const MAX_ENTRIES: usize = 4;
 
 /// The fields of a scenario that a patch replaces as a whole.
 const FIELDS: [&str; 7] = ["nodes", "names", "network", "faults", "clocks", "workload", "seed"];
@@ -115,7 +115,7 @@ pub fn are_related(one: &Scenario, other: &Scenario) -> bool {
 
     one.protocol == other.protocol
         && one.seed == other.seed
-        && (entries.is_empty() || has_same_settings && entries.len() <= MOST_ENTRIES)
+        && (entries.is_empty() || has_same_settings && entries.len() <= MAX_ENTRIES)
 }
 
 fn fields(scenario: &Scenario) -> Map<String, Value> {

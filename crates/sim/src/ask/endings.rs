@@ -17,7 +17,7 @@ use crate::time::Ns;
 use crate::words::clock;
 
 /// The most events to simulate for the run before the edit. That run is computed in one blocking call.
-const MOST_EVENTS: u64 = 200_000;
+const MAX_EVENTS: u64 = 200_000;
 
 /// The most episodes to show after an ending. If more follow, the run is assumed never to settle, like a protocol with
 /// periodic rounds, and `FIRST_CONSEQUENCES` applies instead.
@@ -65,7 +65,7 @@ impl Endings {
         }
         let mut before: Box<dyn Session> =
             Engine::start(scenario, blueprint.0).map_err(|bad| bad.to_string())?;
-        before.run_until(after.trace().reached(), MOST_EVENTS);
+        before.run_until(after.trace().reached(), MAX_EVENTS);
 
         let sessions = [&*before, after];
         let stories = sessions.map(|session| Story::of(session.trace()));

@@ -9,7 +9,7 @@ use crate::trace::Trace;
 use crate::words::{list, name};
 
 /// The most nodes that a sentence lists by name. Beyond that, it gives only a number.
-const MOST_NODES: usize = 6;
+const MAX_NODES: usize = 6;
 
 /// The longest label, in characters, that can serve as the name of a sketch's event.
 const LONGEST_NAME: usize = 3;
@@ -68,7 +68,7 @@ fn ordered(session: &dyn Session, (first, a): &Named, (then, b): &Named) -> Opti
     let reason = match chain.len() {
         0 => format!("both are events of {}, and {a} is the earlier one", route[0]),
         1 => format!("a message from {} to {} links them", route[0], route[1]),
-        count @ ..MOST_NODES => format!("a chain of {count} messages links them, {}", route.join(" → ")),
+        count @ ..MAX_NODES => format!("a chain of {count} messages links them, {}", route.join(" → ")),
         count => format!("a chain of {count} messages links them"),
     };
     Some((format!("{a} happened before {b}: {reason}."), chain))
@@ -87,7 +87,7 @@ fn concurrent(session: &dyn Session, (one, a): &Named, (other, b): &Named) -> St
     let ahead = |own: EventId, rival: EventId| {
         let is_ahead = |node: &NodeId| trace.vector_entry(own, *node) > trace.vector_entry(rival, *node);
         let nodes: Vec<NodeId> = trace.nodes().iter().filter(is_ahead).collect();
-        if nodes.len() > MOST_NODES / 2 {
+        if nodes.len() > MAX_NODES / 2 {
             format!("{} nodes", nodes.len())
         } else {
             list(&nodes, session.scenario())

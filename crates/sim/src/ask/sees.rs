@@ -11,7 +11,7 @@ use crate::trace::{Cause, Trace};
 use crate::words::{list, moment, name};
 
 /// The most nodes that a sentence lists by name. Beyond that, it gives only their number.
-const MOST_NAMED: usize = 4;
+const MAX_NAMED: usize = 4;
 
 pub(super) fn answer(session: &dyn Session, viewer: NodeId, now: Key) -> Option<Answer> {
     let trace = session.trace();
@@ -105,7 +105,7 @@ fn trigger(session: &dyn Session, step: EventId) -> Option<String> {
 fn doubt(session: &dyn Session, silent: &[NodeId]) -> String {
     let unknown = match silent.len() {
         0 => "what has happened in the fog".to_owned(),
-        1..=MOST_NAMED => format!("whether {} got its last message", list(silent, session.scenario())),
+        1..=MAX_NAMED => format!("whether {} got its last message", list(silent, session.scenario())),
         count => format!("whether {count} nodes got its last message"),
     };
     format!("It cannot tell {unknown}: a crash, a loss and a delay look the same.")

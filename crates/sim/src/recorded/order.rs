@@ -22,7 +22,7 @@ pub(super) struct Shift {
 }
 
 /// The smallest change in a clock's lag that is recorded, in ns. Smaller ones would not be visible.
-const LEAST_SHIFT: u64 = 1_000_000;
+const MIN_SHIFT: u64 = 1_000_000;
 
 /// The maximum number of rounds in the search for constant clock offsets.
 const ROUNDS: usize = 64;
@@ -76,7 +76,7 @@ fn shifts(lanes: usize, events: &[(u32, Ns)], logged: &[LoggedEvent<'_>], behind
     let news = events.iter().filter_map(|&(event, at)| {
         let (lane, by) = (logged[event as usize].lane, behind[event as usize]);
         let before = &mut known[lane as usize];
-        let is_new = before.map_or(by > 0, |before: u64| by >= before.saturating_add(LEAST_SHIFT));
+        let is_new = before.map_or(by > 0, |before: u64| by >= before.saturating_add(MIN_SHIFT));
         // A clock that lags at its first event is assumed to lag from the start.
         let from = if before.is_none() { Ns::ZERO } else { at };
         *before = Some(if is_new { by } else { before.unwrap_or(0) });

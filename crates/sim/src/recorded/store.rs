@@ -15,13 +15,13 @@ use crate::validate::BadScenario;
 
 /// The maximum size of an embedded recording, in bytes. A longer one is referred to by hash, to keep scenarios and
 /// links small.
-const MOST_INSIDE: usize = 100_000;
+const MAX_INSIDE: usize = 100_000;
 /// The number of recordings cached. The oldest is evicted first.
 const CACHE_SIZE: usize = 16;
 /// The number of bytes hashed between two pauses.
 const HASHED: usize = 1 << 20;
 /// The maximum length of a node's name in any scenario, in bytes.
-const MOST_NAME: usize = 40;
+const MAX_NAME: usize = 40;
 
 /// Recordings by their hashes, the oldest first.
 static CACHE: Mutex<Vec<(String, Arc<Recording>)>> = Mutex::new(Vec::new());
@@ -59,8 +59,8 @@ pub async fn scenario_with_pauses(recording: Recording, title: &str, pause: &imp
     if !title.is_empty() {
         scenario.params.insert("title".to_owned(), title.into());
     }
-    let is_short = recording.words.len() + recording.attributes.len() + 4 * recording.len() <= MOST_INSIDE;
-    let text = is_short.then(|| recording.to_text()).filter(|text| text.len() <= MOST_INSIDE);
+    let is_short = recording.words.len() + recording.attributes.len() + 4 * recording.len() <= MAX_INSIDE;
+    let text = is_short.then(|| recording.to_text()).filter(|text| text.len() <= MAX_INSIDE);
     let (key, value) = match text {
         Some(text) => ("log", text),
         None => ("kept", keep(recording, pause).await),
@@ -101,11 +101,11 @@ pub(super) fn of(scenario: &Scenario) -> Result<Arc<Recording>, BadScenario> {
 
 fn short(name: &str) -> String {
     let name = crate::ids::one_line(name.trim());
-    if name.len() <= MOST_NAME {
+    if name.len() <= MAX_NAME {
         return name;
     }
     let ends =
-        name.char_indices().map(|(place, _)| place).take_while(|&place| place + '…'.len_utf8() <= MOST_NAME);
+        name.char_indices().map(|(place, _)| place).take_while(|&place| place + '…'.len_utf8() <= MAX_NAME);
     format!("{}…", &name[..ends.last().unwrap_or(0)])
 }
 

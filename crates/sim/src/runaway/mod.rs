@@ -17,9 +17,9 @@ use crate::trace::Trace;
 /// The number of events between two checks.
 const CHECK_EVERY: u64 = 256;
 const WINDOW: Ns = Ns::ms(1);
-const MOST_IN_WINDOW: u64 = 50_000;
-const MOST_MESSAGES: usize = 50_000;
-const MOST_TIMERS: usize = 10_000;
+const MAX_IN_WINDOW: u64 = 50_000;
+const MAX_MESSAGES: usize = 50_000;
+const MAX_TIMERS: usize = 10_000;
 /// A timer that fires after this many events in one window is taken for the source of a flood of messages.
 const BUSY_WINDOW: u64 = 1_000;
 
@@ -57,11 +57,11 @@ impl fmt::Display for Runaway {
             ),
             Runaway::Messages => write!(
                 f,
-                "more than {MOST_MESSAGES} messages are on their way. Do messages or timers multiply? Pass on only what is new"
+                "more than {MAX_MESSAGES} messages are on their way. Do messages or timers multiply? Pass on only what is new"
             ),
             Runaway::Timers => write!(
                 f,
-                "a node has more than {MOST_TIMERS} timers. Do timers multiply? Each name is a timer of its own"
+                "a node has more than {MAX_TIMERS} timers. Do timers multiply? Each name is a timer of its own"
             ),
             Runaway::ForkingMessages => {
                 f.write_str("messages multiply. Each leads to several more. Pass on only what is new")
@@ -99,9 +99,9 @@ impl Guard {
         }
 
         let in_window = events - self.window.1;
-        let is_stalled = in_window > MOST_IN_WINDOW;
-        let is_flooded = queue.filter(|key| key.kind() == MESSAGE).count() > MOST_MESSAGES;
-        self.found = if timers > MOST_TIMERS {
+        let is_stalled = in_window > MAX_IN_WINDOW;
+        let is_flooded = queue.filter(|key| key.kind() == MESSAGE).count() > MAX_MESSAGES;
+        self.found = if timers > MAX_TIMERS {
             Some(Runaway::Timers)
         } else if last.kind() == TIMER && (is_stalled || is_flooded && in_window > BUSY_WINDOW) {
             Some(Runaway::TimerLoop)
@@ -114,7 +114,7 @@ impl Guard {
     }
 
     /// Returns whether the run must stop because its timers multiply. With a promise for each timer, a run would take
-    /// minutes to reach `MOST_TIMERS`.
+    /// minutes to reach `MAX_TIMERS`.
     pub fn check_forks(&mut self, trace: &Trace, timers: usize) -> bool {
         if timers < self.suspect_timers {
             return false;

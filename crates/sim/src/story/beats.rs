@@ -15,10 +15,10 @@ use crate::session::Session;
 use crate::trace::{Cause, EventKind, OpRecord, Trace};
 
 /// A call has at most this many phases. The limit is needed because a wave may never end, as with a circling token.
-const MOST_HOPS: usize = 12;
+const MAX_HOPS: usize = 12;
 
 /// The search for the final beat looks at this many events after the last of the other beats.
-const MOST_CONSEQUENCES: usize = 200;
+const MAX_CONSEQUENCES: usize = 200;
 
 impl Story {
     /// The moments at which *Next* stops, in order: the [stops](Story::stops), the phases of scripted calls, and a
@@ -84,7 +84,7 @@ impl Story {
             first.is_some_and(|first| first.key <= now)
         };
 
-        let later = trace.order()[trace.count_until(now)..].iter().take(MOST_CONSEQUENCES).copied();
+        let later = trace.order()[trace.count_until(now)..].iter().take(MAX_CONSEQUENCES).copied();
         let steps: Vec<EventId> =
             later.filter(|&id| was_under_way(id) && !self.is_routine(session, id)).collect();
         let last = steps.last().filter(|_| steps.iter().any(|&id| is_news(trace, id)))?;
@@ -101,7 +101,7 @@ impl Story {
         let has_one_request = trace.sends(invoked).len() <= 1;
 
         let mut ends = Vec::new();
-        for steps in phases.skip(usize::from(has_one_request)).take(MOST_HOPS) {
+        for steps in phases.skip(usize::from(has_one_request)).take(MAX_HOPS) {
             if let Some(end) = self.end_of_phase(trace, &steps) {
                 // A slow node may finish an earlier phase after a quorum has already finished this one. Drop the end of
                 // that earlier phase, so that the phases stay in order.

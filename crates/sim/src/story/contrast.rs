@@ -17,13 +17,13 @@ use crate::session::Session;
 use crate::time::Ns;
 
 /// A comparison covers at most this many outcomes of each run, because getting each phrase costs a replay.
-const MOST_OUTCOMES: usize = 2_000;
+const MAX_OUTCOMES: usize = 2_000;
 
 /// Two deeds that are not rivals are presented as alternatives only if at most this many common deeds lie between them.
-const MOST_BETWEEN: usize = 2;
+const MAX_BETWEEN: usize = 2;
 
 /// A change of leader is reported as the difference only if it is among this many first deeds that the other run lacks.
-const MOST_TO_TAKEOVER: usize = 8;
+const MAX_TO_TAKEOVER: usize = 8;
 
 /// An outcome together with its phrase.
 #[derive(Clone)]
@@ -159,7 +159,7 @@ impl Story {
 
 impl Contrast {
     pub fn of(sessions: [&dyn Session; 2], stories: &[Story; 2]) -> Contrast {
-        let limits = stories.iter().filter_map(|story| Some(story.outcomes.get(MOST_OUTCOMES)?.at.at));
+        let limits = stories.iter().filter_map(|story| Some(story.outcomes.get(MAX_OUTCOMES)?.at.at));
         let until = limits.chain(sessions.map(|it| it.trace().reached())).fold(Ns::NEVER, Ns::min);
 
         let mut own = [0, 1].map(|run| stories[run].deeds(sessions[run], until));
@@ -204,7 +204,7 @@ impl Contrast {
 /// either.
 fn takeover(session: &dyn Session, own: &[Deed]) -> Option<Deed> {
     let early = own.iter().take_while(|it| it.call.is_none() && !matches!(it.kind, Kind::Violation(_)));
-    early.take(MOST_TO_TAKEOVER).find(|it| it.is_takeover(session)).cloned()
+    early.take(MAX_TO_TAKEOVER).find(|it| it.is_takeover(session)).cloned()
 }
 
 /// Removes the outcomes that both runs have, and returns them in the first run's order.
@@ -233,7 +233,7 @@ fn first_difference(run: usize, own: &[Vec<Deed>; 2], common: &[[Deed; 2]]) -> D
         Difference::Both(if run == 0 { [one, other] } else { [other, one] }.map(Deed::clone))
     };
     let is_near = |run: usize, deed: &Deed| {
-        common.iter().filter(|pair| (first.at..deed.at).contains(&pair[run].at)).count() <= MOST_BETWEEN
+        common.iter().filter(|pair| (first.at..deed.at).contains(&pair[run].at)).count() <= MAX_BETWEEN
     };
 
     if let Some(rival) = others.iter().find(|it| it.is_rival(first)) {
@@ -253,7 +253,7 @@ fn first_difference(run: usize, own: &[Vec<Deed>; 2], common: &[[Deed; 2]]) -> D
     let near = || own[run].iter().take_while(|it| is_near(run, it));
     let rival = near().find(|it| it.is_rival(next)).or_else(|| {
         near()
-            .take(MOST_BETWEEN + 1)
+            .take(MAX_BETWEEN + 1)
             .find(|it| it.event.node == next.event.node && it.phrase.object == next.phrase.object)
     });
     both(rival.unwrap_or(first), next)

@@ -17,7 +17,7 @@ use crate::trace::EventKind;
 use crate::words;
 
 /// A heading lists at most this many nodes or things by name. Beyond that it gives a number: `4 nodes`.
-const MOST_NAMED: usize = 3;
+const MAX_NAMED: usize = 3;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
@@ -324,7 +324,7 @@ fn then(phrase: &Phrase, others: &Set<NodeId>) -> Option<String> {
 }
 
 fn other_nodes(group: &Set<NodeId>) -> String {
-    if group.len() > MOST_NAMED { format!("{} others", group.len()) } else { nodes(group) }
+    if group.len() > MAX_NAMED { format!("{} others", group.len()) } else { nodes(group) }
 }
 
 fn appended(phrase: Phrase, words: String) -> Phrase {
@@ -369,7 +369,7 @@ fn in_one(all: &[&Phrase]) -> Option<Phrase> {
 
 /// `A, B and D`, or `4 nodes`.
 pub(super) fn nodes(group: &Set<NodeId>) -> String {
-    if group.len() > MOST_NAMED {
+    if group.len() > MAX_NAMED {
         return format!("{} nodes", group.len());
     }
     listed(&group.iter().map(NodeId::to_string).collect::<Vec<_>>())
@@ -377,7 +377,7 @@ pub(super) fn nodes(group: &Set<NodeId>) -> String {
 
 fn listed(names: &[String]) -> String {
     match names {
-        [first, others @ ..] if names.len() > MOST_NAMED => format!("{first} and {} more", others.len()),
+        [first, others @ ..] if names.len() > MAX_NAMED => format!("{first} and {} more", others.len()),
         [others @ .., last] if !others.is_empty() => format!("{} and {last}", others.join(", ")),
         _ => names.concat(),
     }

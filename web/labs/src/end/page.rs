@@ -17,7 +17,7 @@ use crate::reader::way::{Course, Part, href, is_through};
 use crate::step::prose::marked;
 
 /// A longer list of missed questions starts folded, so that it does not bury the rest of the page.
-const MOST_UNFOLDED: usize = 5;
+const MAX_UNFOLDED: usize = 5;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -66,7 +66,7 @@ fn questions(course: Course, progress: &Progress) -> Html {
             if let Some(first) = questions.first() {
                 <p class="home-lead">{ "Each is asked again beside its run, and leaves this list when your first try is right. If a lab is homework, these answers do not count for it." }</p>
                 <a class="button strong" href={first.place().fragment()}>{ format!("Try {} again", counted(questions.len(), "question")) }{ icon(Sign::Right) }</a>
-                <details open={questions.len() <= MOST_UNFOLDED}>
+                <details open={questions.len() <= MAX_UNFOLDED}>
                     <summary>{ "Choose a question" }</summary>
                     <ol>{ for questions.iter().map(|&review| html! { <Missed key={review.place().fragment()} {review} /> }) }</ol>
                 </details>

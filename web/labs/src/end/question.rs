@@ -6,7 +6,7 @@ use lightcone_lectures::Beat;
 use lightcone_web::base::icons::{Sign, icon};
 use lightcone_web::base::site::{self, Area};
 use lightcone_web::routes::lab::stage;
-use lightcone_web::state::lecture::Order;
+use lightcone_web::state::lecture::PlayerCommand;
 use yew::prelude::*;
 
 use super::use_heading;
@@ -121,12 +121,12 @@ fn Asking(AskingProps { known, review, progress }: &AskingProps) -> Html {
     let rest = review.rest(progress);
     let onward = rest.first().map_or_else(|| review.origin(), |next| next.place());
     let href = onward.fragment();
-    let obey = Callback::from(move |order| {
-        if order == Order::Step {
+    let execute = Callback::from(move |order| {
+        if order == PlayerCommand::Step {
             onward.go();
         }
     });
-    use_keys(sandbox, obey);
+    use_keys(sandbox, execute);
     use_kept_focus(true);
 
     let controls = use_controls(sandbox, known, step, is_asked, false);

@@ -14,8 +14,8 @@ use crate::reader::progress::{Progress, ProgressAction};
 /// which means that the run is the reader's work.
 #[hook]
 pub fn use_verdict(sandbox: &Actions, known: &LoadedLab, step: usize, is_own: bool) -> Verdict {
-    let work = sandbox.work.get();
-    let made = is_own.then(|| (work.scenario.clone(), work.run.clone()));
+    let doc = sandbox.doc.get();
+    let made = is_own.then(|| (doc.scenario.clone(), doc.run.clone()));
     let verdict = use_memo((known.clone(), step, made), |(known, step, made)| {
         let task = known.lab.steps[*step].task.as_ref();
         let made = made.as_ref().map(|(scenario, run)| (&**scenario, run));

@@ -136,7 +136,7 @@ impl Lead {
     /// Closes a phone's sheet, which the reader's own selection opens too. Returns whether it was open.
     fn close_sheet(&self) -> bool {
         let pick = *self.sandbox.pick.get();
-        let is_looking = pick.is_some() && pick != self.sandbox.look.get().opens.pick;
+        let is_looking = pick.is_some() && pick != self.sandbox.view_state.get().opens.pick;
         if is_looking {
             self.sandbox.pick.set(None);
         }

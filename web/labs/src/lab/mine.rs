@@ -32,12 +32,13 @@ pub fn use_remembering(sandbox: &Actions, known: &LoadedLab, own: Option<(usize,
         let own = latest.borrow().filter(|&(_, scene)| scene == sandbox.scenes.get().count);
         if let Some((((step, helped), _), mut made)) = own.zip(sandbox.document()) {
             // A document has no selection, but the step's text may speak of the one that the step made.
-            let selection = sandbox.pick.get().filter(|&pick| Some(pick) == sandbox.look.get().opens.pick);
+            let selection =
+                sandbox.pick.get().filter(|&pick| Some(pick) == sandbox.view_state.get().opens.pick);
             made.view.extend(selection.map(Pick::option));
             remember(id, step, &made, helped);
         }
     });
-    use_effect_with((save.clone(), own, sandbox.work.get().scenario.clone()), |(save, ..)| save.emit(()));
+    use_effect_with((save.clone(), own, sandbox.doc.get().scenario.clone()), |(save, ..)| save.emit(()));
     use_effect_with(save.clone(), |save| {
         let (on_hide, on_unmount) = (save.clone(), save.clone());
         let listener = EventListener::new(&window(), "pagehide", move |_| on_hide.emit(()));

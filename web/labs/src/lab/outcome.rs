@@ -51,16 +51,16 @@ pub fn use_outcome(
     verdict: &Verdict,
     is_helped: bool,
 ) -> Option<Outcome> {
-    let work = sandbox.work.get();
+    let doc = sandbox.doc.get();
     let is_solved = *verdict == Verdict::Done;
     let is_judged = (is_solved || matches!(verdict, Verdict::NotYet(_))) && !sandbox.lecture.get().on;
     // The outcome of a miss could give away the answer to an open question.
     let is_attempt = is_judged
-        && (is_solved || !work.quiz)
+        && (is_solved || !doc.quiz)
         && (!is_helped || sandbox.is_scene_edited())
-        && version(sandbox, &work.scenario) != version(sandbox, known.lab.scenario_of(step));
+        && version(sandbox, &doc.scenario) != version(sandbox, known.lab.scenario_of(step));
 
-    let made = is_attempt.then(|| work.scenario.clone());
+    let made = is_attempt.then(|| doc.scenario.clone());
     let attempt = use_memo((known.clone(), step, made), |(known, step, made)| {
         stage::attempt(&known.lab, *step, made.as_ref()?)
     });
@@ -73,7 +73,7 @@ pub fn use_outcome(
     // A menu that stays open takes further edits at its moment.
     let is_in_menu = use_store_by(&sandbox.pop, move |pop| is_attempt && pop.is_some()).is_some();
     let is_due = is_judged && (is_solved || !is_attempt || !is_in_menu);
-    use_effect_with(is_due.then(|| version(sandbox, &work.scenario)), {
+    use_effect_with(is_due.then(|| version(sandbox, &doc.scenario)), {
         let director = director.clone();
         move |version| version.iter().for_each(|version| director.follow(version))
     });
@@ -98,22 +98,22 @@ impl Director {
 
     /// Chooses the picture, if an edit has led to the version that was rendered.
     fn follow(&self, rendered: &Version) {
-        let work = self.sandbox.work.get();
+        let doc = self.sandbox.doc.get();
         let before = self.handled.replace(Some(rendered.clone()));
         let is_edit = before.is_some_and(|before| before.0 == rendered.0 && before.1 != rendered.1);
-        if !is_edit || *rendered != version(&self.sandbox, &work.scenario) {
+        if !is_edit || *rendered != version(&self.sandbox, &doc.scenario) {
             return;
         }
 
-        let is_undo = work.touched.as_ref().is_some_and(|touch| touch.back);
-        let is_choosing = holds_all(&*work.run.session(), work.now);
+        let is_undo = doc.touched.as_ref().is_some_and(|touch| touch.back);
+        let is_choosing = holds_all(&*doc.run.session(), doc.now);
         match &*self.attempt {
             Some((attempt, document))
                 if self.is_solved || !(is_undo || is_choosing || attempt.is_unfinished) =>
             {
                 self.play(document);
             }
-            _ if self.shows_outcome() || is_undo && !work.quiz && !is_choosing => self.resume(work.now),
+            _ if self.shows_outcome() || is_undo && !doc.quiz && !is_choosing => self.resume(doc.now),
             _ => {}
         }
     }
@@ -140,16 +140,16 @@ impl Director {
         self.show_with_tools(stage::editing(
             &self.lab,
             self.step,
-            &self.sandbox.work.get().scenario,
+            &self.sandbox.doc.get().scenario,
             playhead,
         ));
     }
 
     /// Selects the message that the reader's last change has delayed, so that they can delay it further.
     fn select_delayed(&self) {
-        let work = self.sandbox.work.get();
+        let doc = self.sandbox.doc.get();
         let given = &self.lab.scenario_of(self.step).script;
-        let last = work.scenario.script.iter().filter(|it| !given.contains(it)).max_by_key(|it| it.id);
+        let last = doc.scenario.script.iter().filter(|it| !given.contains(it)).max_by_key(|it| it.id);
         if let Some(&Action::Deliver { message }) = last.map(|it| &it.action) {
             self.sandbox.pick.set(Some(Pick::Message(message)));
         }
@@ -157,7 +157,7 @@ impl Director {
 
     /// Keeps the reader's panels open.
     fn show_with_tools(&self, mut document: Document) {
-        let panels = self.sandbox.look.get().to_map().remove_entry("panels");
+        let panels = self.sandbox.view_state.get().to_map().remove_entry("panels");
         document.view.remove("panels");
         document.view.extend(panels);
         self.sandbox.show(&document);

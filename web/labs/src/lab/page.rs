@@ -9,7 +9,7 @@ use lightcone_web::base::icons::{Sign, icon};
 use lightcone_web::routes::lab::place::Place;
 use lightcone_web::routes::lab::stage;
 use lightcone_web::state::actions::Actions;
-use lightcone_web::state::lecture::Order;
+use lightcone_web::state::lecture::PlayerCommand;
 use lightcone_web::state::persistence::is_in_foreign_frame;
 use web_sys::HtmlElement;
 use yew::prelude::*;
@@ -25,7 +25,7 @@ use crate::lab::mine::{recall, use_remembering};
 use crate::lab::origin;
 use crate::lab::outcome::{Outcome, use_outcome};
 use crate::lab::prediction::Prediction;
-use crate::lab::presenting::use_orders;
+use crate::lab::presenting::use_key_commands;
 use crate::lab::share::Share;
 use crate::lab::staging::{differs, use_stage};
 use crate::lab::steps::{steps, tick};
@@ -118,7 +118,7 @@ pub fn Page(props: &Props) -> Html {
         answers: done.answers(step, today()).to_vec(),
         open: if is_asked { Some(Ask::Question) } else { hides_solution.then_some(Ask::Task) },
     };
-    let obey = use_orders(&player, known, &lead, save);
+    let execute = use_key_commands(&player, known, &lead, save);
     use_reading(&lead);
     use_kept_focus(shown.is_none());
     let onscroll = use_callback(visit.clone(), |_: Event, visit| visit.unread.measure());
@@ -157,7 +157,7 @@ pub fn Page(props: &Props) -> Html {
                     { origin::links() }
                     <span class="text-gap"></span>
                     <Share known={known.clone()} {step} {solved} />
-                    { present(&obey) }
+                    { present(&execute) }
                 </header>
                 <div>{ progress.is_unsaved().then(|| html! { <Keeping progress={progress.clone()} /> }) }</div>
                 <ContextProvider<Phrases> context={phrases}>
@@ -185,12 +185,12 @@ pub fn Page(props: &Props) -> Html {
                         }
                     </div>
                 </ContextProvider<Phrases>>
-                { steps(&lead, &done, &obey) }
+                { steps(&lead, &done, &execute) }
             </section>
             { mounted(sandbox, practice_step(props, step, shown.map(|beat| beat.part))) }
             <section class="stage-charts" aria-label="Charts" hidden={staged.is_none()}>{ staged }</section>
             if shown.is_some() {
-                <Slide player={player.clone()} {obey} onward={crate::lectures::next_lab(&known.id)} is_edited={recall(known, step).is_some_and(|mine| differs(known, step, &mine.made))} />
+                <Slide player={player.clone()} {execute} onward={crate::lectures::next_lab(&known.id)} is_edited={recall(known, step).is_some_and(|mine| differs(known, step, &mine.made))} />
             }
         </main>
     }
@@ -236,8 +236,8 @@ fn asks(
     }
 }
 
-fn present(obey: &Callback<Order>) -> Html {
-    let onclick = obey.reform(|_: MouseEvent| Order::Present);
+fn present(execute: &Callback<PlayerCommand>) -> Html {
+    let onclick = execute.reform(|_: MouseEvent| PlayerCommand::Present);
     html! {
         <button type="button" class="button quiet present" title="Lecture mode: show this lab step by step (v)" {onclick}>{ icon(Sign::Screen) }<span>{ "Present" }</span></button>
     }

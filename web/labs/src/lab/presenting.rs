@@ -5,7 +5,7 @@ use gloo::utils::window;
 use lightcone_web::base::hooks::latest::use_latest;
 use lightcone_web::player::Player;
 use lightcone_web::routes::lab::place::Place;
-use lightcone_web::state::lecture::Order;
+use lightcone_web::state::lecture::PlayerCommand;
 use yew::prelude::*;
 
 use crate::base::course::LoadedLab;
@@ -17,15 +17,16 @@ use crate::step::keys::use_keys;
 /// Listens to the keys and the presenter window, and returns the callback for buttons. `onpresent` is called just before a
 /// presentation replaces the reader's run.
 #[hook]
-pub fn use_orders(
+pub fn use_key_commands(
     player: &Player,
     known: &LoadedLab,
     lead: &Lead,
     onpresent: Callback<()>,
-) -> Callback<Order> {
+) -> Callback<PlayerCommand> {
     let lead = use_latest(lead.clone());
-    let obey =
-        use_callback((player.clone(), known.clone(), onpresent), move |order, (player, known, onpresent)| {
+    let execute = use_callback(
+        (player.clone(), known.clone(), onpresent),
+        move |command, (player, known, onpresent)| {
             // Read the step from the URL, which may be ahead of the last render, so that rapid key presses are not
             // lost.
             let Some(step) = step_in_address(known) else { return };
@@ -33,29 +34,30 @@ pub fn use_orders(
             let lead = lead.borrow().clone();
             let is_rendered = lead.build_up.step == step;
 
-            match order {
+            match command {
                 _ if player.actions.lecture.get().on => {
-                    player.obey(order);
+                    player.execute(command);
                     step_of(player).filter(|&shown| shown != step).into_iter().for_each(go);
                     if !player.actions.lecture.get().on {
                         present_step(player, step);
                     }
                 }
-                Order::Present | Order::Black => {
+                PlayerCommand::Present | PlayerCommand::Black => {
                     onpresent.emit(());
-                    player.obey(order);
+                    player.execute(command);
                     present_step(player, step);
                 }
                 // A step that is not rendered yet has not been in sight.
-                Order::Step if is_rendered => lead.advance(),
-                Order::StepBack if is_rendered && lead.build_up.advance(false) => {}
-                Order::Highlight(true) if step + 1 < known.lab.steps.len() => go(step + 1),
-                Order::Highlight(true) if Course::Whole.has(&known.id) => lead.exit().go(),
-                Order::StepBack | Order::Highlight(false) if step > 0 => go(step - 1),
-                Order::ToStart => go(0),
+                PlayerCommand::Step if is_rendered => lead.advance(),
+                PlayerCommand::StepBack if is_rendered && lead.build_up.advance(false) => {}
+                PlayerCommand::Highlight(true) if step + 1 < known.lab.steps.len() => go(step + 1),
+                PlayerCommand::Highlight(true) if Course::Whole.has(&known.id) => lead.exit().go(),
+                PlayerCommand::StepBack | PlayerCommand::Highlight(false) if step > 0 => go(step - 1),
+                PlayerCommand::ToStart => go(0),
                 _ => {}
             }
-        });
+        },
+    );
     use_memo((player.clone(), known.clone()), |given| {
         let (player, known) = given.clone();
         EventListener::new(&window(), "hashchange", move |_| {
@@ -64,9 +66,9 @@ pub fn use_orders(
             }
         })
     });
-    use_keys(&player.actions, obey.clone());
-    use_presenter_window(player, "lab", place_of, obey.clone());
-    obey
+    use_keys(&player.actions, execute.clone());
+    use_presenter_window(player, "lab", place_of, execute.clone());
+    execute
 }
 
 fn step_in_address(known: &LoadedLab) -> Option<usize> {

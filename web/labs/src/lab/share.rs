@@ -62,7 +62,7 @@ fn Content(props: &ContentProps) -> Html {
     let Props { known, step, solved } = &props.shared;
     let solution = solved
         .as_ref()
-        .map(|sandbox| lightcone_web::state::link::document(&sandbox.work.get(), &sandbox.look.get()));
+        .map(|sandbox| lightcone_web::state::link::document(&sandbox.doc.get(), &sandbox.view_state.get()));
     let status = use_state_eq(|| "");
     let field = use_node_ref();
     let page = dom::page();

@@ -1,7 +1,7 @@
 //! Lab navigation: *Back*, *Continue*, and a dot for each step.
 
 use lightcone_web::routes::lab::place::Place;
-use lightcone_web::state::lecture::Order;
+use lightcone_web::state::lecture::PlayerCommand;
 use yew::prelude::*;
 
 use crate::base::course::LoadedLab;
@@ -11,7 +11,7 @@ use crate::reader::progress::{Ask, Done};
 use crate::reader::standing;
 use crate::reader::way::required_steps;
 
-pub fn steps(lead: &Lead, done: &Done, obey: &Callback<Order>) -> Html {
+pub fn steps(lead: &Lead, done: &Done, execute: &Callback<PlayerCommand>) -> Html {
     let Lead { known, build_up, visit, .. } = lead;
     let lab = &known.lab;
     let step = build_up.step;
@@ -22,7 +22,7 @@ pub fn steps(lead: &Lead, done: &Done, obey: &Callback<Order>) -> Html {
     html! {
         <nav class="steps" aria-label="Steps">
             <div class="stop-note" aria-live="polite">{ stop_note(lead) }</div>
-            <button type="button" class="button" title="The previous step (Shift+N)" disabled={step == 0 && build_up.previous().is_none()} onclick={obey.reform(|_| Order::StepBack)}>{ "Back" }</button>
+            <button type="button" class="button" title="The previous step (Shift+N)" disabled={step == 0 && build_up.previous().is_none()} onclick={execute.reform(|_| PlayerCommand::StepBack)}>{ "Back" }</button>
             <ol class="dots">
                 { for lab.steps.iter().enumerate().map(|(place, of)| {
                     let is_here = place == step;
@@ -35,7 +35,7 @@ pub fn steps(lead: &Lead, done: &Done, obey: &Callback<Order>) -> Html {
                 }) }
             </ol>
             <button type="button" class="button sheet-key" aria-expanded={has_sheet.to_string()} onclick={move |_| sheet.set(!has_sheet)}>{ "Controls and panels" }</button>
-            <button type="button" class={classes!("button", "continue", lead.stop().is_none().then_some("strong"))} title="Read on (N)" onclick={obey.reform(|_| Order::Step)}>{ "Continue" }</button>
+            <button type="button" class={classes!("button", "continue", lead.stop().is_none().then_some("strong"))} title="Read on (N)" onclick={execute.reform(|_| PlayerCommand::Step)}>{ "Continue" }</button>
             <span class="unseen" aria-live="polite">{ format!("Step {}", step + 1) }</span>
         </nav>
     }

@@ -9,7 +9,7 @@ use lightcone_web::base::dom;
 use lightcone_web::base::store::Store;
 use lightcone_web::player::Player;
 use lightcone_web::state::keep;
-use lightcone_web::state::lecture::{Lecture as Audience, Order};
+use lightcone_web::state::lecture::{Lecture as Audience, PlayerCommand};
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
@@ -55,19 +55,20 @@ struct PresentationProps {
 fn Presentation(PresentationProps { address, beats }: &PresentationProps) -> Html {
     let player = use_player(|| beats.get().to_vec());
     use_memo((player.clone(), address.clone()), |given| start(given.clone()));
-    let obey = use_callback((player.clone(), address.clone()), |order: Order, (player, address)| {
-        player.obey(order);
-        let audience = player.actions.lecture.get();
-        audience.window.inspect(|number| keep::set(NOTES, &number.to_string()));
-        if audience.on {
-            // A press adds no entry to the browser's history, so Back leaves the lecture.
-            let _ = window().location().replace(&href(address, Some(spot_of(player))));
-        } else {
-            go(&href(address, None));
-        }
-    });
-    use_keys(&player.actions, obey.clone());
-    use_presenter_window(&player, "lecture", place_of, obey.clone());
+    let execute =
+        use_callback((player.clone(), address.clone()), |order: PlayerCommand, (player, address)| {
+            player.execute(order);
+            let audience = player.actions.lecture.get();
+            audience.window.inspect(|number| keep::set(NOTES, &number.to_string()));
+            if audience.on {
+                // A press adds no entry to the browser's history, so Back leaves the lecture.
+                let _ = window().location().replace(&href(address, Some(spot_of(player))));
+            } else {
+                go(&href(address, None));
+            }
+        });
+    use_keys(&player.actions, execute.clone());
+    use_presenter_window(&player, "lecture", place_of, execute.clone());
     let spot = spot_of(&player);
     let earlier = spots(&player).filter(|other| other.0 < spot.0 && other.2 == 0).count();
     use_memo(href(address, Some(spot)), |route| keep::set(LAST, route));
@@ -81,7 +82,7 @@ fn Presentation(PresentationProps { address, beats }: &PresentationProps) -> Htm
     html! {
         <main class={classes!("lab", "presented", slide::classes(&player))} data-spot={spot_text(spot)} hidden={!player.actions.lecture.get().on}>
             { mounted(&player.actions, exercise) }
-            <Slide player={player.clone()} {obey} onward={next_lecture(address)} />
+            <Slide player={player.clone()} {execute} onward={next_lecture(address)} />
         </main>
     }
 }

@@ -6,7 +6,7 @@ use yew::prelude::*;
 
 use super::element_id;
 
-const MOST_LABS: usize = 3;
+const MAX_LABS: usize = 3;
 
 /// `sought` is the anchor of the term to mark.
 pub fn page(sought: &str) -> Html {
@@ -16,7 +16,7 @@ pub fn page(sought: &str) -> Html {
     let topics: Vec<_> =
         course().iter().map(|lab| (lab, format!("{}, {}", lab.title, lab.keywords.join(", ")))).collect();
     let entry = |term: &Term| {
-        let labs = topics.iter().filter(|(_, topics)| term.place_in(topics).is_some()).take(MOST_LABS);
+        let labs = topics.iter().filter(|(_, topics)| term.place_in(topics).is_some()).take(MAX_LABS);
         let link = |lab: &Summary| html! { <a href={format!("#{}", lab.id)}>{ lab.title.clone() }</a> };
         html! {
             <div id={element_id(name(term))} class={(anchor(name(term)) == sought).then_some("sought")}>

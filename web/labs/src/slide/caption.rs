@@ -40,7 +40,7 @@ pub fn LabSlide(Props { slide, beat }: &Props) -> Html {
     let right = use_memo((known.clone(), step), |_| beat.answers(&code::loaded()));
     let deeds = use_memo((known.clone(), step), |(known, step)| deeds(known, *step));
     use_store(&sandbox.scenes);
-    use_store_by(&sandbox.work, |work| work.number);
+    use_store_by(&sandbox.doc, |doc| doc.number);
     use_store(&sandbox.lecture);
     let is_large = use_store(&sandbox.preferences).large;
     let node = use_fit((known.clone(), step, part, beat.pause, slide.is_edited, is_large));

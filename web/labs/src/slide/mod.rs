@@ -12,7 +12,7 @@ use lightcone_web::player::Player;
 use lightcone_web::player::channel::{NOT_OPENED, PresenterState, use_channel};
 use lightcone_web::player::stage::over_all;
 use lightcone_web::state::code;
-use lightcone_web::state::lecture::{Caption, Order};
+use lightcone_web::state::lecture::{Caption, PlayerCommand};
 use yew::prelude::*;
 
 use self::caption::LabSlide;
@@ -20,7 +20,7 @@ use self::caption::LabSlide;
 #[derive(Clone, Properties, PartialEq)]
 pub struct SlideProps {
     pub player: Player,
-    pub obey: Callback<Order>,
+    pub execute: Callback<PlayerCommand>,
     /// A link that the last beat offers.
     pub onward: Option<Html>,
     /// Whether the reader has edited this step's run, which the presentation does not show.
@@ -54,7 +54,7 @@ pub fn Slide(props: &SlideProps) -> Html {
     use_store(&player.actions.lecture);
     use_store(&player.actions.scenes);
     use_memo(player.clone(), Player::track_edits);
-    let work = use_store(&player.actions.work);
+    let doc = use_store(&player.actions.doc);
     let text = match &beat.content {
         Content::Lab(beat) => {
             return html! { <LabSlide key={&*beat.id} slide={props.clone()} beat={beat.clone()} /> };
@@ -65,10 +65,10 @@ pub fn Slide(props: &SlideProps) -> Html {
         Content::Story(story) => {
             let stop = &story.stops[beat.press];
             // The keys j and l may have moved the playhead away from the stop.
-            let is_at_stop = stop.document.playhead.is_some_and(|at| at.at == work.now.at);
+            let is_at_stop = stop.document.playhead.is_some_and(|at| at.at == doc.now.at);
             let (first, more) = match stop.says.split_first().filter(|_| is_at_stop) {
                 Some((first, more)) => (first.clone().into(), more.join(" ")),
-                None => (Caption::at(&*work.run.session(), work.now).text, String::new()),
+                None => (Caption::at(&*doc.run.session(), doc.now).text, String::new()),
             };
             html! {
                 <>
@@ -91,12 +91,12 @@ pub fn place_in_item(beat: &Beat) -> String {
 #[hook]
 fn use_detour(player: &Player) -> Option<Caption> {
     let is_on_detour = player.is_on_detour();
-    let work = use_store_by(&player.actions.work, move |work| {
-        (work.run.clone(), is_on_detour.then(|| (work.now, work.notice.clone())))
+    let doc = use_store_by(&player.actions.doc, move |doc| {
+        (doc.run.clone(), is_on_detour.then(|| (doc.now, doc.notice.clone())))
     });
-    is_on_detour.then(|| match work.notice.clone() {
+    is_on_detour.then(|| match doc.notice.clone() {
         Some(text) => Caption { text, is_wrong: false },
-        None => Caption::at(&*work.run.session(), work.now),
+        None => Caption::at(&*doc.run.session(), doc.now),
     })
 }
 
@@ -104,7 +104,7 @@ fn use_detour(player: &Player) -> Option<Caption> {
 fn framed(props: &SlideProps, part: Option<&'static str>, text: Html) -> Html {
     let player = &props.player;
     let lecture = *player.actions.lecture.get();
-    let press = |order: Order| props.obey.reform(move |_: MouseEvent| order);
+    let press = |order: PlayerCommand| props.execute.reform(move |_: MouseEvent| order);
     let onward = part.and_then(|_| props.onward());
     let has_why = player.has_tools() && player.beat().open_question().is_none();
     let actions = player.actions.clone();
@@ -117,12 +117,12 @@ fn framed(props: &SlideProps, part: Option<&'static str>, text: Html) -> Html {
                     <p class="small" role="status">{ lecture.is_blocked.then_some(NOT_OPENED) }</p>
                     <div class="row" role="group" aria-label="Lecture">
                         <button type="button" class="button" title="Why this, or why not yet? (y)" hidden={!has_why} onclick={onwhy}>{ "Why?" }</button>
-                        <button type="button" class="button" title="Take this run to the sandbox's tools, and come back (i)" hidden={!player.has_tools()} onclick={press(Order::Detour)}>{ "What if…" }</button>
+                        <button type="button" class="button" title="Take this run to the sandbox's tools, and come back (i)" hidden={!player.has_tools()} onclick={press(PlayerCommand::Detour)}>{ "What if…" }</button>
                         <span hidden={onward.is_none()}>{ onward }</span>
-                        <button type="button" class="button quiet" aria-label="Previous part" title="Previous part (←, Page Up)" onclick={press(Order::StepBack)}>{ icon(Sign::StepBack) }</button>
-                        <button type="button" class="button quiet" aria-label="Next part" title="Next part (→, Space, Page Down)" onclick={press(Order::Step)}>{ icon(Sign::Step) }</button>
-                        <button type="button" class="button quiet" aria-label="Notes" title="A second window with notes (n)" onclick={press(Order::Notes)}>{ icon(Sign::Screen) }</button>
-                        <button type="button" class="button quiet" aria-label="End the lecture" title="End the lecture (Esc)" onclick={press(Order::Present)}>{ icon(Sign::Cross) }</button>
+                        <button type="button" class="button quiet" aria-label="Previous part" title="Previous part (←, Page Up)" onclick={press(PlayerCommand::StepBack)}>{ icon(Sign::StepBack) }</button>
+                        <button type="button" class="button quiet" aria-label="Next part" title="Next part (→, Space, Page Down)" onclick={press(PlayerCommand::Step)}>{ icon(Sign::Step) }</button>
+                        <button type="button" class="button quiet" aria-label="Notes" title="A second window with notes (n)" onclick={press(PlayerCommand::Notes)}>{ icon(Sign::Screen) }</button>
+                        <button type="button" class="button quiet" aria-label="End the lecture" title="End the lecture (Esc)" onclick={press(PlayerCommand::Present)}>{ icon(Sign::Cross) }</button>
                     </div>
                 </div>
                 { (!player.is_on_detour()).then(|| over_all(lecture)) }
@@ -131,14 +131,14 @@ fn framed(props: &SlideProps, part: Option<&'static str>, text: Html) -> Html {
     }
 }
 
-/// Keeps the presenter window up to date, and passes its orders to `obey`. `whole` is "lab" or "lecture", and `place` describes
+/// Keeps the presenter window up to date, and passes its commands to `execute`. `whole` is "lab" or "lecture", and `place` describes
 /// the player's position in it.
 #[hook]
 pub fn use_presenter_window(
     player: &Player,
     whole: &'static str,
     place: fn(&Player) -> String,
-    obey: Callback<Order>,
+    execute: Callback<PlayerCommand>,
 ) {
     let lecture = *player.actions.lecture.get();
     let index = player.index();
@@ -166,7 +166,7 @@ pub fn use_presenter_window(
             ..PresenterState::default()
         }
     });
-    use_channel(lecture.window, presenter_state, obey);
+    use_channel(lecture.window, presenter_state, execute);
 }
 
 /// The beat's notes. A later question about a lab's first run also gets the opening paragraphs, which set that run up.

@@ -13,8 +13,8 @@ use lightcone_web::routes::lab::stage;
 use lightcone_web::sandbox::chart::cause_document;
 use lightcone_web::state::actions::Actions;
 use lightcone_web::state::code;
-use lightcone_web::state::look::Look;
 use lightcone_web::state::run::Run;
+use lightcone_web::state::view_state::ViewState;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
@@ -150,7 +150,7 @@ pub fn use_controls(
 fn scene(lab: &Lab, step: usize, scenario: &Scenario, is_asked: bool, is_presented: bool) -> Document {
     let opening = stage::document(lab, step, Some(&Document::from(scenario.clone())), is_asked);
     let is_after = lab.steps.get(step).is_some_and(|of| of.controls.iter().any(|control| control.is_after));
-    let scene = match Look::from_map(&opening.view).view.focus.and_then(|focus| focus.to) {
+    let scene = match ViewState::from_map(&opening.view).view.focus.and_then(|focus| focus.to) {
         Some(end) if !is_asked && (is_after || is_presented) => stage::at(&opening, Key::end_of(end), None),
         _ => opening,
     };

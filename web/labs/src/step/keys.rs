@@ -5,7 +5,7 @@ use gloo::utils::{body, document, document_element};
 use lightcone_sim::ask::Question;
 use lightcone_web::base::hooks::latest::use_latest;
 use lightcone_web::state::actions::Actions;
-use lightcone_web::state::lecture::Order;
+use lightcone_web::state::lecture::PlayerCommand;
 use lightcone_web::state::requests::Request;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent};
@@ -13,31 +13,31 @@ use yew::prelude::*;
 
 /// Maps a key to a command. In a presentation, a clicker's keys move between beats, while j, k and l still control the
 /// run.
-fn meaning(key: &str, presenting: bool) -> Option<Order> {
+fn meaning(key: &str, presenting: bool) -> Option<PlayerCommand> {
     Some(match (key, presenting) {
-        ("v", _) => Order::Present,
-        ("Escape", true) => Order::Back,
-        ("n", false) | ("ArrowRight" | " ", true) => Order::Step,
-        ("N", false) | ("ArrowLeft", true) => Order::StepBack,
-        ("PageDown", true) => Order::Highlight(true),
-        ("PageUp", true) => Order::Highlight(false),
-        ("Home", true) => Order::ToStart,
-        ("b" | ".", true) => Order::Black,
-        ("i", true) => Order::Detour,
-        ("o", true) => Order::Laser,
-        ("n", true) => Order::Notes,
+        ("v", _) => PlayerCommand::Present,
+        ("Escape", true) => PlayerCommand::Back,
+        ("n", false) | ("ArrowRight" | " ", true) => PlayerCommand::Step,
+        ("N", false) | ("ArrowLeft", true) => PlayerCommand::StepBack,
+        ("PageDown", true) => PlayerCommand::Highlight(true),
+        ("PageUp", true) => PlayerCommand::Highlight(false),
+        ("Home", true) => PlayerCommand::ToStart,
+        ("b" | ".", true) => PlayerCommand::Black,
+        ("i", true) => PlayerCommand::Detour,
+        ("o", true) => PlayerCommand::Laser,
+        ("n", true) => PlayerCommand::Notes,
         _ => return None,
     })
 }
 
-/// Passes the lab's key commands to `obey`. Controls in the lab's text get a key first, then the lab, then the sandbox.
+/// Passes the lab's key commands to `execute`. Controls in the lab's text get a key first, then the lab, then the sandbox.
 #[hook]
-pub fn use_keys(sandbox: &Actions, obey: Callback<Order>) {
-    let obey = use_latest(obey);
+pub fn use_keys(sandbox: &Actions, execute: Callback<PlayerCommand>) {
+    let execute = use_latest(execute);
     use_memo(sandbox.clone(), move |sandbox| {
         [(EventListenerPhase::Capture, true), (EventListenerPhase::Bubble, false)].map(
             |(phase, is_for_sandbox)| {
-                let (sandbox, obey) = (sandbox.clone(), obey.clone());
+                let (sandbox, execute) = (sandbox.clone(), execute.clone());
                 let options = EventListenerOptions { phase, passive: false };
                 EventListener::new_with_options(&document_element(), "keydown", options, move |event| {
                     let (Some(event), Some(target)) =
@@ -53,8 +53,8 @@ pub fn use_keys(sandbox: &Actions, obey: Callback<Order>) {
                     // An open popover takes all keys: the browser closes it on Escape.
                     let is_covered =
                         document().query_selector(":popover-open").is_ok_and(|open| open.is_some());
-                    let (is_typed, obey) = (is_typed(event, &target), obey.borrow().clone());
-                    if !is_covered && !is_typed && handle(event, &sandbox, &obey) {
+                    let (is_typed, execute) = (is_typed(event, &target), execute.borrow().clone());
+                    if !is_covered && !is_typed && handle(event, &sandbox, &execute) {
                         event.prevent_default();
                     } else if is_covered || (!is_inside && (is_typed || is_for_text(event))) {
                         event.stop_propagation();
@@ -66,8 +66,8 @@ pub fn use_keys(sandbox: &Actions, obey: Callback<Order>) {
 }
 
 /// Handles a key if it is one of the lab's shortcuts, and returns whether it was.
-fn handle(event: &KeyboardEvent, sandbox: &Actions, obey: &Callback<Order>) -> bool {
-    let is_asking = matches!(sandbox.look.get().question, Some(Question::Why(_) | Question::Order(..)));
+fn handle(event: &KeyboardEvent, sandbox: &Actions, execute: &Callback<PlayerCommand>) -> bool {
+    let is_asking = matches!(sandbox.view_state.get().question, Some(Question::Why(_) | Question::Order(..)));
     let closes_menu = event.key() == "Escape" && (sandbox.pop.get().is_some() || is_asking);
     if event.default_prevented() || event.ctrl_key() || event.meta_key() || event.alt_key() || closes_menu {
         return false;
@@ -77,9 +77,11 @@ fn handle(event: &KeyboardEvent, sandbox: &Actions, obey: &Callback<Order>) -> b
     let has_answered =
         !presenting && !sandbox.preferences.get().keyless && event.key().parse().is_ok_and(answer);
     // On a detour the sandbox has its own keys, except those that concern the whole lecture.
-    let is_ours =
-        |order: &Order| sandbox.detour().is_none() || matches!(order, Order::Present | Order::Notes);
-    has_answered || meaning(&event.key(), presenting).filter(is_ours).map(|order| obey.emit(order)).is_some()
+    let is_ours = |order: &PlayerCommand| {
+        sandbox.detour().is_none() || matches!(order, PlayerCommand::Present | PlayerCommand::Notes)
+    };
+    has_answered
+        || meaning(&event.key(), presenting).filter(is_ours).map(|order| execute.emit(order)).is_some()
 }
 
 /// Whether the key edits the focused field. A slider takes only the arrow keys, Home and End.

@@ -11,9 +11,9 @@ use lightcone_sim::order::Key;
 use lightcone_web::base::hooks::store::use_store;
 use lightcone_web::routes::lab::stage;
 use lightcone_web::state::actions::Actions;
-use lightcone_web::state::look::Look;
 use lightcone_web::state::pointer;
 use lightcone_web::state::run::Run;
+use lightcone_web::state::view_state::ViewState;
 use yew::prelude::*;
 
 use crate::base::course::LoadedLab;
@@ -53,7 +53,7 @@ pub fn use_phrases(sandbox: &Actions, known: &LoadedLab, step: usize) -> Phrases
             if earlier.is_some_and(|earlier| earlier.0 == phrase) {
                 sandbox.show(&scene);
                 chosen.set(None);
-            } else if let Some(document) = focused(&sandbox.work.get().run, &scene, target, subjects) {
+            } else if let Some(document) = focused(&sandbox.doc.get().run, &scene, target, subjects) {
                 sandbox.show(&document);
                 chosen.set(Some((phrase, scene)));
             }
@@ -101,7 +101,8 @@ fn in_inline(inline: &Inline) -> Vec<&Target> {
 /// span first.
 fn focused(run: &Run, scene: &Document, target: &Target, subjects: &[String]) -> Option<Document> {
     let session = run.session();
-    let near = Focus { on: subjects.to_vec(), ..Look::from_map(&scene.view).view.focus.unwrap_or_default() };
+    let near =
+        Focus { on: subjects.to_vec(), ..ViewState::from_map(&scene.view).view.focus.unwrap_or_default() };
     let (focus, end) = match find(&*session, &near) {
         Ok(marks) => (near, marks.span.1),
         Err(_) => {

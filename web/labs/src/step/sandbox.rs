@@ -11,19 +11,19 @@ use lightcone_web::routes::restored;
 use lightcone_web::sandbox::SandboxProps;
 use lightcone_web::state::actions::Actions;
 use lightcone_web::state::code;
-use lightcone_web::state::offer::Offer;
+use lightcone_web::state::config::Config;
 use yew::prelude::*;
 
 use crate::base::appearance::use_preferences;
 use crate::class::{self, PracticeStep};
 
-fn offer() -> Offer {
-    Offer {
+fn config() -> Config {
+    Config {
         is_hosted: true,
         has_storage: true,
         arranges_views: true,
         own_files: &[".md", ".lecture"],
-        ..player::offer()
+        ..player::config()
     }
 }
 
@@ -32,7 +32,7 @@ fn offer() -> Offer {
 pub fn use_player<F: FnOnce() -> Vec<Beat>>(beats: F) -> Player {
     let preferences = use_preferences().store();
     let player = use_memo((), |()| Player {
-        actions: Actions::for_scenes(preferences, offer()),
+        actions: Actions::for_scenes(preferences, config()),
         stops: Rc::new(Beats {
             beats: beats().into(),
             position: Store::default(),
@@ -42,14 +42,8 @@ pub fn use_player<F: FnOnce() -> Vec<Beat>>(beats: F) -> Player {
     use_store(&player.stops.position);
     use_store(&player.actions.lecture);
     use_store(&player.actions.scenes);
-    use_store_by(&player.actions.work, |work| {
-        (
-            work.run.clone(),
-            work.scenario.clone(),
-            work.run.is_going_on(),
-            work.playing,
-            work.trouble.is_some(),
-        )
+    use_store_by(&player.actions.doc, |doc| {
+        (doc.run.clone(), doc.scenario.clone(), doc.run.is_going_on(), doc.playing, doc.trouble.is_some())
     });
     (*player).clone()
 }
@@ -66,16 +60,16 @@ pub fn use_scene_state<T: PartialEq + 'static>(sandbox: &Actions) -> UseStateHan
 /// Returns the playhead's time, or `None` unless `is_wanted`. The time is not updated while the run plays.
 #[hook]
 pub fn use_playhead(sandbox: &Actions, is_wanted: bool) -> Option<Ns> {
-    let work = use_store_by(&sandbox.work, move |work| (is_wanted && !work.playing).then_some(work.now.at));
-    (is_wanted && sandbox.is_ready()).then_some(work.now.at)
+    let doc = use_store_by(&sandbox.doc, move |doc| (is_wanted && !doc.playing).then_some(doc.now.at));
+    (is_wanted && sandbox.is_ready()).then_some(doc.now.at)
 }
 
 /// Renders the sandbox once it has a run or an error. An `exercise` covers the sandbox.
 pub fn mounted(sandbox: &Actions, exercise: Option<PracticeStep>) -> Html {
-    let work = sandbox.work.get();
+    let doc = sandbox.doc.get();
     html! {
         <section class={classes!("stage-frame", exercise.is_some().then_some("practising"))} aria-label="Sandbox">
-            if work.number > 0 || work.trouble.is_some() {
+            if doc.number > 0 || doc.trouble.is_some() {
                 if sandbox.detour().is_some() {
                     <DetourSandbox actions={sandbox.clone()} />
                 } else {

@@ -12,7 +12,7 @@ use crate::render::chart::live::{PORTION, SLICE_MS};
 use crate::state::run::protocol;
 
 /// The maximum number of events traced to reach a cause. Beyond that, only an excerpt is recorded.
-const MOST_TRACED: u64 = 200_000;
+const MAX_TRACED: u64 = 200_000;
 
 /// Returns the scenario to open for a cause, and the cause's position in it. The scenario is the run up to shortly
 /// after the cause, or an excerpt if that is too long.
@@ -36,5 +36,5 @@ async fn stretch(scenario: &Scenario, cause: Cause) -> Option<Scenario> {
             began = dom::ms();
         }
     }
-    Some(stretch).filter(|stretch| stretch.events() > MOST_TRACED)?.recording().ok()
+    Some(stretch).filter(|stretch| stretch.events() > MAX_TRACED)?.recording().ok()
 }

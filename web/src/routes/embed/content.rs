@@ -10,8 +10,8 @@ use crate::routes::embed::lesson::{LESSON, Lesson};
 use crate::routes::embed::options::Options;
 use crate::routes::lab::place::Place;
 use crate::sandbox::open::ready;
-use crate::state::look::Look;
-use crate::state::work::Work;
+use crate::state::doc::OpenDocument;
+use crate::state::view_state::ViewState;
 use crate::state::{code, link};
 
 const LAB: &str = "lab/";
@@ -67,21 +67,30 @@ impl Content {
     }
 
     /// Opens a step's document. `number` is its sequence number among the documents that this frame has loaded.
-    pub fn open(&self, number: u32, step: usize, options: &Options) -> Result<(Work, Look), String> {
+    pub fn open(
+        &self,
+        number: u32,
+        step: usize,
+        options: &Options,
+    ) -> Result<(OpenDocument, ViewState), String> {
         let document = match self {
             Content::Run(document) => (**document).clone(),
             Content::Lab(_, lesson) => (lesson.scene)(&lesson.beats[step]).ok_or("This step has no run.")?,
         };
-        let (mut work, look) = ready(number, &document)?;
-        work.gone = number;
-        work.playing = false;
+        let (mut doc, view_state) = ready(number, &document)?;
+        doc.gone = number;
+        doc.playing = false;
 
-        let is_story = options.story && matches!(self, Content::Run(_)) && work.can_be_story();
-        let look =
-            if is_story { Look { states: look.states || options.states, ..look.into_story() } } else { look };
-        let look = Look { bare: true, sight: options.view.unwrap_or(look.sight), ..look };
-        work.wants_story = look.wants_story();
-        Ok((work, look))
+        let is_story = options.story && matches!(self, Content::Run(_)) && doc.can_be_story();
+        let view_state = if is_story {
+            ViewState { states: view_state.states || options.states, ..view_state.into_story() }
+        } else {
+            view_state
+        };
+        let view_state =
+            ViewState { bare: true, sight: options.view.unwrap_or(view_state.sight), ..view_state };
+        doc.wants_story = view_state.wants_story();
+        Ok((doc, view_state))
     }
 }
 

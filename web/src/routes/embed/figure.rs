@@ -9,9 +9,9 @@ use lightcone_sim::rules;
 use crate::routes::embed::content::{is_narrow, text_px};
 use crate::sandbox::ask::answer;
 use crate::sandbox::diagram::plan::space;
-use crate::state::look::Look;
+use crate::state::doc::OpenDocument;
 use crate::state::picture::Picture;
-use crate::state::work::Work;
+use crate::state::view_state::ViewState;
 
 /// The size of the smallest text, in px, as in the figures of labs.
 const TEXT_PX: f64 = 14.0;
@@ -30,16 +30,22 @@ const SHORT_RUN: usize = 1_000;
 const MAX_EVENTS: usize = 100_000;
 
 /// Draws the run around its playhead as an SVG sized to match `frame_size`, with a caption below.
-pub fn figure(work: &Work, look: &Look, frame_size: (f64, f64), caption: Caption<'_>) -> Option<String> {
-    let events = work.run.events();
+pub fn figure(
+    doc: &OpenDocument,
+    view_state: &ViewState,
+    frame_size: (f64, f64),
+    caption: Caption<'_>,
+) -> Option<String> {
+    let events = doc.run.events();
     if events > MAX_EVENTS {
         return None;
     }
 
-    let fogged = look.viewer().and_then(|node| work.run.seen_by(node, work.now)).map(|run| work.in_fog(run));
-    let work = fogged.as_ref().unwrap_or(work);
-    let flow = match (look.turned, is_narrow(frame_size)) {
-        (true, _) => look.view.flow,
+    let fogged =
+        view_state.viewer().and_then(|node| doc.run.seen_by(node, doc.now)).map(|run| doc.in_fog(run));
+    let doc = fogged.as_ref().unwrap_or(doc);
+    let flow = match (view_state.turned, is_narrow(frame_size)) {
+        (true, _) => view_state.view.flow,
         (false, true) => Flow::TopToBottom,
         (false, false) => Flow::LeftToRight,
     };
@@ -47,14 +53,14 @@ pub fn figure(work: &Work, look: &Look, frame_size: (f64, f64), caption: Caption
         flow,
         text_px: TEXT_PX,
         lane_gap_px: LANE_GAP_PX,
-        hide_future: work.hides(),
+        hide_future: doc.hides(),
         overview: false,
-        ..look.view.clone()
+        ..view_state.view.clone()
     };
-    let session = work.run.session();
-    let answer = answer(work, look);
+    let session = doc.run.session();
+    let answer = answer(doc, view_state);
     if let Some(answer) = &answer {
-        if look.question == Some(Question::Clocks) {
+        if view_state.question == Some(Question::Clocks) {
             let size = picture_size(frame_size, true);
             let scene = by_clocks(&*session, answer, TEXT_PX, size);
             return Some(svg_with_caption(
@@ -66,19 +72,19 @@ pub fn figure(work: &Work, look: &Look, frame_size: (f64, f64), caption: Caption
         view = view.asking(answer, session.trace());
     }
 
-    let zoom = Layout::natural_zoom(&*session) * look.zoom.max(MIN_ZOOM);
-    let space = space(picture_size(frame_size, work.is_story()), flow, zoom);
-    let layout = if let Some(mut telling) = Picture::of(work, look).telling(work.now) {
-        if let Some(failure) = look.failure_of(work) {
+    let zoom = Layout::natural_zoom(&*session) * view_state.zoom.max(MIN_ZOOM);
+    let space = space(picture_size(frame_size, doc.is_story()), flow, zoom);
+    let layout = if let Some(mut telling) = Picture::of(doc, view_state).telling(doc.now) {
+        if let Some(failure) = view_state.failure_of(doc) {
             failure.keep_in(&mut view);
             telling.failure = Some(failure.symptom);
         }
         view.state.get_or_insert_with(|| vec![AUTO_STATE.to_owned()]);
-        Layout::story(None, &*session, &work.run.story(), &telling, &view, space)
-    } else if look.board
-        && let Ok(board) = Layout::board(&*session, &work.run.story(), &view, space, look.headings)
+        Layout::story(None, &*session, &doc.run.story(), &telling, &view, space)
+    } else if view_state.board
+        && let Ok(board) = Layout::board(&*session, &doc.run.story(), &view, space, view_state.headings)
     {
-        board.board_at(&*session, &work.run.story(), work.now)?
+        board.board_at(&*session, &doc.run.story(), doc.now)?
     } else {
         if events < SHORT_RUN {
             view.stretch = Layout::stretch(&*session, &view, space);
@@ -88,17 +94,17 @@ pub fn figure(work: &Work, look: &Look, frame_size: (f64, f64), caption: Caption
     };
 
     let length = (space.along_px - layout.pinned()).max(1.0);
-    let start = (layout.x_of(work.now.instant()) - PAST * length).min(layout.length() - length);
+    let start = (layout.x_of(doc.now.instant()) - PAST * length).min(layout.length() - length);
     let start = layout.clear_edge(start.max(0.0)).max(0.0);
     let window = layout.window().unwrap_or((start, start + length));
-    let mut scene = layout.scene(&*session, &Frame { window: Some(window), ..Frame::at(work.now) });
+    let mut scene = layout.scene(&*session, &Frame { window: Some(window), ..Frame::at(doc.now) });
     scene.layers.extend(view.request.and_then(|request| lit::layer(&layout, &*session, request)));
     let mut caption = caption;
     if let Some(answer) = &answer {
-        layout.draw_answer(&*session, answer, work.now, &mut scene);
+        layout.draw_answer(&*session, answer, doc.now, &mut scene);
         caption.text = &answer.sentence;
     }
-    if let Some(sign) = rules::sign(&*session).filter(|_| look.sign) {
+    if let Some(sign) = rules::sign(&*session).filter(|_| view_state.sign) {
         scene.append_warning(&sign, TEXT_PX, Sheet::of(&scene, window, None).size.0);
     }
     Some(svg_with_caption(&scene, window, caption))

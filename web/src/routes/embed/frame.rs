@@ -21,8 +21,8 @@ use crate::routes::embed::host::{HostChannel, use_host};
 use crate::routes::embed::message::{HostMessage, Notice, Request};
 use crate::routes::embed::options::{Options, Theme};
 use crate::routes::embed::view::{Ask, Props, View};
-use crate::state::look::Look;
-use crate::state::work::Work;
+use crate::state::doc::OpenDocument;
+use crate::state::view_state::ViewState;
 
 pub struct Opened {
     pub content: Content,
@@ -31,7 +31,7 @@ pub struct Opened {
     /// The initial step, from 0.
     pub step: usize,
     /// The initial step's document.
-    pub first: (Work, Look),
+    pub first: (OpenDocument, ViewState),
     /// The id of the message that requested the load.
     pub id: Option<Value>,
 }
@@ -77,7 +77,7 @@ pub fn Frame() -> Html {
             move || drop(listener)
         }
     });
-    let obey = use_callback((), {
+    let execute = use_callback((), {
         let (theme, ground, keys) = (theme.setter(), ground.setter(), keys.setter());
         let (host, handler) = (host.clone(), handler.clone());
         move |letter: HostMessage, ()| {
@@ -115,7 +115,7 @@ pub fn Frame() -> Html {
             }
         }
     });
-    use_host(&host, obey);
+    use_host(&host, execute);
     style::adopt_file("embed.css");
     let dark_system = use_media(DARK);
     let dark = theme.is_dark(dark_system);

@@ -94,12 +94,12 @@ fn plain(value: &JsValue) -> Value {
 }
 
 #[hook]
-pub fn use_host(host: &HostChannel, obey: Callback<HostMessage>) {
-    use_effect_with((host.clone(), obey), |(host, obey)| {
-        let (host, obey) = (host.clone(), obey.clone());
+pub fn use_host(host: &HostChannel, execute: Callback<HostMessage>) {
+    use_effect_with((host.clone(), execute), |(host, execute)| {
+        let (host, execute) = (host.clone(), execute.clone());
         let listener = EventListener::new(&window(), "message", move |event| {
             if let Some(letter) = event.dyn_ref::<MessageEvent>().and_then(|event| host.receive(event)) {
-                obey.emit(letter);
+                execute.emit(letter);
             }
         });
         move || drop(listener)

@@ -41,10 +41,10 @@ fn is_used(keys: Keys, ask: &Ask) -> bool {
 
 /// Handles keys anywhere in the frame. `close` is `Some` while there is something for Escape to close.
 #[hook]
-pub fn use_frame_keys(keys: Keys, host: &HostChannel, obey: Callback<Ask>, close: Option<Callback<()>>) {
+pub fn use_frame_keys(keys: Keys, host: &HostChannel, execute: Callback<Ask>, close: Option<Callback<()>>) {
     let close = use_latest(close);
-    use_effect_with((keys, host.clone(), obey), move |(keys, host, obey)| {
-        let (keys, host, obey) = (*keys, host.clone(), obey.clone());
+    use_effect_with((keys, host.clone(), execute), move |(keys, host, execute)| {
+        let (keys, host, execute) = (*keys, host.clone(), execute.clone());
         let options = EventListenerOptions::enable_prevent_default();
         let down = EventListener::new_with_options(&document(), "keydown", options, move |event| {
             let Some(event) = event.dyn_ref::<KeyboardEvent>() else { return };
@@ -58,7 +58,7 @@ pub fn use_frame_keys(keys: Keys, host: &HostChannel, obey: Callback<Ask>, close
                 close.emit(());
             } else if let Some(ask) = ask(event).filter(|ask| is_used(keys, ask)) {
                 event.prevent_default();
-                obey.emit(ask);
+                execute.emit(ask);
             } else {
                 host.send(&notice_of(event), None);
             }

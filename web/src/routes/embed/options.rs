@@ -1,6 +1,6 @@
 //! Options in an embedding URL, other than the content.
 
-use crate::state::look::ViewKind;
+use crate::state::view_state::ViewKind;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Theme {

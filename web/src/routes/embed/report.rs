@@ -83,21 +83,25 @@ pub fn use_wanting(host: &HostChannel, width: f64, height: u32) {
     });
 }
 
-/// Handles the host's requests. `reply` answers some at once. The others go to `obey`, and wait for [`use_reporting`].
+/// Handles the host's requests. `reply` answers some at once. The others go to `execute`, and wait for [`use_reporting`].
 #[hook]
-pub fn use_requests(embed: &Props, obey: &Callback<Ask>, reply: Callback<Ask, Option<Notice>>) -> Requests {
+pub fn use_requests(
+    embed: &Props,
+    execute: &Callback<Ask>,
+    reply: Callback<Ask, Option<Notice>>,
+) -> Requests {
     let answers = use_mut_ref(Vec::<Answer>::new);
     let count = use_mut_ref(|| 0_u32);
     let requests = (*count.borrow(), answers.clone());
 
     let render = use_force_update();
-    let (host, obey) = (embed.host.clone(), obey.clone());
+    let (host, execute) = (embed.host.clone(), execute.clone());
     *embed.handler.0.borrow_mut() = Some(Callback::from(move |(ask, id): Answer| {
         if let Some(reply) = reply.emit(ask.clone()) {
             return host.send(&reply, id.as_ref());
         }
 
-        obey.emit(ask.clone());
+        execute.emit(ask.clone());
         answers.borrow_mut().push((ask, id));
         count.replace_with(|count| count.wrapping_add(1));
         render.force_update();

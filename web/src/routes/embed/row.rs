@@ -10,9 +10,9 @@ use crate::base::parts::button::Button;
 use crate::routes::embed::content::Content;
 use crate::routes::embed::options::Options;
 use crate::routes::embed::view::Ask;
+use crate::state::doc::OpenDocument;
 use crate::state::link;
-use crate::state::look::Look;
-use crate::state::work::Work;
+use crate::state::view_state::ViewState;
 
 /// Above this many steps, the total is not shown.
 const MANY: usize = 99;
@@ -33,7 +33,7 @@ pub struct Row<'a> {
 }
 
 /// `whole` returns the URL for the "Open the whole page" link.
-pub fn row(shown: Row<'_>, obey: &Callback<Ask>, whole: Callback<(), String>) -> Html {
+pub fn row(shown: Row<'_>, execute: &Callback<Ask>, whole: Callback<(), String>) -> Html {
     let Row {
         place: (step, steps),
         way_back,
@@ -47,8 +47,8 @@ pub fn row(shown: Row<'_>, obey: &Callback<Ask>, whole: Callback<(), String>) ->
     let is_bad = trouble.is_some();
     let text = trouble.unwrap_or(text);
     let press = |ask: Ask| {
-        let obey = obey.clone();
-        Callback::from(move |_: MouseEvent| obey.emit(ask.clone()))
+        let execute = execute.clone();
+        Callback::from(move |_: MouseEvent| execute.emit(ask.clone()))
     };
     let (sign, label) = if playing { (Sign::Pause, "Pause") } else { (Sign::Play, "Play") };
     // The URL encodes the current run, so build it on click.
@@ -87,17 +87,18 @@ pub fn row(shown: Row<'_>, obey: &Callback<Ask>, whole: Callback<(), String>) ->
 }
 
 /// Returns the URL of the full page: the labs page for an unedited lab, and otherwise the sandbox with the current run.
-pub fn whole(content: &Content, step: usize, work: &Work, states: bool) -> String {
+pub fn whole(content: &Content, step: usize, doc: &OpenDocument, states: bool) -> String {
     let page = dom::page();
     match content {
-        Content::Lab(id, _) if !work.can_undo() && at_hand().is_none() => {
+        Content::Lab(id, _) if !doc.can_undo() && at_hand().is_none() => {
             let folder = page.rsplit_once('/').map_or("", |(folder, _)| folder);
             format!("{folder}/labs/#{id}/{}", step + 1)
         }
-        Content::Lab(..) => format!("{page}#{}", link::fragment(&link::document(work, &Look::default()))),
+        Content::Lab(..) => format!("{page}#{}", link::fragment(&link::document(doc, &ViewState::default()))),
         Content::Run(document) => {
-            let look = Look { story: Some(work.is_story()), states, ..Look::from_map(&document.view) };
-            format!("{page}#{}", link::fragment(&link::document(work, &look)))
+            let view_state =
+                ViewState { story: Some(doc.is_story()), states, ..ViewState::from_map(&document.view) };
+            format!("{page}#{}", link::fragment(&link::document(doc, &view_state)))
         }
     }
 }

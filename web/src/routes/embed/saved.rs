@@ -6,21 +6,21 @@ use lightcone_formats::link::Document;
 
 use crate::player::{Player, Stops};
 use crate::routes::embed::message::LONGEST;
-use crate::state::look::{Look, LookAction};
-use crate::state::work::{Work, WorkAction};
+use crate::state::doc::{DocumentAction, OpenDocument};
+use crate::state::view_state::{ViewAction, ViewState};
 use crate::state::{keep, link};
 
 /// Returns `None` if the text would not fit into a message.
 pub fn save(player: &Player<dyn Stops>) -> Option<String> {
-    let work = player.actions.work.get();
+    let doc = player.actions.doc.get();
     let document = Document {
-        playhead: Some(work.now),
-        view: player.actions.look.get().to_map(),
-        quiz: work.quiz,
-        ..Document::from((*work.scenario).clone())
+        playhead: Some(doc.now),
+        view: player.actions.view_state.get().to_map(),
+        quiz: doc.quiz,
+        ..Document::from((*doc.scenario).clone())
     };
 
-    let history = keep::text_of(work.history(), usize::MAX);
+    let history = keep::text_of(doc.history(), usize::MAX);
     let text = format!("{}\n{}\n{history}", player.index(), link::fragment(&document));
     (text.len() <= LONGEST).then_some(text)
 }
@@ -37,12 +37,12 @@ pub fn restore(player: &Player<dyn Stops>, text: &str) -> Option<()> {
         player.go(index);
     }
     let actions = &player.actions;
-    let unedited = actions.work.get();
+    let unedited = actions.doc.get();
     if unedited.scenario.protocol != document.scenario.protocol {
         return None;
     }
 
-    let mut work = Work::open(
+    let mut doc = OpenDocument::open(
         unedited.number,
         document.scenario,
         document.playhead,
@@ -50,16 +50,17 @@ pub fn restore(player: &Player<dyn Stops>, text: &str) -> Option<()> {
         unedited.run.clock(),
     )
     .ok()?;
-    work.origin = unedited.origin.clone();
-    work.wants_story = unedited.wants_story;
-    work.gone = unedited.gone + 1;
-    work.remember(history);
-    actions.work.dispatch(WorkAction::Replace(Box::new(work)));
+    doc.origin = unedited.origin.clone();
+    doc.wants_story = unedited.wants_story;
+    doc.gone = unedited.gone + 1;
+    doc.remember(history);
+    actions.doc.dispatch(DocumentAction::Replace(Box::new(doc)));
 
-    let look = actions.look.get();
-    if look.to_map() != document.view {
-        let look = Look { bare: true, opens: look.opens, ..Look::from_map(&document.view) };
-        actions.look.dispatch(LookAction::Replace(Box::new(look)));
+    let view_state = actions.view_state.get();
+    if view_state.to_map() != document.view {
+        let view_state =
+            ViewState { bare: true, opens: view_state.opens, ..ViewState::from_map(&document.view) };
+        actions.view_state.dispatch(ViewAction::Replace(Box::new(view_state)));
     }
     Some(())
 }

@@ -26,10 +26,10 @@ use crate::routes::embed::saved::{restore, save};
 use crate::routes::embed::what_if;
 use crate::sandbox::{Embedding, Sandbox, chart};
 use crate::state::actions::Actions;
+use crate::state::config::Config;
+use crate::state::doc::{DocumentAction, OpenDocument};
 use crate::state::lecture::Lecture;
-use crate::state::look::Look;
-use crate::state::offer::Offer;
-use crate::state::work::{Work, WorkAction};
+use crate::state::view_state::ViewState;
 
 /// A command from a key, a button or the host page.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -67,55 +67,55 @@ pub fn View(props: &Props) -> Html {
     let content = &opened.content;
     let player = use_memo((), |()| mount(opened, options));
     let actions = &player.actions;
-    let (work, pick, pop) = (use_store(&actions.work), use_store(&actions.pick), use_store(&actions.pop));
-    let look = use_store(&actions.look);
+    let (doc, pick, pop) = (use_store(&actions.doc), use_store(&actions.pick), use_store(&actions.pop));
+    let view_state = use_store(&actions.view_state);
     let measured = use_size(&actions.root);
     let size = measured.unwrap_or_else(window_size);
 
     let index = player.index();
     let step = index + 1;
     let count = player.count();
-    let until = work.origin.until.max(opened.first.0.now.at);
-    use_end(&work, content.end_of(index).map_or(until, |end| end.min(until)), until);
+    let until = doc.origin.until.max(opened.first.0.now.at);
+    use_end(&doc, content.end_of(index).map_or(until, |end| end.min(until)), until);
 
     let is_what_if = is_what_if(&player);
     what_if::use_notice(host, is_what_if);
-    let words = caption_of(content, index, &work, &look);
+    let words = caption_of(content, index, &doc, &view_state);
 
-    let obey = use_callback((*player).clone(), obey);
-    let requests = use_requests(props, &obey, {
+    let execute = use_callback((*player).clone(), execute);
+    let requests = use_requests(props, &execute, {
         let (player, words) = (player.clone(), words.clone());
         Callback::from(move |ask| reply(ask, &player, Caption { heading: &words.0, text: &words.1 }))
     });
-    let now = Now { step, steps: count, playing: work.playing, at: work.now.at };
+    let now = Now { step, steps: count, playing: doc.playing, at: doc.now.at };
     use_reporting(host, opened, now, requests, measured.is_some());
 
-    let is_open = pop.is_some() || pick.is_some() || look.is_answering();
+    let is_open = pop.is_some() || pick.is_some() || view_state.is_answering();
     let close = use_callback(actions.clone(), |(), actions| what_if::close_menus(actions));
-    use_frame_keys(props.keys, host, obey.clone(), is_open.then_some(close));
+    use_frame_keys(props.keys, host, execute.clone(), is_open.then_some(close));
     let held = use_hold();
     use_swipes(props.keys, host, held);
 
     let below = Row {
         place: (step, count),
-        now: work.now,
-        playing: work.playing,
-        can_undo: work.can_undo(),
+        now: doc.now,
+        playing: doc.playing,
+        can_undo: doc.can_undo(),
         way_back: is_what_if.then_some("Back to the lab"),
         words,
-        trouble: work.trouble.as_ref().map(|trouble| trouble.text.clone()),
+        trouble: doc.trouble.as_ref().map(|trouble| trouble.text.clone()),
         options,
     };
     let whole = {
-        let (opened, work) = (opened.clone(), work.clone());
-        let look = actions.look.clone();
-        Callback::from(move |()| whole(&opened.content, index, &work, look.get().states))
+        let (opened, doc) = (opened.clone(), doc.clone());
+        let view_state = actions.view_state.clone();
+        Callback::from(move |()| whole(&opened.content, index, &doc, view_state.get().states))
     };
 
     let has_own_charts = matches!(content, Content::Lab(..));
-    let charts = chart::wanted(&work, &look, has_own_charts);
+    let charts = chart::wanted(&doc, &view_state, has_own_charts);
     // A sketch has clocks and labels between its lanes, so allow two extra rows.
-    let rows = work.run.nodes().len() + 2 * usize::from(work.run.session().trace().is_sketch());
+    let rows = doc.run.nodes().len() + 2 * usize::from(doc.run.session().trace().is_sketch());
     let is_story = opened.first.0.is_story();
     // Charts take a third of the frame.
     let height = wanted_height(size.0, rows, is_story) * if charts.is_some() { 3 } else { 2 } / 2;
@@ -129,21 +129,21 @@ pub fn View(props: &Props) -> Html {
         wants_rule: options.rule,
         has_own_charts,
         step,
-        transport: row(below, &obey, whole),
+        transport: row(below, &execute, whole),
     };
     html! { <Sandbox actions={actions.clone()} embedding={Rc::new(embedding)} /> }
 }
 
 /// The stores of an embedded sandbox.
-pub fn stores(first: (Work, Look)) -> Actions {
-    let offer = Offer {
+pub fn stores(first: (OpenDocument, ViewState)) -> Actions {
+    let config = Config {
         is_hosted: dom::is_framed(),
         fills_window: true,
         arranges_views: true,
         restarts_scenes: true,
-        ..player::offer()
+        ..player::config()
     };
-    let actions = Actions::new(first, offer);
+    let actions = Actions::new(first, config);
     actions.lecture.set(Lecture { on: true, ..Lecture::default() });
     actions
 }
@@ -168,15 +168,20 @@ fn mount(opened: &Opened, options: &Options) -> Player<dyn Stops> {
 }
 
 /// Returns the heading and text of a lab's step, or a description of a run's latest event.
-fn caption_of(content: &Content, step: usize, work: &Work, look: &Look) -> (String, AttrValue) {
+fn caption_of(
+    content: &Content,
+    step: usize,
+    doc: &OpenDocument,
+    view_state: &ViewState,
+) -> (String, AttrValue) {
     match content {
-        Content::Lab(_, lesson) if !work.can_undo() => {
+        Content::Lab(_, lesson) if !doc.can_undo() => {
             let (heading, text) = lesson.captions[step].clone();
             (heading, text.into())
         }
         // The latest event may lie in the fog.
-        _ if look.viewer().is_some() => Default::default(),
-        _ => (String::new(), what_if::caption(work)),
+        _ if view_state.viewer().is_some() => Default::default(),
+        _ => (String::new(), what_if::caption(doc)),
     }
 }
 
@@ -190,17 +195,17 @@ fn wanted_height(width: f64, lanes: usize, is_story: bool) -> u32 {
 
 /// Pauses playback at `end`. If resumed, playback continues to `until`.
 #[hook]
-fn use_end(work: &Handle<Work>, end: Ns, until: Ns) {
-    let now = work.now.at;
+fn use_end(doc: &Handle<OpenDocument>, end: Ns, until: Ns) {
+    let now = doc.now.at;
     let before = use_mut_ref(|| now);
     let has_come = before.replace(now) < end && now >= end;
     let over = if has_come { Some(end) } else { (now >= until).then_some(until) };
-    use_effect_with(over.filter(|_| work.playing), {
-        let work = work.store();
+    use_effect_with(over.filter(|_| doc.playing), {
+        let doc = doc.store();
         move |over| {
             if let Some(over) = *over {
-                work.dispatch(WorkAction::Pause);
-                work.dispatch(WorkAction::Go(Key::end_of(over)));
+                doc.dispatch(DocumentAction::Pause);
+                doc.dispatch(DocumentAction::Go(Key::end_of(over)));
             }
         }
     });
@@ -214,10 +219,10 @@ pub fn error(of: &str, text: &str) -> Notice {
     Notice::Error { text: text.to_owned(), of: of.to_owned() }
 }
 
-fn obey(ask: Ask, player: &Player<dyn Stops>) {
+fn execute(ask: Ask, player: &Player<dyn Stops>) {
     let actions = &player.actions;
     if !matches!(ask, Ask::ReportState | Ask::Figure) {
-        actions.work.dispatch(WorkAction::Dismiss);
+        actions.doc.dispatch(DocumentAction::Dismiss);
     }
     if matches!(ask, Ask::GoTo(_) | Ask::Next | Ask::Previous) {
         actions.pop.set(None);
@@ -228,26 +233,27 @@ fn obey(ask: Ask, player: &Player<dyn Stops>) {
         Ask::GoTo(step) => player.go(step.saturating_sub(1)),
         Ask::Next | Ask::Previous if !is_what_if(player) => player.advance(ask == Ask::Next),
         Ask::Undo if is_what_if(player) => {
-            what_if::obey(&ask, actions);
+            what_if::execute(&ask, actions);
             // The clicker has left the author's picture.
-            if !is_what_if(player) && actions.look.get().view.focus.is_none() {
+            if !is_what_if(player) && actions.view_state.get().view.focus.is_none() {
                 player.go(player.index());
             }
         }
-        _ => what_if::obey(&ask, actions),
+        _ => what_if::execute(&ask, actions),
     }
 }
 
 /// Whether the next step would drop the reader's edits.
 fn is_what_if(player: &Player<dyn Stops>) -> bool {
-    !player.stops.keeps_edits() && player.actions.work.get().can_undo()
+    !player.stops.keeps_edits() && player.actions.doc.get().can_undo()
 }
 
 /// Answers the requests that need no render.
 fn reply(ask: Ask, player: &Player<dyn Stops>, caption: Caption<'_>) -> Option<Notice> {
     match ask {
         Ask::Figure => {
-            let svg = figure(&player.actions.work.get(), &player.actions.look.get(), window_size(), caption);
+            let svg =
+                figure(&player.actions.doc.get(), &player.actions.view_state.get(), window_size(), caption);
             Some(svg.map_or_else(|| error("figure", TOO_LARGE), |svg| Notice::Figure { svg }))
         }
         Ask::Save => {

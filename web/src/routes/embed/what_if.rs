@@ -7,25 +7,27 @@ use crate::routes::embed::host::HostChannel;
 use crate::routes::embed::message::Notice;
 use crate::routes::embed::view::Ask;
 use crate::state::actions::Actions;
-use crate::state::lecture::Order;
-use crate::state::look::{Look, LookAction};
-use crate::state::work::{Work, WorkAction};
+use crate::state::doc::{DocumentAction, OpenDocument};
+use crate::state::lecture::PlayerCommand;
+use crate::state::view_state::{ViewAction, ViewState};
 
 const NO_FULL_SCREEN: &str =
     "The page around this diagram does not allow full screen: its frame needs allow=\"fullscreen\".";
 
 /// Carries out a command on the run that is on the screen.
-pub fn obey(ask: &Ask, actions: &Actions) {
-    let dispatch = |action| actions.work.dispatch(action);
+pub fn execute(ask: &Ask, actions: &Actions) {
+    let dispatch = |action| actions.doc.dispatch(action);
     match *ask {
         Ask::Next | Ask::Previous => follow(actions, *ask == Ask::Next),
-        Ask::Play(wanted) if wanted != Some(actions.work.get().playing) => actions.order(Order::Play),
-        Ask::Undo => dispatch(WorkAction::Undo),
-        Ask::Redo => dispatch(WorkAction::Redo),
+        Ask::Play(wanted) if wanted != Some(actions.doc.get().playing) => {
+            actions.command(PlayerCommand::Play)
+        }
+        Ask::Undo => dispatch(DocumentAction::Undo),
+        Ask::Redo => dispatch(DocumentAction::Redo),
         Ask::FillScreen => {
             let is_allowed = dom::full_screen(!dom::fills_screen());
             if !is_allowed {
-                dispatch(WorkAction::Complain(NO_FULL_SCREEN.to_owned()));
+                dispatch(DocumentAction::Complain(NO_FULL_SCREEN.to_owned()));
             }
         }
         _ => {}
@@ -35,21 +37,21 @@ pub fn obey(ask: &Ask, actions: &Actions) {
 fn follow(actions: &Actions, is_forward: bool) {
     close_menus(actions);
     // The author's picture ends with its step.
-    if actions.look.get().view.focus.is_some() {
+    if actions.view_state.get().view.focus.is_some() {
         actions.explain_detour();
-        actions.look.set(Look { bare: true, ..(*actions.look.get()).clone() });
+        actions.view_state.set(ViewState { bare: true, ..(*actions.view_state.get()).clone() });
     }
-    actions.order(Order::Highlight(is_forward));
+    actions.command(PlayerCommand::Highlight(is_forward));
 }
 
 pub fn close_menus(actions: &Actions) {
     actions.pop.set(None);
     actions.pick.set(None);
-    actions.look.dispatch(LookAction::Ask(None));
+    actions.view_state.dispatch(ViewAction::Ask(None));
 }
 
-pub fn caption(work: &Work) -> AttrValue {
-    work.notice.clone().unwrap_or_else(|| work.sentence_at(work.now).into())
+pub fn caption(doc: &OpenDocument) -> AttrValue {
+    doc.notice.clone().unwrap_or_else(|| doc.sentence_at(doc.now).into())
 }
 
 /// Tells the host when a what-if begins or ends, so that a deck can lend its keys.

@@ -11,7 +11,7 @@ use lightcone_sim::scenario::{Entry, Scenario};
 use serde_json::{Map, Value};
 
 use crate::state::code;
-use crate::state::look::HEADINGS;
+use crate::state::view_state::HEADINGS;
 
 const PICK: &str = "pick";
 /// The view option for autoplay: `true`, or the moment to stop at.
@@ -214,7 +214,7 @@ mod tests {
     use wasm_bindgen_test::wasm_bindgen_test;
 
     use super::*;
-    use crate::state::look::{Look, ViewKind};
+    use crate::state::view_state::{ViewKind, ViewState};
 
     fn lab(id: &str) -> Lab {
         read(id, find(id).unwrap(), all()).unwrap()
@@ -242,7 +242,7 @@ mod tests {
     fn a_step_opens_in_the_view_that_it_names() {
         let mut lab = lab("raft/election");
         (lab.steps[0].look.view, lab.steps[1].look.view) = (Some("logs".to_owned()), None);
-        let shown = |step| Look::from_map(&document(&lab, step, None, false).view).sight;
+        let shown = |step| ViewState::from_map(&document(&lab, step, None, false).view).sight;
         assert_eq!((shown(0), shown(1)), (ViewKind::Logs, ViewKind::SpaceTime));
     }
 

@@ -16,9 +16,9 @@ use crate::sandbox::pictures::Views;
 use crate::sandbox::top::banner::banners;
 use crate::sandbox::transport::caption::use_caption;
 use crate::state::actions::{Actions, use_actions};
-use crate::state::lecture::Order;
+use crate::state::doc::DocumentAction;
+use crate::state::lecture::PlayerCommand;
 use crate::state::opening::Opening;
-use crate::state::work::WorkAction;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -29,17 +29,17 @@ pub struct Props {
 #[component]
 pub fn Demo(&Props { narrow, dark }: &Props) -> Html {
     let actions = use_actions();
-    let (work, preferences) = (use_store(&actions.work), use_store(&actions.preferences));
+    let (doc, preferences) = (use_store(&actions.doc), use_store(&actions.preferences));
     let trial = use_state_eq(|| &HEALTHY);
-    let notable = use_playback(&work, preferences.speed, actions.shown.clone());
-    use_computing(&work);
-    let oncommand = use_callback(actions.clone(), obey);
+    let notable = use_playback(&doc, preferences.speed, actions.shown.clone());
+    use_computing(&doc);
+    let oncommand = use_callback(actions.clone(), execute);
     use_keys(Some(oncommand), preferences.keyless);
     use_letting_go(&actions.root);
-    let of_event = use_caption(&work, &notable, None).text;
-    let caption = match work.can_undo() {
-        false if work.stop.is_some() => trial.opening.into(),
-        false if work.now == Key::end_of(trial.to) => trial.outcome.into(),
+    let of_event = use_caption(&doc, &notable, None).text;
+    let caption = match doc.can_undo() {
+        false if doc.stop.is_some() => trial.opening.into(),
+        false if doc.now == Key::end_of(trial.to) => trial.outcome.into(),
         _ => of_event,
     };
     let fault = |fault: &'static Trial| {
@@ -50,35 +50,35 @@ pub fn Demo(&Props { narrow, dark }: &Props) -> Html {
             trial.set(next);
             match next.document() {
                 Ok(document) => actions.open_scene(&document),
-                Err(why) => actions.work.dispatch(WorkAction::Complain(why)),
+                Err(why) => actions.doc.dispatch(DocumentAction::Complain(why)),
             }
         });
         html! { <button type="button" class="button" aria-pressed={is_on.to_string()} {onclick}>{ fault.label }</button> }
     };
-    let key = |sign, label: &'static str, hint: &'static str, order| {
-        Button::new(sign, label, actions.ordering(order)).hint(hint).class("quiet").html()
+    let key = |sign, label: &'static str, hint: &'static str, command| {
+        Button::new(sign, label, actions.on_command(command)).hint(hint).class("quiet").html()
     };
-    let (sign, label) = if work.playing { (Sign::Pause, "Pause") } else { (Sign::Play, "Play") };
+    let (sign, label) = if doc.playing { (Sign::Pause, "Pause") } else { (Sign::Play, "Play") };
     let text_px = if narrow { 12.0 } else { 14.0 };
     html! {
         <section class="demo" aria-label="A live run of Raft">
-            { banners(&actions, &work) }
+            { banners(&actions, &doc) }
             <div class="main"><Views {text_px} {narrow} {dark} is_bare=true has_own_charts=true steady=true /></div>
-            <p class="demo-caption" aria-live={if work.playing { "off" } else { "polite" }}>{ caption }</p>
+            <p class="demo-caption" aria-live={if doc.playing { "off" } else { "polite" }}>{ caption }</p>
             <div class="demo-buttons">
                 <span>{ "Try:" }</span>
                 { for FAULTS.iter().map(fault) }
                 <span class="demo-keys">
-                    { key(Sign::StepBack, "Step back", "←", Order::StepBack) }
-                    { key(sign, label, "Space", Order::Play) }
-                    { key(Sign::Step, "Step", "→", Order::Step) }
+                    { key(Sign::StepBack, "Step back", "←", PlayerCommand::StepBack) }
+                    { key(sign, label, "Space", PlayerCommand::Play) }
+                    { key(Sign::Step, "Step", "→", PlayerCommand::Step) }
                 </span>
             </div>
         </section>
     }
 }
 
-fn obey(command: Command, actions: &Actions) {
+fn execute(command: Command, actions: &Actions) {
     match command {
         Command::Search => dom::focus(".site-search input"),
         // These need the whole window, so the run moves to the sandbox.
@@ -92,6 +92,6 @@ fn obey(command: Command, actions: &Actions) {
                 actions.open.emit(Opening::Document(Box::new(document)));
             }
         }
-        _ => commands::obey(actions, command),
+        _ => commands::execute(actions, command),
     }
 }

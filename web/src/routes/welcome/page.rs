@@ -19,7 +19,7 @@ use crate::sandbox::open::ready;
 use crate::sandbox::popped::Overlay;
 use crate::sandbox::sketch;
 use crate::state::actions::{Actions, ImportTarget};
-use crate::state::offer::Offer;
+use crate::state::config::Config;
 use crate::state::preferences::use_dark;
 
 /// Shows the welcome until the reader opens a run, and the sandbox from then on.
@@ -68,8 +68,8 @@ fn stores(enter: &Enter) -> Actions {
             sandbox.open.emit(opening);
         }
     });
-    let offer = Offer { has_storage: true, ..player::offer() };
-    Actions { open, ..Actions::new(first.expect("the welcome's run is valid"), offer) }
+    let config = Config { has_storage: true, ..player::config() };
+    Actions { open, ..Actions::new(first.expect("the welcome's run is valid"), config) }
 }
 
 #[component]

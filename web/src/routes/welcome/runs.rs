@@ -96,7 +96,7 @@ mod tests {
     use wasm_bindgen_test::wasm_bindgen_test;
 
     use super::*;
-    use crate::state::work::Work;
+    use crate::state::doc::OpenDocument;
 
     #[wasm_bindgen_test(unsupported = test)]
     fn each_run_shows_what_its_caption_says() {
@@ -104,8 +104,8 @@ mod tests {
         let expected = [["c1", "", ""], ["c1", "C", "C"], ["", "B", ""], ["c1", "B", ""]];
         for (trial, expected) in std::iter::once(&HEALTHY).chain(&FAULTS).zip(expected) {
             let scenario = trial.document().expect("a document").scenario;
-            let work = Work::open(1, scenario, None, false, || 0.0).expect("a run");
-            let session = work.run.session();
+            let doc = OpenDocument::open(1, scenario, None, false, || 0.0).expect("a run");
+            let session = doc.run.session();
             let found = [Landmark::Answer, Landmark::Loss, Landmark::Leader].map(|landmark| {
                 let next = session.trace().next_landmark(Key::end_of(trial.from), landmark);
                 next.filter(|(_, key)| key.at <= trial.to)

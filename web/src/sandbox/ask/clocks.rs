@@ -11,25 +11,25 @@ use crate::base::hooks::measure::use_size;
 use crate::base::hooks::store::use_store;
 use crate::base::lazy::{self, Lazy};
 use crate::state::actions::{Actions, use_actions};
-use crate::state::work::Work;
+use crate::state::doc::OpenDocument;
 
 const MIN_TEXT_PX: f64 = 14.0;
 
 /// Whether a clock has been wrong. A log's clocks are wrong only where its messages prove it, however little.
-pub(super) fn has_subject(work: &Work) -> bool {
-    let session = work.run.session();
+pub(super) fn has_subject(doc: &OpenDocument) -> bool {
+    let session = doc.run.session();
     let trace = session.trace();
     let mut segments = trace.lanes().flat_map(|(_, lane)| lane.clock.segments());
-    if is_recorded(&work.scenario) {
+    if is_recorded(&doc.scenario) {
         trace.is_timed() && segments.any(|it| it.offset != 0)
     } else {
-        Skew::has_begun(trace, work.now)
+        Skew::has_begun(trace, doc.now)
     }
 }
 
 pub(super) fn offer(actions: &Actions) -> Option<Html> {
     let hint = "As the clocks tell it: slide each lane to its own clock's readings";
-    (has_subject(&actions.work.get()) && !actions.has_open_question())
+    (has_subject(&actions.doc.get()) && !actions.has_open_question())
         .then(|| button("By the clocks", hint, actions.asking(Question::Clocks)))
 }
 
@@ -51,13 +51,13 @@ fn Picture(props: &PictureProps) -> Html {
     let actions = use_actions();
     let node = use_node_ref();
     let size = use_size(&node);
-    let work = use_store(&actions.work);
-    let look = use_store(&actions.look);
-    let answer = use_answer(&work, &look);
+    let doc = use_store(&actions.doc);
+    let view_state = use_store(&actions.view_state);
+    let answer = use_answer(&doc, &view_state);
 
     let scene = (*answer)
         .as_ref()
         .zip(size)
-        .map(|(answer, size)| by_clocks(&*work.run.session(), answer, props.text_px, size));
+        .map(|(answer, size)| by_clocks(&*doc.run.session(), answer, props.text_px, size));
     endings::pane("As the clocks tell it", node, scene)
 }

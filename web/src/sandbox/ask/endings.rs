@@ -17,10 +17,10 @@ use crate::base::lazy::{self, Lazy};
 use crate::base::parts::pick_list::PickList;
 use crate::render::layer::Layer;
 use crate::state::actions::{Actions, use_actions};
-use crate::state::look::{Look, LookAction};
-use crate::state::picture::MOST_NODES;
+use crate::state::doc::{DocumentAction, OpenDocument};
+use crate::state::picture::MAX_NODES;
 use crate::state::run::is_same_run;
-use crate::state::work::{Work, WorkAction};
+use crate::state::view_state::{ViewAction, ViewState};
 
 /// The size of the type where horizontal lanes have room for it.
 const TEXT_PX: f64 = 14.0;
@@ -30,66 +30,62 @@ const AHEAD: Ns = Ns::s(2);
 
 impl Actions {
     pub fn toggle_endings(&self) {
-        if self.look.get().before.is_some() {
-            return self.look.dispatch(LookAction::Ask(None));
+        if self.view_state.get().before.is_some() {
+            return self.view_state.dispatch(ViewAction::Ask(None));
         }
 
-        let work = self.work.get();
-        if let Some((_, patch)) = changes(&work).into_iter().next() {
-            self.work.dispatch(WorkAction::Pause);
-            if self.scenes.get().detour.is_some() || !self.offer.arranges_views {
-                self.work.dispatch(WorkAction::Reach(work.now.at + AHEAD));
+        let doc = self.doc.get();
+        if let Some((_, patch)) = changes(&doc).into_iter().next() {
+            self.doc.dispatch(DocumentAction::Pause);
+            if self.scenes.get().detour.is_some() || !self.config.arranges_views {
+                self.doc.dispatch(DocumentAction::Reach(doc.now.at + AHEAD));
             }
             self.pop.set(None);
             self.pick.set(None);
-            self.look.dispatch(LookAction::Endings(patch));
-        } else if let Some(before) = work.before_last_edit() {
+            self.view_state.dispatch(ViewAction::Endings(patch));
+        } else if let Some(before) = doc.before_last_edit() {
             self.compare_messages(before.clone());
         } else {
-            self.work.dispatch(WorkAction::Complain("This run has no change to compare.".to_owned()));
+            self.doc.dispatch(DocumentAction::Complain("This run has no change to compare.".to_owned()));
         }
     }
 
     /// Shows the run `before` an edit as a branch, with all its messages.
     fn compare_messages(&self, before: Scenario) {
-        self.look.dispatch(LookAction::Ask(None));
-        self.work.dispatch(WorkAction::CompareWith(
+        self.view_state.dispatch(ViewAction::Ask(None));
+        self.doc.dispatch(DocumentAction::CompareWith(
             ["After the edit", "Before the edit"].map(String::from),
             Box::new(before),
         ));
     }
 
     /// Closes both endings when the reader edits, steps or plays. A document that opens playing does not count.
-    pub(super) fn leave_endings(&self, old: &Work, new: &Work) {
+    pub(super) fn leave_endings(&self, old: &OpenDocument, new: &OpenDocument) {
         let goes_on = !old.playing && (new.playing || old.now != new.now);
-        if self.look.get().before.is_some() && (goes_on || !is_same_run(&old.scenario, &new.scenario)) {
-            self.look.dispatch(LookAction::Ask(None));
+        if self.view_state.get().before.is_some() && (goes_on || !is_same_run(&old.scenario, &new.scenario)) {
+            self.view_state.dispatch(ViewAction::Ask(None));
         }
     }
 }
 
 /// None before the first edit, in a quiz, which must not show how the run ends, and with too many nodes for a story.
-fn changes(work: &Work) -> Vec<(String, Value)> {
-    let is_edited = work.history().past.iter().any(|it| !is_same_run(&it.scenario, &work.scenario));
-    let has_story = !is_recorded(&work.scenario) && work.run.nodes().len() <= MOST_NODES;
-    if (is_edited || work.scenario.has_moves()) && has_story && !work.quiz {
-        work.changes()
-    } else {
-        Vec::new()
-    }
+fn changes(doc: &OpenDocument) -> Vec<(String, Value)> {
+    let is_edited = doc.history().past.iter().any(|it| !is_same_run(&it.scenario, &doc.scenario));
+    let has_story = !is_recorded(&doc.scenario) && doc.run.nodes().len() <= MAX_NODES;
+    if (is_edited || doc.scenario.has_moves()) && has_story && !doc.quiz { doc.changes() } else { Vec::new() }
 }
 
 pub(super) fn offer(actions: &Actions) -> Option<Html> {
     // Listing the changes of moves would replay them at every step.
-    let work = actions.work.get();
+    let doc = actions.doc.get();
     let is_fault = |entry: &Entry| {
         !matches!(
             entry.action,
             Action::Op { .. } | Action::Fire { .. } | Action::Suppress { .. } | Action::HoldAll { .. }
         )
     };
-    if work.quiz || !work.scenario.has_moves() || !work.scenario.script.iter().any(is_fault) {
-        changes(&work).first()?;
+    if doc.quiz || !doc.scenario.has_moves() || !doc.scenario.script.iter().any(is_fault) {
+        changes(&doc).first()?;
     }
 
     let actions = actions.clone();
@@ -101,12 +97,12 @@ pub(super) fn verdict() -> Html {
     html! { <Lazy part={ENDINGS.with(Part::Verdict)} /> }
 }
 
-pub fn boards(look: &Look, text_px: f64, is_narrow: bool) -> Html {
-    let is_down = if look.turned { look.view.flow == Flow::TopToBottom } else { is_narrow };
+pub fn boards(view_state: &ViewState, text_px: f64, is_narrow: bool) -> Html {
+    let is_down = if view_state.turned { view_state.view.flow == Flow::TopToBottom } else { is_narrow };
     let view = if is_down {
-        View { flow: Flow::TopToBottom, text_px, ..look.view.clone() }
+        View { flow: Flow::TopToBottom, text_px, ..view_state.view.clone() }
     } else {
-        View { flow: Flow::LeftToRight, text_px: text_px.max(TEXT_PX), ..look.view.clone() }
+        View { flow: Flow::LeftToRight, text_px: text_px.max(TEXT_PX), ..view_state.view.clone() }
     };
     html! { <Lazy key="endings" part={ENDINGS.with(Part::Boards(Rc::new(view)))} /> }
 }
@@ -126,8 +122,8 @@ lazy::chunk! {
 
 #[hook]
 fn use_endings(actions: &Actions) -> Rc<Result<Rc<Endings>, String>> {
-    let run = use_store_by(&actions.work, |work| work.run.clone()).run.clone();
-    let patch: Value = use_store(&actions.look).before.clone().unwrap_or_default();
+    let run = use_store_by(&actions.doc, |doc| doc.run.clone()).run.clone();
+    let patch: Value = use_store(&actions.view_state).before.clone().unwrap_or_default();
     use_memo((run, patch), |(run, patch)| run.endings(patch))
 }
 
@@ -142,10 +138,10 @@ fn Boards(BoardsProps { view }: &BoardsProps) -> Html {
     let node = use_node_ref();
     let size = use_size(&node);
     let endings = use_endings(&actions);
-    use_effect_with(actions.work.clone(), |work| work.dispatch(WorkAction::Pause));
+    use_effect_with(actions.doc.clone(), |doc| doc.dispatch(DocumentAction::Pause));
 
     let scene = endings.as_deref().ok().zip(size).map(|(endings, size)| {
-        BothEndings::draw(endings, &*actions.work.get().run.session(), view, size).scene
+        BothEndings::draw(endings, &*actions.doc.get().run.session(), view, size).scene
     });
     pane("Both endings", node, scene)
 }
@@ -171,7 +167,7 @@ pub(super) fn pane(label: &'static str, node: NodeRef, scene: Option<Scene>) -> 
 fn Verdict() -> Html {
     let actions = use_actions();
     let endings = use_endings(&actions);
-    let close = |label| button(label, "Esc", actions.looking(LookAction::Ask(None)));
+    let close = |label| button(label, "Esc", actions.on_view_action(ViewAction::Ask(None)));
     let endings = match &*endings {
         Ok(endings) => endings,
         Err(why) => {
@@ -185,16 +181,16 @@ fn Verdict() -> Html {
     // A link brings the edit without its history.
     let before = endings.before.scenario();
     let is_before = |last| patch_between(last, before).as_object().is_some_and(|patch| patch.is_empty());
-    let undo = if actions.work.get().before_last_edit().is_some_and(is_before) {
-        WorkAction::Undo
-    } else if actions.offer.arranges_views {
-        let choice = choice(&actions).filter(|_| !changes(&actions.work.get()).is_empty());
+    let undo = if actions.doc.get().before_last_edit().is_some_and(is_before) {
+        DocumentAction::Undo
+    } else if actions.config.arranges_views {
+        let choice = choice(&actions).filter(|_| !changes(&actions.doc.get()).is_empty());
         return line(&endings.sentence, html! { <>{ choice }{ close("Close") }</> });
     } else {
-        WorkAction::Apply(Box::new(before.clone()))
+        DocumentAction::Apply(Box::new(before.clone()))
     };
     let undo = button("Undo it", "Go back to the run before the change", actions.working(undo));
-    let all = (!actions.offer.arranges_views).then(|| {
+    let all = (!actions.config.arranges_views).then(|| {
         let actions = actions.clone();
         let before = before.clone();
         button(
@@ -208,8 +204,8 @@ fn Verdict() -> Html {
 
 /// The list of the changes to compare, if there are several.
 fn choice(actions: &Actions) -> Option<Html> {
-    let shown = actions.look.get().before.clone()?;
-    let mut changes = actions.work.get().changes();
+    let shown = actions.view_state.get().before.clone()?;
+    let mut changes = actions.doc.get().changes();
     if changes.iter().all(|(_, patch)| *patch != shown) {
         changes.insert(0, ("The link's change".to_owned(), shown.clone()));
     }
@@ -221,10 +217,10 @@ fn choice(actions: &Actions) -> Option<Html> {
         .enumerate()
         .map(|(place, (name, _))| (place.to_string().into(), name.clone().into()))
         .collect();
-    let look = actions.look.clone();
+    let view_state = actions.view_state.clone();
     let onpick = Callback::from(move |place: String| {
         if let Some((_, patch)) = place.parse::<usize>().ok().and_then(|place| changes.get(place)) {
-            look.dispatch(LookAction::Endings(patch.clone()));
+            view_state.dispatch(ViewAction::Endings(patch.clone()));
         }
     });
     Some(html! { <PickList label="Change to compare" labelled={false} {choices} {value} {onpick} /> })

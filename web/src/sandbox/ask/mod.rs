@@ -19,28 +19,28 @@ use crate::base::hooks::store::{use_store, use_store_by};
 use crate::base::store::Subscription;
 use crate::render::target;
 use crate::state::actions::{Actions, use_actions};
-use crate::state::look::{Look, LookAction};
+use crate::state::doc::{DocumentAction, OpenDocument};
 use crate::state::pick::Pick;
 use crate::state::run::is_same_run;
-use crate::state::work::{Work, WorkAction};
+use crate::state::view_state::{ViewAction, ViewState};
 
 impl Actions {
     /// Shows an answer. The menu and the selection's panel close, since they would hide it.
     pub fn ask(&self, question: Question) {
-        self.work.dispatch(WorkAction::Pause);
+        self.doc.dispatch(DocumentAction::Pause);
         self.pop.set(None);
         self.pick.set(None);
-        self.look.dispatch(LookAction::Ask(Some(question)));
+        self.view_state.dispatch(ViewAction::Ask(Some(question)));
     }
 
     /// Keeps a failure's evidence in sight. At a call that lacks its answer, also asks why.
     pub(super) fn show_evidence(&self, evidence: Rc<Evidence>) {
-        let work = self.work.get();
-        let is_at_failure = work.now == evidence.symptom && evidence.is_of(&work.scenario);
+        let doc = self.doc.get();
+        let is_at_failure = doc.now == evidence.symptom && evidence.is_of(&doc.scenario);
         if let Some(question) = evidence.question().filter(|_| is_at_failure) {
             self.ask(question);
         }
-        self.look.dispatch(LookAction::Failure(evidence));
+        self.view_state.dispatch(ViewAction::Failure(evidence));
     }
 
     pub fn asking(&self, question: Question) -> Callback<MouseEvent> {
@@ -50,13 +50,13 @@ impl Actions {
 
     /// Whether a lab waits for the reader's answer, which no question to the run may give away. A presenter may ask.
     pub fn has_open_question(&self) -> bool {
-        self.work.get().quiz && self.offer.arranges_views && !self.lecture.get().on
+        self.doc.get().quiz && self.config.arranges_views && !self.lecture.get().on
             || self.onpoint.get().is_some()
     }
 
     /// A log or a sketch has no reasons.
     pub fn can_ask_why(&self) -> bool {
-        !is_recorded(&self.work.get().scenario) && !self.has_open_question()
+        !is_recorded(&self.doc.get().scenario) && !self.has_open_question()
     }
 
     /// Asks about the selection, or else about the present.
@@ -73,15 +73,15 @@ impl Actions {
 
     /// Asks why, if the click is on a count or on a call. Returns whether it has asked.
     pub fn ask_at(&self, click: &MouseEvent) -> bool {
-        let work = self.work.get();
+        let doc = self.doc.get();
         let is_cell =
             click.target_dyn_into::<Element>().is_some_and(|it| it.matches(".state-cell") == Ok(true));
-        let event = match target::under(click.target(), work.run.session().trace()) {
+        let event = match target::under(click.target(), doc.run.session().trace()) {
             _ if !self.can_ask_why() => None,
             Some(Target::Event(id)) if is_cell => Some(id),
-            Some(Target::Op(id)) if is_cell || work.is_story() => {
+            Some(Target::Op(id)) if is_cell || doc.is_story() => {
                 let call =
-                    work.run.session().trace().ops().find(|call| call.id == id).map(|call| call.invoked);
+                    doc.run.session().trace().ops().find(|call| call.id == id).map(|call| call.invoked);
                 call.map(|index| EventId { node: id.client, index })
             }
             _ => None,
@@ -93,32 +93,34 @@ impl Actions {
     /// an author's scene.
     pub(super) fn track_question(&self) -> Subscription {
         let actions = self.clone();
-        let before = RefCell::new(self.work.get());
-        self.work.subscribe(move || {
-            let work = actions.work.get();
-            let before = before.replace(work.clone());
-            actions.leave_endings(&before, &work);
+        let before = RefCell::new(self.doc.get());
+        self.doc.subscribe(move || {
+            let doc = actions.doc.get();
+            let before = before.replace(doc.clone());
+            actions.leave_endings(&before, &doc);
 
-            let has_stepped = before.now != work.now && !actions.offer.arranges_views;
-            if matches!(actions.look.get().question, Some(Question::Why(_) | Question::Order(..)))
-                && (has_stepped || !is_same_run(&before.scenario, &work.scenario))
+            let has_stepped = before.now != doc.now && !actions.config.arranges_views;
+            if matches!(actions.view_state.get().question, Some(Question::Why(_) | Question::Order(..)))
+                && (has_stepped || !is_same_run(&before.scenario, &doc.scenario))
             {
-                actions.look.dispatch(LookAction::Ask(None));
+                actions.view_state.dispatch(ViewAction::Ask(None));
             }
         })
     }
 }
 
-pub fn answer(work: &Work, look: &Look) -> Option<Answer> {
-    let session = work.run.session();
-    let answer = look.question?.answer(&*session, &work.run.story(), work.now)?;
-    let is_hidden = |&id: &EventId| work.hides() && !Pick::Event(id).happened(session.trace(), work.now);
+pub fn answer(doc: &OpenDocument, view_state: &ViewState) -> Option<Answer> {
+    let session = doc.run.session();
+    let answer = view_state.question?.answer(&*session, &doc.run.story(), doc.now)?;
+    let is_hidden = |&id: &EventId| doc.hides() && !Pick::Event(id).happened(session.trace(), doc.now);
     (!answer.events.iter().any(is_hidden)).then_some(answer)
 }
 
 #[hook]
-pub fn use_answer(work: &Work, look: &Look) -> Rc<Option<Answer>> {
-    use_memo(look.question.map(|question| (question, work.run.clone(), work.now)), |_| answer(work, look))
+pub fn use_answer(doc: &OpenDocument, view_state: &ViewState) -> Rc<Option<Answer>> {
+    use_memo(view_state.question.map(|question| (question, doc.run.clone(), doc.now)), |_| {
+        answer(doc, view_state)
+    })
 }
 
 #[derive(Properties, PartialEq)]
@@ -132,31 +134,31 @@ pub struct AnswerLineProps {
 #[component]
 pub fn AnswerLine(props: &AnswerLineProps) -> Html {
     let actions = use_actions();
-    let look = use_store(&actions.look);
+    let view_state = use_store(&actions.view_state);
     let pick = *use_store(&actions.pick);
-    let work = use_store_by(&actions.work, {
-        let look = actions.look.clone();
-        move |work| {
-            (work.run.clone(), work.quiz, clocks::has_subject(work), look.get().question.map(|_| work.now))
+    let doc = use_store_by(&actions.doc, {
+        let view_state = actions.view_state.clone();
+        move |doc| {
+            (doc.run.clone(), doc.quiz, clocks::has_subject(doc), view_state.get().question.map(|_| doc.now))
         }
     });
-    let answer = use_answer(&work, &look);
+    let answer = use_answer(&doc, &view_state);
 
-    if look.before.is_some() {
+    if view_state.before.is_some() {
         return endings::verdict();
     }
-    if let Some(question) = look.question {
+    if let Some(question) = view_state.question {
         let sentence = answer
             .as_ref()
             .as_ref()
             .map_or("That has not happened by this moment of the run.", |it| &it.sentence);
         let label = if matches!(question, Question::AsSeenBy(_)) { "Show everything" } else { "Close" };
-        let close = button(label, "Esc", actions.looking(LookAction::Ask(None)));
+        let close = button(label, "Esc", actions.on_view_action(ViewAction::Ask(None)));
         return line(sentence, html! { <>{ order::clock_switch(&actions) }{ close }</> });
     }
 
     // A lab's own text explains its scene, so there the reader asks only about a mark.
-    let has_subject = !actions.offer.arranges_views || pick.is_some() && pick != look.opens.pick;
+    let has_subject = !actions.config.arranges_views || pick.is_some() && pick != view_state.opens.pick;
     let why = (has_subject && actions.can_ask_why()).then(|| {
         let actions = actions.clone();
         button("Why?", "Why this, or why not yet? (y)", Callback::from(move |_| actions.ask_why()))

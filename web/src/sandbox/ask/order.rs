@@ -12,20 +12,20 @@ use crate::base::hooks::store::use_store;
 use crate::render::layer::{Edges, Layer};
 use crate::sandbox::diagram::click::{NEAR, place};
 use crate::state::actions::Actions;
-use crate::state::look::LookAction;
 use crate::state::pick::Pick;
 use crate::state::picture::Picture;
 use crate::state::pointer::Click;
 use crate::state::shown::Plan;
+use crate::state::view_state::ViewAction;
 
 impl Actions {
     /// Whether the picture can show an order.
     fn can_ask_order(&self) -> bool {
-        let work = self.work.get();
-        let picture = Picture::of(&work, &self.look.get());
+        let doc = self.doc.get();
+        let picture = Picture::of(&doc, &self.view_state.get());
         picture.is_diagram()
             && picture != Picture::States
-            && work.branches.shown().is_none()
+            && doc.branches.shown().is_none()
             && !self.has_open_question()
     }
 
@@ -37,19 +37,19 @@ impl Actions {
     /// Makes the selected event the first of a pair, or the second of the open pair.
     pub fn ask_order(&self) {
         if let Some(id) = self.selected_event().filter(|_| self.can_ask_order()) {
-            self.ask(Question::Order(self.look.get().pair().map_or(id, |(first, _)| first), id));
+            self.ask(Question::Order(self.view_state.get().pair().map_or(id, |(first, _)| first), id));
         }
     }
 
     /// Takes a click that chooses a second event: with Shift, or while a pair is open. Returns whether it has.
     pub fn ask_order_at(&self, layout: &Layout, pane: &NodeRef, click: &Click, event: &MouseEvent) -> bool {
-        let open = self.look.get().pair().map(|(first, _)| first);
+        let open = self.view_state.get().pair().map(|(first, _)| first);
         let first = open.or(self.selected_event().filter(|_| event.shift_key()));
         let Some(first) = first.filter(|_| self.can_ask_order()) else { return false };
 
         // An arrowhead or a lane may lie over the dot that is meant.
         let place = place(pane, f64::from(event.client_x()), f64::from(event.client_y()));
-        let near = place.and_then(|(x, y)| layout.nearest(&*self.work.get().run.session(), x, y, NEAR));
+        let near = place.and_then(|(x, y)| layout.nearest(&*self.doc.get().run.session(), x, y, NEAR));
         let ((Some(Target::Event(second)), _) | (_, &Click::Pick(Some(Pick::Event(second))))) = (near, click)
         else {
             return false;
@@ -76,15 +76,19 @@ pub(super) fn offer(actions: &Actions) -> Option<Html> {
 }
 
 pub(super) fn clock_switch(actions: &Actions) -> Option<Html> {
-    let look = actions.look.get();
-    look.pair()?;
-    let (label, next) = match look.view.stamps {
+    let view_state = actions.view_state.get();
+    view_state.pair()?;
+    let (label, next) = match view_state.view.stamps {
         Stamps::None => ("Clocks: off", Stamps::Vector),
         Stamps::Vector => ("Clocks: vector", Stamps::Lamport),
         Stamps::Lamport => ("Clocks: Lamport", Stamps::None),
         Stamps::Dotted | Stamps::Tree => ("Clocks: on", Stamps::None),
     };
-    Some(button(label, "Switch the logical clocks at the events", actions.looking(LookAction::Stamps(next))))
+    Some(button(
+        label,
+        "Switch the logical clocks at the events",
+        actions.on_view_action(ViewAction::Stamps(next)),
+    ))
 }
 
 #[derive(Clone, Properties, PartialEq)]

@@ -8,9 +8,9 @@ use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 
 use crate::state::actions::Actions;
-use crate::state::look::{LookAction, ViewKind};
+use crate::state::doc::OpenDocument;
 use crate::state::opening::Opening;
-use crate::state::work::Work;
+use crate::state::view_state::{ViewAction, ViewKind};
 
 fn focus(cause: &Cause) -> Option<Focus> {
     let on = vec![format!("call {}", cause.call?)];
@@ -30,24 +30,24 @@ pub fn cause_document(scenario: &Scenario, cause: &Cause) -> Document {
 
 /// Shows a cause in the sandbox. If the protocol stays the same, this counts as an edit of the document, so it can be
 /// undone.
-pub(super) fn show(actions: &Actions, work: &Work, (mut scenario, cause): (Scenario, Cause)) {
+pub(super) fn show(actions: &Actions, doc: &OpenDocument, (mut scenario, cause): (Scenario, Cause)) {
     // The chart may have measured a longer version of this run. Keep the document's length if the cause starts within
     // it.
-    if cause.from <= work.scenario.until {
-        scenario.until = work.scenario.until;
+    if cause.from <= doc.scenario.until {
+        scenario.until = doc.scenario.until;
     }
-    let is_traced = scenario == *work.scenario && work.run.reached() >= cause.to;
+    let is_traced = scenario == *doc.scenario && doc.run.reached() >= cause.to;
     if !is_traced {
         let document = cause_document(&scenario, &cause);
-        if document.scenario.protocol != work.scenario.protocol {
+        if document.scenario.protocol != doc.scenario.protocol {
             return actions.open.emit(Opening::Document(Box::new(document)));
         }
-        if scenario != *work.scenario {
+        if scenario != *doc.scenario {
             actions.apply(document.scenario);
         }
     }
     actions.pick.set(None);
-    actions.look.dispatch(LookAction::See(ViewKind::SpaceTime));
-    actions.look.dispatch(LookAction::Focus(focus(&cause)));
+    actions.view_state.dispatch(ViewAction::See(ViewKind::SpaceTime));
+    actions.view_state.dispatch(ViewAction::Focus(focus(&cause)));
     actions.go(Key::end_of(cause.to));
 }

@@ -12,8 +12,8 @@ pub use self::cause::cause_document;
 use self::strip::{Strip, StripProps};
 use crate::base::hooks::store::Handle;
 use crate::base::lazy::{self, Lazy};
-use crate::state::look::Look;
-use crate::state::work::Work;
+use crate::state::doc::OpenDocument;
+use crate::state::view_state::ViewState;
 
 lazy::chunk! {
     static STRIP: charts(StripProps) = |props| html! { <Strip ..props.clone() /> };
@@ -25,13 +25,18 @@ pub fn usual() -> Vec<Value> {
 
 /// Returns the charts that a document asks for, if any. The `services` protocol gets default charts, unless a lab or
 /// lesson shows its own (`has_own`).
-pub fn wanted(work: &Work, look: &Look, has_own: bool) -> Option<Vec<Value>> {
-    let by_default = || (!has_own && work.scenario.protocol == "services").then(usual);
-    look.charts.clone().or_else(by_default).filter(|charts| !charts.is_empty())
+pub fn wanted(doc: &OpenDocument, view_state: &ViewState, has_own: bool) -> Option<Vec<Value>> {
+    let by_default = || (!has_own && doc.scenario.protocol == "services").then(usual);
+    view_state.charts.clone().or_else(by_default).filter(|charts| !charts.is_empty())
 }
 
-pub fn charts(work: &Handle<Work>, look: &Look, text_px: f64, has_own: bool) -> Option<Html> {
-    let charts = wanted(work, look, has_own)?;
-    let part = STRIP.with(StripProps { work: work.clone(), charts, text_px });
+pub fn charts(
+    doc: &Handle<OpenDocument>,
+    view_state: &ViewState,
+    text_px: f64,
+    has_own: bool,
+) -> Option<Html> {
+    let charts = wanted(doc, view_state, has_own)?;
+    let part = STRIP.with(StripProps { doc: doc.clone(), charts, text_px });
     Some(html! { <section key="charts" class="charts" aria-label="Charts"><Lazy {part} /></section> })
 }

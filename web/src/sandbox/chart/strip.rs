@@ -20,15 +20,15 @@ use crate::sandbox::chart::cause;
 use crate::sandbox::chart::choices::{plots, written_out};
 use crate::sandbox::chart::editor::Editor;
 use crate::state::actions::use_actions;
-use crate::state::look::LookAction;
+use crate::state::doc::OpenDocument;
+use crate::state::view_state::ViewAction;
 use crate::state::warnings;
-use crate::state::work::Work;
 
 const MOST: usize = 6;
 
 #[derive(Clone, Properties, PartialEq)]
 pub struct StripProps {
-    pub work: Handle<Work>,
+    pub doc: Handle<OpenDocument>,
     /// Each chart's definition or short name.
     pub charts: Vec<Value>,
     /// The size of the smallest text.
@@ -46,17 +46,18 @@ struct Framed {
 pub fn Strip(props: &StripProps) -> Html {
     style::adopt_file(CSS);
     let actions = use_actions();
-    let work = &props.work;
-    let offered = use_memo(work.run.clone(), |run| plots(&*run.session()));
+    let doc = &props.doc;
+    let offered = use_memo(doc.run.clone(), |run| plots(&*run.session()));
     let framed = use_memo(
-        (props.charts.clone(), work.scenario.clone(), offered.clone()),
+        (props.charts.clone(), doc.scenario.clone(), offered.clone()),
         |(charts, scenario, plots)| {
             let frame = |(place, chart): (usize, &Value)| {
-                let (chart, all, look) = (written_out(chart), charts.clone(), actions.look.clone());
+                let (chart, all, view_state) =
+                    (written_out(chart), charts.clone(), actions.view_state.clone());
                 let replace = Callback::from(move |chart: Option<Value>| {
                     let mut all = all.clone();
                     all.splice(place..=place, chart);
-                    look.dispatch(LookAction::Charts(all));
+                    view_state.dispatch(ViewAction::Charts(all));
                 });
                 let editor = Editor { chart: &chart, plots, scenario, onchange: replace.reform(Some) };
                 let title = editor.title();
@@ -74,30 +75,30 @@ pub fn Strip(props: &StripProps) -> Html {
         },
     );
     let warnings =
-        use_memo(work.scenario.clone(), |scenario| warnings::list(scenario, "chart-warnings chart-tools"));
+        use_memo(doc.scenario.clone(), |scenario| warnings::list(scenario, "chart-warnings chart-tools"));
     let ongo = use_callback(actions.clone(), |at, actions| actions.go(Key::end_of(at)));
-    let playhead = Playhead { at: work.now.at, hides: work.hides(), ongo };
+    let playhead = Playhead { at: doc.now.at, hides: doc.hides(), ongo };
     let oncause = {
-        let (actions, work) = (actions.clone(), work.clone());
-        Callback::from(move |found| cause::show(&actions, &work, found))
+        let (actions, doc) = (actions.clone(), doc.clone());
+        Callback::from(move |found| cause::show(&actions, &doc, found))
     };
     let one = |(place, framed): (usize, &Framed)| {
         let body = match &framed.chart {
             Ok(chart) => html! {
-                <LiveChart chart={chart.clone()} scenario={work.scenario.clone()} oncause={oncause.clone()} text_px={props.text_px} playhead={playhead.clone()} />
+                <LiveChart chart={chart.clone()} scenario={doc.scenario.clone()} oncause={oncause.clone()} text_px={props.text_px} playhead={playhead.clone()} />
             },
             Err(why) => {
                 html! { <p class="wrong" role="alert">{ format!("This chart cannot be read: {why}.") }</p> }
             }
         };
-        html! { <figure key={format!("{} {place}", work.number)} class="chart" aria-label={framed.title.clone()}>{ framed.head.clone() }<b class="chart-title">{ &framed.title }</b>{ body }</figure> }
+        html! { <figure key={format!("{} {place}", doc.number)} class="chart" aria-label={framed.title.clone()}>{ framed.head.clone() }<b class="chart-title">{ &framed.title }</b>{ body }</figure> }
     };
     let unshown = offered
         .iter()
         .map(|(name, _)| Value::from(name.as_str()))
         .filter(|name| !props.charts.contains(name));
     let next = unshown.min_by_key(|name| name != "depth");
-    let more = LookAction::Charts(props.charts.iter().cloned().chain(next).collect());
+    let more = ViewAction::Charts(props.charts.iter().cloned().chain(next).collect());
     html! {
         <>
             <div class="chart-main">
@@ -105,8 +106,8 @@ pub fn Strip(props: &StripProps) -> Html {
                 <div class="chart-row">{ for framed.iter().enumerate().map(one) }</div>
             </div>
             <div class="chart-more chart-tools">
-                { Button::new(Sign::Plus, "Add a chart", actions.looking(more)).class("quiet").disabled(props.charts.len() >= MOST).html() }
-                { Button::new(Sign::Down, "Hide the charts", actions.looking(LookAction::Charts(Vec::new()))).hint("More shows them again").class("quiet").html() }
+                { Button::new(Sign::Plus, "Add a chart", actions.on_view_action(more)).class("quiet").disabled(props.charts.len() >= MOST).html() }
+                { Button::new(Sign::Down, "Hide the charts", actions.on_view_action(ViewAction::Charts(Vec::new()))).hint("More shows them again").class("quiet").html() }
             </div>
         </>
     }

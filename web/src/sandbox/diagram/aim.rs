@@ -16,15 +16,15 @@ use crate::sandbox::diagram::menu::{clock_form, crash_or_recover};
 use crate::sandbox::parts::pop::Sheet;
 use crate::state::actions::Actions;
 use crate::state::calls::{Verb, ignores_server, suggestions};
+use crate::state::doc::{Intervention, OpenDocument};
 use crate::state::requests::{Request, use_requests};
 use crate::state::run::protocol;
 use crate::state::words;
-use crate::state::work::{Intervention, Work};
 
 #[derive(Clone, Properties, PartialEq)]
 pub struct RunProps {
     pub actions: Actions,
-    pub work: Handle<Work>,
+    pub doc: Handle<OpenDocument>,
     pub lanes: Vec<NodeId>,
 }
 
@@ -42,7 +42,7 @@ pub struct NodesProps {
 
 #[component]
 pub fn Nodes(props: &NodesProps) -> Html {
-    let RunProps { actions, work, .. } = &props.run;
+    let RunProps { actions, doc, .. } = &props.run;
     let choices = props.choices.clone();
     let onchoose = props.onchoose.clone();
     let handler = move |request| {
@@ -54,12 +54,12 @@ pub fn Nodes(props: &NodesProps) -> Html {
     };
     use_requests(&actions.requests, Rc::new(handler));
 
-    let session = work.run.session();
+    let session = doc.run.session();
     let button = |(node, text): &(NodeId, String)| {
         let node = *node;
         let role = session
             .trace()
-            .status(node, work.now)
+            .status(node, doc.now)
             .map_or("down".to_owned(), |status| session.role_words(status));
         let pressed = props.chosen.map(|chosen| (chosen == node).to_string());
         html! {
@@ -73,7 +73,7 @@ pub fn Nodes(props: &NodesProps) -> Html {
 
 impl RunProps {
     fn nodes(&self) -> impl Iterator<Item = (NodeId, String)> {
-        self.lanes.iter().map(|&node| (node, words::name(&self.work.scenario, node)))
+        self.lanes.iter().map(|&node| (node, words::name(&self.doc.scenario, node)))
     }
 
     fn servers(&self) -> impl Iterator<Item = (NodeId, String)> {
@@ -89,8 +89,8 @@ pub struct CallProps {
 
 #[component]
 pub fn Call(CallProps { run, verb }: &CallProps) -> Html {
-    let scenario = &run.work.scenario;
-    let op = use_state_eq(|| verb.fresh_op(&*run.work.run.session()));
+    let scenario = &run.doc.scenario;
+    let op = use_state_eq(|| verb.fresh_op(&*run.doc.run.session()));
     let error = protocol(&scenario.protocol).and_then(|entry| (entry.check_op)(op.trim()).err());
     let oninput = {
         let op = op.setter();
@@ -114,7 +114,7 @@ pub fn Call(CallProps { run, verb }: &CallProps) -> Html {
     };
     // Where clients are the subject, as a processor's cores are, a move may name the caller.
     let is_caller = |(node, _): &(NodeId, String)| {
-        node.is_client() && scenario.has_moves() && run.work.origin.workload.clients > 1
+        node.is_client() && scenario.has_moves() && run.doc.origin.workload.clients > 1
     };
     let callers = run.nodes().filter(is_caller).map(|(node, name)| (node, format!("by {name}")));
     let choices: Vec<_> = run.servers().chain(callers).collect();
@@ -136,18 +136,18 @@ pub fn Call(CallProps { run, verb }: &CallProps) -> Html {
 }
 
 pub fn crash(run: &RunProps) -> Html {
-    let RunProps { actions, work, .. } = run.clone();
-    let action = move |node| crash_or_recover(&*work.run.session(), work.now, node);
+    let RunProps { actions, doc, .. } = run.clone();
+    let action = move |node| crash_or_recover(&*doc.run.session(), doc.now, node);
     let choice = |(node, name)| {
         let word = if matches!(action(node), Action::Recover { .. }) { "Recover" } else { "Crash" };
         (node, format!("{word} {name}"))
     };
     // A client may hold a lock, or be in the middle of a write.
     let has_open_call = |(node, _): &(NodeId, String)| {
-        let session = run.work.run.session();
-        let count = session.trace().node_count_until(*node, run.work.now);
+        let session = run.doc.run.session();
+        let count = session.trace().node_count_until(*node, run.doc.now);
         let mut calls = session.trace().ops().filter(|call| call.id.client == *node && call.invoked <= count);
-        run.work.scenario.has_moves() && calls.any(|call| call.returned.is_none_or(|end| end > count))
+        run.doc.scenario.has_moves() && calls.any(|call| call.returned.is_none_or(|end| end > count))
     };
     let choices: Vec<_> = run.servers().chain(run.nodes().filter(has_open_call)).map(choice).collect();
     let onchoose = Callback::from(move |node| {
@@ -164,30 +164,30 @@ pub fn crash(run: &RunProps) -> Html {
 
 #[component]
 pub fn Skew(run: &RunProps) -> Html {
-    let RunProps { actions, work, lanes } = run;
-    let has_only_timers = !*use_memo((), |()| work.reads_wall_clocks());
+    let RunProps { actions, doc, lanes } = run;
+    let has_only_timers = !*use_memo((), |()| doc.reads_wall_clocks());
 
     // The likeliest clock to matter is that of a lease's holder, of a leader that stamps, or of a follower that waits.
     let chosen = use_state_eq(|| {
-        let session = work.run.session();
-        let weight = |node| session.trace().status(node, work.now).map(|it| it.weight);
+        let session = doc.run.session();
+        let weight = |node| session.trace().status(node, doc.now).map(|it| it.weight);
         let leader = lanes.iter().rfind(|&&node| weight(node) == Some(Weight::Thick));
         let follower = lanes.iter().rfind(|&&node| !node.is_client() && weight(node) == Some(Weight::Thin));
         let follower = follower.filter(|_| has_only_timers && leader.is_some_and(|it| !it.is_client()));
         follower.or(leader).or(lanes.first()).copied().unwrap_or(NodeId::server(0))
     });
     let node = *chosen;
-    let why_idle = use_memo((work.run.clone(), work.now, node), |_| work.why_skew_is_idle(node));
+    let why_idle = use_memo((doc.run.clone(), doc.now, node), |_| doc.why_skew_is_idle(node));
     let onchoose = Callback::from(move |node| chosen.set(node));
 
-    let skew = clock_error(work.run.session().trace(), node, work.now);
+    let skew = clock_error(doc.run.session().trace(), node, doc.now);
     let skew = if skew.is_empty() { "true time" } else { &skew };
     html! {
         <Sheet title="Skew a clock" name="skew" aims=true>
             <Nodes run={run.clone()} choices={run.nodes().collect::<Vec<_>>()} chosen={node} {onchoose} has_roles={lanes.len() <= 3} />
-            { clock_form(actions, node, (&work.run, work.now.at), None, has_only_timers) }
+            { clock_form(actions, node, (&doc.run, doc.now.at), None, has_only_timers) }
             <p role="status">
-                { format!("{}'s clock: {skew}. ", words::name(&work.scenario, node)) }<b>{ (*why_idle).clone() }</b>
+                { format!("{}'s clock: {skew}. ", words::name(&doc.scenario, node)) }<b>{ (*why_idle).clone() }</b>
                 { (has_only_timers && why_idle.is_none()).then_some("Timers use the monotonic clock, so change how fast it runs.") }
             </p>
         </Sheet>

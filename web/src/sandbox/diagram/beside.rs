@@ -18,13 +18,13 @@ use crate::sandbox::diagram::other::{Compared, Elsewhere, use_other, use_theirs,
 use crate::sandbox::diagram::pane::{LanesOf, Pane};
 use crate::sandbox::top::options::order;
 use crate::state::actions::{Actions, Pop, use_actions};
-use crate::state::look::Look;
+use crate::state::doc::OpenDocument;
+use crate::state::doc::branches::Branch;
 use crate::state::pick::Pick;
 use crate::state::requests::{Request, use_request};
 use crate::state::shown::Shown;
+use crate::state::view_state::ViewState;
 use crate::state::words;
-use crate::state::work::Work;
-use crate::state::work::branches::Branch;
 
 /// The parts that only one of two compared runs has, for highlighting.
 #[derive(Clone, Debug, PartialEq)]
@@ -38,8 +38,8 @@ pub struct BesideProps {
     /// The branch shown in the second diagram.
     pub branch: Branch,
     /// The active branch.
-    pub work: Handle<Work>,
-    pub look: Handle<Look>,
+    pub doc: Handle<OpenDocument>,
+    pub view_state: Handle<ViewState>,
     /// The size of the smallest text.
     pub text_px: f64,
     pub narrow: bool,
@@ -60,16 +60,16 @@ lazy::chunk! {
 #[component]
 fn Beside(props: &BesideProps) -> Html {
     let actions = use_actions();
-    let (branch, work) = (&props.branch, &props.work);
-    let other = use_other(branch, work);
+    let (branch, doc) = (&props.branch, &props.doc);
+    let other = use_other(branch, doc);
     let theirs = use_theirs(props.pick, &branch.name, &actions, &other, &props.onelsewhere);
     let pop = use_own_store(|| None::<Pop>);
     let shown = use_memo((), |()| Shown::default());
     let texts = use_state_eq(|| None::<Texts>);
-    let found = use_memo((work.run.clone(), other.run.clone(), *texts), {
-        let (work, other) = (work.clone(), other.clone());
+    let found = use_memo((doc.run.clone(), other.run.clone(), *texts), {
+        let (doc, other) = (doc.clone(), other.clone());
         move |&(.., texts)| {
-            let (differences, texts) = read(&work, &other, "", |two| match texts {
+            let (differences, texts) = read(&doc, &other, "", |two| match texts {
                 Some(texts) => (Differences::of(two, texts), texts),
                 None => Differences::of_logs(two),
             });
@@ -77,12 +77,12 @@ fn Beside(props: &BesideProps) -> Html {
         }
     });
     let (differences, used) = (&found.0.0, found.1);
-    let slower = use_memo((work.run.clone(), other.run.clone()), {
-        let (work, other) = (work.clone(), other.clone());
-        move |_| read(&work, &other, "", slower)
+    let slower = use_memo((doc.run.clone(), other.run.clone()), {
+        let (doc, other) = (doc.clone(), other.clone());
+        move |_| read(&doc, &other, "", slower)
     });
-    let together = use_together(work, &other, Some(found.0.clone()));
-    let names = [work.branches.name().to_owned(), branch.name.clone()];
+    let together = use_together(doc, &other, Some(found.0.clone()));
+    let names = [doc.branches.name().to_owned(), branch.name.clone()];
     let lit = use_memo((found.0.clone(), names), |(found, names)| {
         [0, 1].map(|run| Lit {
             name: names[run].clone().into(),
@@ -97,7 +97,7 @@ fn Beside(props: &BesideProps) -> Html {
         }
     });
     let place = use_state_eq(|| None::<usize>);
-    use_effect_with((work.scenario.clone(), other.scenario.clone(), used), {
+    use_effect_with((doc.scenario.clone(), other.scenario.clone(), used), {
         let place = place.setter();
         move |_| place.set(None)
     });
@@ -124,14 +124,14 @@ fn Beside(props: &BesideProps) -> Html {
         let next = if used == Texts::Whole { Texts::WithoutNumbers } else { Texts::Whole };
         Callback::from(move |_: MouseEvent| texts.set(Some(next)))
     };
-    let is_log = is_recorded(&work.scenario);
+    let is_log = is_recorded(&doc.scenario);
     let numbers = Button::new(Sign::Eye, "Ignore numbers in what happened", ontexts).text("Ignore numbers");
-    let own = Actions { work: other.store(), pick: theirs.store(), pop: pop.store(), ..actions.clone() };
-    let lanes = is_log.then(|| lanes(&props.look, work, differences));
-    let summary = if work.hides() {
+    let own = Actions { doc: other.store(), pick: theirs.store(), pop: pop.store(), ..actions.clone() };
+    let lanes = is_log.then(|| lanes(&props.view_state, doc, differences));
+    let summary = if doc.hides() {
         String::new()
     } else {
-        read(work, &other, &branch.name, |two| {
+        read(doc, &other, &branch.name, |two| {
             let slower = slower.as_ref().as_ref().filter(|_| place.is_none());
             let slower = slower.map(|slower| slower.sentence(two.names) + " ").unwrap_or_default();
             slower + &sentence(differences, two, *place)
@@ -142,22 +142,22 @@ fn Beside(props: &BesideProps) -> Html {
             <div class="beside-head">
                 <h2>{ branch.name.clone() }</h2>
                 <p class="small beside-words" role="status" title={summary.clone()}>{ summary.clone() }</p>
-                <span class="beside-steps" hidden={work.hides()}>
+                <span class="beside-steps" hidden={doc.hides()}>
                     { steps }
                     if is_log { { numbers.class("quiet").pressed(used == Texts::WithoutNumbers).html() } }
                 </span>
                 { compared(&actions, (!is_log).then_some(false), branch.id, &branch.name) }
             </div>
             <ContextProvider<Actions> context={own}>
-                <Pane work={other.clone()} look={props.look.clone()} text_px={props.text_px} pick={*theirs} narrow={props.narrow} dark={props.dark} options_open=false shown={(*shown).clone()} lit={lit[1].clone()} {lanes} fixed=true />
+                <Pane doc={other.clone()} view_state={props.view_state.clone()} text_px={props.text_px} pick={*theirs} narrow={props.narrow} dark={props.dark} options_open=false shown={(*shown).clone()} lit={lit[1].clone()} {lanes} fixed=true />
             </ContextProvider<Actions>>
         </div>
     }
 }
 
-fn read<T>(work: &Work, other: &Work, name: &str, then: impl FnOnce(Two<'_>) -> T) -> T {
-    let (first, second) = (work.run.session(), other.run.session());
-    then(Two { first: &*first, second: &*second, names: [work.branches.name(), name] })
+fn read<T>(doc: &OpenDocument, other: &OpenDocument, name: &str, then: impl FnOnce(Two<'_>) -> T) -> T {
+    let (first, second) = (doc.run.session(), other.run.session());
+    then(Two { first: &*first, second: &*second, names: [doc.branches.name(), name] })
 }
 
 /// The buttons and the keys that step through the differences.
@@ -198,12 +198,12 @@ fn sentence(differences: &Differences, two: Two<'_>, place: Option<usize>) -> St
 }
 
 /// Maps the first log's lane order, hidden lanes and groups onto the second log.
-fn lanes(look: &Look, work: &Work, differences: &Differences) -> LanesOf {
+fn lanes(view_state: &ViewState, doc: &OpenDocument, differences: &Differences) -> LanesOf {
     let partner = |node: NodeId| differences.partner(0, node);
     let group = |group: &Vec<NodeId>| group.iter().copied().filter_map(partner).collect();
     LanesOf {
-        order: order(look, work).into_iter().filter_map(partner).collect(),
-        hidden: look.view.hidden_nodes.iter().copied().filter_map(partner).collect(),
-        groups: look.view.groups.iter().map(group).collect(),
+        order: order(view_state, doc).into_iter().filter_map(partner).collect(),
+        hidden: view_state.view.hidden_nodes.iter().copied().filter_map(partner).collect(),
+        groups: view_state.view.groups.iter().map(group).collect(),
     }
 }

@@ -13,11 +13,11 @@ use yew::prelude::*;
 use crate::render::target;
 use crate::sandbox::diagram::grasp::snapped;
 use crate::state::actions::{Actions, Pop};
-use crate::state::look::LookAction;
+use crate::state::doc::DocumentAction;
 use crate::state::pick::Pick;
 use crate::state::pointer::Click;
 use crate::state::requests::Request;
-use crate::state::work::WorkAction;
+use crate::state::view_state::ViewAction;
 
 /// The hit radius of a mark in px, large enough for a finger.
 pub const NEAR: f64 = 14.0;
@@ -44,29 +44,28 @@ pub fn clicked(actions: &Actions, click: Click, event: &MouseEvent) {
     }
 
     let at = (f64::from(event.client_x()), f64::from(event.client_y()));
-    let work = actions.work.get();
-    let is_open =
-        |id| work.run.session().trace().message(id).is_some_and(|it| it.fate.at > work.now.instant());
+    let doc = actions.doc.get();
+    let is_open = |id| doc.run.session().trace().message(id).is_some_and(|it| it.fate.at > doc.now.instant());
     match click {
-        Click::Pick(Some(Pick::Message(id))) if work.scenario.has_moves() && is_open(id) => {
+        Click::Pick(Some(Pick::Message(id))) if doc.scenario.has_moves() && is_open(id) => {
             actions.pop.set(Some(Pop::Message(id, at)));
         }
         // A presentation has no panel that could offer to drop the message.
-        Click::Pick(Some(Pick::Message(id))) if actions.lecture.get().on && work.is_story() => {
+        Click::Pick(Some(Pick::Message(id))) if actions.lecture.get().on && doc.is_story() => {
             actions.pop.set(Some(Pop::Message(id, at)));
         }
         Click::Pick(pick) => {
             actions.pick.set(pick);
-            actions.look.dispatch(LookAction::Picked);
-            let fault = pick.and_then(|pick| pick.fault(&*actions.work.get().run.session()));
+            actions.view_state.dispatch(ViewAction::Picked);
+            let fault = pick.and_then(|pick| pick.fault(&*actions.doc.get().run.session()));
             // In an author's scene, a click on a fault only inspects it.
-            if let Some(fault) = fault.filter(|_| !actions.offer.arranges_views) {
+            if let Some(fault) = fault.filter(|_| !actions.config.arranges_views) {
                 actions.pop.set(Some(Pop::Fault(fault, at)));
             }
         }
         Click::Menu(node, _) if actions.requests.send(Request::Aim(node)) => {}
-        Click::Menu(node, _) if event.button() == 0 && work.reachable().contains(&node) => {
-            actions.work.dispatch(WorkAction::Move(Gesture::Reach(node)));
+        Click::Menu(node, _) if event.button() == 0 && doc.reachable().contains(&node) => {
+            actions.doc.dispatch(DocumentAction::Move(Gesture::Reach(node)));
         }
         Click::Menu(node, when) => actions.pop.set(Some(Pop::Lane(node, at, when))),
         Click::Message(id) => {

@@ -17,11 +17,11 @@ use crate::sandbox::diagram::pane::{PaneProps, selected};
 use crate::sandbox::diagram::scene::{animate, stretch_from};
 use crate::sandbox::diagram::scroll::offset;
 use crate::state::actions::{Actions, use_actions};
-use crate::state::look::LookAction;
+use crate::state::doc::OpenDocument;
 use crate::state::pick::Pick;
 use crate::state::picture::Picture;
 use crate::state::shown::Plan;
-use crate::state::work::Work;
+use crate::state::view_state::ViewAction;
 
 const MOTION_MS: f64 = 220.0;
 
@@ -44,7 +44,7 @@ pub struct Columns {
 /// The board returns to the present when the playhead moves or the run changes.
 #[hook]
 pub fn use_columns(
-    work: &Work,
+    doc: &OpenDocument,
     picture: Picture,
     question: Option<Question>,
     failure: Option<Key>,
@@ -52,10 +52,10 @@ pub fn use_columns(
     let actions = use_actions();
     let visited = use_state_eq(|| (Vec::new(), (0, Key::START)));
     let last_wheel = use_mut_ref(|| 0.0);
-    let here = (work.number, work.now);
+    let here = (doc.number, doc.now);
     let trail = if visited.1 == here { visited.0.clone() } else { Vec::new() };
 
-    use_effect_with((here, work.scenario.clone()), {
+    use_effect_with((here, doc.scenario.clone()), {
         let visited = visited.setter();
         move |_| visited.set((Vec::new(), (0, Key::START)))
     });
@@ -64,7 +64,7 @@ pub fn use_columns(
         Some(Question::Why(Subject::Episode(first))) => Some(first),
         _ => None,
     };
-    let mut telling = picture.telling(work.now);
+    let mut telling = picture.telling(doc.now);
     if let Some(telling) = &mut telling {
         telling.unfolded = asked.or(trail.last().copied());
         telling.failure = failure;
@@ -103,9 +103,12 @@ impl Columns {
             }
             Fold::Strip if from > 0.0 => (format!("{episodes} later"), "Slide on", None, slide(self.back())),
             Fold::Strip => (format!("{episodes} earlier"), "Slide back", None, slide(self.on_to(first))),
-            _ if self.asked == Some(first) => {
-                (heading, "Close the answer", Some("true"), self.actions.looking(LookAction::Ask(None)))
-            }
+            _ if self.asked == Some(first) => (
+                heading,
+                "Close the answer",
+                Some("true"),
+                self.actions.on_view_action(ViewAction::Ask(None)),
+            ),
             Fold::Narrow => (heading, "Why?", Some("false"), why(Subject::Episode(first))),
             _ => (heading, "Why?", None, why(Subject::Episode(first))),
         };
@@ -127,7 +130,7 @@ impl Columns {
 
     fn slide(&self, trail: Vec<Key>) {
         if self.asked.is_some() {
-            self.actions.look.dispatch(LookAction::Ask(None));
+            self.actions.view_state.dispatch(ViewAction::Ask(None));
         }
         self.ontrail.emit(trail);
     }
@@ -169,30 +172,30 @@ pub fn is_on_folded_count(event: &MouseEvent) -> bool {
 /// selected mark that folds later changes nothing.
 #[hook]
 pub fn use_inspection(props: &PaneProps, plan: Option<Plan>, is_clicked: bool) {
-    let store = use_actions().look;
-    let run = props.work.run.clone();
+    let store = use_actions().view_state;
+    let run = props.doc.run.clone();
     // A band or a bar stands for events that have no mark of their own.
-    let is_in_sight = is_clicked || props.pick == props.work.last_event().map(Pick::Event);
-    let has_overlay = props.marks.is_some() || props.work.changed() == Some(true);
-    let applies = !props.fixed && plan.is_some() && props.look.story == Some(true);
+    let is_in_sight = is_clicked || props.pick == props.doc.last_event().map(Pick::Event);
+    let has_overlay = props.marks.is_some() || props.doc.changed() == Some(true);
+    let applies = !props.fixed && plan.is_some() && props.view_state.story == Some(true);
 
     use_effect_with((props.pick, has_overlay, applies), move |&(pick, ..)| {
         let Some(Plan(layout)) = plan.filter(|_| applies) else { return };
         let is_folded = |pick| {
             store.get().is_inspecting || !(is_in_sight || layout.draws(run.session().trace(), selected(pick)))
         };
-        store.dispatch(LookAction::Inspect(has_overlay || pick.is_some_and(is_folded)));
+        store.dispatch(ViewAction::Inspect(has_overlay || pick.is_some_and(is_folded)));
     });
 }
 
 /// Lets the eye follow when columns narrow or slide, or lanes change places.
 #[hook]
-pub fn use_column_motion(node: &NodeRef, plan: Option<Plan>, work: &Work) {
+pub fn use_column_motion(node: &NodeRef, plan: Option<Plan>, doc: &OpenDocument) {
     let before = use_mut_ref(|| None::<Plan>);
     let node = node.clone();
-    let nodes = work.run.nodes();
+    let nodes = doc.run.nodes();
 
-    use_layout_effect(plan.filter(|_| work.is_story() && !work.is_dragged), move |plan| {
+    use_layout_effect(plan.filter(|_| doc.is_story() && !doc.is_dragged), move |plan| {
         if let (Some(Plan(old)), Some(Plan(new)), Some(pane)) =
             (before.replace(plan.clone()), plan, node.cast())
             && (old.view().flow, old.across().round()) == (new.view().flow, new.across().round())

@@ -18,9 +18,9 @@ use crate::render::target;
 use crate::sandbox::diagram::click::place;
 use crate::sandbox::diagram::grasp::{Ghost, Handle, Outcome, Place, Proposal, Pull, handle, propose};
 use crate::state::actions::{Actions, Pop};
+use crate::state::doc::{DocumentAction, OpenDocument};
 use crate::state::run::Run;
 use crate::state::shown::Plan;
-use crate::state::work::{Work, WorkAction};
 
 /// The pointer movement in px that still counts as a click.
 const SLACK: f64 = 4.0;
@@ -102,9 +102,9 @@ pub struct DragContext {
 }
 
 impl DragContext {
-    pub fn of(work: &Work, plan: Option<Plan>, actions: &Actions) -> DragContext {
-        let (run, scenario) = (work.run.clone(), work.scenario.clone());
-        DragContext { plan, run, scenario, now: work.now, actions: actions.clone() }
+    pub fn of(doc: &OpenDocument, plan: Option<Plan>, actions: &Actions) -> DragContext {
+        let (run, scenario) = (doc.run.clone(), doc.scenario.clone());
+        DragContext { plan, run, scenario, now: doc.now, actions: actions.clone() }
     }
 
     fn propose(&self, pull: &Pull) -> Option<Proposal> {
@@ -125,7 +125,7 @@ impl DragContext {
         match self.propose(pull).map(|proposal| proposal.outcome) {
             Some(Outcome::Do(intervention)) => self.actions.act(intervention),
             Some(Outcome::Ask(node, from, to)) => self.actions.pop.set(Some(Pop::Span(node, from, to, at))),
-            Some(Outcome::Go(_)) => self.actions.work.dispatch(WorkAction::Pause),
+            Some(Outcome::Go(_)) => self.actions.doc.dispatch(DocumentAction::Pause),
             None => {}
         }
     }
@@ -184,7 +184,7 @@ pub fn use_drag(node: &NodeRef, ground: DragContext) -> Drag {
                 if held.handle == Handle::Now
                     && let Some(Outcome::Go(now)) = ground.propose(&held).map(|proposal| proposal.outcome)
                 {
-                    ground.actions.work.dispatch(WorkAction::Drag(now));
+                    ground.actions.doc.dispatch(DocumentAction::Drag(now));
                 }
             }
         })

@@ -6,15 +6,15 @@ use yew::prelude::*;
 use crate::sandbox::diagram::plan::space;
 use crate::sandbox::diagram::scroll::room;
 use crate::state::actions::Actions;
-use crate::state::look::{Look, LookAction};
+use crate::state::doc::OpenDocument;
 use crate::state::run::Run;
 use crate::state::shown::Plan;
-use crate::state::work::Work;
+use crate::state::view_state::{ViewAction, ViewState};
 
 /// The playhead's position after fitting, as a fraction of the viewport.
 const FITS: f64 = 0.86;
 /// The minimum zoom when fitting, relative to the natural zoom.
-const LEAST_FIT: f64 = 1e-4;
+const MIN_FIT: f64 = 1e-4;
 /// Thresholds for switching to the overview: (events per px, events in the run).
 const FAR: (f64, usize) = (2.0, 1_000);
 /// Above this many events, fitting goes straight to the overview.
@@ -28,33 +28,33 @@ pub fn nearest_far(natural: f64, run: &Run) -> f64 {
 }
 
 /// Whether marks would be too dense at this zoom, so that the overview should be shown.
-pub fn is_far(look: &Look, natural: f64, run: &Run) -> bool {
+pub fn is_far(view_state: &ViewState, natural: f64, run: &Run) -> bool {
     let nearest = nearest_far(natural, run);
-    let dense = look.zoom < nearest;
+    let dense = view_state.zoom < nearest;
     // A run fitted in warped time needs the overview only if its marks did not fit.
-    let far = match look.fitted {
-        Some(_) if look.view.scale == TimeScale::Warped => look.cramped,
+    let far = match view_state.fitted {
+        Some(_) if view_state.view.scale == TimeScale::Warped => view_state.cramped,
         _ => dense,
     };
-    far && look.view.scale != TimeScale::Logical && nearest > 0.0
+    far && view_state.view.scale != TimeScale::Logical && nearest > 0.0
 }
 
 /// Zooms to show the run up to the playhead while `fits` is set. Refits when the size, view or document changes, but
 /// not on every step.
 #[hook]
 pub fn use_fit(
-    work: &Work,
+    doc: &OpenDocument,
     fits: bool,
     size: Option<(f64, f64)>,
     view: &View,
     natural: f64,
     actions: &Actions,
 ) {
-    let look = actions.look.clone();
-    let (run, now, until) = (work.run.clone(), work.now, work.scenario.until);
+    let view_state = actions.view_state.clone();
+    let (run, now, until) = (doc.run.clone(), doc.now, doc.scenario.until);
     // `overview` is derived from the zoom computed here, so it must not be an input.
     let view = View { overview: false, ..view.clone() };
-    use_effect_with((fits, size, view, work.number), move |(fits, size, view, _)| {
+    use_effect_with((fits, size, view, doc.number), move |(fits, size, view, _)| {
         if let (true, Some(size)) = (*fits, *size) {
             let goal = if run.session().trace().last_event(now).is_some() { now.at } else { until };
             let count = run.session().trace().order().len();
@@ -67,8 +67,8 @@ pub fn use_fit(
             let long = count >= FAR.1 && view.scale != TimeScale::Logical;
             if long && (view.scale == TimeScale::True || count > HOPELESS) {
                 let zoom = from_afar();
-                return look
-                    .dispatch(LookAction::Fitted(zoom, view.scale == TimeScale::True || zoom >= FAR.0));
+                return view_state
+                    .dispatch(ViewAction::Fitted(zoom, view.scale == TimeScale::True || zoom >= FAR.0));
             }
             let known = Layout::new(&*run.session(), view, space(size, view.flow, natural));
             let at = |factor: f64| {
@@ -79,26 +79,32 @@ pub fn use_fit(
             let (zoom, fits) = fitting(at);
             // Show counts when there are too many events for individual marks.
             let zoom = if long && !fits { from_afar() } else { zoom };
-            look.dispatch(LookAction::Fitted(zoom, fits));
+            view_state.dispatch(ViewAction::Fitted(zoom, fits));
         }
     });
 }
 
-/// Zooms to show the time span in `look.opens`. Only the true time scale needs this: the others keep marks apart at any
+/// Zooms to show the time span in `view_state.opens`. Only the true time scale needs this: the others keep marks apart at any
 /// zoom.
 #[hook]
-pub fn use_shown(look: &Look, plan: Option<&Plan>, node: &NodeRef, natural: f64, actions: &Actions) {
+pub fn use_shown(
+    view_state: &ViewState,
+    plan: Option<&Plan>,
+    node: &NodeRef,
+    natural: f64,
+    actions: &Actions,
+) {
     let frame = plan.map(|plan| (plan.0.view().flow, plan.0.pinned()));
-    let span = look.opens.from.zip(look.opens.to).zip(frame);
-    let (is_true, zoom) = (look.view.scale == TimeScale::True, look.zoom);
-    use_effect_with((look.replaced, span), {
-        let (look, node) = (actions.look.clone(), node.clone());
+    let span = view_state.opens.from.zip(view_state.opens.to).zip(frame);
+    let (is_true, zoom) = (view_state.view.scale == TimeScale::True, view_state.zoom);
+    use_effect_with((view_state.replaced, span), {
+        let (view_state, node) = (actions.view_state.clone(), node.clone());
         move |(_, span)| {
             let (Some(((from, to), (flow, pinned))), Some(element)) = (*span, node.cast()) else { return };
             // A panel may have opened with this render, so the pane's last measured size can be too large.
             let room = room(&element, flow, pinned).max(100.0) * SHOWN;
             let wanted = room / to.since(from).as_secs_f64().max(1e-9) / natural;
-            look.dispatch(LookAction::Shown(if is_true { wanted } else { zoom }));
+            view_state.dispatch(ViewAction::Shown(if is_true { wanted } else { zoom }));
         }
     });
 }
@@ -111,13 +117,13 @@ const SHOWN: f64 = 0.82;
 ///
 /// Marks keep a minimum spacing, so the target may not fit at any zoom. In that case, zooms out only as far as helps.
 pub fn fitting(at: impl Fn(f64) -> (f64, f64)) -> (f64, bool) {
-    let (least, room) = at(LEAST_FIT);
+    let (least, room) = at(MIN_FIT);
     let goal = (room * FITS).max(least * 1.1);
     let fits = goal <= room;
     if at(1.0).0 <= goal {
         return (1.0, fits);
     }
-    let (mut low, mut high) = (LEAST_FIT, 1.0);
+    let (mut low, mut high) = (MIN_FIT, 1.0);
     for _ in 0..11 {
         let middle: f64 = low * high;
         let middle = middle.sqrt();

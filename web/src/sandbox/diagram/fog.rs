@@ -13,15 +13,15 @@ lazy::chunk! {
 
 #[component]
 fn FogPane(props: &PaneProps) -> Html {
-    let work = &props.work;
-    let viewer = props.look.viewer();
-    let steps = viewer.map(|node| work.run.session().trace().node_count_until(node, work.now));
-    let knowledge = use_memo((work.run.clone(), viewer, steps), |_| work.run.seen_by(viewer?, work.now));
+    let doc = &props.doc;
+    let viewer = props.view_state.viewer();
+    let steps = viewer.map(|node| doc.run.session().trace().node_count_until(node, doc.now));
+    let knowledge = use_memo((doc.run.clone(), viewer, steps), |_| doc.run.seen_by(viewer?, doc.now));
     let Some(knowledge) = (*knowledge).clone() else { return html! { <Pane ..props.clone() /> } };
 
     let pick = props.pick.and_then(|pick| pick.in_sight(knowledge.session().trace()));
     let props =
-        PaneProps { work: work.with(work.in_fog(knowledge)), pick, marks: None, lit: None, ..props.clone() };
+        PaneProps { doc: doc.with(doc.in_fog(knowledge)), pick, marks: None, lit: None, ..props.clone() };
     html! {
         <ContextProvider<HasInboxes> context={HasInboxes(false)}>
             <Pane ..props />

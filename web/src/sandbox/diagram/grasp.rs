@@ -10,8 +10,8 @@ use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Cause;
 
 use crate::sandbox::diagram::edges::{begin, end, find, moved};
+use crate::state::doc::Intervention;
 use crate::state::words;
-use crate::state::work::Intervention;
 
 /// A press within this many px of a lane grabs the lane.
 const ON_LANE: f64 = 8.0;

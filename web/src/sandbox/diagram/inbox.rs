@@ -18,8 +18,8 @@ use crate::render::epoch;
 use crate::sandbox::parts::pop::Sheet;
 use crate::sandbox::transport::verbs::offered_calls;
 use crate::state::actions::{Actions, Pop, use_actions};
+use crate::state::doc::{Intervention, OpenDocument};
 use crate::state::shown::Plan;
-use crate::state::work::{Intervention, Work};
 use crate::state::{gesture, words};
 
 /// The width for a button's text, the height of its lines, and its padding and margin, in text sizes. See `inbox.css`.
@@ -41,19 +41,19 @@ pub struct HasInboxes(pub bool);
 
 #[derive(PartialEq)]
 pub enum Waiting {
-    Lanes(Handle<Work>, Plan),
+    Lanes(Handle<OpenDocument>, Plan),
     /// The menu of the messages to one node (`None`: those that would change nothing), and its position.
-    Messages(Actions, Handle<Work>, Option<NodeId>, (f64, f64)),
-    Timers(Actions, Handle<Work>, (f64, f64)),
+    Messages(Actions, Handle<OpenDocument>, Option<NodeId>, (f64, f64)),
+    Timers(Actions, Handle<OpenDocument>, (f64, f64)),
 }
 
 lazy::chunk! {
     pub static INBOX: inbox(Waiting) = |waiting| {
         style::adopt_file("inbox.css");
         match waiting {
-            Waiting::Lanes(work, plan) => html! { <Inboxes work={work.clone()} plan={plan.clone()} /> },
-            Waiting::Messages(actions, work, node, at) => message_menu(actions, work, *node, *at),
-            Waiting::Timers(actions, work, at) => timer_menu(actions, work, *at),
+            Waiting::Lanes(doc, plan) => html! { <Inboxes doc={doc.clone()} plan={plan.clone()} /> },
+            Waiting::Messages(actions, doc, node, at) => message_menu(actions, doc, *node, *at),
+            Waiting::Timers(actions, doc, at) => timer_menu(actions, doc, *at),
         }
     };
 }
@@ -104,18 +104,18 @@ impl Message {
 }
 
 /// The waiting messages, oldest first.
-fn messages(work: &Work) -> Vec<Message> {
-    let session = work.run.session();
-    let messages = session.pending(work.now).into_iter().filter_map(|pending| {
+fn messages(doc: &OpenDocument) -> Vec<Message> {
+    let session = doc.run.session();
+    let messages = session.pending(doc.now).into_iter().filter_map(|pending| {
         let PendingItem::Message { id, to } = pending.what else { return None };
-        let is_cut = gesture::is_cut(&*session, id, work.now);
-        let route = format!("{}→{}", words::name(&work.scenario, id.node), words::name(&work.scenario, to));
+        let is_cut = gesture::is_cut(&*session, id, doc.now);
+        let route = format!("{}→{}", words::name(&doc.scenario, id.node), words::name(&doc.scenario, to));
         Some(Message { id, to, label: pending.label, route, is_cut, is_futile: is_cut, epoch: pending.epoch })
     });
     let mut messages: Vec<_> = messages.collect();
     messages.sort_by_key(|message| session.trace().message(message.id).map(|record| record.sent));
 
-    let futile = work.futile(messages.iter().filter(|message| !message.is_cut).map(|message| message.id));
+    let futile = doc.futile(messages.iter().filter(|message| !message.is_cut).map(|message| message.id));
     messages.iter_mut().for_each(|message| message.is_futile |= futile.contains(&message.id));
     messages
 }
@@ -157,8 +157,13 @@ fn target_px() -> f64 {
 }
 
 /// Returns a stack for each lane with something to choose, from top to bottom.
-fn stacks<'a>(actions: &Actions, layout: &Layout, work: &Work, messages: &'a [Message]) -> Vec<Stack<'a>> {
-    let session = work.run.session();
+fn stacks<'a>(
+    actions: &Actions,
+    layout: &Layout,
+    doc: &OpenDocument,
+    messages: &'a [Message],
+) -> Vec<Stack<'a>> {
+    let session = doc.run.session();
     let text = layout.view().text_px;
     let row = ((target_px() + 4.0) / text).max(LINE + PADDING);
     let most = if layout.view().flow == Flow::LeftToRight { MOST } else { 0 };
@@ -168,7 +173,7 @@ fn stacks<'a>(actions: &Actions, layout: &Layout, work: &Work, messages: &'a [Me
         let messages: Vec<_> = messages.iter().filter(|message| message.lane() == Some(node)).collect();
         let can_start = if node.is_client() {
             // An author's scene has no buttons for calls.
-            actions.offer.arranges_views
+            actions.config.arranges_views
                 && session.trace().lane(node)?.ops.last().is_none_or(|op| op.returned.is_some())
         } else {
             is_at_rest
@@ -177,7 +182,7 @@ fn stacks<'a>(actions: &Actions, layout: &Layout, work: &Work, messages: &'a [Me
         let folded = messages.len().saturating_sub(most);
         (can_start || !messages.is_empty()).then_some(Stack { node, lane, top: 0.0, messages, folded, row })
     };
-    let mut stacks: Vec<_> = work.run.nodes().iter().filter_map(stack).collect();
+    let mut stacks: Vec<_> = doc.run.nodes().iter().filter_map(stack).collect();
     stacks.sort_by(|one, other| one.lane.total_cmp(&other.lane));
     let mut end = layout.across() / text;
     while let Some(crowded) = pack(&mut stacks, end) {
@@ -215,19 +220,19 @@ fn pack(stacks: &mut [Stack<'_>], end: f64) -> Option<usize> {
 
 #[derive(Properties, PartialEq)]
 struct InboxesProps {
-    work: Handle<Work>,
+    doc: Handle<OpenDocument>,
     plan: Plan,
 }
 
 #[component]
-fn Inboxes(InboxesProps { work, plan: Plan(layout) }: &InboxesProps) -> Html {
+fn Inboxes(InboxesProps { doc, plan: Plan(layout) }: &InboxesProps) -> Html {
     let actions = use_actions();
     let pointed = use_state_eq(Vec::<MsgId>::new);
     let onpoint = use_callback(pointed.setter(), |ids: Vec<MsgId>, pointed| pointed.set(ids));
-    let messages = use_memo((work.run.clone(), work.now), |_| messages(work));
+    let messages = use_memo((doc.run.clone(), doc.now), |_| messages(doc));
     let futile = messages.iter().filter(|message| message.is_futile).count();
     let text = layout.view().text_px;
-    let now = layout.x_of(work.now.instant());
+    let now = layout.x_of(doc.now.instant());
 
     let mut end = 0.0;
     let lane = |stack: Stack<'_>| {
@@ -240,16 +245,16 @@ fn Inboxes(InboxesProps { work, plan: Plan(layout) }: &InboxesProps) -> Html {
         );
         end = stack.top + stack.height();
         html! {
-            <ul key={stack.node.to_string()} class="inbox" aria-label={format!("Waiting for {}", words::name(&work.scenario, stack.node))} ~style={style}>
-                { buttons(&actions, work, &stack, layout.view().flow, &onpoint) }
+            <ul key={stack.node.to_string()} class="inbox" aria-label={format!("Waiting for {}", words::name(&doc.scenario, stack.node))} ~style={style}>
+                { buttons(&actions, doc, &stack, layout.view().flow, &onpoint) }
             </ul>
         }
     };
-    let lanes: Html = stacks(&actions, layout, work, &messages).into_iter().map(lane).collect();
+    let lanes: Html = stacks(&actions, layout, doc, &messages).into_iter().map(lane).collect();
     let ways: Html = messages
         .iter()
         .filter(|message| pointed.contains(&message.id))
-        .filter_map(|message| way(layout, work, message))
+        .filter_map(|message| way(layout, doc, message))
         .collect();
     // The diagram lies beneath, and must not take these for its own.
     let onclick = Callback::from(|event: MouseEvent| event.stop_propagation());
@@ -278,14 +283,14 @@ fn Inboxes(InboxesProps { work, plan: Plan(layout) }: &InboxesProps) -> Html {
 
 fn buttons(
     actions: &Actions,
-    work: &Work,
+    doc: &OpenDocument,
     stack: &Stack<'_>,
     flow: Flow,
     onpoint: &Callback<Vec<MsgId>>,
 ) -> Html {
     let node = stack.node;
     if stack.messages.is_empty() && !node.is_client() {
-        return starters(actions, work, node, flow);
+        return starters(actions, doc, node, flow);
     }
     if stack.messages.is_empty() {
         return html! { <li>{ opener(actions, "Call…".to_owned(), move |at| Pop::Lane(node, at, None)) }</li> };
@@ -294,7 +299,7 @@ fn buttons(
     let kinds = grouped(folded.iter().map(|message| (message.kind(), ())));
     let kinds =
         kinds.iter().map(|(kind, all)| format!("{} {kind}", all.len())).collect::<Vec<_>>().join(", ");
-    let to = words::name(&work.scenario, node);
+    let to = words::name(&doc.scenario, node);
     let summary = match flow {
         Flow::TopToBottom => format!("{}…", folded.len()),
         _ if width(&format!("{kinds} to {to}"), 1.0) <= TEXT_WIDTH => format!("{kinds} to {to}…"),
@@ -310,24 +315,24 @@ fn buttons(
             </li>
         }
     });
-    fold.into_iter().chain(shown.iter().map(|message| card(actions, work, message, onpoint))).collect()
+    fold.into_iter().chain(shown.iter().map(|message| card(actions, doc, message, onpoint))).collect()
 }
 
 /// The ways to set something off at a server: the first kind of call, and its first timer.
-fn starters(actions: &Actions, work: &Work, node: NodeId, flow: Flow) -> Html {
-    let session = work.run.session();
-    let name = words::name(&work.scenario, node);
+fn starters(actions: &Actions, doc: &OpenDocument, node: NodeId, flow: Flow) -> Html {
+    let session = doc.run.session();
+    let name = words::name(&doc.scenario, node);
     let button = |text: String, onclick: Callback<MouseEvent>| {
         let label = format!("{text} at {name}");
         html! { <button type="button" class="inbox-choice inbox-more" aria-label={label.clone()} title={label} {onclick}>{ text }</button> }
     };
 
-    let call = offered_calls(actions, work).into_iter().next().map(|verb| {
+    let call = offered_calls(actions, doc).into_iter().next().map(|verb| {
         let actions = actions.clone();
         let op = verb.fresh_op(&*session);
         button(verb.name, Callback::from(move |_| actions.call(op.clone(), node)))
     });
-    let timer = session.pending(work.now).into_iter().find_map(|pending| match pending.what {
+    let timer = session.pending(doc.now).into_iter().find_map(|pending| match pending.what {
         PendingItem::Timer(id) if id.node == node && flow == Flow::LeftToRight => {
             Some(button(format!("Fire {}", pending.label), choosing(actions, Intervention::Fire(id))))
         }
@@ -359,14 +364,14 @@ fn choosing(actions: &Actions, choice: Intervention) -> Callback<MouseEvent> {
     })
 }
 
-fn card(actions: &Actions, work: &Work, message: &Message, onpoint: &Callback<Vec<MsgId>>) -> Html {
+fn card(actions: &Actions, doc: &OpenDocument, message: &Message, onpoint: &Callback<Vec<MsgId>>) -> Html {
     let id = message.id;
-    let [from, to] = [id.node, message.to].map(|node| words::name(&work.scenario, node));
+    let [from, to] = [id.node, message.to].map(|node| words::name(&doc.scenario, node));
     let name = format!("{} from {from} to {to}", message.label);
     let title = if message.is_cut { "The link is cut, so this message cannot arrive" } else { "Deliver" };
     let lose = choosing(actions, Intervention::Now(Action::Drop { message: id }));
     html! {
-        <li key={id.to_string()} class={classes!("inbox-card", epoch::class_in(&*work.run.session(), message.epoch))}
+        <li key={id.to_string()} class={classes!("inbox-card", epoch::class_in(&*doc.run.session(), message.epoch))}
             onpointerenter={pointing::<PointerEvent>(onpoint, vec![id])} onpointerleave={pointing::<PointerEvent>(onpoint, Vec::new())}
             onfocusin={pointing::<FocusEvent>(onpoint, vec![id])} onfocusout={pointing::<FocusEvent>(onpoint, Vec::new())}>
             <button type="button" class="inbox-choice" aria-label={format!("Deliver {name}")} {title} disabled={message.is_cut} onclick={choosing(actions, Intervention::Deliver(id))}>
@@ -378,29 +383,29 @@ fn card(actions: &Actions, work: &Work, message: &Message, onpoint: &Callback<Ve
 }
 
 /// The line from where a message was sent to where it waits.
-fn way(layout: &Layout, work: &Work, message: &Message) -> Option<Html> {
-    let (sender, sent) = (message.id.node, work.run.session().trace().message(message.id)?.sent);
+fn way(layout: &Layout, doc: &OpenDocument, message: &Message) -> Option<Html> {
+    let (sender, sent) = (message.id.node, doc.run.session().trace().message(message.id)?.sent);
     let (x, y) = (layout.x_on(sender, sent), layout.lane_y(sender)?);
-    let d = format!("M{x} {y}L{} {}", layout.x_of(work.now.instant()) + 8.0, layout.lane_y(message.to)?);
-    Some(html! { <path class={epoch::class_in(&*work.run.session(), message.epoch)} {d} /> })
+    let d = format!("M{x} {y}L{} {}", layout.x_of(doc.now.instant()) + 8.0, layout.lane_y(message.to)?);
+    Some(html! { <path class={epoch::class_in(&*doc.run.session(), message.epoch)} {d} /> })
 }
 
-fn message_menu(actions: &Actions, work: &Work, node: Option<NodeId>, at: (f64, f64)) -> Html {
-    let messages = messages(work);
+fn message_menu(actions: &Actions, doc: &OpenDocument, node: Option<NodeId>, at: (f64, f64)) -> Html {
+    let messages = messages(doc);
     let own = messages.iter().filter(|message| message.lane() == node);
-    let kinds = grouped(own.map(|message| (message.kind(), card(actions, work, message, &Callback::noop()))));
-    let title = node.map(|node| format!("Waiting for {}", words::name(&work.scenario, node)));
+    let kinds = grouped(own.map(|message| (message.kind(), card(actions, doc, message, &Callback::noop()))));
+    let title = node.map(|node| format!("Waiting for {}", words::name(&doc.scenario, node)));
     menu(title.unwrap_or_else(|| "These would change nothing now".to_owned()), at, kinds)
 }
 
-fn timer_menu(actions: &Actions, work: &Work, at: (f64, f64)) -> Html {
-    let session = work.run.session();
-    let mut pending = session.pending(work.now);
+fn timer_menu(actions: &Actions, doc: &OpenDocument, at: (f64, f64)) -> Html {
+    let session = doc.run.session();
+    let mut pending = session.pending(doc.now);
     pending.sort_by_key(|pending| pending.what);
     let timers = pending.iter().filter_map(|pending| {
         let PendingItem::Timer(id) = pending.what else { return None };
-        let name = words::name(&work.scenario, id.node);
-        let role = session.trace().status(id.node, work.now).map(|status| session.role_words(status));
+        let name = words::name(&doc.scenario, id.node);
+        let role = session.trace().status(id.node, doc.now).map(|status| session.role_words(status));
         let button = html! {
             <li class="inbox-card">
                 <button type="button" class="inbox-choice" aria-label={format!("Fire {} at {name}", pending.label)} onclick={choosing(actions, Intervention::Fire(id))}>

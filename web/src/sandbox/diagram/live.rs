@@ -9,7 +9,7 @@ use crate::sandbox::diagram::pane::PaneProps;
 use crate::state::actions::use_actions;
 
 /// A run with more nodes shows their state only on request.
-pub const MOST_NODES: usize = 32;
+pub const MAX_NODES: usize = 32;
 const TEXT_PX: f64 = 14.0;
 /// The height in px that each lane, and each of the two margins, needs for `TEXT_PX`.
 const LANE_PX: f64 = 58.0;
@@ -18,19 +18,19 @@ const LANE_PX: f64 = 58.0;
 #[hook]
 pub fn use_live(props: &PaneProps, view: View, size: Option<(f64, f64)>) -> View {
     let has_inboxes = use_context::<HasInboxes>() == Some(HasInboxes(true));
-    let offer = use_actions().offer;
-    let work = &props.work;
-    let is_arranged = *use_memo(work.number, |_| offer.arranges_views || props.look.opens.to.is_some());
-    let (nodes, compares) = (work.run.nodes().len(), props.fixed || work.branches.shown().is_some());
-    let is_framed = view.focus.is_some() || props.look.fitted.is_some();
-    let is_plain = is_arranged || compares || is_framed || nodes > MOST_NODES || is_recorded(&work.scenario);
-    if is_plain && !work.is_story() {
+    let config = use_actions().config;
+    let doc = &props.doc;
+    let is_arranged = *use_memo(doc.number, |_| config.arranges_views || props.view_state.opens.to.is_some());
+    let (nodes, compares) = (doc.run.nodes().len(), props.fixed || doc.branches.shown().is_some());
+    let is_framed = view.focus.is_some() || props.view_state.fitted.is_some();
+    let is_plain = is_arranged || compares || is_framed || nodes > MAX_NODES || is_recorded(&doc.scenario);
+    if is_plain && !doc.is_story() {
         return view;
     }
     let mut view = View { state: view.state.or_else(|| Some(vec![AUTO_STATE.to_owned()])), ..view };
     view.hide_future |= has_inboxes;
     // A story hides spare clients, and draws the others close together.
-    let lanes = if work.is_story() { usize::from(work.scenario.nodes) } else { nodes };
+    let lanes = if doc.is_story() { usize::from(doc.scenario.nodes) } else { nodes };
     if view.flow == Flow::LeftToRight && size.is_some_and(|size| size.1 >= (lanes + 2) as f64 * LANE_PX) {
         view.text_px = view.text_px.max(TEXT_PX);
     }

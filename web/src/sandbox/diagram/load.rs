@@ -14,9 +14,9 @@ use crate::state::words;
 
 #[component]
 pub fn LoadMenu(props: &RunProps) -> Html {
-    let RunProps { actions, work, .. } = props;
+    let RunProps { actions, doc, .. } = props;
     let times = use_state_eq(|| "3".to_owned());
-    let long = use_state_eq(|| if work.scenario.until < Ns::s(10) { "1s" } else { "10s" }.to_owned());
+    let long = use_state_eq(|| if doc.scenario.until < Ns::s(10) { "1s" } else { "10s" }.to_owned());
     let ramp = use_state_eq(String::new);
     let field = |name: &'static str, placeholder: &'static str, text: &UseStateHandle<String>| {
         let set = text.setter();
@@ -25,21 +25,21 @@ pub fn LoadMenu(props: &RunProps) -> Html {
             <label class="value-row"><span>{ name }</span><input type="text" value={(**text).clone()} {placeholder} {oninput} /></label>
         }
     };
-    let action = read(work.now.at, &times, &long, &ramp);
+    let action = read(doc.now.at, &times, &long, &ramp);
     let (sentence, onclick) = match &action {
         Ok(action) => {
-            let sentence = words::action(action, &work.scenario, &*work.run.session());
+            let sentence = words::action(action, &doc.scenario, &*doc.run.session());
             (sentence + ".", actions.at_and_close(None, action.clone()))
         }
         Err(why) => (why.clone(), Callback::noop()),
     };
-    let usual = match work.scenario.workload.mode {
+    let usual = match doc.scenario.workload.mode {
         WorkloadMode::Poisson(rate) => format!("The usual load is {rate} calls a second."),
-        WorkloadMode::Open => format!("Usually, each client calls every {}.", work.scenario.workload.every),
+        WorkloadMode::Open => format!("Usually, each client calls every {}.", doc.scenario.workload.every),
         WorkloadMode::Closed => "In a closed loop, only the pause between two calls changes.".to_owned(),
     };
     html! {
-        <Sheet key="load" title={format!("Change the load at {}", words::clock(work.now.at))} name="load">
+        <Sheet key="load" title={format!("Change the load at {}", words::clock(doc.now.at))} name="load">
             <p class="small">{ usual }</p>
             { field("times the usual load", "", &times) }
             { field("for", "ever", &long) }

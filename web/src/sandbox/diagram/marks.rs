@@ -16,12 +16,12 @@ use crate::base::hooks::store::Handle;
 use crate::base::lazy;
 use crate::sandbox::diagram::pane::selected;
 use crate::state::actions::{Pop, use_actions};
+use crate::state::doc::OpenDocument;
 use crate::state::pick::Pick;
 use crate::state::shown::Plan;
-use crate::state::work::Work;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Step {
+pub enum KeyAction {
     Go(Way),
     Menu,
 }
@@ -29,7 +29,7 @@ pub enum Step {
 const ACTIVE: &str = "aria-activedescendant";
 
 /// Maps a key to a navigation step. Arrow keys follow the diagram's orientation.
-fn step(key: &str, flow: Flow) -> Option<Step> {
+fn step(key: &str, flow: Flow) -> Option<KeyAction> {
     let way = match (key, flow) {
         ("ArrowRight", Flow::LeftToRight) | ("ArrowDown", Flow::TopToBottom) => Way::On,
         ("ArrowLeft", Flow::LeftToRight) | ("ArrowUp", Flow::TopToBottom) => Way::Back,
@@ -37,10 +37,10 @@ fn step(key: &str, flow: Flow) -> Option<Step> {
         ("ArrowDown", Flow::LeftToRight) | ("ArrowRight", Flow::TopToBottom) => Way::Down,
         ("Home", _) => Way::First,
         ("End", _) => Way::Last,
-        ("Enter", _) => return Some(Step::Menu),
+        ("Enter", _) => return Some(KeyAction::Menu),
         _ => return None,
     };
-    Some(Step::Go(way))
+    Some(KeyAction::Go(way))
 }
 
 #[derive(Clone, Properties, PartialEq)]
@@ -58,7 +58,7 @@ pub struct SpokenProps {
     /// Scrolls only if the selection is out of sight, to keep a clicked mark under the pointer or a scene in its frame.
     #[prop_or_default]
     pub holds_still: bool,
-    pub onstep: Callback<Step>,
+    pub onstep: Callback<KeyAction>,
 }
 
 /// Handles the diagram's keys, announces the selection to screen readers, and scrolls it into view.
@@ -161,7 +161,7 @@ pub struct MarksProps {
     /// The DOM id of the selection's description.
     pub id: AttrValue,
     pub plan: Plan,
-    pub work: Handle<Work>,
+    pub doc: Handle<OpenDocument>,
     pub pick: Option<Pick>,
     /// Whether the mark was selected by a click.
     pub is_clicked: bool,
@@ -176,8 +176,8 @@ lazy::chunk! {
 }
 
 /// The last moment that descriptions may mention. A quiz hides the future.
-pub fn described_until(work: &Work) -> Key {
-    if work.hides() { work.now } else { Key::end_of(Ns::NEVER) }
+pub fn described_until(doc: &OpenDocument) -> Key {
+    if doc.hides() { doc.now } else { Key::end_of(Ns::NEVER) }
 }
 
 pub fn pick_of(mark: Selected) -> Pick {
@@ -190,10 +190,10 @@ pub fn pick_of(mark: Selected) -> Pick {
 #[component]
 fn Marks(props: &MarksProps) -> Html {
     let actions = use_actions();
-    let until = described_until(&props.work);
+    let until = described_until(&props.doc);
     let layout: &Layout = &props.plan.0;
     let (words, at) = {
-        let session = props.work.run.session();
+        let session = props.doc.run.session();
         let mark = props.pick.map(selected);
         let words = mark.map(|mark| layout.describe(&*session, mark, until)).unwrap_or_default();
         // Each layout of a scene scrolls to the scene's start, which may hide the clicked mark.
@@ -204,35 +204,34 @@ fn Marks(props: &MarksProps) -> Html {
         )
     };
     use_effect_with(props.shrunk, {
-        let MarksProps { node, plan, work, pick, .. } = props.clone();
+        let MarksProps { node, plan, doc, pick, .. } = props.clone();
         move |shrunk| {
             if let (Some(_), Some(element), Some(pick)) = (shrunk, node.cast(), pick) {
-                uncover(&element, &plan.0, &*work.run.session(), pick);
+                uncover(&element, &plan.0, &*doc.run.session(), pick);
             }
         }
     });
     let onstep = {
-        let (actions, plan, work, pick) =
-            (actions.clone(), props.plan.clone(), props.work.clone(), props.pick);
-        Callback::from(move |step: Step| {
-            let work = work.latest();
-            let session = work.run.session();
+        let (actions, plan, doc, pick) = (actions.clone(), props.plan.clone(), props.doc.clone(), props.pick);
+        Callback::from(move |step: KeyAction| {
+            let doc = doc.latest();
+            let session = doc.run.session();
             let trace = session.trace();
-            let here = trace.last_event(work.now).or(trace.order().first().copied()).map(Pick::Event);
-            let second = actions.look.get().pair().map(|(_, second)| Pick::Event(second));
+            let here = trace.last_event(doc.now).or(trace.order().first().copied()).map(Pick::Event);
+            let second = actions.view_state.get().pair().map(|(_, second)| Pick::Event(second));
             match (step, pick.or(second)) {
-                (Step::Menu, Some(Pick::Event(_))) if second.is_some() => {
+                (KeyAction::Menu, Some(Pick::Event(_))) if second.is_some() => {
                     drop(session);
                     actions.ask_order();
                 }
-                (Step::Menu, _) => {
-                    let pop = pick.or(here).and_then(|pick| menu_of(&plan.0, trace, pick, work.now));
+                (KeyAction::Menu, _) => {
+                    let pop = pick.or(here).and_then(|pick| menu_of(&plan.0, trace, pick, doc.now));
                     drop(session);
                     actions.pop.set(pop);
                 }
                 // With no selection, start at the playhead.
-                (Step::Go(_), None) => actions.pick.set(here.and_then(|pick| pick.in_run(trace))),
-                (Step::Go(way), Some(pick)) => {
+                (KeyAction::Go(_), None) => actions.pick.set(here.and_then(|pick| pick.in_run(trace))),
+                (KeyAction::Go(way), Some(pick)) => {
                     if let Some(mark) = plan.0.walk(trace, selected(pick), way, until) {
                         actions.pick.set(pick_of(mark).in_run(trace));
                     }
@@ -272,9 +271,9 @@ mod tests {
 
     #[wasm_bindgen_test(unsupported = test)]
     fn an_arrow_points_where_it_goes_however_the_diagram_is_turned() {
-        assert_eq!(step("ArrowRight", Flow::LeftToRight), Some(Step::Go(Way::On)));
-        assert_eq!(step("ArrowDown", Flow::TopToBottom), Some(Step::Go(Way::On)));
-        assert_eq!(step("ArrowLeft", Flow::TopToBottom), Some(Step::Go(Way::Up)));
+        assert_eq!(step("ArrowRight", Flow::LeftToRight), Some(KeyAction::Go(Way::On)));
+        assert_eq!(step("ArrowDown", Flow::TopToBottom), Some(KeyAction::Go(Way::On)));
+        assert_eq!(step("ArrowLeft", Flow::TopToBottom), Some(KeyAction::Go(Way::Up)));
         assert_eq!(step(" ", Flow::LeftToRight), None, "Space plays wherever the focus is");
     }
 }

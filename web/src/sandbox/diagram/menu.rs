@@ -23,9 +23,9 @@ use crate::sandbox::parts::unfold::explore_here;
 use crate::sandbox::top::options::moved;
 use crate::state::actions::{Actions, Pop, use_actions};
 use crate::state::calls::suggestions;
-use crate::state::look::LookAction;
+use crate::state::doc::{DocumentAction, Intervention};
 use crate::state::run::{Run, protocol};
-use crate::state::work::{Intervention, WorkAction};
+use crate::state::view_state::ViewAction;
 use crate::state::{gesture, words};
 
 /// The default duration in the "For a while…" menu.
@@ -101,7 +101,7 @@ pub fn LaneMenu(props: &LaneMenuProps) -> Html {
             </div>
             { sees }
             // A lab's text may name any of these. An embed has neither that text nor the room.
-            <details class="menu-rest" open={actions.offer.arranges_views && !actions.offer.fills_window}>
+            <details class="menu-rest" open={actions.config.arranges_views && !actions.config.fills_window}>
                 <summary>{ "More" }</summary>
                 <div class="menu-life">
                     <>{ for rare }</>
@@ -146,8 +146,8 @@ pub fn crash_or_recover(session: &dyn Session, now: Key, node: NodeId) -> Action
 }
 
 /// The menu on a fault's mark.
-pub fn fault_menu(RunProps { actions, work, .. }: &RunProps, id: EntryId, at: (f64, f64)) -> Html {
-    let Some(entry) = work.scenario.script.iter().find(|entry| entry.id == id) else {
+pub fn fault_menu(RunProps { actions, doc, .. }: &RunProps, id: EntryId, at: (f64, f64)) -> Html {
+    let Some(entry) = doc.scenario.script.iter().find(|entry| entry.id == id) else {
         return html! { <span /> };
     };
     let actions = actions.clone();
@@ -156,7 +156,7 @@ pub fn fault_menu(RunProps { actions, work, .. }: &RunProps, id: EntryId, at: (f
         actions.act(Intervention::Remove(id));
     });
     html! {
-        <Sheet title={words::action(&entry.action, &work.scenario, &*work.run.session())} name="fault" {at}>
+        <Sheet title={words::action(&entry.action, &doc.scenario, &*doc.run.session())} name="fault" {at}>
             { Button::new(Sign::Cross, "Remove", remove).worded().hint("the playhead stays").html() }
         </Sheet>
     }
@@ -190,9 +190,10 @@ fn use_request(actions: &Actions, node: NodeId, scenario: &Scenario, when: Optio
                         Action::Op { client, op: op.trim().to_owned(), node: server },
                     ));
                 }
-                Err(why) => actions
-                    .work
-                    .dispatch(WorkAction::Complain(format!("“{}” is not an operation: {why}.", op.trim()))),
+                Err(why) => actions.doc.dispatch(DocumentAction::Complain(format!(
+                    "“{}” is not an operation: {why}.",
+                    op.trim()
+                ))),
             }
         })
     };
@@ -278,11 +279,11 @@ fn lane_form(actions: &Actions, node: NodeId, name: &str, lanes: &[NodeId]) -> H
         Callback::from(move |event: Event| actions.act(Intervention::Rename(node, dom::value(&event))))
     };
     let place = lanes.iter().position(|&other| other == node).unwrap_or(0);
-    let order = |by: isize| actions.looking(LookAction::Order(moved(lanes, place, by)));
+    let order = |by: isize| actions.on_view_action(ViewAction::Order(moved(lanes, place, by)));
     let onhide = {
         let actions = actions.clone();
         Callback::from(move |_| {
-            actions.look.dispatch(LookAction::Lane(node, true));
+            actions.view_state.dispatch(ViewAction::Lane(node, true));
             actions.pop.set(None);
         })
     };

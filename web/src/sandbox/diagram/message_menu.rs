@@ -17,26 +17,26 @@ use crate::sandbox::diagram::model_menu::rewrite_rows;
 use crate::sandbox::moves::menus::fate_buttons;
 use crate::sandbox::parts::pop::Sheet;
 use crate::state::actions::use_actions;
+use crate::state::doc::{Intervention, OpenDocument};
 use crate::state::words;
-use crate::state::work::{Intervention, Work};
 
 #[derive(Clone, Properties, PartialEq)]
 pub struct MessageMenuProps {
     pub id: MsgId,
     /// The menu's position in the window.
     pub at: (f64, f64),
-    pub work: Handle<Work>,
+    pub doc: Handle<OpenDocument>,
 }
 
 /// A message's menu. Actions apply at the playhead if the message is in flight, and otherwise just after it was sent.
 #[component]
 pub fn MessageMenu(props: &MessageMenuProps) -> Html {
     let actions = use_actions();
-    let (id, work) = (props.id, &props.work);
-    let session = work.run.session();
+    let (id, doc) = (props.id, &props.doc);
+    let session = doc.run.session();
     let Some(record) = session.trace().message(id).copied() else { return html! { <span /> } };
     let wrong = use_state_eq(String::new);
-    let under_way = record.is_under_way(work.now.instant());
+    let under_way = record.is_under_way(doc.now.instant());
     let does = {
         let actions = actions.clone();
         move |action: Action| {
@@ -64,7 +64,7 @@ pub fn MessageMenu(props: &MessageMenuProps) -> Html {
             Err(why) => wrong.set(why),
         })
     };
-    let hidden = work.hides() && record.fate.at > work.now.instant();
+    let hidden = doc.hides() && record.fate.at > doc.now.instant();
     let arrives =
         if hidden || record.fate.at.0 == Ns::NEVER { String::new() } else { record.fate.at.0.to_string() };
     let hold = if record.is_held() {
@@ -72,9 +72,9 @@ pub fn MessageMenu(props: &MessageMenuProps) -> Html {
     } else {
         act(Sign::Hold, "Hold", Action::Hold { message: id })
     };
-    if is_recorded(&work.scenario) {
-        let title = words::message(id, &work.scenario, &*session);
-        return html! { <Sheet key={id.to_string()} {title} name="message" at={props.at}><p>{ words::unchangeable(&work.scenario) }</p></Sheet> };
+    if is_recorded(&doc.scenario) {
+        let title = words::message(id, &doc.scenario, &*session);
+        return html! { <Sheet key={id.to_string()} {title} name="message" at={props.at}><p>{ words::unchangeable(&doc.scenario) }</p></Sheet> };
     }
 
     let why = actions.can_ask_why().then(|| {
@@ -84,16 +84,16 @@ pub fn MessageMenu(props: &MessageMenuProps) -> Html {
             actions.asking(Question::Why(Subject::Message(id))),
         )
     });
-    if work.scenario.has_moves() {
+    if doc.scenario.has_moves() {
         return html! {
             <Sheet key={id.to_string()} title={Names(&*session).message(id)} name="message" at={props.at}>
-                { fate_buttons(&actions, work, id) }
+                { fate_buttons(&actions, doc, id) }
                 <div class="menu-life">{ act(Sign::Copy, "Duplicate", Action::Duplicate { message: id }) }{ why }</div>
             </Sheet>
         };
     }
     html! {
-        <Sheet key={id.to_string()} title={words::message(id, &work.scenario, &*session)} name="message" at={props.at}>
+        <Sheet key={id.to_string()} title={words::message(id, &doc.scenario, &*session)} name="message" at={props.at}>
             <label class="value-row"><span>{ "arrives at" }</span><input type="text" value={arrives} {onchange} /></label>
             <p class="wrong" role="alert" hidden={wrong.is_empty()}>{ (*wrong).clone() }</p>
             <div class="menu-life" role="group" aria-label="What happens to it">

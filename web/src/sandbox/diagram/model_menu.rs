@@ -13,8 +13,8 @@ use yew::prelude::*;
 use crate::base::dom;
 use crate::base::parts::pick_list::PickList;
 use crate::state::actions::Actions;
+use crate::state::doc::Intervention;
 use crate::state::run::Run;
-use crate::state::work::Intervention;
 
 /// The maximum number of messages scanned for fields that a node could lie about.
 const LOOKED_AT: usize = 400;

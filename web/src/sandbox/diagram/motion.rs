@@ -50,7 +50,7 @@ impl Drop for Motion {
 
 type Slot = Rc<RefCell<Option<Motion>>>;
 
-/// The calling component must render at each change of the work, and contain the picture.
+/// The calling component must render at each change of the document, and contain the picture.
 #[hook]
 pub fn use_travellers(actions: &Actions) {
     let slot: Slot = use_mut_ref(|| None);
@@ -70,22 +70,22 @@ pub fn use_travellers(actions: &Actions) {
 
 /// Holds the state before a step is drawn. Any further move of the playhead ends the motion.
 fn track_steps(actions: &Actions, slot: Slot) -> Subscription {
-    let (store, root) = (actions.work.clone(), actions.root.clone());
+    let (store, root) = (actions.doc.clone(), actions.root.clone());
     let before = RefCell::new(store.get());
-    actions.work.subscribe(move || {
-        let work = store.get();
-        let before = before.replace(work.clone());
-        if before.now == work.now && work.run.is_of(&before.run) {
+    actions.doc.subscribe(move || {
+        let doc = store.get();
+        let before = before.replace(doc.clone());
+        if before.now == doc.now && doc.run.is_of(&before.run) {
             return;
         }
 
         slot.take();
         let messages =
-            if work.is_stepped && !matches(STILL) { work.travellers(before.now) } else { Vec::new() };
+            if doc.is_stepped && !matches(STILL) { doc.travellers(before.now) } else { Vec::new() };
         if let Some(root) = root.cast::<Element>().filter(|_| !messages.is_empty()) {
             let _ = root.set_attribute(TRAVELLING, "");
             hold_state(true);
-            let replies = work.replies_to(&messages);
+            let replies = doc.replies_to(&messages);
             slot.replace(Some(Motion {
                 root,
                 messages,

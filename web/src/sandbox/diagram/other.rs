@@ -9,31 +9,32 @@ use yew::prelude::*;
 use crate::base::hooks::store::{Handle, use_own_store};
 use crate::sandbox::hooks::computing::use_computing;
 use crate::state::actions::{Actions, use_actions};
+use crate::state::doc::branches::Branch;
+use crate::state::doc::{DocumentAction, OpenDocument};
 use crate::state::pick::Pick;
-use crate::state::work::branches::Branch;
-use crate::state::work::{Work, WorkAction};
 
 /// Opens the other branch in its own store, and writes edits back to the branch. Ends the comparison if the branch
 /// cannot be opened, as happens to a long log after a reload.
 #[hook]
-pub fn use_other(branch: &Branch, work: &Handle<Work>) -> Handle<Work> {
+pub fn use_other(branch: &Branch, doc: &Handle<OpenDocument>) -> Handle<OpenDocument> {
     let actions = use_actions();
-    let other = use_own_store(|| opened(branch, work).unwrap_or_else(|_| (**work).clone()));
+    let other = use_own_store(|| opened(branch, doc).unwrap_or_else(|_| (**doc).clone()));
     use_computing(&other);
-    use_effect_with((branch.id, branch.scenario.clone(), work.hides()), {
-        let (other, branch, work, actions) = (other.clone(), branch.clone(), work.clone(), actions.clone());
+    use_effect_with((branch.id, branch.scenario.clone(), doc.hides()), {
+        let (other, branch, doc, actions) = (other.clone(), branch.clone(), doc.clone(), actions.clone());
         move |_| {
-            let (work, shown) = (work.latest(), other.latest());
-            if Rc::ptr_eq(&shown.scenario, &branch.scenario) && shown.quiz == work.hides() {
+            let (doc, shown) = (doc.latest(), other.latest());
+            if Rc::ptr_eq(&shown.scenario, &branch.scenario) && shown.quiz == doc.hides() {
                 return;
             }
-            match opened(&branch, &work) {
-                Ok(opened) => other.store().dispatch(WorkAction::Replace(Box::new(opened))),
+            match opened(&branch, &doc) {
+                Ok(opened) => other.store().dispatch(DocumentAction::Replace(Box::new(opened))),
                 Err(bad) => {
-                    actions.work.dispatch(WorkAction::Beside(None));
-                    actions
-                        .work
-                        .dispatch(WorkAction::Complain(format!("{} cannot be shown: {bad}", branch.name)));
+                    actions.doc.dispatch(DocumentAction::Beside(None));
+                    actions.doc.dispatch(DocumentAction::Complain(format!(
+                        "{} cannot be shown: {bad}",
+                        branch.name
+                    )));
                 }
             }
         }
@@ -42,7 +43,7 @@ pub fn use_other(branch: &Branch, work: &Handle<Work>) -> Handle<Work> {
         let (actions, kept, id) = (actions.clone(), branch.scenario.clone(), branch.id);
         move |scenario| {
             if !Rc::ptr_eq(scenario, &kept) {
-                actions.work.dispatch(WorkAction::EditBranch(id, scenario.clone()));
+                actions.doc.dispatch(DocumentAction::EditBranch(id, scenario.clone()));
             }
         }
     });
@@ -62,22 +63,22 @@ impl PartialEq for Compared {
 /// positions. Returns a callback that sets both playheads.
 #[hook]
 pub fn use_together(
-    work: &Handle<Work>,
-    other: &Handle<Work>,
+    doc: &Handle<OpenDocument>,
+    other: &Handle<OpenDocument>,
     compared: Option<Compared>,
 ) -> Callback<[Key; 2]> {
     let actions = use_actions();
     // The last synchronised playheads, and the mapping that was used.
-    let both = use_mut_ref(|| ([work.now, other.now], None::<Compared>));
+    let both = use_mut_ref(|| ([doc.now, other.now], None::<Compared>));
     let across = {
-        let (runs, compared) = ([work.run.clone(), other.run.clone()], compared.clone());
+        let (runs, compared) = ([doc.run.clone(), other.run.clone()], compared.clone());
         move |run: usize, now: Key| {
             let sessions = runs.each_ref().map(|run| run.session());
             let traces = [sessions[0].trace(), sessions[1].trace()];
             compared.as_ref().map_or(now, |compared| compared.0.across(traces, run, now))
         }
     };
-    use_effect_with((work.now, compared), {
+    use_effect_with((doc.now, compared), {
         let (other, both, across) = (other.clone(), both.clone(), across.clone());
         move |(now, compared)| {
             let (known, by) = both.borrow().clone();
@@ -87,7 +88,7 @@ pub fn use_together(
             let there = across(0, *now);
             *both.borrow_mut() = ([*now, there], compared.clone());
             if other.latest().now != there {
-                other.store().dispatch(WorkAction::Go(there));
+                other.store().dispatch(DocumentAction::Go(there));
             }
         }
     });
@@ -106,17 +107,18 @@ pub fn use_together(
     let other = other.store();
     Callback::from(move |at: [Key; 2]| {
         both.borrow_mut().0 = at;
-        other.dispatch(WorkAction::Go(at[1]));
+        other.dispatch(DocumentAction::Go(at[1]));
         actions.go(at[0]);
     })
 }
 
 /// Opens `branch` at the playhead of the active branch, `beside`. The future is hidden if `beside` hides it.
-fn opened(branch: &Branch, beside: &Work) -> Result<Work, String> {
+fn opened(branch: &Branch, beside: &OpenDocument) -> Result<OpenDocument, String> {
     let scenario = (*branch.scenario).clone();
-    let mut work = Work::open(branch.id, scenario, Some(beside.now), beside.hides(), beside.run.clock())?;
-    work.scenario = branch.scenario.clone();
-    Ok(work)
+    let mut doc =
+        OpenDocument::open(branch.id, scenario, Some(beside.now), beside.hides(), beside.run.clock())?;
+    doc.scenario = branch.scenario.clone();
+    Ok(doc)
 }
 
 /// A selection in the other branch.
@@ -124,7 +126,7 @@ fn opened(branch: &Branch, beside: &Work) -> Result<Work, String> {
 pub struct Elsewhere {
     pub name: AttrValue,
     /// The branch, as a document of its own.
-    pub work: Handle<Work>,
+    pub doc: Handle<OpenDocument>,
     /// Actions bound to the other branch's document and selection.
     pub actions: Actions,
     pub pick: Pick,
@@ -136,7 +138,7 @@ pub fn use_theirs(
     pick: Option<Pick>,
     name: &str,
     actions: &Actions,
-    other: &Handle<Work>,
+    other: &Handle<OpenDocument>,
     onchange: &Callback<Option<Elsewhere>>,
 ) -> Handle<Option<Pick>> {
     let theirs = use_own_store(|| None::<Pick>);
@@ -150,8 +152,8 @@ pub fn use_theirs(
     });
     let elsewhere = theirs.filter(|pick| pick.exists(other.run.session().trace())).map(|pick| Elsewhere {
         name: name.to_owned().into(),
-        work: other.clone(),
-        actions: Actions { work: other.store(), pick: theirs.store(), ..actions.clone() },
+        doc: other.clone(),
+        actions: Actions { doc: other.store(), pick: theirs.store(), ..actions.clone() },
         pick,
     });
     use_effect_with(elsewhere, {

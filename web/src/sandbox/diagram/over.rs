@@ -19,7 +19,7 @@ use crate::sandbox::diagram::click::{NEAR, click_on, clicked, place};
 use crate::sandbox::diagram::compared::compared;
 use crate::sandbox::diagram::drag::{DragContext, use_drag};
 use crate::sandbox::diagram::fit::fitting;
-use crate::sandbox::diagram::marks::{Spoken, Step, described_until, menu_of, pick_of};
+use crate::sandbox::diagram::marks::{KeyAction, Spoken, described_until, menu_of, pick_of};
 use crate::sandbox::diagram::other::{Elsewhere, use_other, use_theirs, use_together};
 use crate::sandbox::diagram::pane::{HOW, selected};
 use crate::sandbox::diagram::plan::space;
@@ -27,22 +27,22 @@ use crate::sandbox::diagram::scroll::{Playing, Viewport, use_scroll};
 use crate::sandbox::diagram::toolbar::{Toolbar, toolbar};
 use crate::sandbox::views::sights::sights;
 use crate::state::actions::{Actions, use_actions};
-use crate::state::look::{Look, LookAction, ViewKind};
+use crate::state::doc::OpenDocument;
+use crate::state::doc::branches::Branch;
 use crate::state::pick::Pick;
 use crate::state::pointer::Click;
 use crate::state::run::Run;
 use crate::state::shown::{Plan, Shown};
+use crate::state::view_state::{ViewAction, ViewKind, ViewState};
 use crate::state::words;
-use crate::state::work::Work;
-use crate::state::work::branches::Branch;
 
 #[derive(Clone, Properties, PartialEq)]
 pub struct OverProps {
     /// The branch overlaid on the active one.
     pub branch: Branch,
     /// The active branch.
-    pub work: Handle<Work>,
-    pub look: Handle<Look>,
+    pub doc: Handle<OpenDocument>,
+    pub view_state: Handle<ViewState>,
     /// Size of the smallest text.
     pub text_px: f64,
     pub narrow: bool,
@@ -71,14 +71,14 @@ impl PartialEq for Both {
 /// Both runs and their names, the active branch first.
 #[derive(Clone, PartialEq)]
 struct Runs {
-    work: Run,
+    doc: Run,
     other: Run,
     names: (String, String),
 }
 
 impl Runs {
     fn read<T>(&self, then: impl FnOnce(Two<'_>) -> T) -> T {
-        let (first, second) = (self.work.session(), self.other.session());
+        let (first, second) = (self.doc.session(), self.other.session());
         then(Two { first: &*first, second: &*second, names: [&self.names.0, &self.names.1] })
     }
 }
@@ -88,34 +88,35 @@ fn Over(props: &OverProps) -> Html {
     let actions = use_actions();
     let node = use_node_ref();
     let size = use_size(&node);
-    let (work, look) = (&props.work, &props.look);
-    let other = use_other(&props.branch, work);
-    use_together(work, &other, None);
+    let (doc, view_state) = (&props.doc, &props.view_state);
+    let other = use_other(&props.branch, doc);
+    use_together(doc, &other, None);
     let theirs = use_theirs(props.pick, &props.branch.name, &actions, &other, &props.onelsewhere);
-    let runs = Runs { work: work.run.clone(), other: other.run.clone(), names: names(props) };
+    let runs = Runs { doc: doc.run.clone(), other: other.run.clone(), names: names(props) };
     let view = view(props);
     let flow = view.flow;
-    let natural = use_memo(work.run.clone(), |run| Layout::natural_zoom(&*run.session()));
-    let space = size.map(|size| space(size, flow, *natural * look.zoom));
+    let natural = use_memo(doc.run.clone(), |run| Layout::natural_zoom(&*run.session()));
+    let space = size.map(|size| space(size, flow, *natural * view_state.zoom));
     let both = use_both(&runs, &view, space);
     let plan = both.as_ref().map(|both| Plan(both.0.plan()));
-    props.shown.show(plan.clone(), *natural * look.zoom);
-    let fits = look.fitted.is_some();
-    let opens = (look.opens.from, look.replaced);
+    props.shown.show(plan.clone(), *natural * view_state.zoom);
+    let fits = view_state.fitted.is_some();
+    let opens = (view_state.opens.from, view_state.replaced);
     let playing = Playing {
-        now: work.now,
-        gone: work.gone,
-        playing: work.playing,
+        now: doc.now,
+        gone: doc.gone,
+        playing: doc.playing,
         fits,
         opens,
         steady: false,
         has_inboxes: false,
     };
-    let Viewport { window, edges, .. } = use_scroll(&node, plan.clone(), flow, playing, actions.look.clone());
+    let Viewport { window, edges, .. } =
+        use_scroll(&node, plan.clone(), flow, playing, actions.view_state.clone());
     use_fit(props, &runs, size.zip(Some(*natural)), &view, &actions);
-    let drag = use_drag(&node, DragContext::of(work, plan.clone(), &actions));
+    let drag = use_drag(&node, DragContext::of(doc, plan.clone(), &actions));
     let onpointerdown = {
-        let (drag, run) = (drag.onpointerdown.clone(), work.run.clone());
+        let (drag, run) = (drag.onpointerdown.clone(), doc.run.clone());
         // In an overlay, only the playhead can be dragged.
         Callback::from(move |event: PointerEvent| {
             if target::under(event.target(), run.session().trace()) == Some(Target::Now) {
@@ -143,19 +144,19 @@ fn Over(props: &OverProps) -> Html {
     };
     let side = if theirs.is_some() { Side::Second } else { Side::First };
     let pick = theirs.or(props.pick);
-    let frame = Frame { selected: pick.map(selected), window, ..Frame::at(work.now) };
+    let frame = Frame { selected: pick.map(selected), window, ..Frame::at(doc.now) };
     let tools = Toolbar {
         search: Html::default(),
-        sights: sights(&actions, ViewKind::SpaceTime, &*work.run.session()),
-        scale: look.view.scale,
-        labels: look.view.labels,
+        sights: sights(&actions, ViewKind::SpaceTime, &*doc.run.session()),
+        scale: view_state.view.scale,
+        labels: view_state.view.labels,
         options_open: props.options_open,
         changed: None,
         fits,
-        cramped: fits && look.cramped,
+        cramped: fits && view_state.cramped,
         overview: false,
     };
-    let until = described_until(work);
+    let until = described_until(doc);
     let drawn = both.as_ref().map(|both| {
         runs.read(|two| (stage(&both.0.scene(two, &frame, side), &edges), legend(two, &both.0, until)))
     });
@@ -167,7 +168,7 @@ fn Over(props: &OverProps) -> Html {
                 let words = mark.map(|mark| both.0.describe(two, side, mark, until)).unwrap_or_default();
                 (words, mark.and_then(|mark| both.0.mark_at(two, side, mark)))
             });
-            let onstep = steps(&actions, (&runs, both), (side, pick), work, theirs.store());
+            let onstep = steps(&actions, (&runs, both), (side, pick), doc, theirs.store());
             html! { <Spoken {node} id="mark-over" {flow} gutter={both.0.plan().gutter()} words={words} {at} {onstep} /> }
         }
         None => html! { <span /> },
@@ -192,19 +193,19 @@ fn steps(
     actions: &Actions,
     (runs, both): (&Runs, &Both),
     (side, pick): (Side, Option<Pick>),
-    work: &Work,
+    doc: &OpenDocument,
     theirs: Store<Option<Pick>>,
-) -> Callback<Step> {
+) -> Callback<KeyAction> {
     let (actions, runs, both) = (actions.clone(), runs.clone(), both.clone());
-    let (now, until) = (work.now, described_until(work));
-    Callback::from(move |step: Step| {
+    let (now, until) = (doc.now, described_until(doc));
+    Callback::from(move |step: KeyAction| {
         let went = runs.read(|two| {
             let trace = two.first.trace();
             let here = trace.last_event(now).or(trace.order().first().copied()).map(Pick::Event);
             match (step, pick) {
-                (Step::Menu, _) => None,
-                (Step::Go(_), None) => here.map(|pick| (Side::First, pick)),
-                (Step::Go(way), Some(pick)) => {
+                (KeyAction::Menu, _) => None,
+                (KeyAction::Go(_), None) => here.map(|pick| (Side::First, pick)),
+                (KeyAction::Go(way), Some(pick)) => {
                     let went = both.0.walk(two, side, selected(pick), way, until);
                     went.map(|(side, mark)| (side, pick_of(mark)))
                 }
@@ -212,10 +213,10 @@ fn steps(
         });
         match (step, went) {
             // Only marks of the active branch have a menu.
-            (Step::Menu, _) => {
+            (KeyAction::Menu, _) => {
                 let pop = pick
                     .filter(|_| side != Side::Second)
-                    .and_then(|pick| menu_of(&both.0.plan(), runs.work.session().trace(), pick, now));
+                    .and_then(|pick| menu_of(&both.0.plan(), runs.doc.session().trace(), pick, now));
                 actions.pop.set(pop);
             }
             (_, Some((Side::Second, pick))) => {
@@ -232,17 +233,17 @@ fn steps(
 }
 
 fn names(props: &OverProps) -> (String, String) {
-    (props.work.branches.name().to_owned(), props.branch.name.clone())
+    (props.doc.branches.name().to_owned(), props.branch.name.clone())
 }
 
 fn view(props: &OverProps) -> View {
-    let look = &props.look;
-    let flow = match (look.turned, props.narrow) {
-        (true, _) => look.view.flow,
+    let view_state = &props.view_state;
+    let flow = match (view_state.turned, props.narrow) {
+        (true, _) => view_state.view.flow,
         (false, true) => Flow::TopToBottom,
         (false, false) => Flow::LeftToRight,
     };
-    View { flow, text_px: props.text_px, hide_future: props.work.hides(), ..look.view.clone() }
+    View { flow, text_px: props.text_px, hide_future: props.doc.hides(), ..view_state.view.clone() }
 }
 
 #[hook]
@@ -257,10 +258,10 @@ fn use_both(runs: &Runs, view: &View, space: Option<Space>) -> Option<Both> {
 /// The overlay's counterpart of `fit::use_fit`.
 #[hook]
 fn use_fit(props: &OverProps, runs: &Runs, room: Option<((f64, f64), f64)>, view: &View, actions: &Actions) {
-    let fits = props.look.fitted.is_some();
+    let fits = props.view_state.fitted.is_some();
     let runs = runs.clone();
-    let (now, look) = (props.work.now, actions.look.clone());
-    use_effect_with((fits, room, view.clone(), props.work.number), move |(fits, room, view, _)| {
+    let (now, view_state) = (props.doc.now, actions.view_state.clone());
+    use_effect_with((fits, room, view.clone(), props.doc.number), move |(fits, room, view, _)| {
         let (true, Some((size, natural))) = (*fits, *room) else { return };
         let (zoom, fits) = fitting(|factor| {
             let space = space(size, view.flow, natural * factor);
@@ -268,7 +269,7 @@ fn use_fit(props: &OverProps, runs: &Runs, room: Option<((f64, f64), f64)>, view
             let room = if view.flow == Flow::LeftToRight { size.0 } else { size.1 };
             (plan.x_of((now.at, u32::MAX)), room - plan.gutter())
         });
-        look.dispatch(LookAction::Fitted(zoom, fits));
+        view_state.dispatch(ViewAction::Fitted(zoom, fits));
     });
 }
 

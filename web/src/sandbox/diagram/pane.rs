@@ -25,7 +25,7 @@ use crate::sandbox::diagram::columns::{is_on_folded_count, use_column_motion, us
 use crate::sandbox::diagram::drag::{Drag, DragContext, use_drag};
 use crate::sandbox::diagram::fit::{is_far, use_fit, use_shown};
 use crate::sandbox::diagram::inbox::{HasInboxes, INBOX, Waiting, hide_held};
-use crate::sandbox::diagram::live::{MOST_NODES, use_live};
+use crate::sandbox::diagram::live::{MAX_NODES, use_live};
 use crate::sandbox::diagram::marks::{MARKS, MarksProps};
 use crate::sandbox::diagram::minimap::{MINIMAP, MinimapProps, is_of_use};
 use crate::sandbox::diagram::overview::{OVERVIEW, OverviewProps};
@@ -40,12 +40,12 @@ use crate::sandbox::pointing::use_pointing;
 use crate::sandbox::story;
 use crate::sandbox::views::sights::sights;
 use crate::state::actions::use_actions;
-use crate::state::look::{Look, LookAction, ViewKind};
+use crate::state::doc::{OpenDocument, Touch};
 use crate::state::pick::Pick;
 use crate::state::picture::Picture;
 use crate::state::pointer::Click;
 use crate::state::shown::{Plan, Shown};
-use crate::state::work::{Touch, Work};
+use crate::state::view_state::{ViewAction, ViewKind, ViewState};
 
 /// The diagram's keyboard instructions, for screen readers.
 pub const HOW: &str = "Arrow keys move from mark to mark, along and across lanes. “>” and “<” follow messages, Enter opens the menu, and “?” lists all keys.";
@@ -61,8 +61,8 @@ pub type DrawMarks = Callback<(Plan, Key, Option<(f64, f64)>), Html>;
 
 #[derive(Clone, Properties, PartialEq)]
 pub struct PaneProps {
-    pub work: Handle<Work>,
-    pub look: Handle<Look>,
+    pub doc: Handle<OpenDocument>,
+    pub view_state: Handle<ViewState>,
     /// Size of the smallest text.
     pub text_px: f64,
     pub pick: Option<Pick>,
@@ -77,7 +77,7 @@ pub struct PaneProps {
     /// In a comparison, the parts that only this run has. Their highlight replaces the last edit's glow.
     #[prop_or_default]
     pub lit: Option<Lit>,
-    /// Overrides the look's lane arrangement, for the second of two compared logs.
+    /// Overrides the view state's lane arrangement, for the second of two compared logs.
     #[prop_or_default]
     pub lanes: Option<LanesOf>,
     /// Whether this is the second pane of a comparison, which has no toolbar of its own.
@@ -100,12 +100,14 @@ pub struct LanesOf {
 pub fn Pane(props: &PaneProps) -> Html {
     let actions = use_actions();
     let node = use_node_ref();
-    let Room { size, is_clicked, shrunk, onpick } = use_room(&node, &props.work, &props.look, props.pick);
-    let work = &props.work;
-    let natural = use_memo(work.run.clone(), |run| Layout::natural_zoom(&*run.session()));
-    let staged = use_scene(work, &props.look);
+    let Room { size, is_clicked, shrunk, onpick } =
+        use_room(&node, &props.doc, &props.view_state, props.pick);
+    let doc = &props.doc;
+    let natural = use_memo(doc.run.clone(), |run| Layout::natural_zoom(&*run.session()));
+    let staged = use_scene(doc, &props.view_state);
     let mut view = use_live(props, view(props, &staged, *natural), size);
-    let failure = use_memo((work.run.clone(), props.look.failure.clone()), |_| props.look.failure_of(work));
+    let failure =
+        use_memo((doc.run.clone(), props.view_state.failure.clone()), |_| props.view_state.failure_of(doc));
     let failure = (*failure).as_deref();
     if let Some(failure) = failure {
         failure.keep_in(&mut view);
@@ -113,60 +115,64 @@ pub fn Pane(props: &PaneProps) -> Html {
         view.text_px = props.text_px;
     }
     let (flow, overview) = (view.flow, view.overview);
-    let space = size.map(|size| zoomed(&view, plan::space(size, flow, *natural), props.look.zoom));
+    let space = size.map(|size| zoomed(&view, plan::space(size, flow, *natural), props.view_state.zoom));
     // Pack horizontal lanes more tightly, so that more fit without scrolling.
-    let (is_log, compares) = (is_recorded(&work.scenario), props.fixed || work.branches.shown().is_some());
-    let tight = flow == Flow::LeftToRight || compares || props.look.bare;
+    let (is_log, compares) = (is_recorded(&doc.scenario), props.fixed || doc.branches.shown().is_some());
+    let tight = flow == Flow::LeftToRight || compares || props.view_state.bare;
     let gap = if is_log && compares && flow == Flow::LeftToRight { TIGHTEST } else { TIGHT };
     let view = if tight { View { lane_gap_px: view.text_px * gap, ..view } } else { view };
-    let stretch = use_stretch(work, &view, size, *natural);
+    let stretch = use_stretch(doc, &view, size, *natural);
     let view = View { stretch, ..view };
-    let answer = use_answer(&props.work, &props.look);
+    let answer = use_answer(&props.doc, &props.view_state);
     let answer = answer.as_ref().as_ref().filter(|_| !props.fixed && !overview);
-    let view = answer.iter().fold(view, |view, answer| view.asking(answer, work.run.session().trace()));
+    let view = answer.iter().fold(view, |view, answer| view.asking(answer, doc.run.session().trace()));
     let is_choosing = use_context::<HasInboxes>() == Some(HasInboxes(true)) && !props.fixed;
     // The reasons take the room of the waiting messages, so that the board keeps its own.
-    let has_inboxes = is_choosing && !matches!(props.look.question, Some(Question::Why(_)));
+    let has_inboxes = is_choosing && !matches!(props.view_state.question, Some(Question::Why(_)));
 
-    let picture = Picture::of(work, &props.look);
-    let columns = use_columns(work, picture, props.look.question, failure.map(|it| it.symptom));
+    let picture = Picture::of(doc, &props.view_state);
+    let columns = use_columns(doc, picture, props.view_state.question, failure.map(|it| it.symptom));
     let is_story = columns.telling.is_some();
     let story_space = space.map(|space| if has_inboxes { before_inboxes(space, &view) } else { space });
     let story_plan = use_story_plan(
-        work,
+        doc,
         view.clone(),
         columns.telling.zip(story_space),
         props.steady,
-        props.look.question,
+        props.view_state.question,
     );
-    let board =
-        plan::use_board_plan(work, view.clone(), space.filter(|_| props.look.board), props.look.headings);
+    let board = plan::use_board_plan(
+        doc,
+        view.clone(),
+        space.filter(|_| props.view_state.board),
+        props.view_state.headings,
+    );
     let story_plan = story_plan.or(board);
-    let plan = use_plan(&work.run, view.clone(), space.filter(|_| story_plan.is_none())).or(story_plan);
+    let plan = use_plan(&doc.run, view.clone(), space.filter(|_| story_plan.is_none())).or(story_plan);
     use_inspection(props, plan.clone(), is_clicked);
-    let is_offered = *use_memo(work.number, |_| is_story) || !actions.offer.arranges_views;
-    let has_switch = is_offered && !props.fixed && picture != Picture::Scene && work.can_be_story();
+    let is_offered = *use_memo(doc.number, |_| is_story) || !actions.config.arranges_views;
+    let has_switch = is_offered && !props.fixed && picture != Picture::Scene && doc.can_be_story();
     let has_state = plan.as_ref().is_some_and(|plan| plan.0.tail() > 0.0);
 
-    props.shown.show(plan.clone(), *natural * props.look.zoom * stretch);
-    let fits = props.look.fitted.is_some();
-    let opens = (props.look.opens.from, props.look.replaced);
+    props.shown.show(plan.clone(), *natural * props.view_state.zoom * stretch);
+    let fits = props.view_state.fitted.is_some();
+    let opens = (props.view_state.opens.from, props.view_state.replaced);
     let steady = props.steady;
     let playing =
-        Playing { now: work.now, gone: work.gone, playing: work.playing, fits, opens, steady, has_inboxes };
-    let viewport = use_scroll(&node, plan.clone(), flow, playing, actions.look.clone());
+        Playing { now: doc.now, gone: doc.gone, playing: doc.playing, fits, opens, steady, has_inboxes };
+    let viewport = use_scroll(&node, plan.clone(), flow, playing, actions.view_state.clone());
     let scroll = viewport.window;
     use_slide_aside(&node, plan.clone().filter(|_| is_story && (has_inboxes || !is_clicked)), playing);
-    use_motion(&node, plan.clone(), work.scenario.seed);
-    use_column_motion(&node, plan.clone(), work);
-    use_pointing(&node, &work.run, plan.clone(), staged.focus.clone(), steady || props.fixed);
-    use_fit(work, fits, size, &view, *natural, &actions);
-    use_shown(&props.look, plan.as_ref(), &node, *natural * stretch, &actions);
-    let drag = use_drag(&node, DragContext::of(work, plan.clone(), &actions));
-    let glow = use_glow(work.touched.clone(), work.changed() == Some(true));
+    use_motion(&node, plan.clone(), doc.scenario.seed);
+    use_column_motion(&node, plan.clone(), doc);
+    use_pointing(&node, &doc.run, plan.clone(), staged.focus.clone(), steady || props.fixed);
+    use_fit(doc, fits, size, &view, *natural, &actions);
+    use_shown(&props.view_state, plan.as_ref(), &node, *natural * stretch, &actions);
+    let drag = use_drag(&node, DragContext::of(doc, plan.clone(), &actions));
+    let glow = use_glow(doc.touched.clone(), doc.changed() == Some(true));
     let act = {
         let actions = actions.clone();
-        let run = work.run.clone();
+        let run = doc.run.clone();
         move |mut click: Click, event: &MouseEvent| {
             match click {
                 _ if actions.onpoint.get().is_some() => {}
@@ -183,7 +189,7 @@ pub fn Pane(props: &PaneProps) -> Html {
     let onclick = {
         let act = act.clone();
         let (actions, run, plan, node, drag) =
-            (actions.clone(), work.run.clone(), plan.clone(), node.clone(), drag.clone());
+            (actions.clone(), doc.run.clone(), plan.clone(), node.clone(), drag.clone());
         Callback::from(move |event: MouseEvent| {
             if let Some(plan) =
                 plan.as_ref().filter(|plan| !drag.has_moved() && !aimed(&actions, &plan.0, &node, &event))
@@ -191,9 +197,11 @@ pub fn Pane(props: &PaneProps) -> Html {
                 // Release the borrow of the session before acting: a borrowed session cannot be computed further.
                 let click = meaning(&*run.session(), &plan.0, &node, &event);
                 match unfolds(&plan.0, &click) {
-                    Some(action) => actions.look.dispatch(action),
+                    Some(action) => actions.view_state.dispatch(action),
                     None if actions.ask_order_at(&plan.0, &node, &click, &event) => {}
-                    None if is_on_folded_count(&event) => actions.look.dispatch(LookAction::AllMessages),
+                    None if is_on_folded_count(&event) => {
+                        actions.view_state.dispatch(ViewAction::AllMessages)
+                    }
                     None if !run.has_fog() && actions.ask_at(&event) => {}
                     None => act(click, &event),
                 }
@@ -210,7 +218,7 @@ pub fn Pane(props: &PaneProps) -> Html {
         })
     };
     let oncontextmenu = {
-        let (run, plan, node) = (work.run.clone(), plan.clone(), node.clone());
+        let (run, plan, node) = (doc.run.clone(), plan.clone(), node.clone());
         Callback::from(move |event: MouseEvent| {
             let Some(plan) = plan.as_ref() else { return };
             let click = meaning(&*run.session(), &plan.0, &node, &event);
@@ -224,22 +232,22 @@ pub fn Pane(props: &PaneProps) -> Html {
         })
     };
     let frame = Frame {
-        now: work.now,
+        now: doc.now,
         selected: props.pick.map(selected).or(props
-            .look
+            .view_state
             .pair()
             .filter(|_| overview)
             .map(|(first, _)| Selected::Event(first))),
         window: scroll,
         glow: glow
-            .filter(|_| props.lit.is_none() && (!(has_inboxes || is_story) || work.changed() == Some(true))),
+            .filter(|_| props.lit.is_none() && (!(has_inboxes || is_story) || doc.changed() == Some(true))),
     };
     let lit_words = match &props.lit {
         Some(lit) => (!lit.stretches.is_empty()).then(|| format!("only in {}", lit.name)),
         None => frame.glow.as_ref().map(|_| "what the change may have affected".to_owned()),
     };
     let to_playhead =
-        use_callback(actions.clone(), |_: MouseEvent, actions| actions.go(actions.work.get().now));
+        use_callback(actions.clone(), |_: MouseEvent, actions| actions.go(actions.doc.get().now));
     let wanted = use_state_eq(|| false);
     let onfocus = {
         let wanted = wanted.setter();
@@ -259,30 +267,30 @@ pub fn Pane(props: &PaneProps) -> Html {
     let id = if props.fixed { "mark-beside" } else { "mark" };
     let marks = match &plan {
         Some(plan) if *wanted || props.pick.is_some() => {
-            let (node, plan, work) = (node.clone(), plan.clone(), work.clone());
-            let with = MarksProps { node, id: id.into(), plan, work, pick: props.pick, is_clicked, shrunk };
+            let (node, plan, doc) = (node.clone(), plan.clone(), doc.clone());
+            let with = MarksProps { node, id: id.into(), plan, doc, pick: props.pick, is_clicked, shrunk };
             html! { <Lazy part={MARKS.with(with)} /> }
         }
         _ => html! { <span /> },
     };
     let tools = use_toolbar(props, overview);
     let found = plan.clone().filter(|_| !props.fixed);
-    let found = found.and_then(|plan| Find::marks(plan, work.run.clone(), &props.look.search, scroll));
+    let found = found.and_then(|plan| Find::marks(plan, doc.run.clone(), &props.view_state.search, scroll));
     let found = found.map(|found| html! { <Lazy key="found" part={FIND.with(found)} /> }).unwrap_or_default();
-    let scene = plan.as_ref().filter(|_| !overview).map(|plan| plan.0.scene(&*work.run.session(), &frame));
-    let is_at_rest = !is_story && !work.playing && !fits && drag.pull().is_none();
-    let last = last_marks(work.run.session().trace(), work.now).filter(|_| is_at_rest);
+    let scene = plan.as_ref().filter(|_| !overview).map(|plan| plan.0.scene(&*doc.run.session(), &frame));
+    let is_at_rest = !is_story && !doc.playing && !fits && drag.pull().is_none();
+    let last = last_marks(doc.run.session().trace(), doc.now).filter(|_| is_at_rest);
     let last_texts = scene.as_ref().zip(last).map(|(scene, marks)| scene.text_spans(&marks));
     use_in_sight(&node, &viewport, plan.clone(), playing, last_texts.unwrap_or_default());
 
     let stage = match (&plan, scene) {
         (None, _) => html! { <div class="stage" /> },
         (Some(plan), None) => {
-            let ghost = drag.preview(&plan.0, &*work.run.session(), &work.scenario, work.now);
+            let ghost = drag.preview(&plan.0, &*doc.run.session(), &doc.scenario, doc.now);
             let ghost = html! { <>{ found }{ ghost }</> };
             let with = OverviewProps {
                 plan: plan.clone(),
-                run: work.run.clone(),
+                run: doc.run.clone(),
                 frame,
                 lit: props.lit.clone(),
                 ghost,
@@ -292,7 +300,7 @@ pub fn Pane(props: &PaneProps) -> Html {
             html! { <Lazy key="overview" part={OVERVIEW.with(with)} /> }
         }
         (Some(plan), Some(mut scene)) => {
-            let session = work.run.session();
+            let session = doc.run.session();
             if let Some(lit) = &props.lit {
                 plan.0.light(&*session, &lit.stretches, &mut scene.layers);
             }
@@ -300,18 +308,18 @@ pub fn Pane(props: &PaneProps) -> Html {
                 hide_held(&*session, &mut scene.layers);
             }
             if let Some(answer) = answer {
-                plan.0.draw_answer(&*session, answer, work.now, &mut scene);
+                plan.0.draw_answer(&*session, answer, doc.now, &mut scene);
             }
 
-            let marks = props.marks.as_ref().map(|draw| draw.emit((plan.clone(), work.now, scroll)));
+            let marks = props.marks.as_ref().map(|draw| draw.emit((plan.clone(), doc.now, scroll)));
             let legend = (props.pick.is_some() || answer.is_some()).then(|| {
                 html! { <Legend plan={plan.clone()} layers={scene.layers.clone()} answer={answer.cloned()} edges={viewport.edges.clone()} /> }
             });
             let marks = html! { <>{ marks.unwrap_or_default() }{ found }{ legend }</> };
-            let is_whole = answer.is_some() || work.run.nodes().len() <= MOST_NODES;
+            let is_whole = answer.is_some() || doc.run.nodes().len() <= MAX_NODES;
             let drawn = scene.tail().filter(|_| is_whole).map(|(layer, _)| layer.clone());
-            let tail = TailProps { plan: plan.clone(), run: work.run.clone(), now: work.now, drawn };
-            let inboxes = has_inboxes.then(|| INBOX.with(Waiting::Lanes(work.clone(), plan.clone())));
+            let tail = TailProps { plan: plan.clone(), run: doc.run.clone(), now: doc.now, drawn };
+            let inboxes = has_inboxes.then(|| INBOX.with(Waiting::Lanes(doc.clone(), plan.clone())));
             stage(
                 &plan.0,
                 &*session,
@@ -326,17 +334,17 @@ pub fn Pane(props: &PaneProps) -> Html {
         .clone()
         .zip(size)
         .filter(|_| !props.fixed && !is_story && view.focus.is_none())
-        .filter(|(plan, size)| is_of_use(plan, &work.run, *size, is_log && !compares));
+        .filter(|(plan, size)| is_of_use(plan, &doc.run, *size, is_log && !compares));
     let map = map.map(|(plan, _)| {
-        let (run, scroll, until) = (work.run.clone(), node.clone(), work.scenario.until);
+        let (run, scroll, until) = (doc.run.clone(), node.clone(), doc.scenario.until);
         let with =
-            MinimapProps { plan, run, now: work.now, until, quiz: work.hides(), scroll, dark: props.dark };
+            MinimapProps { plan, run, now: doc.now, until, quiz: doc.hides(), scroll, dark: props.dark };
         html! { <Lazy part={MINIMAP.with(with)} /> }
     });
     html! {
         <section class={classes!("pane", is_story.then_some("story"), view.is_live().then_some("live"), (view.stamps == Stamps::Vector).then_some("vectors"))} aria-label={if props.fixed { "Space-time diagram of the other branch" } else { "Space-time diagram" }} data-flow={if flow == Flow::LeftToRight { "across" } else { "down" }}>
             if !props.fixed { { tools } }
-            { plan.as_ref().map(|plan| drag.words(&plan.0, &*work.run.session(), &work.scenario, work.now)).unwrap_or_default() }
+            { plan.as_ref().map(|plan| drag.words(&plan.0, &*doc.run.session(), &doc.scenario, doc.now)).unwrap_or_default() }
             <div ref={&node} tabindex="0" role="application" aria-label="Marks of the diagram" aria-description={HOW} {onfocus} {onkeydown} class={classes!("scroll", drag.pull().map(|_| "pulling"), if flow == Flow::LeftToRight { "across" } else { "down" })} {onclick} {oncontextmenu} {ondblclick} onwheel={columns.onwheel(plan.clone(), &node)}
                 onpointerdown={drag.onpointerdown.clone()} onpointermove={drag.onpointermove.clone()} onpointerup={drag.onpointerup.clone()} onpointercancel={drag.oncancel.clone()}>
                 <div class="unseen">{ marks }</div>
@@ -355,21 +363,21 @@ pub fn Pane(props: &PaneProps) -> Html {
 #[hook]
 fn use_toolbar(props: &PaneProps, overview: bool) -> Html {
     let actions = use_actions();
-    let &PaneProps { ref work, ref look, pick, options_open, steady, .. } = props;
+    let &PaneProps { ref doc, ref view_state, pick, options_open, steady, .. } = props;
     // Only the results of a search depend on the playhead.
-    let searched = (!look.search.text.is_empty()).then(|| work.clone());
-    let key = (actions.clone(), work.run.clone(), work.changed(), searched, look.clone());
+    let searched = (!view_state.search.text.is_empty()).then(|| doc.clone());
+    let key = (actions.clone(), doc.run.clone(), doc.changed(), searched, view_state.clone());
     use_html((key, pick, [options_open, overview, steady]), || {
-        let fits = look.fitted.is_some();
+        let fits = view_state.fitted.is_some();
         let tools = Toolbar {
-            search: if steady { Html::default() } else { field(&actions, work, &look.search, pick) },
-            sights: sights(&actions, ViewKind::SpaceTime, &*work.run.session()),
-            scale: look.view.scale,
-            labels: look.view.labels,
+            search: if steady { Html::default() } else { field(&actions, doc, &view_state.search, pick) },
+            sights: sights(&actions, ViewKind::SpaceTime, &*doc.run.session()),
+            scale: view_state.view.scale,
+            labels: view_state.view.labels,
             options_open,
-            changed: work.changed(),
+            changed: doc.changed(),
             fits,
-            cramped: fits && look.cramped && !overview,
+            cramped: fits && view_state.cramped && !overview,
             overview,
         };
         toolbar(&actions, tools)
@@ -386,12 +394,12 @@ fn extent(plan: Option<&Plan>) -> Html {
 }
 
 /// Returns the action that unfolds the clicked event group or lane group, if the click hit one.
-fn unfolds(layout: &Layout, click: &Click) -> Option<LookAction> {
+fn unfolds(layout: &Layout, click: &Click) -> Option<ViewAction> {
     match click {
-        Click::Pick(Some(Pick::Event(id))) => layout.is_bunch(*id).then_some(LookAction::Unfold(*id)),
+        Click::Pick(Some(Pick::Event(id))) => layout.is_bunch(*id).then_some(ViewAction::Unfold(*id)),
         Click::Menu(node, _) => {
             let group = layout.view().groups.iter().find(|group| group.contains(node));
-            group.map(|group| LookAction::Group(group.clone(), false))
+            group.map(|group| ViewAction::Group(group.clone(), false))
         }
         _ => None,
     }
@@ -399,28 +407,29 @@ fn unfolds(layout: &Layout, click: &Click) -> Option<LookAction> {
 
 /// Combines the user's view options with those derived from the window and the document.
 fn view(props: &PaneProps, staged: &Staged, natural: f64) -> View {
-    let look = &props.look;
-    let flow = match (look.turned, props.narrow) {
-        (true, _) => look.view.flow,
+    let view_state = &props.view_state;
+    let flow = match (view_state.turned, props.narrow) {
+        (true, _) => view_state.view.flow,
         (false, true) => Flow::TopToBottom,
         (false, false) => Flow::LeftToRight,
     };
-    let overview = !props.work.is_story()
-        && !props.work.run.has_fog()
+    let overview = !props.doc.is_story()
+        && !props.doc.run.has_fog()
         && staged.focus.is_none()
-        && is_far(look, natural, &props.work.run);
-    let mut view = View { focus: staged.focus.clone(), state: staged.state.clone(), ..look.view.clone() };
-    view.hidden_nodes = staged.hidden_nodes(&props.work, look);
+        && is_far(view_state, natural, &props.doc.run);
+    let mut view =
+        View { focus: staged.focus.clone(), state: staged.state.clone(), ..view_state.view.clone() };
+    view.hidden_nodes = staged.hidden_nodes(&props.doc, view_state);
     if let Some(lanes) = props.lanes.clone() {
         (view.order, view.hidden_nodes, view.groups) = (lanes.order, lanes.hidden, lanes.groups);
     }
     // Compared runs need the same lane order, even if their partitions differ.
-    if view.order.is_empty() && (props.fixed || props.work.branches.shown().is_some()) {
-        view.order = props.work.run.nodes().iter().collect();
+    if view.order.is_empty() && (props.fixed || props.doc.branches.shown().is_some()) {
+        view.order = props.doc.run.nodes().iter().collect();
     }
     // Folding events into a count could hide differences between compared runs.
     view.fold_local &= props.lit.is_none();
-    View { flow, text_px: props.text_px, hide_future: props.work.hides(), overview, ..view }
+    View { flow, text_px: props.text_px, hide_future: props.doc.hides(), overview, ..view }
 }
 
 pub fn selected(pick: Pick) -> Selected {

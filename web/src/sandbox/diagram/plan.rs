@@ -7,21 +7,21 @@ use lightcone_sim::ask::Question;
 use lightcone_sim::order::Key;
 use yew::prelude::*;
 
+use crate::state::doc::OpenDocument;
 use crate::state::run::Run;
 use crate::state::shown::Plan;
-use crate::state::work::Work;
 
 /// Returns the factor that stretches a short run to fill the window, making room for labels. Edits do not recompute it,
 /// because they must not shift past events.
 #[hook]
-pub fn use_stretch(work: &Work, view: &View, size: Option<(f64, f64)>, natural: f64) -> f64 {
+pub fn use_stretch(doc: &OpenDocument, view: &View, size: Option<(f64, f64)>, natural: f64) -> f64 {
     // A run with more events never fits in a window.
     const SHORT: usize = 1_000;
-    let run = work.run.clone();
-    let whole = run.is_done() && !work.is_story();
+    let run = doc.run.clone();
+    let whole = run.is_done() && !doc.is_story();
     // Refit a sketch as it grows.
-    let end = run.session().trace().is_sketch().then_some(work.scenario.until);
-    *use_memo(((work.number, end), whole, size, view.clone()), move |(_, whole, size, view)| match size {
+    let end = run.session().trace().is_sketch().then_some(doc.scenario.until);
+    *use_memo(((doc.number, end), whole, size, view.clone()), move |(_, whole, size, view)| match size {
         Some(size) if *whole && view.focus.is_none() && run.session().trace().order().len() < SHORT => {
             Layout::opening_stretch(&*run.session(), view, space(*size, view.flow, natural))
         }
@@ -61,14 +61,19 @@ pub fn use_plan(run: &Run, view: View, space: Option<Space>) -> Option<Plan> {
 
 /// Lays the view's focus out on the board once, and reveals it up to the playhead. `None` if the board cannot show it.
 #[hook]
-pub fn use_board_plan(work: &Work, view: View, space: Option<Space>, has_headings: bool) -> Option<Plan> {
+pub fn use_board_plan(
+    doc: &OpenDocument,
+    view: View,
+    space: Option<Space>,
+    has_headings: bool,
+) -> Option<Plan> {
     let space = space.filter(|_| view.focus.is_some());
-    let whole = use_memo(space.map(|space| (work.run.clone(), view, space, has_headings)), |wanted| {
+    let whole = use_memo(space.map(|space| (doc.run.clone(), view, space, has_headings)), |wanted| {
         let (run, view, space, has_headings) = wanted.as_ref()?;
         Layout::board(&*run.session(), &run.story(), view, *space, *has_headings).ok().map(Rc::new).map(Plan)
     });
-    let plan = use_memo(((*whole).clone(), work.now), |(whole, now)| {
-        whole.as_ref()?.0.board_at(&*work.run.session(), &work.run.story(), *now).map(Rc::new).map(Plan)
+    let plan = use_memo(((*whole).clone(), doc.now), |(whole, now)| {
+        whole.as_ref()?.0.board_at(&*doc.run.session(), &doc.run.story(), *now).map(Rc::new).map(Plan)
     });
     (*plan).clone()
 }
@@ -78,24 +83,24 @@ pub fn use_board_plan(work: &Work, view: View, space: Option<Space>, has_heading
 /// about its marks comes back afterwards.
 #[hook]
 pub fn use_story_plan(
-    work: &Work,
+    doc: &OpenDocument,
     view: View,
     wanted: Option<(Telling, Space)>,
     is_steady: bool,
     question: Option<Question>,
 ) -> Option<Plan> {
     let before = use_mut_ref(|| None::<(u32, Key, Plan)>);
-    let plan = use_memo((work.run.clone(), view, wanted), |(run, view, wanted)| {
+    let plan = use_memo((doc.run.clone(), view, wanted), |(run, view, wanted)| {
         let (telling, space) = (*wanted)?;
         let known = before
             .borrow()
             .clone()
-            .filter(|&(number, then, _)| number == work.number && (then <= telling.now || !is_steady));
+            .filter(|&(number, then, _)| number == doc.number && (then <= telling.now || !is_steady));
         let known = known.as_ref().map(|(.., Plan(layout))| &**layout);
 
         let plan = Plan(Rc::new(Layout::story(known, &*run.session(), &run.story(), &telling, view, space)));
         if !matches!(question, Some(Question::Why(_) | Question::Order(..))) {
-            before.replace(Some((work.number, telling.now, plan.clone())));
+            before.replace(Some((doc.number, telling.now, plan.clone())));
         }
         Some(plan)
     });

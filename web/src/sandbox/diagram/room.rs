@@ -9,10 +9,10 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use crate::base::hooks::measure::use_size;
-use crate::state::look::Look;
+use crate::state::doc::OpenDocument;
 use crate::state::pick::Pick;
 use crate::state::run::Run;
-use crate::state::work::Work;
+use crate::state::view_state::ViewState;
 
 type Size = (f64, f64);
 
@@ -37,12 +37,17 @@ struct Before {
 }
 
 #[hook]
-pub(super) fn use_room(node: &NodeRef, work: &Work, look: &Look, pick: Option<Pick>) -> Room {
+pub(super) fn use_room(
+    node: &NodeRef,
+    doc: &OpenDocument,
+    view_state: &ViewState,
+    pick: Option<Pick>,
+) -> Room {
     let measured = use_size(node);
     let clicked = use_mut_ref(|| None::<Pick>);
     let before = use_mut_ref(|| None::<Before>);
     let redraw = use_force_update();
-    let picture = (work.run.clone(), work.now, work.gone, look.replaced, look.fitted.is_some());
+    let picture = (doc.run.clone(), doc.now, doc.gone, view_state.replaced, view_state.fitted.is_some());
     before.borrow_mut().take_if(|before| {
         let has_grown = measured.is_some_and(|size| size.0 > before.size.0 || size.1 > before.size.1);
         has_grown || before.picture != picture || before.window != size_of(&document_element())
@@ -59,7 +64,7 @@ pub(super) fn use_room(node: &NodeRef, work: &Work, look: &Look, pick: Option<Pi
         }
     });
     let size = before.borrow().as_ref().map(|before| before.size).or(measured);
-    let full = use_full_width(node, measured).filter(|_| work.is_story());
+    let full = use_full_width(node, measured).filter(|_| doc.is_story());
     let size = size.map(|(width, height)| (full.map_or(width, |full| full.max(width)), height));
     let is_clicked = pick.is_some() && *clicked.borrow() == pick;
     // The measured size lags a frame behind the opening panel too.

@@ -13,16 +13,16 @@ use yew::prelude::*;
 use crate::base::hooks::layout::use_layout_effect;
 use crate::base::hooks::media::{STILL, matches};
 use crate::sandbox::diagram::scroll::{offset, room};
-use crate::state::look::Look;
+use crate::state::doc::OpenDocument;
 use crate::state::shown::Plan;
-use crate::state::work::Work;
+use crate::state::view_state::ViewState;
 
 /// Below this zoom, the whole run is shown instead of the scene.
 const FARTHEST: f64 = 0.3;
 /// The duration of the transition between two scenes.
 const MOTION_MS: f64 = 320.0;
 /// The maximum stretch or shrink factor at the start of a transition.
-const MOST_STRETCH: f64 = 2.5;
+const MAX_STRETCH: f64 = 2.5;
 
 pub struct Staged {
     /// `None` if there is no focus, or the reader has left it.
@@ -35,36 +35,36 @@ pub struct Staged {
 
 impl Staged {
     /// The clients that a scene hides come back when the reader leaves it, or calls from one of them.
-    pub fn hidden_nodes(&self, work: &Work, look: &Look) -> Set<NodeId> {
+    pub fn hidden_nodes(&self, doc: &OpenDocument, view_state: &ViewState) -> Set<NodeId> {
         let has_called = |node: NodeId| {
-            let mut added = work.scenario.script.iter().filter(|entry| !work.origin.script.contains(entry));
+            let mut added = doc.scenario.script.iter().filter(|entry| !doc.origin.script.contains(entry));
             added.any(|entry| matches!(entry.action, Action::Op { client, .. } if client == node))
         };
         let is_back = |node: NodeId| {
-            look.view.focus.is_some() && node.is_client() && (self.focus.is_none() || has_called(node))
+            view_state.view.focus.is_some() && node.is_client() && (self.focus.is_none() || has_called(node))
         };
-        look.view.hidden_nodes.iter().copied().filter(|&node| !is_back(node)).collect()
+        view_state.view.hidden_nodes.iter().copied().filter(|&node| !is_back(node)).collect()
     }
 }
 
 /// Returns the scene of the lesson's current stop, or else of the document. The focus applies while the playhead is in
 /// its time span, extended to include the opening position.
 #[hook]
-pub fn use_scene(work: &Work, look: &Look) -> Staged {
-    let (focus, state) = match work.scene() {
+pub fn use_scene(doc: &OpenDocument, view_state: &ViewState) -> Staged {
+    let (focus, state) = match doc.scene() {
         Some(scene) => (Some(scene.focus.clone()), scene.state.clone()),
-        None => (look.focus_for(work), look.view.state.clone()),
+        None => (view_state.focus_for(doc), view_state.view.state.clone()),
     };
     // An edit does not begin another scene.
-    let unedited = work.scene().map(|scene| &scene.focus).or(look.view.focus.as_ref());
-    let scene = (work.number, look.replaced, unedited.cloned());
-    let first = use_memo(scene.clone(), |_| work.now.at);
+    let unedited = doc.scene().map(|scene| &scene.focus).or(view_state.view.focus.as_ref());
+    let scene = (doc.number, view_state.replaced, unedited.cloned());
+    let first = use_memo(scene.clone(), |_| doc.now.at);
     let left = use_state_eq(|| None);
     let is_left = left.as_ref() == Some(&scene);
-    let last = look.opens.stop.map_or(*first, |stop| stop.at);
+    let last = view_state.opens.stop.map_or(*first, |stop| stop.at);
     let focus = focus.filter(|focus| {
         let span = focus.from.unwrap_or(Ns::ZERO).min(*first)..=focus.to.unwrap_or(Ns::NEVER).max(last);
-        span.contains(&work.now.at) && look.fitted.is_none() && look.zoom >= FARTHEST
+        span.contains(&doc.now.at) && view_state.fitted.is_none() && view_state.zoom >= FARTHEST
     });
     let onclick = Callback::from(move |_: MouseEvent| left.set((!is_left).then(|| scene.clone())));
     let button = html! {
@@ -114,7 +114,7 @@ fn first_place(
 ) -> (f64, f64) {
     let was = |x: f64| old.x_of((layout.time_at(x), 0)) - old_scrolled;
     let (from, to) = (was(scrolled), was(scrolled + room));
-    let factor = ((to - from) / room).clamp(MOST_STRETCH.recip(), MOST_STRETCH);
+    let factor = ((to - from) / room).clamp(MAX_STRETCH.recip(), MAX_STRETCH);
     let start = from.min(room * 0.6).max(room * (0.4 - factor));
     (factor, scrolled + start - scrolled * factor)
 }

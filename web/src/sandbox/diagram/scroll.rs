@@ -18,8 +18,8 @@ use crate::base::store::Store;
 use crate::render::layer::Edges;
 use crate::sandbox::diagram::inbox::rows_px;
 use crate::sandbox::diagram::zoom::use_zoom;
-use crate::state::look::Look;
 use crate::state::shown::Plan;
+use crate::state::view_state::ViewState;
 
 /// The viewport is reported in steps of this many px, so that scrolling redraws only occasionally.
 const STEP: f64 = 256.0;
@@ -31,7 +31,7 @@ const NEAR_END: f64 = 0.92;
 /// The fraction of the viewport given to the past while the future is hidden.
 const PAST: f64 = 0.6;
 /// The least fraction of a live viewport that shows the past.
-const LEAST_PAST: f64 = 0.25;
+const MIN_PAST: f64 = 0.25;
 /// The margin in px before a link's start time.
 const LEAD: f64 = 12.0;
 /// The margin in px around a text that is scrolled into sight.
@@ -99,7 +99,7 @@ pub fn use_scroll(
     plan: Option<Plan>,
     flow: Flow,
     playing: Playing,
-    look: Store<Look>,
+    view_state: Store<ViewState>,
 ) -> Viewport {
     let edges = Edges::clone(&use_memo((), |()| Edges::default()));
     let seen = use_state_eq(|| None::<(f64, f64)>);
@@ -170,7 +170,7 @@ pub fn use_scroll(
             move || drop(listener)
         }
     });
-    use_zoom(node, flow, latest, anchor.clone(), look);
+    use_zoom(node, flow, latest, anchor.clone(), view_state);
     Viewport { window: ahead.or(*seen), edges, anchor, onmove }
 }
 
@@ -447,7 +447,7 @@ fn least_past(plan: &Plan, playing: Playing) -> f64 {
         return f64::NEG_INFINITY;
     }
     // Waiting messages stay in one place, under the pointer.
-    if playing.has_inboxes { 1.0 } else { LEAST_PAST }
+    if playing.has_inboxes { 1.0 } else { MIN_PAST }
 }
 
 /// Returns two playhead positions as fractions of the viewport: the one that triggers scrolling, and the one after

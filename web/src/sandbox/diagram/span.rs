@@ -12,8 +12,8 @@ use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
 use crate::sandbox::parts::pop::Sheet;
 use crate::state::actions::use_actions;
+use crate::state::doc::{Fault, Intervention};
 use crate::state::words;
-use crate::state::work::{Fault, Intervention};
 
 #[derive(Clone, Properties, PartialEq)]
 pub struct SpanMenuProps {

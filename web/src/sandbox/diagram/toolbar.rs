@@ -7,8 +7,8 @@ use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
 use crate::base::parts::pick_list::PickList;
 use crate::state::actions::{Actions, Pop};
-use crate::state::look::LookAction;
-use crate::state::work::WorkAction;
+use crate::state::doc::DocumentAction;
+use crate::state::view_state::ViewAction;
 
 pub struct Toolbar {
     /// The view switcher.
@@ -33,9 +33,9 @@ pub fn toolbar(actions: &Actions, shown: Toolbar) -> Html {
         TimeScale::Logical => "logical",
     };
     let onscale = {
-        let look = actions.look.clone();
+        let view_state = actions.view_state.clone();
         Callback::from(move |value: String| {
-            look.dispatch(LookAction::Scale(match value.as_str() {
+            view_state.dispatch(ViewAction::Scale(match value.as_str() {
                 "true" => TimeScale::True,
                 "logical" => TimeScale::Logical,
                 _ => TimeScale::Warped,
@@ -50,13 +50,13 @@ pub fn toolbar(actions: &Actions, shown: Toolbar) -> Html {
             { labels(actions, shown.labels) }
             { more(actions, shown.options_open) }
             { shown.search }
-            <span class="changed" hidden={shown.changed.is_none()}>{ Button::new(Sign::Eye, "What the last edit may have changed", actions.working(WorkAction::Trace))
+            <span class="changed" hidden={shown.changed.is_none()}>{ Button::new(Sign::Eye, "What the last edit may have changed", actions.working(DocumentAction::Trace))
                 .text("What changed").hint("w").class("quiet").pressed(shown.changed == Some(true)).html() }</span>
             <span class={classes!("small", if shown.overview { "unseen" } else { "cramped" })} role="status" hidden={!shown.cramped && !shown.overview}>{ far }</span>
             <span class="zoom" role="group" aria-label="Zoom">
-                { Button::new(Sign::Minus, "Zoom out", actions.looking(LookAction::Nearer(false))).hint("[").class("quiet").html() }
-                { Button::new(Sign::Plus, "Zoom in", actions.looking(LookAction::Nearer(true))).hint("]").class("quiet").html() }
-                { Button::new(Sign::Fit, if shown.fits { "Return to the previous zoom" } else { "Fit the run so far into the window" }, actions.looking(LookAction::Fit))
+                { Button::new(Sign::Minus, "Zoom out", actions.on_view_action(ViewAction::Nearer(false))).hint("[").class("quiet").html() }
+                { Button::new(Sign::Plus, "Zoom in", actions.on_view_action(ViewAction::Nearer(true))).hint("]").class("quiet").html() }
+                { Button::new(Sign::Fit, if shown.fits { "Return to the previous zoom" } else { "Fit the run so far into the window" }, actions.on_view_action(ViewAction::Fit))
                     .text("Fit").hint("f").class("quiet").pressed(shown.fits).html() }
             </span>
         </div>
@@ -82,9 +82,9 @@ pub fn labels(actions: &Actions, shown: Labels) -> Html {
         Labels::Full => "full",
     };
     let onpick = {
-        let look = actions.look.clone();
+        let view_state = actions.view_state.clone();
         Callback::from(move |value: String| {
-            look.dispatch(LookAction::Labels(match value.as_str() {
+            view_state.dispatch(ViewAction::Labels(match value.as_str() {
                 "none" => Labels::None,
                 "kinds" => Labels::Kinds,
                 _ => Labels::Full,

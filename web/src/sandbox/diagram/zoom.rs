@@ -17,8 +17,8 @@ use yew::prelude::*;
 
 use crate::base::store::Store;
 use crate::sandbox::diagram::scroll::{Anchor, offset, scroll_to};
-use crate::state::look::{Look, LookAction};
 use crate::state::shown::Plan;
+use crate::state::view_state::{ViewAction, ViewState};
 
 /// A pinch is ignored until the distance between the fingers changes by this fraction.
 const FINEST: f64 = 0.02;
@@ -32,7 +32,7 @@ struct Zoom {
     flow: Flow,
     plan: Rc<RefCell<Option<Plan>>>,
     anchor: Rc<RefCell<Anchor>>,
-    look: Store<Look>,
+    view_state: Store<ViewState>,
     /// During a pinch: the finger distance at the last zoom step, and the time at the pinch's centre.
     pinch: Cell<Option<(f64, Ns)>>,
     /// The scale factor applied by CSS since the last redraw.
@@ -46,7 +46,7 @@ pub fn use_zoom(
     flow: Flow,
     plan: Rc<RefCell<Option<Plan>>>,
     anchor: Rc<RefCell<Anchor>>,
-    look: Store<Look>,
+    view_state: Store<ViewState>,
 ) {
     use_effect_with((node.clone(), flow), move |(node, flow)| {
         let flow = *flow;
@@ -57,7 +57,7 @@ pub fn use_zoom(
                 flow,
                 plan,
                 anchor,
-                look,
+                view_state,
                 pinch: Cell::new(None),
                 stretched: Cell::new(1.0),
                 rest: RefCell::new(None),
@@ -99,7 +99,7 @@ impl Zoom {
     fn by(self: &Rc<Zoom>, plan: &Plan, factor: f64, (time, away): (Ns, f64)) {
         self.anchor.borrow_mut().pointed = Some((time, away));
         if plan.0.is_overview() {
-            return self.look.dispatch(LookAction::Zoom(factor));
+            return self.view_state.dispatch(ViewAction::Zoom(factor));
         }
         let stretched = self.stretched.get() * factor;
         self.stretched.set(stretched);
@@ -132,7 +132,7 @@ impl Zoom {
             return;
         }
         drop(anchor);
-        self.look.dispatch(LookAction::Zoom(stretched));
+        self.view_state.dispatch(ViewAction::Zoom(stretched));
     }
 
     fn transform(&self, transform: &str) {
@@ -148,7 +148,7 @@ impl Zoom {
         let away = self.away(&plan, (f64::from(event.client_x()), f64::from(event.client_y())));
         let time = plan.0.time_at(offset(&self.element, self.flow) + away);
         self.anchor.borrow_mut().pointed = Some((time, away));
-        self.look.dispatch(LookAction::Natural);
+        self.view_state.dispatch(ViewAction::Natural);
     }
 
     fn wheel(self: &Rc<Zoom>, event: &WheelEvent) {

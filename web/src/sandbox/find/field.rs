@@ -11,17 +11,17 @@ use crate::base::icons::Sign;
 use crate::base::lazy::Lazy;
 use crate::base::parts::button::Button;
 use crate::state::actions::{Actions, Pop};
-use crate::state::look::LookAction;
+use crate::state::doc::OpenDocument;
 use crate::state::pick::Pick;
 use crate::state::search::{Search, SearchAction};
-use crate::state::work::Work;
+use crate::state::view_state::ViewAction;
 
 const HOW: &str = "Words, “some text”, host:, kind:, after:12s, before:, longer:200ms, is:error, pattern:a>b,b>a, -word. Enter goes to the next match, Shift+Enter to the previous one. Key: /";
 
-pub fn field(actions: &Actions, work: &Handle<Work>, search: &Search, pick: Option<Pick>) -> Html {
+pub fn field(actions: &Actions, doc: &Handle<OpenDocument>, search: &Search, pick: Option<Pick>) -> Html {
     let act = {
-        let look = actions.look.clone();
-        move |action| look.dispatch(LookAction::Search(action))
+        let view_state = actions.view_state.clone();
+        move |action| view_state.dispatch(ViewAction::Search(action))
     };
     let oninput = {
         let act = act.clone();
@@ -40,10 +40,10 @@ pub fn field(actions: &Actions, work: &Handle<Work>, search: &Search, pick: Opti
         })
     };
     let slowest = Callback::from(move |_: MouseEvent| act(SearchAction::Slowest));
-    let is_log = is_recorded(&work.scenario);
-    let offers_slowest = !is_log || has_requests(&*work.run.session());
+    let is_log = is_recorded(&doc.scenario);
+    let offers_slowest = !is_log || has_requests(&*doc.run.session());
     let class = if is_log { "quiet slowest worded" } else { "quiet slowest" };
-    let results = Find::results(work.clone(), search.clone(), pick);
+    let results = Find::results(doc.clone(), search.clone(), pick);
     html! {
         <span key="search" class="search" role="search">
             <input type="text" class="search-field" placeholder="Search" aria-label="Search the events" title={HOW} spellcheck="false" autocomplete="off" value={search.text.clone()} {oninput} {onkeydown} />

@@ -20,12 +20,12 @@ use self::results::{Results, ResultsProps};
 use crate::base::hooks::store::Handle;
 use crate::base::{lazy, style};
 use crate::state::actions::Actions;
-use crate::state::look::LookAction;
+use crate::state::doc::OpenDocument;
 use crate::state::pick::Pick;
 use crate::state::run::Run;
 use crate::state::search::{Search, SearchAction};
 use crate::state::shown::Plan;
-use crate::state::work::Work;
+use crate::state::view_state::ViewAction;
 
 pub use self::field::field;
 
@@ -42,8 +42,8 @@ pub enum Find {
 }
 
 impl Find {
-    pub fn results(work: Handle<Work>, search: Search, pick: Option<Pick>) -> Find {
-        Find::Results(ResultsProps { work, search, pick })
+    pub fn results(doc: Handle<OpenDocument>, search: Search, pick: Option<Pick>) -> Find {
+        Find::Results(ResultsProps { doc, search, pick })
     }
 
     /// Returns the highlights for the visible `window`, or `None` if there is no search result or highlighted request.
@@ -79,8 +79,8 @@ pub fn light(actions: &Actions, run: &Run, request: EventId) {
         path.map(|path| (path.request, path.from, path.to))
     };
     if let Some((request, from, to)) = extent {
-        actions.look.dispatch(LookAction::Search(SearchAction::Light(Some(request))));
-        actions.look.dispatch(LookAction::Show(from, to));
+        actions.view_state.dispatch(ViewAction::Search(SearchAction::Light(Some(request))));
+        actions.view_state.dispatch(ViewAction::Show(from, to));
         actions.go(Key::end_of(to));
     }
 }

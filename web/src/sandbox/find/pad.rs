@@ -8,8 +8,8 @@ use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
 use crate::sandbox::parts::pop::Sheet;
 use crate::state::actions::use_actions;
-use crate::state::look::LookAction;
 use crate::state::search::SearchAction;
+use crate::state::view_state::ViewAction;
 
 const SHAPES: [(&str, &str); 3] =
     [("Request and response", "a>b,b>a"), ("Broadcast", "a>b,a>c"), ("Gather", "b>a,c>a")];
@@ -30,8 +30,9 @@ pub fn Pad(props: &PadProps) -> Html {
     let used = motif.0.iter().map(|item| item.from.max(item.to) + 1).max().unwrap_or(0).max(2);
     let wanted = use_state_eq(|| 3);
     let lanes = used.max(*wanted);
-    let write =
-        Callback::from(move |text| actions.look.dispatch(LookAction::Search(SearchAction::Write(text))));
+    let write = Callback::from(move |text| {
+        actions.view_state.dispatch(ViewAction::Search(SearchAction::Write(text)))
+    });
     let set = write.reform({
         let (query, earlier) = (props.query.clone(), earlier.clone());
         move |motif: Motif| {

@@ -14,16 +14,16 @@ use crate::base::hooks::store::Handle;
 use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
 use crate::state::actions::{Actions, use_actions};
-use crate::state::look::LookAction;
+use crate::state::doc::OpenDocument;
 use crate::state::pick::Pick;
 use crate::state::run::Run;
 use crate::state::search::{Found, SLOWEST, Search, SearchAction};
+use crate::state::view_state::ViewAction;
 use crate::state::words::grouped;
-use crate::state::work::Work;
 
 #[derive(Clone, Properties, PartialEq)]
 pub struct ResultsProps {
-    pub work: Handle<Work>,
+    pub doc: Handle<OpenDocument>,
     pub search: Search,
     pub pick: Option<Pick>,
 }
@@ -37,15 +37,15 @@ type Outcome = Result<(Found, Found), BadQuery>;
 #[component]
 pub fn Results(props: &ResultsProps) -> Html {
     let actions = use_actions();
-    let (run, text) = (&props.work.run, &props.search.text);
+    let (run, text) = (&props.doc.run, &props.search.text);
     // Do not search a hidden future.
-    let until = if props.work.hides() { props.work.now } else { Key::end_of(Ns::NEVER) };
+    let until = if props.doc.hides() { props.doc.now } else { Key::end_of(Ns::NEVER) };
     let outcome = use_outcome(run, until, text);
     use_effect_with(outcome.clone(), {
-        let look = actions.look.clone();
+        let view_state = actions.view_state.clone();
         move |outcome| {
             let found = (**outcome).clone().ok().map(|(events, _)| events);
-            look.dispatch(LookAction::Search(SearchAction::Find(found)));
+            view_state.dispatch(ViewAction::Search(SearchAction::Find(found)));
         }
     });
     let found = match &*outcome {
@@ -55,8 +55,8 @@ pub fn Results(props: &ResultsProps) -> Html {
     use_steps(&actions, run, &props.search, &found, props.pick);
     let place = place(&*run.session(), &found, props.pick).ok();
     let step = |back| {
-        let look = actions.look.clone();
-        Callback::from(move |_: MouseEvent| look.dispatch(LookAction::Search(SearchAction::Step(back))))
+        let view_state = actions.view_state.clone();
+        Callback::from(move |_: MouseEvent| view_state.dispatch(ViewAction::Search(SearchAction::Step(back))))
     };
     match &*outcome {
         Err(bad) => {
@@ -115,7 +115,7 @@ fn use_steps(actions: &Actions, run: &Run, search: &Search, found: &Rc<Vec<Event
             if *steps == gone || found.is_empty() {
                 return;
             }
-            actions.look.dispatch(LookAction::Search(SearchAction::Gone(*steps)));
+            actions.view_state.dispatch(ViewAction::Search(SearchAction::Gone(*steps)));
             let place = place(&*run.session(), found, pick);
             let next = match (place, back) {
                 (Ok(place), false) => place + 1,

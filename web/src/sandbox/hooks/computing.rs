@@ -6,13 +6,13 @@ use yew::platform::spawn_local;
 use yew::prelude::*;
 
 use crate::base::hooks::store::Handle;
-use crate::state::work::{Work, WorkAction};
+use crate::state::doc::{DocumentAction, OpenDocument};
 
 #[hook]
-pub fn use_computing(work: &Handle<Work>) {
-    let dispatcher = work.store();
+pub fn use_computing(doc: &Handle<OpenDocument>) {
+    let dispatcher = doc.store();
     // Prefetch the code that lets edits resume a long run. Without it, they recompute the run from the start.
-    use_effect_with(work.under_way().is_some(), |&is_long| {
+    use_effect_with(doc.under_way().is_some(), |&is_long| {
         if is_long {
             spawn_local(async {
                 let _ = fetch_resuming().await;
@@ -20,8 +20,8 @@ pub fn use_computing(work: &Handle<Work>) {
         }
     });
     // Each slice changes this effect's dependencies, which schedules the next slice.
-    use_effect_with((work.number, work.run.clone(), work.under_way()), move |(_, _, under_way)| {
-        let timer = under_way.map(|_| Timeout::new(0, move || dispatcher.dispatch(WorkAction::Continue)));
+    use_effect_with((doc.number, doc.run.clone(), doc.under_way()), move |(_, _, under_way)| {
+        let timer = under_way.map(|_| Timeout::new(0, move || dispatcher.dispatch(DocumentAction::Continue)));
         move || drop(timer)
     });
 }

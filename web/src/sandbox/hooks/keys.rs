@@ -11,7 +11,7 @@ use yew::prelude::*;
 
 use crate::base::dom;
 use crate::base::hooks::latest::use_latest;
-use crate::state::look::ViewKind;
+use crate::state::view_state::ViewKind;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Command {

@@ -3,7 +3,7 @@
 use yew::prelude::*;
 
 use crate::state::actions::{Actions, Pop};
-use crate::state::work::WorkAction;
+use crate::state::doc::DocumentAction;
 
 /// Pauses playback when a menu for editing the run opens.
 #[hook]
@@ -11,7 +11,7 @@ pub fn use_pausing(actions: &Actions) {
     // Subscribe directly instead of using an effect: while playback renders slowly, Yew keeps deferring effects, and
     // the pause would come too late.
     use_memo(actions.clone(), |actions| {
-        let (pop, work) = (actions.pop.clone(), actions.work.clone());
+        let (pop, doc) = (actions.pop.clone(), actions.doc.clone());
         actions.pop.subscribe(move || {
             let edits = matches!(
                 *pop.get(),
@@ -28,8 +28,8 @@ pub fn use_pausing(actions: &Actions) {
                         | Pop::Partition(..)
                 )
             );
-            if edits && work.get().playing {
-                work.dispatch(WorkAction::Pause);
+            if edits && doc.get().playing {
+                doc.dispatch(DocumentAction::Pause);
             }
         })
     });

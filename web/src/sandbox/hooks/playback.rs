@@ -12,9 +12,9 @@ use crate::base::hooks::latest::use_latest;
 use crate::base::hooks::media::{STILL, matches};
 use crate::base::hooks::store::Handle;
 use crate::base::store::Store;
+use crate::state::doc::{DocumentAction, OpenDocument};
 use crate::state::preferences::USUAL_SPEED;
 use crate::state::shown::Shown;
-use crate::state::work::{Work, WorkAction};
 
 /// Caps a frame's elapsed time, which can be long in a background tab.
 const LONGEST_MS: f64 = 100.0;
@@ -37,18 +37,18 @@ type Slot = Rc<RefCell<Option<AnimationFrame>>>;
 /// Advances the playhead by `speed` simulated seconds per second while playing. Speeds up over compressed idle time,
 /// and slows down where notable events are dense. Returns the notable events' keys, or an empty list while paused.
 #[hook]
-pub fn use_playback(work: &Handle<Work>, speed: f64, shown: Shown) -> Rc<Vec<Key>> {
+pub fn use_playback(doc: &Handle<OpenDocument>, speed: f64, shown: Shown) -> Rc<Vec<Key>> {
     // Cached, because finding notable events in a million-event run takes longer than a frame.
-    let cache = use_memo((work.run.clone(), work.is_story()), |_| OnceCell::new());
-    let find = || Rc::new(if work.is_story() { work.beats() } else { work.stops() });
-    let notable = if work.playing { cache.get_or_init(find).clone() } else { Rc::default() };
-    let latest = use_latest((work.now, notable.clone()));
-    let dispatcher = work.store();
-    let from = work.now;
+    let cache = use_memo((doc.run.clone(), doc.is_story()), |_| OnceCell::new());
+    let find = || Rc::new(if doc.is_story() { doc.beats() } else { doc.stops() });
+    let notable = if doc.playing { cache.get_or_init(find).clone() } else { Rc::default() };
+    let latest = use_latest((doc.now, notable.clone()));
+    let dispatcher = doc.store();
+    let from = doc.now;
     // Moves take next to no time, so they go by their steps in every view.
-    let story_stops = (work.is_story() || work.scenario.has_moves()).then(|| notable.clone());
+    let story_stops = (doc.is_story() || doc.scenario.has_moves()).then(|| notable.clone());
     use_effect_with(
-        (work.playing, speed, work.stop, story_stops),
+        (doc.playing, speed, doc.stop, story_stops),
         move |&(playing, speed, stop, ref story_stops)| {
             let slot: Slot = Rc::default();
             if let Some(stops) = story_stops.clone().filter(|_| playing) {
@@ -59,11 +59,11 @@ pub fn use_playback(work: &Handle<Work>, speed: f64, shown: Shown) -> Rc<Vec<Key
                     let (now, notable) = latest.borrow().clone();
                     if let Some(stop) = stop {
                         let passed = shown.share((from, stop), now, passed_ms / ANSWER_MS);
-                        return dispatcher.dispatch(WorkAction::Tick(passed));
+                        return dispatcher.dispatch(DocumentAction::Tick(passed));
                     }
                     let read_ms = READ_MS.min(ALL_MS / notable.len() as f64);
                     let most = readable(&notable, now, passed_ms / read_ms * speed / USUAL_SPEED);
-                    dispatcher.dispatch(WorkAction::Tick(shown.pace(now, passed).min(most)));
+                    dispatcher.dispatch(DocumentAction::Tick(shown.pace(now, passed).min(most)));
                 };
                 next(slot.clone(), None, Rc::new(pass));
             }
@@ -74,14 +74,14 @@ pub fn use_playback(work: &Handle<Work>, speed: f64, shown: Shown) -> Rc<Vec<Key
 }
 
 /// Returns the handler of a frame's elapsed ms. It takes a story's steps at an even pace, and rests at each of `stops`.
-fn story_player(store: Store<Work>, stops: Rc<Vec<Key>>, speed: f64) -> Rc<dyn Fn(f64)> {
-    let work = store.get();
-    let step_ms = match work.stop {
+fn story_player(store: Store<OpenDocument>, stops: Rc<Vec<Key>>, speed: f64) -> Rc<dyn Fn(f64)> {
+    let doc = store.get();
+    let step_ms = match doc.stop {
         Some(_) if matches(STILL) => {
-            return Rc::new(move |_| store.dispatch(WorkAction::Advance(usize::MAX)));
+            return Rc::new(move |_| store.dispatch(DocumentAction::Advance(usize::MAX)));
         }
         Some(stop) => {
-            STEP_MS.min(TO_STOP_MS / work.steps_ahead().take_while(|&step| step <= stop).count() as f64)
+            STEP_MS.min(TO_STOP_MS / doc.steps_ahead().take_while(|&step| step <= stop).count() as f64)
         }
         None => STEP_MS * USUAL_SPEED / speed,
     };
@@ -94,9 +94,9 @@ fn story_player(store: Store<Work>, stops: Rc<Vec<Key>>, speed: f64) -> Rc<dyn F
             return due.set(steps);
         }
 
-        store.dispatch(WorkAction::Advance(steps as usize));
-        let work = store.get();
-        let rests = work.stop.is_none() && stops.binary_search(&work.now).is_ok();
+        store.dispatch(DocumentAction::Advance(steps as usize));
+        let doc = store.get();
+        let rests = doc.stop.is_none() && stops.binary_search(&doc.now).is_ok();
         due.set(if rests { 1.0 - READ_MS / STEP_MS } else { steps.fract() });
     })
 }

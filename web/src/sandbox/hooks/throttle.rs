@@ -8,20 +8,20 @@ use yew::prelude::*;
 use crate::base::hooks::latest::use_latest;
 use crate::base::hooks::store::Handle;
 use crate::base::store::Store;
-use crate::state::work::Work;
+use crate::state::doc::OpenDocument;
 
 const DELAY_MS: u32 = 200;
 
 /// Like `use_store`, but renders at most once in `DELAY_MS` while the run plays or its playhead is dragged. Steps, edits
 /// and the end of the movement render at once.
 #[hook]
-pub fn use_throttled(store: &Store<Work>) -> Handle<Work> {
+pub fn use_throttled(store: &Store<OpenDocument>) -> Handle<OpenDocument> {
     let update = use_force_update();
-    let key = |work: &Work| (work.run.clone(), work.playing, work.is_dragged, work.announcement.count);
+    let key = |doc: &OpenDocument| (doc.run.clone(), doc.playing, doc.is_dragged, doc.announcement.count);
     let (rendered, source, timer) = (store.get(), store.clone(), OnceCell::new());
     use_latest(store.subscribe(move || {
-        let (work, update) = (source.get(), update.clone());
-        if (work.playing || work.is_dragged) && key(&work) == key(&rendered) {
+        let (doc, update) = (source.get(), update.clone());
+        if (doc.playing || doc.is_dragged) && key(&doc) == key(&rendered) {
             timer.get_or_init(|| Timeout::new(DELAY_MS, move || update.force_update()));
         } else {
             update.force_update();

@@ -23,11 +23,11 @@ const PROGRESS_INTERVAL_MS: f64 = 150.0;
 pub struct Job(AbortHandle);
 
 impl Job {
-    pub fn begin(work: impl Future<Output = ()> + 'static) -> Job {
-        let (work, handle) = abortable(work);
+    pub fn begin(doc: impl Future<Output = ()> + 'static) -> Job {
+        let (doc, handle) = abortable(doc);
         spawn_local(async move {
             // The only error is an abort, which needs no report.
-            let _ = work.await;
+            let _ = doc.await;
         });
         Job(handle)
     }

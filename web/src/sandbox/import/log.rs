@@ -105,7 +105,7 @@ pub fn Log(props: &LogProps) -> Html {
                 { choice(&executions, &chosen) }
                 if props.goes == ImportTarget::Here { { compared(&executions, *chosen, &second) } }
             </div>
-            <div class="log-told" role="status">{ if is_opening { ordering() } else { outcome(&status, *chosen, &onshow) } }</div>
+            <div class="log-told" role="status">{ if is_opening { on_command() } else { outcome(&status, *chosen, &onshow) } }</div>
             { match &*read {
                 Ok(read) => html! { <Shown key="lines" read={read.clone()} sought={shown.1} {onshow} /> },
                 Err(bad) => html! { <p key="wrong" class="wrong log-wrong" role="alert">{ bad.to_string() }</p> },
@@ -166,13 +166,13 @@ fn choice(executions: &[Recorded], chosen: &UseStateHandle<usize>) -> Html {
     html! { <PickList label="Opens" {choices} value={chosen.to_string()} {onpick} name="execution" /> }
 }
 
-fn ordering() -> Html {
+fn on_command() -> Html {
     html! { <p key="ordering" class="row"><progress aria-label="Putting it in order" />{ "Putting it in order…" }</p> }
 }
 
 fn outcome(status: &ReadStatus, chosen: usize, onshow: &Callback<u32>) -> Html {
     match status {
-        ReadStatus::Reading(100) => ordering(),
+        ReadStatus::Reading(100) => on_command(),
         ReadStatus::Reading(percent) => html! {
             <p key="under" class="row"><progress max="100" value={percent.to_string()} aria-label="Reading" />{ format!("Reading the whole log: {percent} %") }</p>
         },

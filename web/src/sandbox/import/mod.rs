@@ -30,8 +30,8 @@ use crate::sandbox::import::pieces::{Excerpt, Pieces, excerpt};
 use crate::sandbox::import::trace::Trace;
 use crate::sandbox::panels::consistency::{CONSISTENCY, Consistency};
 use crate::state::actions::{Actions, ImportTarget, use_actions};
+use crate::state::doc::DocumentAction;
 use crate::state::opening::Opening;
-use crate::state::work::WorkAction;
 
 const NO_LOG: &str = "This file is no log, so it cannot be compared with one. Nothing else has changed.";
 
@@ -57,7 +57,7 @@ fn Import(props: &ImportProps) -> Html {
         let (actions, set) = (actions.clone(), found.setter());
         let goes = props.goes;
         move |files: &Vec<File>| {
-            actions.work.dispatch(WorkAction::Pause);
+            actions.doc.dispatch(DocumentAction::Pause);
             set.set(None);
             let is_wanted = Rc::new(Cell::new(true));
             let (files, wanted) = (files.clone(), is_wanted.clone());
@@ -71,7 +71,7 @@ fn Import(props: &ImportProps) -> Html {
                         if goes == ImportTarget::Beside =>
                     {
                         actions.pop.set(None);
-                        actions.work.dispatch(WorkAction::Complain(NO_LOG.to_owned()));
+                        actions.doc.dispatch(DocumentAction::Complain(NO_LOG.to_owned()));
                     }
                     Ok((Kind::Ours, _)) => ours(&actions, &files, Opening::File).await,
                     Ok((Kind::Sketch, _)) => ours(&actions, &files, crate::sandbox::sketch::opening).await,
@@ -142,7 +142,7 @@ async fn program(actions: &Actions, files: &[File]) {
 async fn lecture(actions: &Actions, files: &[File]) {
     let read = if files[0].size() > lightcone_lectures::MAX_BYTES as f64 {
         Err("it is larger than any lecture".to_owned())
-    } else if actions.offer.is_hosted || crate::base::dom::page().starts_with("file:") {
+    } else if actions.config.is_hosted || crate::base::dom::page().starts_with("file:") {
         Err("it is a lecture. Drop it on the list of labs".to_owned())
     } else {
         all(&files[..1]).await.and_then(|text| Lecture::read(&text).map_err(|bad| bad.to_string()))

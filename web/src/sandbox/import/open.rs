@@ -12,9 +12,9 @@ use yew::prelude::*;
 use crate::base::dom;
 use crate::sandbox::import::job::{Job, breathe};
 use crate::state::actions::{Actions, ImportTarget, use_actions};
+use crate::state::doc::DocumentAction;
 use crate::state::opening::Opening;
 use crate::state::words::grouped;
-use crate::state::work::WorkAction;
 
 /// A log with more events than this opens zoomed out.
 const SHORT: usize = 24;
@@ -78,7 +78,7 @@ async fn open(actions: &Actions, wanted: &Wanted, file: &str, goes: ImportTarget
     };
     if goes == ImportTarget::Beside {
         let name = execution.name.clone().unwrap_or_else(|| file.to_owned());
-        actions.work.dispatch(WorkAction::CompareWith([String::new(), name], Box::new(scenario)));
+        actions.doc.dispatch(DocumentAction::CompareWith([String::new(), name], Box::new(scenario)));
     } else {
         // Put the playhead at the end of the notable span if there is one, or else at the end of the log.
         let playhead = Some(Key::end_of(notable.map_or(scenario.until, |(_, to)| to)));
@@ -106,7 +106,7 @@ async fn open(actions: &Actions, wanted: &Wanted, file: &str, goes: ImportTarget
         });
     }
     if !notes.is_empty() {
-        actions.work.dispatch(WorkAction::Complain(format!("{file}: {}.", notes.join("; "))));
+        actions.doc.dispatch(DocumentAction::Complain(format!("{file}: {}.", notes.join("; "))));
     }
 }
 

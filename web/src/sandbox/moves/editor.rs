@@ -13,9 +13,9 @@ use crate::base::style;
 use crate::sandbox::parts::lines::Lines;
 use crate::state::actions::{Actions, use_actions};
 use crate::state::keep;
-use crate::state::look::LookAction;
 use crate::state::opening::Opening;
 use crate::state::run::{protocol, protocols};
+use crate::state::view_state::ViewAction;
 
 /// The delay from typing to playing. Each replay is one undo step.
 const TYPING_MS: u32 = 400;
@@ -46,12 +46,12 @@ struct Draft {
 #[component]
 pub fn Editor() -> Html {
     let actions = use_actions();
-    let work = use_store(&actions.work);
+    let doc = use_store(&actions.doc);
     let field = use_node_ref();
-    let written = use_memo(work.scenario.clone(), |scenario| text_of(scenario));
-    let has_storage = actions.offer.has_storage;
+    let written = use_memo(doc.scenario.clone(), |scenario| text_of(scenario));
+    let has_storage = actions.config.has_storage;
     let state = use_state_eq(|| {
-        let text = keep::draft(work.number, &written).filter(|_| has_storage)?;
+        let text = keep::draft(doc.number, &written).filter(|_| has_storage)?;
         Some(Draft { text, of: (*written).clone(), error: None })
     });
     let draft = (*state).clone().filter(|draft| draft.of == *written);
@@ -66,7 +66,7 @@ pub fn Editor() -> Html {
         }
     });
     let ontext = {
-        let number = work.number;
+        let number = doc.number;
         let of = written.clone();
         Callback::from(move |text: String| {
             if has_storage {
@@ -76,10 +76,10 @@ pub fn Editor() -> Html {
         })
     };
 
-    let delays = has_random_delays(&work.scenario).map(|is_on| {
+    let delays = has_random_delays(&doc.scenario).map(|is_on| {
         let actions = actions.clone();
         let onclick = Callback::from(move |_| {
-            actions.apply(with_random_delays((*actions.work.get().scenario).clone(), !is_on))
+            actions.apply(with_random_delays((*actions.doc.get().scenario).clone(), !is_on))
         });
         Button::new(Sign::Dice, "Random delays", onclick)
             .worded()
@@ -87,7 +87,7 @@ pub fn Editor() -> Html {
             .pressed(is_on)
             .html()
     });
-    let begun = work.run.session().trace().moves().partition_point(|it| it.at <= work.now.at);
+    let begun = doc.run.session().trace().moves().partition_point(|it| it.at <= doc.now.at);
     let lit = draft.is_none().then_some(begun + 1);
     let (text, error) = draft.map_or(((*written).clone(), None), |draft| (draft.text, draft.error));
 
@@ -96,7 +96,7 @@ pub fn Editor() -> Html {
         <section class="sketch moves" aria-label="Moves">
             <div class="row">
                 { delays }
-                { Button::new(Sign::Cross, "Close the text", actions.looking(LookAction::Text(false))).class("quiet").html() }
+                { Button::new(Sign::Cross, "Close the text", actions.on_view_action(ViewAction::Text(false))).class("quiet").html() }
             </div>
             <Lines label="Text of the moves" examples={EXAMPLES} {field} {text} {ontext} {lit} wrong={error.as_ref().map(|bad| bad.line)} />
             <p role="status" class="wrong">{ error.map(|bad| format!("Line {}: {}.", bad.line, bad.text)) }</p>
@@ -111,7 +111,7 @@ fn text_of(scenario: &Scenario) -> String {
 
 /// While the text has an error, the last good run stays.
 fn play(actions: &Actions, text: String, draft: &UseStateSetter<Option<Draft>>) {
-    let old = actions.work.get().scenario.clone();
+    let old = actions.doc.get().scenario.clone();
     match read_over(&text, &protocols(), Some(&old)) {
         Err(bad) => draft.set(Some(Draft { text, of: text_of(&old), error: Some(bad) })),
         Ok(new) if new.protocol != old.protocol || !new.has_moves() => {
@@ -121,8 +121,8 @@ fn play(actions: &Actions, text: String, draft: &UseStateSetter<Option<Draft>>) 
         Ok(new) => {
             let end = Key::end_of(new.until);
             let of = text_of(&new);
-            if actions.offer.has_storage {
-                keep::keep_draft(actions.work.get().number, &of, &text);
+            if actions.config.has_storage {
+                keep::keep_draft(actions.doc.get().number, &of, &text);
             }
             draft.set(Some(Draft { text, of, error: None }));
             actions.apply(new);

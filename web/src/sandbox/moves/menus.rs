@@ -13,8 +13,8 @@ use crate::base::parts::button::Button;
 use crate::sandbox::diagram::aim::{Nodes, RunProps};
 use crate::sandbox::parts::pop::Sheet;
 use crate::state::actions::Actions;
+use crate::state::doc::{Intervention, OpenDocument};
 use crate::state::words;
-use crate::state::work::{Intervention, Work};
 
 /// A menu offers at most this many timers of one node.
 const MAX_TIMERS: usize = 4;
@@ -53,12 +53,12 @@ pub fn timer_buttons(
 
 /// A click on a lane fires the node's first timer. Its others have buttons.
 pub fn time_out(run: &RunProps) -> Html {
-    let RunProps { actions, work, lanes } = run;
+    let RunProps { actions, doc, lanes } = run;
     let mut first = Vec::new();
     let mut others = Vec::new();
     for &node in lanes {
-        let named = |(id, label)| (id, format!("{}: {label}", words::name(&work.scenario, node)));
-        let mut own = timers(&*work.run.session(), node, work.now).into_iter().map(named);
+        let named = |(id, label)| (id, format!("{}: {label}", words::name(&doc.scenario, node)));
+        let mut own = timers(&*doc.run.session(), node, doc.now).into_iter().map(named);
         first.extend(own.next());
         others.extend(own);
     }
@@ -90,7 +90,7 @@ pub fn time_out(run: &RunProps) -> Html {
 }
 
 pub fn crash_with_messages(run: &RunProps, node: NodeId) -> Html {
-    let title = format!("{} crashes. And its messages under way?", words::name(&run.work.scenario, node));
+    let title = format!("{} crashes. And its messages under way?", words::name(&run.doc.scenario, node));
     arrive_or_lose(&run.actions, title, Gesture::Act(Action::Crash { node }), Gesture::CrashAndLose(node))
 }
 
@@ -112,9 +112,9 @@ fn arrive_or_lose(actions: &Actions, title: String, arrive: Gesture, lose: Gestu
     }
 }
 
-pub fn fate_buttons(actions: &Actions, work: &Work, id: MsgId) -> Html {
+pub fn fate_buttons(actions: &Actions, doc: &OpenDocument, id: MsgId) -> Html {
     let button = |(sign, word, fate)| {
-        let is_chosen = work.fate_of(id) == fate;
+        let is_chosen = doc.fate_of(id) == fate;
         let onclick = if is_chosen { actions.popping(None) } else { actions.moving(Gesture::Fate(id, fate)) };
         Button::new(sign, word, onclick).worded().pressed(is_chosen).html()
     };

@@ -9,11 +9,11 @@ use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
 use crate::base::parts::file_field::FileField;
 use crate::state::actions::{Actions, ImportTarget};
-use crate::state::work::branches::Branch;
-use crate::state::work::{Work, WorkAction};
+use crate::state::doc::branches::Branch;
+use crate::state::doc::{DocumentAction, OpenDocument};
 
 pub fn begin(actions: &Actions) -> Html {
-    let begin = Button::new(Sign::Branch, "Branch here", actions.working(WorkAction::Branch));
+    let begin = Button::new(Sign::Branch, "Branch here", actions.working(DocumentAction::Branch));
     begin.worded().hint("B").class("quiet").html()
 }
 
@@ -23,27 +23,27 @@ pub fn second_log(actions: &Actions) -> Html {
     html! { <FileField label="Compare with a log…" {onfiles} /> }
 }
 
-pub fn branches(actions: &Actions, work: &Work) -> Html {
-    let all = &work.branches;
+pub fn branches(actions: &Actions, doc: &OpenDocument) -> Html {
+    let all = &doc.branches;
     let row = |(depth, branch): (usize, &Branch)| {
         let (id, at_work) = (branch.id, branch.id == all.current);
         let is_beside = all.beside == Some(id);
         let onchange = {
-            let work = actions.work.clone();
+            let doc = actions.doc.clone();
             Callback::from(move |event: Event| {
-                work.dispatch(WorkAction::RenameBranch(id, dom::value(&event)))
+                doc.dispatch(DocumentAction::RenameBranch(id, dom::value(&event)))
             })
         };
-        let compare = WorkAction::Beside((!is_beside).then_some(id));
+        let compare = DocumentAction::Beside((!is_beside).then_some(id));
         html! {
             <li key={id} class={classes!("branch-row", at_work.then_some("at-work"))} ~style={format!("--depth: {depth}")} data-branch={id.to_string()}>
                 <input type="text" aria-label="Name of the branch" maxlength="40" value={branch.name.clone()} {onchange} />
                 if at_work {
                     <span class="small">{ "at work" }</span>
                 } else {
-                    { Button::new(Sign::Go, format!("Go to {}", branch.name), actions.working(WorkAction::Switch(id))).text("Go").class("quiet").html() }
+                    { Button::new(Sign::Go, format!("Go to {}", branch.name), actions.working(DocumentAction::Switch(id))).text("Go").class("quiet").html() }
                     { Button::new(Sign::Eye, format!("Compare with {}", branch.name), actions.working(compare)).text("Compare").class("quiet").pressed(is_beside).html() }
-                    { Button::new(Sign::Cross, format!("Remove {}", branch.name), actions.working(WorkAction::DropBranch(id))).class("quiet").html() }
+                    { Button::new(Sign::Cross, format!("Remove {}", branch.name), actions.working(DocumentAction::DropBranch(id))).class("quiet").html() }
                 }
             </li>
         }
@@ -51,7 +51,7 @@ pub fn branches(actions: &Actions, work: &Work) -> Html {
     html! {
         <div class="branches">
             <ul aria-label="Branches">{ for all.tree().into_iter().map(row) }</ul>
-            <p class="small" hidden={!all.list.is_empty()}>{ if is_recorded(&work.scenario) {
+            <p class="small" hidden={!all.list.is_empty()}>{ if is_recorded(&doc.scenario) {
                 "Open a second log beside this one. Their differences are highlighted."
             } else {
                 "There is one branch so far. “Branch here” keeps it and lets you try another beside it."

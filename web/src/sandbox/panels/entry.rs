@@ -10,8 +10,8 @@ use yew::prelude::*;
 
 use crate::base::dom;
 use crate::state::actions::use_actions;
+use crate::state::doc::Intervention;
 use crate::state::words;
-use crate::state::work::Intervention;
 
 #[derive(Properties, PartialEq)]
 pub struct EditorProps {

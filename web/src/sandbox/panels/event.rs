@@ -20,35 +20,35 @@ use crate::sandbox::find;
 use crate::sandbox::panels::chain::{cause as why, chain};
 use crate::sandbox::panels::message::message;
 use crate::state::actions::{Actions, use_actions};
+use crate::state::doc::{DocumentAction, Intervention, OpenDocument};
 use crate::state::pick::Pick;
 use crate::state::run::Run;
 use crate::state::words;
-use crate::state::work::{Intervention, Work, WorkAction};
 
 #[derive(Clone, PartialEq)]
 pub struct LookProps {
     pub actions: Actions,
-    pub work: Handle<Work>,
+    pub doc: Handle<OpenDocument>,
     pub pick: Pick,
 }
 
 lazy::chunk! {
-    pub static LOOK: look(LookProps) = |props| look(&props.actions, &props.work, props.pick);
+    pub static LOOK: look(LookProps) = |props| look(&props.actions, &props.doc, props.pick);
 }
 
-fn look(actions: &Actions, work: &Work, pick: Pick) -> Html {
+fn look(actions: &Actions, doc: &OpenDocument, pick: Pick) -> Html {
     style::adopt_file("event.css");
     let gone = html! { <p class="small">{ "It does not exist in this run any more." }</p> };
-    if !pick.exists(work.run.session().trace()) {
+    if !pick.exists(doc.run.session().trace()) {
         return html! { <div class="look">{ gone }</div> };
     }
     // A quiz hides the future.
-    let known_until = if work.hides() { work.now } else { Key::end_of(Ns::NEVER) };
+    let known_until = if doc.hides() { doc.now } else { Key::end_of(Ns::NEVER) };
     html! {
         <div class="look" data-pick={match pick { Pick::Event(id) => id.to_string(), Pick::Message(id) => id.to_string() }}>
             { match pick {
-                Pick::Event(id) => html! { <Event key="event" {id} run={work.run.clone()} scenario={work.scenario.clone()} {known_until} /> },
-                Pick::Message(id) => message(actions, work, id),
+                Pick::Event(id) => html! { <Event key="event" {id} run={doc.run.clone()} scenario={doc.scenario.clone()} {known_until} /> },
+                Pick::Message(id) => message(actions, doc, id),
             } }
         </div>
     }
@@ -310,12 +310,12 @@ fn use_notes(actions: &Actions, run: &Run, scenario: &Scenario, id: EventId) -> 
         Callback::from(move |event: InputEvent| text.set(dom::written(&event)))
     };
     let onsubmit = {
-        let (text, work) = (text.clone(), actions.work.clone());
+        let (text, doc) = (text.clone(), actions.doc.clone());
         Callback::from(move |event: SubmitEvent| {
             event.prevent_default();
             if !text.trim().is_empty() {
                 let note = Action::Note { event: id, text: text.trim().to_owned() };
-                work.dispatch(WorkAction::Do(Intervention::At(at, note)));
+                doc.dispatch(DocumentAction::Do(Intervention::At(at, note)));
                 text.set(String::new());
             }
         })

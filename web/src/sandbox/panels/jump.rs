@@ -12,15 +12,15 @@ use crate::base::parts::pick_list::PickList;
 use crate::base::{dom, lazy};
 use crate::sandbox::parts::unfold::explore_here;
 use crate::state::actions::{Actions, use_actions};
-use crate::state::look::{LookAction, ViewKind};
+use crate::state::doc::{DocumentAction, OpenDocument};
 use crate::state::panels::jump::{fields, landmark, until};
 use crate::state::pick::Pick;
+use crate::state::view_state::{ViewAction, ViewKind};
 use crate::state::words;
-use crate::state::work::{Work, WorkAction};
 
 #[derive(Clone, Properties, PartialEq)]
 pub struct JumpProps {
-    pub work: Handle<Work>,
+    pub doc: Handle<OpenDocument>,
     /// The node of the current selection.
     pub node: Option<NodeId>,
 }
@@ -32,14 +32,14 @@ lazy::chunk! {
 #[component]
 fn Jump(props: &JumpProps) -> Html {
     let actions = use_actions();
-    let work = &props.work;
+    let doc = &props.doc;
     let row = |(word, what): (String, Landmark)| {
-        let found = work.run.session().trace().next_landmark(work.now, what);
+        let found = doc.run.session().trace().next_landmark(doc.now, what);
         let text = found.map_or("none ahead".to_owned(), |(id, key)| {
             format!(
                 "{}, {}",
-                words::name(&work.scenario, id.node),
-                words::moment(work.run.session().trace(), key.at)
+                words::name(&doc.scenario, id.node),
+                words::moment(doc.run.session().trace(), key.at)
             )
         });
         let actions = actions.clone();
@@ -56,18 +56,18 @@ fn Jump(props: &JumpProps) -> Html {
         ("Next fault in the script", Landmark::Fault),
     ];
     // An imported log has none of these landmarks.
-    let is_log = is_recorded(&work.scenario);
+    let is_log = is_recorded(&doc.scenario);
     let known = of_ours.into_iter().filter(|_| !is_log);
     let mut rows: Vec<(String, Landmark)> = known.map(|(word, what)| (word.to_owned(), what)).collect();
     if let Some(node) = props.node {
-        rows.push((format!("Next event of {}", words::name(&work.scenario, node)), Landmark::At(node)));
+        rows.push((format!("Next event of {}", words::name(&doc.scenario, node)), Landmark::At(node)));
     }
     let (onclick, word, hint) = if is_log {
         let onclick = {
             let actions = actions.clone();
             Callback::from(move |_: MouseEvent| {
                 actions.pop.set(None);
-                actions.look.dispatch(LookAction::See(ViewKind::Table));
+                actions.view_state.dispatch(ViewAction::See(ViewKind::Table));
             })
         };
         (onclick, "Search the messages…", "in the table of events")
@@ -79,7 +79,7 @@ fn Jump(props: &JumpProps) -> Html {
     html! {
         <>
             <ul>{ for rows.into_iter().map(row) }</ul>
-            <Until work={work.clone()} node={props.node} />
+            <Until doc={doc.clone()} node={props.node} />
             <button type="button" class="effect-row" {onclick}><span>{ word }</span><span class="fate">{ hint }</span></button>
         </>
     }
@@ -91,10 +91,10 @@ fn land(actions: &Actions, (event, key): (EventId, Key)) {
     actions.pick.set(Some(Pick::Event(event)));
 }
 
-pub fn jump(actions: &Actions, work: &Work, what: Landmark) {
-    match landmark(work, what) {
+pub fn jump(actions: &Actions, doc: &OpenDocument, what: Landmark) {
+    match landmark(doc, what) {
         Ok(found) => land(actions, found),
-        Err(why) => actions.work.dispatch(WorkAction::Complain(why)),
+        Err(why) => actions.doc.dispatch(DocumentAction::Complain(why)),
     }
 }
 
@@ -102,11 +102,11 @@ pub fn jump(actions: &Actions, work: &Work, what: Landmark) {
 #[component]
 fn Until(props: &JumpProps) -> Html {
     let actions = use_actions();
-    let work = &props.work;
-    let session = work.run.session();
-    let servers: Vec<NodeId> = work.run.nodes().iter().filter(|node| !node.is_client()).collect();
+    let doc = &props.doc;
+    let session = doc.run.session();
+    let servers: Vec<NodeId> = doc.run.nodes().iter().filter(|node| !node.is_client()).collect();
     let node = use_state_eq(|| props.node.filter(|node| !node.is_client()).or(servers.first().copied()));
-    let fields = (*node).map(|node| fields(&*session, node, work.now)).unwrap_or_default();
+    let fields = (*node).map(|node| fields(&*session, node, doc.now)).unwrap_or_default();
     let field = use_state_eq(String::new);
     let chosen = if fields.iter().any(|(name, _)| **name == **field) {
         (*field).clone()
@@ -129,19 +129,19 @@ fn Until(props: &JumpProps) -> Html {
         Callback::from(move |event: InputEvent| value.set(dom::written(&event)))
     };
     let onsubmit = {
-        let (actions, work, node, field, value) =
-            (actions.clone(), work.clone(), *node, chosen.clone(), (*value).clone());
+        let (actions, doc, node, field, value) =
+            (actions.clone(), doc.clone(), *node, chosen.clone(), (*value).clone());
         Callback::from(move |event: SubmitEvent| {
             event.prevent_default();
-            let found = node.map(|node| until(&*work.run.session(), work.now, (node, &field, value.trim())));
+            let found = node.map(|node| until(&*doc.run.session(), doc.now, (node, &field, value.trim())));
             match found {
                 Some(Ok(found)) => land(&actions, found),
-                Some(Err(why)) => actions.work.dispatch(WorkAction::Complain(why)),
+                Some(Err(why)) => actions.doc.dispatch(DocumentAction::Complain(why)),
                 None => {}
             }
         })
     };
-    let named = |node: &NodeId| (node.to_string().into(), words::name(&work.scenario, *node).into());
+    let named = |node: &NodeId| (node.to_string().into(), words::name(&doc.scenario, *node).into());
     let choices: Vec<(AttrValue, AttrValue)> = servers.iter().map(named).collect();
     // Fields can share a name. List it once, and match any of them.
     let is_first = |place: usize| fields[..place].iter().all(|(name, _)| *name != fields[place].0);

@@ -13,13 +13,13 @@ use crate::base::parts::button::Button;
 use crate::sandbox::panels::event::going;
 use crate::sandbox::panels::next::more_message_at;
 use crate::state::actions::Actions;
+use crate::state::doc::{Intervention, OpenDocument};
 use crate::state::pick::Pick;
 use crate::state::words;
-use crate::state::work::{Intervention, Work};
 
-pub fn message(actions: &Actions, work: &Work, id: MsgId) -> Html {
-    let (scenario, now) = (&*work.scenario, work.now);
-    let session = work.run.session();
+pub fn message(actions: &Actions, doc: &OpenDocument, id: MsgId) -> Html {
+    let (scenario, now) = (&*doc.scenario, doc.now);
+    let session = doc.run.session();
     let trace = session.trace();
     let Some(record) = trace.message(id).copied() else { return html! { <div /> } };
     let view = session.message(id);
@@ -53,7 +53,7 @@ pub fn message(actions: &Actions, work: &Work, id: MsgId) -> Html {
     html! {
         <div key="message" class="look-message">
             <h3>{ format!("{}  {}", words::route(scenario, id, record.to), view.as_ref().map(|view| view.label.clone()).unwrap_or_default()) }</h3>
-            <p class="clocks">{ format!("{} · {kind} · sent at {}", words::message_id(&work.scenario, id), words::moment(trace, record.sent.0)) }</p>
+            <p class="clocks">{ format!("{} · {kind} · sent at {}", words::message_id(&doc.scenario, id), words::moment(trace, record.sent.0)) }</p>
             <p>{ view.map(|view| view.sentence).unwrap_or_default() }</p>
             <p hidden={decision.is_none()}>{ decision.unwrap_or_default() }</p>
             <p class="fate-line" data-fate={record.fate_at(now.instant()).name()}>{ fate(trace, &record, trace.replaced_by(id).is_some(), scenario, now) }</p>

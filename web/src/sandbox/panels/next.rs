@@ -13,10 +13,10 @@ use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
 use crate::render::epoch;
 use crate::state::actions::{Actions, use_actions};
+use crate::state::doc::Intervention;
 use crate::state::panels::waiting::{Conditions, waits_for};
 use crate::state::pick::Pick;
 use crate::state::run::Run;
-use crate::state::work::Intervention;
 use crate::state::{gesture, words};
 
 /// The maximum number of rows.
@@ -151,7 +151,7 @@ impl Row<'_> {
         let class = classes!(
             "next-row",
             kind,
-            epoch::class_in(&*actions.work.get().run.session(), pending.epoch),
+            epoch::class_in(&*actions.doc.get().run.session(), pending.epoch),
             self.held.then_some("held"),
             doomed.then_some("doomed"),
             self.is_picked.then_some("picked")

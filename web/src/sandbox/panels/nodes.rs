@@ -11,24 +11,24 @@ use crate::base::icons::{Sign, icon};
 use crate::render::epoch;
 use crate::sandbox::program::Variable;
 use crate::state::actions::{Pop, use_actions};
+use crate::state::doc::OpenDocument;
 use crate::state::run::{Run, is_program};
 use crate::state::words;
-use crate::state::work::Work;
 
 /// A log entry of up to this many bytes fits any card. Only longer ones are clipped, which is slow to paint.
 const SHORT_ENTRY: usize = 16;
 
-pub fn nodes(work: &Work, lanes: &[NodeId]) -> Html {
-    let session = work.run.session();
-    let before = session.trace().step_back(work.now);
+pub fn nodes(doc: &OpenDocument, lanes: &[NodeId]) -> Html {
+    let session = doc.run.session();
+    let before = session.trace().step_back(doc.now);
     let card = |&node: &NodeId| {
         let trace = session.trace();
         let last = trace
-            .event(EventId { node, index: trace.node_count_until(node, work.now) })
+            .event(EventId { node, index: trace.node_count_until(node, doc.now) })
             .map(|event| event.key);
-        let before = before.filter(|&before| has_moved(&*session, node, before, work.now));
+        let before = before.filter(|&before| has_moved(&*session, node, before, doc.now));
         html! {
-            <Card key={node.to_string()} run={work.run.clone()} {node} name={words::name(&work.scenario, node)} {last} {before} skew={clock_words(trace, node, work.now)} />
+            <Card key={node.to_string()} run={doc.run.clone()} {node} name={words::name(&doc.scenario, node)} {last} {before} skew={clock_words(trace, node, doc.now)} />
         }
     };
     html! { <div class="cards">{ for lanes.iter().map(card) }</div> }

@@ -15,13 +15,13 @@ use crate::base::parts::pick_list::PickList;
 use crate::base::{dom, lazy, style};
 use crate::render::epoch;
 use crate::state::actions::{Actions, use_actions};
+use crate::state::doc::Intervention;
 use crate::state::panels::partition::{
     GROUPS, Grouping, NONE, cut_links, first_grouping, groups, in_force, outlook, proposal,
 };
 use crate::state::requests::{Request, use_request, use_requests};
 use crate::state::run::Run;
 use crate::state::words;
-use crate::state::work::Intervention;
 
 #[derive(Clone, Properties, PartialEq)]
 pub struct PartitionProps {
@@ -47,7 +47,7 @@ fn Partition(props: &PartitionProps) -> Html {
     let grouping = use_state_eq(|| {
         let proposed = first_grouping(&*props.run.session(), &props.scenario, props.now, props.first);
         // In a lab, the proposal may be the solution of a task.
-        let is_lab = actions.offer.arranges_views && actions.offer.has_storage;
+        let is_lab = actions.config.arranges_views && actions.config.has_storage;
         let is_neutral = is_lab && props.first.is_none() && links.is_empty();
         proposed
             .iter()

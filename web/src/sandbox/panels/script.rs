@@ -13,9 +13,9 @@ use crate::base::parts::button::Button;
 use crate::base::{lazy, style};
 use crate::sandbox::panels::entry::Editor;
 use crate::state::actions::{Actions, use_actions};
+use crate::state::doc::Intervention;
 use crate::state::run::Run;
 use crate::state::words;
-use crate::state::work::Intervention;
 
 lazy::chunk! {
     pub static SCRIPT: script(ScriptProps) = |props| html! { <Script ..props.clone() /> };

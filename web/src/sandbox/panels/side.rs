@@ -25,17 +25,17 @@ use crate::sandbox::panels::write::{WRITE, WriteProps, is_text};
 use crate::sandbox::panels::{branches, nodes};
 use crate::sandbox::parts::fold::fold;
 use crate::state::actions::{Actions, use_actions};
-use crate::state::look::LookAction;
+use crate::state::doc::OpenDocument;
 use crate::state::pick::Pick;
 use crate::state::preferences::{Preferences, PreferencesAction};
 use crate::state::requests::{Request, use_requests};
 use crate::state::search::SearchAction;
-use crate::state::work::Work;
+use crate::state::view_state::ViewAction;
 use crate::state::{gesture, words};
 
 #[derive(Clone, Properties, PartialEq)]
 pub struct SideProps {
-    pub work: Handle<Work>,
+    pub doc: Handle<OpenDocument>,
     pub preferences: Rc<Preferences>,
     pub pick: Option<Pick>,
     /// Whether `pick` was set by a lab rather than by the reader.
@@ -99,7 +99,7 @@ pub fn Side(props: &SideProps) -> Html {
         }
     });
     // Switch to the Next tab when the reader has to choose the next message.
-    use_effect_with(gesture::holds_all(&*props.work.run.session(), props.work.now), {
+    use_effect_with(gesture::holds_all(&*props.doc.run.session(), props.doc.now), {
         let tab = tab.setter();
         move |&waits| {
             if waits {
@@ -107,11 +107,11 @@ pub fn Side(props: &SideProps) -> Html {
             }
         }
     });
-    let is_recorded = is_recorded(&props.work.scenario);
-    let (is_text, is_large) = (is_text(&props.work.scenario), is_large(&props.work.scenario));
+    let is_recorded = is_recorded(&props.doc.scenario);
+    let (is_text, is_large) = (is_text(&props.doc.scenario), is_large(&props.doc.scenario));
     let has = |name: &str| match name {
         "write" => is_text,
-        "saw" if is_sketch(&props.work.scenario) => true,
+        "saw" if is_sketch(&props.doc.scenario) => true,
         "roles" => is_large && !is_recorded,
         _ => !is_recorded || RECORDED.contains(&name),
     };
@@ -189,10 +189,10 @@ fn folded(props: &SideProps, name: &str) -> bool {
 
 fn request(actions: &Actions, props: &SideProps) -> Html {
     let Some(request) = props.request else { return html! { <span key="request" /> } };
-    let close = actions.looking(LookAction::Search(SearchAction::Light(None)));
+    let close = actions.on_view_action(ViewAction::Search(SearchAction::Light(None)));
     let close = Button::new(Sign::Cross, "Hide the path", close).class("quiet").html();
     fold(actions, "request", "Critical path", close, folded(props, "request"), &|| {
-        let with = Find::request(props.work.run.clone(), request, props.pick);
+        let with = Find::request(props.doc.run.clone(), request, props.pick);
         html! { <Lazy part={FIND.with(with)} /> }
     })
 }
@@ -202,21 +202,26 @@ fn look(actions: &Actions, props: &SideProps) -> Html {
         let name = format!(" in {}", elsewhere.name);
         return html! {
             <ContextProvider<Actions> key="elsewhere" context={elsewhere.actions.clone()}>
-                { picked(&elsewhere.actions, props, (&elsewhere.work, elsewhere.pick), &name) }
+                { picked(&elsewhere.actions, props, (&elsewhere.doc, elsewhere.pick), &name) }
             </ContextProvider<Actions>>
         };
     }
     match props.pick {
-        Some(pick) => picked(actions, props, (&props.work, pick), ""),
+        Some(pick) => picked(actions, props, (&props.doc, pick), ""),
         None => {
             html! { <p class="small nothing-picked" hidden={!props.narrow}>{ "Tap an arrow or a dot in the diagram to inspect it." }</p> }
         }
     }
 }
 
-fn picked(actions: &Actions, props: &SideProps, (work, pick): (&Handle<Work>, Pick), branch: &str) -> Html {
+fn picked(
+    actions: &Actions,
+    props: &SideProps,
+    (doc, pick): (&Handle<OpenDocument>, Pick),
+    branch: &str,
+) -> Html {
     let (title, id) = match pick {
-        Pick::Event(id) => ("Event", words::id(&work.scenario, id)),
+        Pick::Event(id) => ("Event", words::id(&doc.scenario, id)),
         Pick::Message(id) => ("Message", id.to_string()),
     };
     let close = Button::new(Sign::Cross, "Clear the selection", actions.picking(None))
@@ -225,45 +230,45 @@ fn picked(actions: &Actions, props: &SideProps, (work, pick): (&Handle<Work>, Pi
         .html();
     let title = format!("{title} {id}{branch}");
     fold(actions, "look", title, close, folded(props, "look"), &|| {
-        let with = LookProps { actions: actions.clone(), work: work.clone(), pick };
+        let with = LookProps { actions: actions.clone(), doc: doc.clone(), pick };
         html! { <Lazy part={LOOK.with(with)} /> }
     })
 }
 
 fn roles(actions: &Actions, props: &SideProps) -> Html {
-    let work = &props.work;
+    let doc = &props.doc;
     fold(actions, "roles", "Roles over time", Html::default(), folded(props, "roles"), &|| {
-        let with = RolesProps { run: work.run.clone(), scenario: work.scenario.clone(), now: work.now };
+        let with = RolesProps { run: doc.run.clone(), scenario: doc.scenario.clone(), now: doc.now };
         html! { <Lazy part={ROLES.with(with)} /> }
     })
 }
 
 fn write(actions: &Actions, props: &SideProps) -> Html {
-    let work = &props.work;
+    let doc = &props.doc;
     fold(actions, "write", "Write", Html::default(), folded(props, "write"), &|| {
-        let with = WriteProps { run: work.run.clone(), scenario: work.scenario.clone(), now: work.now };
+        let with = WriteProps { run: doc.run.clone(), scenario: doc.scenario.clone(), now: doc.now };
         html! { <Lazy part={WRITE.with(with)} /> }
     })
 }
 
 fn next(actions: &Actions, props: &SideProps) -> Html {
-    let work = &props.work;
+    let doc = &props.doc;
     fold(actions, "next", "Next", Html::default(), folded(props, "next"), &|| {
-        html! { <Next run={work.run.clone()} scenario={work.scenario.clone()} now={work.now} pick={props.pick} quiz={work.hides()} narrow={props.narrow} /> }
+        html! { <Next run={doc.run.clone()} scenario={doc.scenario.clone()} now={doc.now} pick={props.pick} quiz={doc.hides()} narrow={props.narrow} /> }
     })
 }
 
 fn nodes(actions: &Actions, props: &SideProps) -> Html {
     fold(actions, "nodes", "Nodes", Html::default(), folded(props, "nodes"), &|| {
-        nodes::nodes(&props.work, &props.lanes)
+        nodes::nodes(&props.doc, &props.lanes)
     })
 }
 
 fn checks(actions: &Actions, props: &SideProps) -> Html {
-    let work = &props.work;
+    let doc = &props.doc;
     let (broken, all) = {
-        let session = work.run.session();
-        (broken(&*session, work.now), session.monitors().len())
+        let session = doc.run.session();
+        (broken(&*session, doc.now), session.monitors().len())
     };
     let (word, class) = match (broken, all) {
         (_, 0) => ("none".to_owned(), "small"),
@@ -272,67 +277,67 @@ fn checks(actions: &Actions, props: &SideProps) -> Html {
     };
     let aside = html! { <span {class}>{ word }</span> };
     fold(actions, "checks", "Invariants", aside, folded(props, "checks"), &|| {
-        checks::checks(actions, &work.run, work.now)
+        checks::checks(actions, &doc.run, doc.now)
     })
 }
 
 fn script(actions: &Actions, props: &SideProps) -> Html {
-    let work = &props.work;
-    let count = work.scenario.script.len();
+    let doc = &props.doc;
+    let count = doc.scenario.script.len();
     let aside =
         html! { <span class="small">{ if count == 0 { String::new() } else { count.to_string() } }</span> };
     fold(actions, "script", "Script", aside, folded(props, "script"), &|| {
         if count == 0 {
             return html! { <p key="none" class="small">{ "Nothing yet. What you do to the run is listed here." }</p> };
         }
-        let with = ScriptProps { run: work.run.clone(), scenario: work.scenario.clone(), now: work.now };
+        let with = ScriptProps { run: doc.run.clone(), scenario: doc.scenario.clone(), now: doc.now };
         html! { <Lazy key="script" part={SCRIPT.with(with)} /> }
     })
 }
 
 fn branches(actions: &Actions, props: &SideProps) -> Html {
-    let (title, begin) = match is_recorded(&props.work.scenario) {
+    let (title, begin) = match is_recorded(&props.doc.scenario) {
         true => ("Compare", branches::second_log(actions)),
         false => ("Branches", branches::begin(actions)),
     };
     fold(actions, "branches", title, begin, folded(props, "branches"), &|| {
-        branches::branches(actions, &props.work)
+        branches::branches(actions, &props.doc)
     })
 }
 
 fn setup(actions: &Actions, props: &SideProps) -> Html {
-    let scenario = &props.work.scenario;
+    let scenario = &props.doc.scenario;
     let holds = html! { <span class="small">{ "nodes, network, parameters" }</span> };
     fold(actions, "setup", "Set-up", holds, folded(props, "setup"), &|| {
-        let with = SetupProps { number: props.work.number, scenario: scenario.clone() };
+        let with = SetupProps { number: props.doc.number, scenario: scenario.clone() };
         html! { <Lazy part={SETUP.with(with)} /> }
     })
 }
 
 fn consistency(actions: &Actions, props: &SideProps) -> Html {
-    let work = &props.work;
+    let doc = &props.doc;
     let holds = html! { <span class="small">{ "checked against consistency models" }</span> };
     fold(actions, "saw", "What clients saw", holds, folded(props, "saw"), &|| {
-        let with = Consistency::panel(work.run.clone(), work.now, work.playing);
+        let with = Consistency::panel(doc.run.clone(), doc.now, doc.playing);
         html! { <Lazy part={CONSISTENCY.with(with)} /> }
     })
 }
 
 fn explore(actions: &Actions, props: &SideProps) -> Html {
-    let work = &props.work;
+    let doc = &props.doc;
     let holds = html! { <span class="small">{ "can this ever happen?" }</span> };
     fold(actions, "explore", "Explore", holds, folded(props, "explore"), &|| {
-        let (number, run, scenario) = (work.number, work.run.clone(), work.scenario.clone());
-        let with = ExploreProps { number, run, scenario, now: work.now, written: props.written.clone() };
+        let (number, run, scenario) = (doc.number, doc.run.clone(), doc.scenario.clone());
+        let with = ExploreProps { number, run, scenario, now: doc.now, written: props.written.clone() };
         html! { <Lazy part={EXPLORE.with(with)} /> }
     })
 }
 
 fn hunt(actions: &Actions, props: &SideProps) -> Html {
-    let work = &props.work;
+    let doc = &props.doc;
     let holds = html! { <span class="small">{ "with random faults" }</span> };
     fold(actions, "hunt", "Try to break it", holds, folded(props, "hunt"), &|| {
-        let with = HuntProps { number: work.number, scenario: work.scenario.clone(), now: work.now };
+        let with = HuntProps { number: doc.number, scenario: doc.scenario.clone(), now: doc.now };
         html! { <Lazy part={HUNT.with(with)} /> }
     })
 }

@@ -14,8 +14,8 @@ use yew::prelude::*;
 use crate::base::dom;
 use crate::base::hooks::latest::use_latest;
 use crate::state::actions::use_actions;
+use crate::state::doc::Intervention;
 use crate::state::run::Run;
-use crate::state::work::Intervention;
 use crate::state::{gesture, words};
 
 /// The simulated time that passes per edit, enough for the edit to reach its replica.

@@ -36,28 +36,28 @@ pub struct BenchProps {
 pub fn Bench(&BenchProps { is_narrow }: &BenchProps) -> Html {
     style::adopt_file("bench.css");
     let actions = use_actions();
-    let work = use_store_by(&actions.work, |work| (work.number, work.scenario.clone(), work.playing));
-    let problem = use_memo(work.number, |_| Problem::of_scenario(&work.scenario).map(Rc::new));
+    let doc = use_store_by(&actions.doc, |doc| (doc.number, doc.scenario.clone(), doc.playing));
+    let problem = use_memo(doc.number, |_| Problem::of_scenario(&doc.scenario).map(Rc::new));
     let problem = (*problem).clone();
-    let is_assigned = use_memo(work.number, |_| problem.as_deref().is_some_and(stored::is_assigned));
-    let draft = use_draft(&actions, &work, problem.as_deref());
+    let is_assigned = use_memo(doc.number, |_| problem.as_deref().is_some_and(stored::is_assigned));
+    let draft = use_draft(&actions, &doc, problem.as_deref());
 
-    let checker = use_checker(&actions, &work, problem.clone());
+    let checker = use_checker(&actions, &doc, problem.clone());
     let is_stale = checker.results().is_stale(&draft.text);
     let failure = checker.results().failure.clone();
     let has_failing_run = failure.as_ref().is_some_and(|failure| failure.has_run());
-    let is_failure_open = failure.as_ref().is_some_and(|failure| failure.is_about(&work.scenario));
-    let tabs = use_tabs(&actions, &work, problem.as_deref(), is_narrow, has_failing_run);
+    let is_failure_open = failure.as_ref().is_some_and(|failure| failure.is_about(&doc.scenario));
+    let tabs = use_tabs(&actions, &doc, problem.as_deref(), is_narrow, has_failing_run);
 
     let oncheck = checking(&checker, &draft, &tabs);
-    let onsave = files::saving(&work, &draft, problem.clone());
+    let onsave = files::saving(&doc, &draft, problem.clone());
     use_shortcuts(oncheck.clone(), onsave.clone());
 
-    let task = problem.clone().map(|problem| html! { <Task key={work.number} {problem} /> });
+    let task = problem.clone().map(|problem| html! { <Task key={doc.number} {problem} /> });
     let panel = match tabs.shown {
         Tab::Checks => checks(&checker, is_stale),
         Tab::Api => reference(),
-        Tab::Files => files::panel(&actions, &work, &draft, problem.as_deref()),
+        Tab::Files => files::panel(&actions, &doc, &draft, problem.as_deref()),
         Tab::Task | Tab::Program | Tab::Run => Html::default(),
     };
 

@@ -17,9 +17,9 @@ use crate::sandbox::panels::hunt::block::HuntSetup;
 use crate::sandbox::panels::hunt::search::{Search, Stage, Status};
 use crate::sandbox::panels::job::{Job, JobToken, use_job};
 use crate::state::actions::Actions;
+use crate::state::doc::{DocumentAction, OpenDocument};
 use crate::state::run::protocol;
 use crate::state::words;
-use crate::state::work::{Work, WorkAction};
 
 #[derive(Default, PartialEq)]
 pub enum Progress {
@@ -80,22 +80,22 @@ pub struct Checker {
 
 /// A change of the program stops the test that is under way.
 #[hook]
-pub fn use_checker(actions: &Actions, work: &Work, problem: Option<Rc<Problem>>) -> Checker {
+pub fn use_checker(actions: &Actions, doc: &OpenDocument, problem: Option<Rc<Problem>>) -> Checker {
     let job = use_job();
     let render = use_force_update();
-    let results = use_memo(work.number, |_| {
+    let results = use_memo(doc.number, |_| {
         job.borrow_mut().stop();
-        let check = problem.as_deref().and_then(|problem| new_check(problem, &work.scenario));
+        let check = problem.as_deref().and_then(|problem| new_check(problem, &doc.scenario));
         let report = check.map(|check| Rc::new(check.report().clone()));
 
-        let linked = actions.look.get().failure_of(work);
-        let failure = linked.and_then(|evidence| Failure::of_link(&work.scenario, &evidence)).map(Rc::new);
-        let source = failure.as_ref().and(program::source(&work.scenario)).map(str::to_owned);
+        let linked = actions.view_state.get().failure_of(doc);
+        let failure = linked.and_then(|evidence| Failure::of_link(&doc.scenario, &evidence)).map(Rc::new);
+        let source = failure.as_ref().and(program::source(&doc.scenario)).map(str::to_owned);
         RefCell::new(Results { report, failure, source, ..Results::default() })
     });
 
     let checker = Checker { actions: actions.clone(), problem, job, results, render };
-    if checker.results().is_stale(program::source(&work.scenario).unwrap_or_default()) {
+    if checker.results().is_stale(program::source(&doc.scenario).unwrap_or_default()) {
         checker.stop();
     }
     checker
@@ -113,7 +113,7 @@ impl Checker {
 
     /// Tests the run's program from the beginning.
     pub fn start(&self) {
-        let scenario = self.actions.work.get().scenario.clone();
+        let scenario = self.actions.doc.get().scenario.clone();
         let source = program::source(&scenario).map(str::to_owned);
         let report = self.results().report.clone();
         self.stop();
@@ -174,7 +174,7 @@ impl Checker {
     }
 
     fn spawn(&self, mut test: Test) {
-        self.actions.work.dispatch(WorkAction::Pause);
+        self.actions.doc.dispatch(DocumentAction::Pause);
         self.show_progress(None, "Starting…".to_owned());
 
         let token = Job::begin(&self.job);
@@ -221,7 +221,7 @@ impl Checker {
 
         self.show_check(check);
         if let Some((problem, source)) = self.problem.as_ref().zip(self.results().source.clone())
-            && self.actions.offer.has_storage
+            && self.actions.config.has_storage
         {
             LastCheck { source, has_passed: matches!(outcome, Outcome::Passed(_)) }.keep(&problem.name);
         }

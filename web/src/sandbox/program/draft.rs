@@ -10,10 +10,10 @@ use yew::prelude::*;
 use super::stored::{family, keep_problem, problem_of, saved_exercise};
 use crate::sandbox::parts::kept_list::use_storage;
 use crate::state::actions::Actions;
+use crate::state::doc::OpenDocument;
 use crate::state::keep;
 use crate::state::run::{fitted, protocol};
 use crate::state::texts::{Keeper, Kept};
-use crate::state::work::Work;
 
 /// The pause in typing after which the run is computed again.
 const TYPING_MS: u32 = 120;
@@ -55,18 +55,18 @@ struct State {
 
 impl State {
     /// Takes the text of another document, or of an undo. The text's own run changes nothing: typing may have gone on.
-    fn follow(&mut self, actions: &Actions, work: &Work, problem: Option<&Problem>) {
-        let source = program::source(&work.scenario).unwrap_or_default();
-        let has_storage = actions.offer.has_storage;
+    fn follow(&mut self, actions: &Actions, doc: &OpenDocument, problem: Option<&Problem>) {
+        let source = program::source(&doc.scenario).unwrap_or_default();
+        let has_storage = actions.config.has_storage;
         let unbegun = problem.filter(|problem| has_storage && problem.start == source);
         let applied = self.applied.take();
 
-        if self.document.replace(work.number) != Some(work.number) {
-            let unapplied = || keep::draft(work.number, source).filter(|_| has_storage);
-            let begun = || saved_exercise(&unbegun.filter(|_| !work.can_redo())?.name);
+        if self.document.replace(doc.number) != Some(doc.number) {
+            let unapplied = || keep::draft(doc.number, source).filter(|_| has_storage);
+            let begun = || saved_exercise(&unbegun.filter(|_| !doc.can_redo())?.name);
             self.text =
                 self.opening.take().or_else(unapplied).or_else(begun).as_deref().unwrap_or(source).into();
-            let is_stored = has_storage && (problem.is_some() || !actions.offer.is_hosted);
+            let is_stored = has_storage && (problem.is_some() || !actions.config.is_hosted);
             self.keeper = is_stored.then(|| Keeper::new(family(problem), &self.text));
             self.lacks_problem = is_stored && problem.is_some_and(|problem| keep_problem(problem).is_none());
         } else if applied.as_deref() != Some(source) {
@@ -91,7 +91,7 @@ impl State {
 
 /// Makes a text the run's program, and keeps the faults and the playhead. Calls `before` if the run changes.
 fn apply(actions: &Actions, text: &str, before: impl FnOnce()) -> Result<(), String> {
-    let mut scenario = (*actions.work.get().scenario).clone();
+    let mut scenario = (*actions.doc.get().scenario).clone();
     if program::source(&scenario).is_none_or(|source| source == text) {
         return Ok(());
     }
@@ -119,14 +119,14 @@ fn open(actions: &Actions, kept: &Kept) {
 
 /// While the text is wrong, the last good run stays. The tab keeps such a text over a reload.
 #[hook]
-pub fn use_draft(actions: &Actions, work: &Work, problem: Option<&Problem>) -> Draft {
-    let source: Rc<str> = program::source(&work.scenario).unwrap_or_default().into();
-    let has_storage = actions.offer.has_storage;
+pub fn use_draft(actions: &Actions, doc: &OpenDocument, problem: Option<&Problem>) -> Draft {
+    let source: Rc<str> = program::source(&doc.scenario).unwrap_or_default().into();
+    let has_storage = actions.config.has_storage;
     let state = use_mut_ref(State::default);
     let error = use_state_eq(|| None::<Rc<str>>);
     let render = use_storage();
 
-    use_memo((work.number, source.clone()), |_| state.borrow_mut().follow(actions, work, problem));
+    use_memo((doc.number, source.clone()), |_| state.borrow_mut().follow(actions, doc, problem));
     let text = state.borrow().text.clone();
     let latest = {
         let state = state.clone();
@@ -144,7 +144,7 @@ pub fn use_draft(actions: &Actions, work: &Work, problem: Option<&Problem>) -> D
             runs
         })
     };
-    use_effect_with((text.clone(), source, work.number), {
+    use_effect_with((text.clone(), source, doc.number), {
         let run_now = run_now.clone();
         move |(text, source, number)| {
             if has_storage {

@@ -19,8 +19,8 @@ use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
 use crate::sandbox::rule;
 use crate::state::actions::{Actions, use_actions};
+use crate::state::doc::OpenDocument;
 use crate::state::persistence::{frame_warning, is_in_foreign_frame};
-use crate::state::work::Work;
 use crate::state::{link, words};
 
 #[derive(Properties, PartialEq)]
@@ -38,30 +38,29 @@ pub struct EditorProps {
 pub fn Editor(props: &EditorProps) -> Html {
     let draft = &props.draft;
     let actions = use_actions();
-    let work = use_store_by(&actions.work, |work| {
-        (work.number, work.scenario.clone(), work.run.clone(), work.hides())
-    });
+    let doc =
+        use_store_by(&actions.doc, |doc| (doc.number, doc.scenario.clone(), doc.run.clone(), doc.hides()));
 
-    let is_current = program::source(&work.scenario) == Some(&*draft.text);
+    let is_current = program::source(&doc.scenario) == Some(&*draft.text);
     let event = rule::use_explained_event(&actions).filter(|_| is_current && props.follows_run);
-    let look = use_store_by(&actions.look, |look| look.failure.clone());
-    let step = use_memo((work.run.clone(), event, look.failure.clone()), |(run, event, _)| {
+    let view_state = use_store_by(&actions.view_state, |view_state| view_state.failure.clone());
+    let step = use_memo((doc.run.clone(), event, view_state.failure.clone()), |(run, event, _)| {
         let session = run.session();
         let event = (*event)?;
 
         // No line runs when an answer fails to come, so the call's last handler stands in.
         let failure =
-            look.failure_of(&work).filter(|it| session.trace().last_event(it.symptom) == Some(event));
+            view_state.failure_of(&doc).filter(|it| session.trace().last_event(it.symptom) == Some(event));
         lines_of(&*session, failure.and_then(|it| it.last_handler).unwrap_or(event))
     });
     let lit: Rc<[usize]> =
         step.iter().flat_map(|(_, marks)| marks).filter_map(|mark| mark.label.parse().ok()).collect();
-    let origin = use_origin(&actions, &work.run, event);
+    let origin = use_origin(&actions, &doc.run, event);
     let marked = origin.as_ref().and_then(|origin| origin.line);
-    let (status, wrong) = status(&actions, &work, props);
-    let is_stored = actions.offer.has_storage && props.has_exercise;
-    let warning = use_memo((work.scenario.clone(), is_stored), |_| {
-        (is_stored && is_in_foreign_frame()).then(|| frame_notice(&work))
+    let (status, wrong) = status(&actions, &doc, props);
+    let is_stored = actions.config.has_storage && props.has_exercise;
+    let warning = use_memo((doc.scenario.clone(), is_stored), |_| {
+        (is_stored && is_in_foreign_frame()).then(|| frame_notice(&doc))
     });
 
     html! {
@@ -73,7 +72,7 @@ pub fn Editor(props: &EditorProps) -> Html {
                 { notice(props, (*warning).clone()) }
                 <p class="small program-step">
                     <strong role="status">{ origin.map(|origin| origin.sentence + " ") }</strong>
-                    <span>{ (*step).as_ref().map(|(event, marks)| describe_step(&work, *event, marks)) }</span>
+                    <span>{ (*step).as_ref().map(|(event, marks)| describe_step(&doc, *event, marks)) }</span>
                 </p>
                 <div class="program-status" role="status">{ status }</div>
             </div>
@@ -87,8 +86,8 @@ fn lines_of(session: &dyn Session, event: EventId) -> Option<(EventId, Vec<Mark>
     Some((event, session.marks(event))).filter(|(_, marks)| !marks.is_empty())
 }
 
-fn describe_step(work: &Work, event: EventId, marks: &[Mark]) -> String {
-    let title = work.run.session().explain(event).map(|explained| explained.title).unwrap_or_default();
+fn describe_step(doc: &OpenDocument, event: EventId, marks: &[Mark]) -> String {
+    let title = doc.run.session().explain(event).map(|explained| explained.title).unwrap_or_default();
     let condition = marks.iter().rev().find_map(|mark| {
         mark.condition.as_ref().map(|(values, holds)| format!(" Line {}: {values} is {holds}.", mark.label))
     });
@@ -101,19 +100,19 @@ fn line_in(sentence: &str) -> Option<usize> {
 }
 
 /// Tells of the text's error, of a runaway, or else of the run's first violation. Also returns the line at fault.
-fn status(actions: &Actions, work: &Work, props: &EditorProps) -> (Html, Option<usize>) {
+fn status(actions: &Actions, doc: &OpenDocument, props: &EditorProps) -> (Html, Option<usize>) {
     if let Some(error) = &props.draft.error {
         let diagram = if props.follows_run { " The diagram shows the last program that ran." } else { "" };
         let text = format!("Not run: {error}.{diagram}");
         return (html! { <p class="wrong">{ text }</p> }, line_in(error));
     }
-    if let Some(runaway) = work.run.runaway() {
-        let text = format!("Stopped at {}: {runaway}.", words::clock(work.run.reached()));
+    if let Some(runaway) = doc.run.runaway() {
+        let text = format!("Stopped at {}: {runaway}.", words::clock(doc.run.reached()));
         return (html! { <p class="wrong">{ text }</p> }, None);
     }
 
-    let session = work.run.session();
-    let first = session.trace().violations().first().filter(|_| !work.hides());
+    let session = doc.run.session();
+    let first = session.trace().violations().first().filter(|_| !doc.hides());
     let Some((violation, event)) =
         first.and_then(|violation| Some((violation, session.trace().event(violation.event)?)))
     else {
@@ -129,8 +128,8 @@ fn status(actions: &Actions, work: &Work, props: &EditorProps) -> (Html, Option<
     (html! { <p class="wrong" hidden={!is_told}>{ text }{ " " }{ go.html() }</p> }, line)
 }
 
-fn frame_notice(work: &Work) -> Html {
-    let document = Document::from((*work.scenario).clone());
+fn frame_notice(doc: &OpenDocument) -> Html {
+    let document = Document::from((*doc.scenario).clone());
     html! {
         <>
             { frame_warning(format!("{}#{}", dom::home(), link::fragment(&document))) }

@@ -79,9 +79,9 @@ impl Failure {
     /// Shows the failing run with the program that is on the screen: at `moment`, or else at the failure.
     fn show(&self, actions: &Actions, moment: Option<Key>) {
         let Some((mut scenario, evidence)) = self.run.clone() else { return };
-        let current = program::source(&actions.work.get().scenario).map(serde_json::Value::from);
+        let current = program::source(&actions.doc.get().scenario).map(serde_json::Value::from);
         scenario.params.extend(current.map(|source| (program::SOURCE.to_owned(), source)));
-        if *actions.work.get().scenario != scenario {
+        if *actions.doc.get().scenario != scenario {
             actions.apply(scenario);
         }
         actions.pick.set(None);

@@ -16,14 +16,14 @@ use crate::base::parts::button::Button;
 use crate::base::parts::pick_list::PickList;
 use crate::sandbox::parts::kept_list::KeptList;
 use crate::state::actions::{Actions, use_actions};
+use crate::state::doc::OpenDocument;
 use crate::state::persistence::use_is_at_risk;
 use crate::state::run::protocol;
 use crate::state::texts;
-use crate::state::work::Work;
 
 /// The tab *Your programs*.
-pub fn panel(actions: &Actions, work: &Work, draft: &Draft, problem: Option<&Problem>) -> Html {
-    let name = format!("{}-node.js", file_stem(work, problem));
+pub fn panel(actions: &Actions, doc: &OpenDocument, draft: &Draft, problem: Option<&Problem>) -> Html {
+    let name = format!("{}-node.js", file_stem(doc, problem));
     let text = draft.text.clone();
     let onsave = Callback::from(move |_| download(&name, &for_maelstrom(&text)));
     let onopen = draft.onopen.reform(|kept| {
@@ -35,10 +35,10 @@ pub fn panel(actions: &Actions, work: &Work, draft: &Draft, problem: Option<&Pro
     html! {
         <>
             <div class="row">
-                <span hidden={actions.offer.is_hosted}><NewProtocol /></span>
+                <span hidden={actions.config.is_hosted}><NewProtocol /></span>
                 { Button::new(Sign::Save, "Save for Maelstrom", onsave).worded().hint("with a wrapper for Node.js").html() }
             </div>
-            if !actions.offer.is_hosted && actions.offer.has_storage {
+            if !actions.config.is_hosted && actions.config.has_storage {
                 <KeptList label="Your programs" prefix={stored::PROGRAMS} current={AttrValue::from(draft.text.clone())} title={Callback::from(stored::title)} {onopen} />
                 <Risk />
             }
@@ -58,8 +58,8 @@ fn Risk() -> Html {
 }
 
 /// Saves the text as a file that names its exercise.
-pub fn saving(work: &Work, draft: &Draft, problem: Option<Rc<Problem>>) -> Callback<()> {
-    let name = format!("{}.js", file_stem(work, problem.as_deref()));
+pub fn saving(doc: &OpenDocument, draft: &Draft, problem: Option<Rc<Problem>>) -> Callback<()> {
+    let name = format!("{}.js", file_stem(doc, problem.as_deref()));
     let latest = draft.latest.clone();
     Callback::from(move |()| {
         let text = latest.emit(());
@@ -70,8 +70,8 @@ pub fn saving(work: &Work, draft: &Draft, problem: Option<Rc<Problem>>) -> Callb
     })
 }
 
-fn file_stem(work: &Work, problem: Option<&Problem>) -> String {
-    let title = work.scenario.params.get("title").and_then(|title| title.as_str());
+fn file_stem(doc: &OpenDocument, problem: Option<&Problem>) -> String {
+    let title = doc.scenario.params.get("title").and_then(|title| title.as_str());
     let title = problem.map_or(title.unwrap_or_default(), |problem| &problem.name).to_lowercase();
     let words: Vec<&str> =
         title.split(|letter: char| !letter.is_alphanumeric()).filter(|word| !word.is_empty()).collect();

@@ -27,10 +27,10 @@ use crate::base::icons::Sign;
 use crate::base::lazy::{self, Lazy};
 use crate::base::parts::button::Button;
 use crate::state::actions::Actions;
-use crate::state::look::{Look, LookAction};
-use crate::state::offer::Offer;
+use crate::state::config::Config;
+use crate::state::doc::OpenDocument;
 use crate::state::run::is_program;
-use crate::state::work::Work;
+use crate::state::view_state::{ViewAction, ViewState};
 
 lazy::chunk! {
     static BENCH: program_editor(bool) = |&is_narrow| html! { <bench::Bench {is_narrow} /> };
@@ -38,8 +38,8 @@ lazy::chunk! {
 
 /// Whether the editor stands beside the diagram. It takes the place of the rule's card, so the same option hides it. A
 /// prepared scene shows it on request.
-pub fn has_editor(offer: &Offer, work: &Work, look: &Look) -> bool {
-    is_program(&work.scenario) && look.rule.unwrap_or(!offer.is_hosted && look.panels.is_none())
+pub fn has_editor(config: &Config, doc: &OpenDocument, view_state: &ViewState) -> bool {
+    is_program(&doc.scenario) && view_state.rule.unwrap_or(!config.is_hosted && view_state.panels.is_none())
 }
 
 pub fn workbench(is_shown: bool, is_narrow: bool) -> Html {
@@ -52,7 +52,8 @@ pub fn workbench(is_shown: bool, is_narrow: bool) -> Html {
 /// The button that shows or hides the editor, if the run has a program.
 pub fn button(actions: &Actions, is_shown: Option<bool>) -> Html {
     let button = |is_shown: bool| {
-        let button = Button::new(Sign::Pen, "Program", actions.looking(LookAction::Rule(Some(!is_shown))));
+        let button =
+            Button::new(Sign::Pen, "Program", actions.on_view_action(ViewAction::Rule(Some(!is_shown))));
         button.worded().hint("read and change the protocol").class("quiet").pressed(is_shown).html()
     };
     html! { <span hidden={is_shown.is_none()}>{ is_shown.map(button) }</span> }

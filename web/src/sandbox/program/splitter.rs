@@ -23,7 +23,7 @@ fn percent_at(root: &NodeRef, x: f64) -> Option<i32> {
 #[component]
 pub fn Splitter() -> Html {
     let actions = use_actions();
-    let has_storage = actions.offer.has_storage;
+    let has_storage = actions.config.has_storage;
     let handle = use_node_ref();
 
     // Until the reader chooses a width, the stylesheet does, and makes room for panels.

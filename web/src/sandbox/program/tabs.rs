@@ -9,8 +9,8 @@ use yew::prelude::*;
 use crate::base::dom;
 use crate::base::hooks::store::use_store;
 use crate::state::actions::Actions;
+use crate::state::doc::OpenDocument;
 use crate::state::run::{is_same_run, protocol};
-use crate::state::work::Work;
 
 #[derive(Clone, Copy, PartialEq)]
 pub enum Tab {
@@ -45,13 +45,13 @@ pub struct Tabs {
 }
 
 /// A link to a particular run opens at that run. An exercise opens at its task. A lab's reader has asked for the program.
-fn first_tab(actions: &Actions, work: &Work, problem: Option<&Problem>) -> Tab {
-    let source = program::source(&work.scenario).unwrap_or_default();
+fn first_tab(actions: &Actions, doc: &OpenDocument, problem: Option<&Problem>) -> Tab {
+    let source = program::source(&doc.scenario).unwrap_or_default();
     let usual = problem.zip(protocol(program::NAME)).map(|(problem, entry)| problem.scenario(entry, source));
     match usual {
-        _ if work.playing => Tab::Run,
-        Some(usual) if is_same_run(&usual, &work.scenario) => Tab::Task,
-        None if actions.offer.is_hosted || work.scenario.script.is_empty() => Tab::Program,
+        _ if doc.playing => Tab::Run,
+        Some(usual) if is_same_run(&usual, &doc.scenario) => Tab::Task,
+        None if actions.config.is_hosted || doc.scenario.script.is_empty() => Tab::Program,
         _ => Tab::Run,
     }
 }
@@ -59,21 +59,21 @@ fn first_tab(actions: &Actions, work: &Work, problem: Option<&Problem>) -> Tab {
 #[hook]
 pub fn use_tabs(
     actions: &Actions,
-    work: &Work,
+    doc: &OpenDocument,
     problem: Option<&Problem>,
     is_narrow: bool,
     has_failing_run: bool,
 ) -> Tabs {
     let render = use_force_update();
-    let chosen = use_memo(work.number, |_| Cell::new(first_tab(actions, work, problem)));
+    let chosen = use_memo(doc.number, |_| Cell::new(first_tab(actions, doc, problem)));
     let has_run = |tab| tab == Tab::Run || (tab == Tab::Checks && has_failing_run);
 
     // Play, Panels and View act on the run, so they bring it into sight.
     let preferences = use_store(&actions.preferences);
-    let switches = [work.playing, !preferences.aside, preferences.tools];
+    let switches = [doc.playing, !preferences.aside, preferences.tools];
     let before = use_mut_ref(|| switches).replace(switches);
     let is_switched_on = switches.into_iter().zip(before).any(|(is_on, was_on)| is_on && !was_on);
-    let has_room = has_run(chosen.get()) && (work.playing || !is_narrow);
+    let has_room = has_run(chosen.get()) && (doc.playing || !is_narrow);
     if is_switched_on && !has_room {
         chosen.set(Tab::Run);
     }

@@ -24,9 +24,9 @@ pub struct VariableProps {
 #[component]
 pub fn Variable(&VariableProps { node, place, name }: &VariableProps) -> Html {
     let actions = use_actions();
-    let look = use_store(&actions.look);
-    let work = use_store_by(&actions.work, |work| work.branches.shown().is_some());
-    if !super::has_editor(&actions.offer, &work, &look) || work.branches.shown().is_some() {
+    let view_state = use_store(&actions.view_state);
+    let doc = use_store_by(&actions.doc, |doc| doc.branches.shown().is_some());
+    if !super::has_editor(&actions.config, &doc, &view_state) || doc.branches.shown().is_some() {
         return html! { <span>{ name }</span> };
     }
 
@@ -66,26 +66,26 @@ pub fn use_origin(actions: &Actions, run: &Run, explained: Option<EventId>) -> O
 
 /// A repeated click goes on to the change before the one that is shown.
 fn go_to_change(actions: &Actions, node: NodeId, place: usize, is_repeated: bool) -> Option<Origin> {
-    let work = actions.work.get();
-    let session = work.run.session();
-    let field = session.node(node, work.now)?.view?.fields.into_iter().nth(place)?;
+    let doc = actions.doc.get();
+    let session = doc.run.session();
+    let field = session.node(node, doc.now)?.view?.fields.into_iter().nth(place)?;
     let key = |event| session.trace().event(event).map(|event| event.key);
 
-    let index = session.trace().node_count_until(node, work.now) - u32::from(is_repeated);
+    let index = session.trace().node_count_until(node, doc.now) - u32::from(is_repeated);
     let change = key(EventId { node, index })
         .and_then(|until| last_change(&*session, node, until, field.name, field.durable));
     let moment = change.and_then(|change| key(change.event));
     drop(session);
 
     actions.pick.set(None);
-    actions.go(moment.unwrap_or(work.now));
+    actions.go(moment.unwrap_or(doc.now));
 
-    let variable = format!("{}'s {}", words::name(&work.scenario, node), field.name);
+    let variable = format!("{}'s {}", words::name(&doc.scenario, node), field.name);
     let line = change.and_then(|change| change.line);
     Some(Origin {
         request: Request::LastChange(node, place),
-        run: work.run.clone(),
-        event: change.map(|change| change.event).or(work.last_event()),
+        run: doc.run.clone(),
+        event: change.map(|change| change.event).or(doc.last_event()),
         line: line.map(|line| line as usize),
         sentence: match (change, line) {
             (None, _) => format!("Found no earlier change of {variable}."),

@@ -11,7 +11,7 @@ use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
 use crate::base::style;
 use crate::state::actions::{Actions, use_actions};
-use crate::state::look::LookAction;
+use crate::state::view_state::ViewAction;
 
 pub const CSS: &str = "rule.css";
 
@@ -19,9 +19,9 @@ pub const CSS: &str = "rule.css";
 pub fn RuleCard() -> Html {
     style::adopt_file(CSS);
     let actions = use_actions();
-    let (work, event) = (use_store_by(&actions.work, |work| work.run.clone()), use_explained_event(&actions));
-    use_html((work.run.clone(), event), || {
-        Card::at(&*work.run.session(), event).map(|card| self::card(&actions, &card)).unwrap_or_default()
+    let (doc, event) = (use_store_by(&actions.doc, |doc| doc.run.clone()), use_explained_event(&actions));
+    use_html((doc.run.clone(), event), || {
+        Card::at(&*doc.run.session(), event).map(|card| self::card(&actions, &card)).unwrap_or_default()
     })
 }
 
@@ -33,8 +33,8 @@ fn card(actions: &Actions, card: &Card) -> Html {
     }
     let others = card.sections.iter().filter(|section| !shown.contains(section));
     // The strip takes the card's place wherever it is usual.
-    let closed = (!is_usual(&actions.offer, &actions.work.get(), &actions.look.get())).then_some(false);
-    let hide = Button::new(Sign::Cross, "Hide the rule", actions.looking(LookAction::Rule(closed)));
+    let closed = (!is_usual(&actions.config, &actions.doc.get(), &actions.view_state.get())).then_some(false);
+    let hide = Button::new(Sign::Cross, "Hide the rule", actions.on_view_action(ViewAction::Rule(closed)));
     html! {
         <section class="rule-card" aria-label="Pseudocode">
             <div class="rule-head"><h2>{ card.title.clone() }</h2>{ hide.class("quiet").html() }</div>
@@ -126,9 +126,9 @@ struct StrikeProps {
 #[component]
 fn Strike(StrikeProps { switch, is_named }: &StrikeProps) -> Html {
     let actions = use_actions();
-    let has_sign = use_store_by(&actions.look, |look| look.sign).sign;
+    let has_sign = use_store_by(&actions.view_state, |view_state| view_state.sign).sign;
     // A lab may not have come to the rules of a folded section yet.
-    if !has_sign || (*is_named && !switch.is_off && actions.offer.arranges_views) {
+    if !has_sign || (*is_named && !switch.is_off && actions.config.arranges_views) {
         return Html::default();
     }
 

@@ -6,23 +6,23 @@ use yew::prelude::*;
 use crate::base::hooks::store::use_store;
 use crate::sandbox::hooks::throttle::use_throttled;
 use crate::state::actions::Actions;
+use crate::state::doc::OpenDocument;
 use crate::state::pick::Pick;
-use crate::state::work::Work;
 
 /// A move's outcome or the last event, except during playback, when events pass too quickly to read. In a node's view, that node's last.
-fn resting_event(work: &Work, viewer: Option<NodeId>) -> Option<EventId> {
-    let own = viewer
-        .map(|node| EventId { node, index: work.run.session().trace().node_count_until(node, work.now) });
+fn resting_event(doc: &OpenDocument, viewer: Option<NodeId>) -> Option<EventId> {
+    let own =
+        viewer.map(|node| EventId { node, index: doc.run.session().trace().node_count_until(node, doc.now) });
     let of_move = || {
-        let story = work.scenario.has_moves().then(|| work.run.story())?;
-        Some(story.outcome_of_move(&*work.run.session(), work.now)?.event())
+        let story = doc.scenario.has_moves().then(|| doc.run.story())?;
+        Some(story.outcome_of_move(&*doc.run.session(), doc.now)?.event())
     };
-    own.or_else(of_move).or(work.last_event()).filter(|id| id.index > 0 && !work.playing)
+    own.or_else(of_move).or(doc.last_event()).filter(|id| id.index > 0 && !doc.playing)
 }
 
 /// The selected event, or the one that handled the selected message, unless a question still hides it.
-fn picked_event(work: &Work, pick: Pick) -> Option<EventId> {
-    let session = work.run.session();
+fn picked_event(doc: &OpenDocument, pick: Pick) -> Option<EventId> {
+    let session = doc.run.session();
     let event = match pick {
         Pick::Event(id) => id,
         Pick::Message(id) => {
@@ -30,19 +30,19 @@ fn picked_event(work: &Work, pick: Pick) -> Option<EventId> {
             EventId { node: message.to, index: message.fate.event }
         }
     };
-    let has_happened = session.trace().event(event)?.key <= work.now;
-    (has_happened || !work.hides()).then_some(event)
+    let has_happened = session.trace().event(event)?.key <= doc.now;
+    (has_happened || !doc.hides()).then_some(event)
 }
 
 #[hook]
 pub fn use_explained_event(actions: &Actions) -> Option<EventId> {
-    let work = use_throttled(&actions.work);
+    let doc = use_throttled(&actions.doc);
     let pick = *use_store(&actions.pick);
-    let viewer = use_store(&actions.look).viewer();
+    let viewer = use_store(&actions.view_state).viewer();
     // A step after a selection shows the step's own rule.
-    let last = resting_event(&work, viewer);
-    let last_at_pick = *use_memo((pick, work.run.clone()), |_| last);
+    let last = resting_event(&doc, viewer);
+    let last_at_pick = *use_memo((pick, doc.run.clone()), |_| last);
     pick.filter(|_| last_at_pick.is_none() || last_at_pick == last)
-        .and_then(|pick| picked_event(&work, pick))
+        .and_then(|pick| picked_event(&doc, pick))
         .or(last)
 }

@@ -16,10 +16,10 @@ pub use self::event::use_explained_event;
 pub use self::sign::RuleSign;
 use self::strip::RuleStrip;
 use crate::base::lazy::{self, Lazy};
-use crate::state::look::Look;
-use crate::state::offer::Offer;
+use crate::state::config::Config;
+use crate::state::doc::OpenDocument;
 use crate::state::picture::Picture;
-use crate::state::work::Work;
+use crate::state::view_state::ViewState;
 
 /// The card's name among a lab's or a link's panels.
 const PANEL: &str = "rule";
@@ -35,15 +35,16 @@ pub fn spare_columns(width_px: f64) -> u8 {
 }
 
 /// Whether the reader, a link or a lab asks for the card. `by_default` applies if none of them says.
-pub fn is_wanted(work: &Work, look: &Look, is_cramped: bool, by_default: bool) -> bool {
-    let is_listed = look.panels.iter().flatten().any(|name| name == PANEL);
-    look.rule.unwrap_or(by_default || (is_listed && !is_cramped)) && work.run.session().pseudocode().is_some()
+pub fn is_wanted(doc: &OpenDocument, view_state: &ViewState, is_cramped: bool, by_default: bool) -> bool {
+    let is_listed = view_state.panels.iter().flatten().any(|name| name == PANEL);
+    view_state.rule.unwrap_or(by_default || (is_listed && !is_cramped))
+        && doc.run.session().pseudocode().is_some()
 }
 
 /// Whether the run is improvised in the sandbox. The author of a prepared scene has chosen what stands beside it.
-pub fn is_usual(offer: &Offer, work: &Work, look: &Look) -> bool {
-    let is_prepared = offer.is_hosted || look.panels.is_some() || look.lesson.is_some();
-    !is_prepared && Picture::of(work, look).is_diagram() && work.branches.shown().is_none()
+pub fn is_usual(config: &Config, doc: &OpenDocument, view_state: &ViewState) -> bool {
+    let is_prepared = config.is_hosted || view_state.panels.is_some() || view_state.lesson.is_some();
+    !is_prepared && Picture::of(doc, view_state).is_diagram() && doc.branches.shown().is_none()
 }
 
 pub fn is_shown() -> bool {

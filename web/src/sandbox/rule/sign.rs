@@ -21,15 +21,16 @@ pub struct SignProps {
 #[component]
 pub fn RuleSign(&SignProps { has_card }: &SignProps) -> Html {
     let actions = use_actions();
-    let work = use_store_by(&actions.work, |work| (work.run.clone(), work.quiz));
-    let look = use_store_by(&actions.look, |look| (look.sign, look.lesson.is_some()));
-    if !look.sign {
+    let doc = use_store_by(&actions.doc, |doc| (doc.run.clone(), doc.quiz));
+    let view_state =
+        use_store_by(&actions.view_state, |view_state| (view_state.sign, view_state.lesson.is_some()));
+    if !view_state.sign {
         return Html::default();
     }
 
-    let session = &*work.run.session();
+    let session = &*doc.run.session();
     // Another run would not match an author's text.
-    let can_open_other_run = !actions.offer.arranges_views && look.lesson.is_none() && !work.quiz;
+    let can_open_other_run = !actions.config.arranges_views && view_state.lesson.is_none() && !doc.quiz;
 
     html! {
         if let Some(text) = rules::sign(session) {
@@ -50,12 +51,12 @@ pub fn RuleSign(&SignProps { has_card }: &SignProps) -> Html {
 pub(super) fn switching(actions: &Actions, variant: Option<String>) -> Callback<MouseEvent> {
     let actions = actions.clone();
     Callback::from(move |_| {
-        let work = actions.work.get();
+        let doc = actions.doc.get();
         // A lab recognises its run by the parameters as its author wrote them.
-        let original = rules::variant(&work.origin);
-        let is_sound = !original.is_empty() && work.run.session().missing_rule(original).is_none();
+        let original = rules::variant(&doc.origin);
+        let is_sound = !original.is_empty() && doc.run.session().missing_rule(original).is_none();
 
-        let mut scenario = (*work.scenario).clone();
+        let mut scenario = (*doc.scenario).clone();
         match variant.as_deref().or(is_sound.then_some(original)) {
             Some(name) => scenario.params.insert(VARIANT.to_owned(), name.into()),
             None => scenario.params.remove(VARIANT),

@@ -11,8 +11,8 @@ use crate::base::hooks::html::use_html;
 use crate::base::hooks::store::use_store_by;
 use crate::base::style;
 use crate::state::actions::{Actions, use_actions};
-use crate::state::look::LookAction;
-use crate::state::work::Work;
+use crate::state::doc::OpenDocument;
+use crate::state::view_state::ViewAction;
 
 /// The strip's size in characters.
 const ROWS: usize = 4;
@@ -22,23 +22,23 @@ const COLUMNS: usize = 58;
 pub fn RuleStrip() -> Html {
     style::adopt_file(CSS);
     let actions = use_actions();
-    let work = use_store_by(&actions.work, |work| (work.run.clone(), unrelated_event(work)));
+    let doc = use_store_by(&actions.doc, |doc| (doc.run.clone(), unrelated_event(doc)));
     let has_pick = use_store_by(&actions.pick, Option::is_some).is_some();
-    let event = use_explained_event(&actions).filter(|&id| has_pick || Some(id) != unrelated_event(&work));
+    let event = use_explained_event(&actions).filter(|&id| has_pick || Some(id) != unrelated_event(&doc));
 
     // In a presentation's large type, the caption needs the width. There the lines appear on request.
     let is_presented = use_store_by(&actions.lecture, |lecture| lecture.on).on;
-    let is_requested = use_store_by(&actions.look, |look| look.rule).rule == Some(true);
+    let is_requested = use_store_by(&actions.view_state, |view_state| view_state.rule).rule == Some(true);
     let event = event.filter(|_| !is_presented || is_requested || has_pick);
-    use_html((work.run.clone(), event), || {
-        Card::at(&*work.run.session(), event).map(|card| strip(&actions, &card)).unwrap_or_default()
+    use_html((doc.run.clone(), event), || {
+        Card::at(&*doc.run.session(), event).map(|card| strip(&actions, &card)).unwrap_or_default()
     })
 }
 
 /// The last event, if the sentence is about something else: a stall, or the start of a quiet run.
-fn unrelated_event(work: &Work) -> Option<EventId> {
-    let is_unrelated = !work.playing && (work.stall_at(work.now).is_some() || work.invitation().is_some());
-    work.last_event().filter(|_| is_unrelated)
+fn unrelated_event(doc: &OpenDocument) -> Option<EventId> {
+    let is_unrelated = !doc.playing && (doc.stall_at(doc.now).is_some() || doc.invitation().is_some());
+    doc.last_event().filter(|_| is_unrelated)
 }
 
 fn strip(actions: &Actions, card: &Card) -> Html {
@@ -48,7 +48,7 @@ fn strip(actions: &Actions, card: &Card) -> Html {
         <>
             <ol aria-label={card.title.clone()} tabindex="0" hidden={lines.is_empty()} ~style={format!("--outer: {depth}")}>{ for lines.iter().map(|own| line(own, Html::default())) }</ol>
             <div>
-                <button type="button" onclick={actions.looking(LookAction::Rule(Some(true)))}>{ "All rules" }</button>
+                <button type="button" onclick={actions.on_view_action(ViewAction::Rule(Some(true)))}>{ "All rules" }</button>
             </div>
         </>
     }

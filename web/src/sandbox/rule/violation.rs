@@ -16,10 +16,10 @@ use crate::sandbox::panels::hunt::search::{Search, Stage, Status};
 use crate::sandbox::panels::job::{Job, use_job};
 use crate::sandbox::transport::audit::MAX_CALLS;
 use crate::state::actions::{Actions, use_actions};
+use crate::state::doc::{DocumentAction, OpenDocument};
 use crate::state::requests::{Request, use_request};
 use crate::state::run::{Run, fitted, is_same_run, protocol};
 use crate::state::words::grouped;
-use crate::state::work::{Work, WorkAction};
 
 /// A sentence that stands in for the caption.
 #[derive(Clone, PartialEq)]
@@ -44,7 +44,7 @@ pub fn FindViolation() -> Html {
     let actions = use_actions();
     let note = use_state(|| None::<Note>);
     let has_note = note.is_some();
-    let work = use_store_by(&actions.work, move |work| (work.run.clone(), has_note.then_some(work.now)));
+    let doc = use_store_by(&actions.doc, move |doc| (doc.run.clone(), has_note.then_some(doc.now)));
     let finder = Finder {
         actions: actions.clone(),
         job: use_job(),
@@ -53,12 +53,13 @@ pub fn FindViolation() -> Html {
     };
 
     // A result gives way to the caption at the next step, and to the answer to a question.
-    let is_asked = use_store_by(&actions.look, |look| look.question.is_some()).question.is_some();
-    let note = (*note).clone().filter(|note| is_same_run(&note.scenario, &work.scenario));
+    let is_asked =
+        use_store_by(&actions.view_state, |view_state| view_state.question.is_some()).question.is_some();
+    let note = (*note).clone().filter(|note| is_same_run(&note.scenario, &doc.scenario));
     let next = note.as_ref().map_or(Next::Find, |note| note.next);
-    let noted_at = use_memo(note.clone(), |_| work.now);
+    let noted_at = use_memo(note.clone(), |_| doc.now);
     let text =
-        note.filter(|_| !is_asked && (next == Next::Cancel || *noted_at == work.now)).map(|note| note.text);
+        note.filter(|_| !is_asked && (next == Next::Cancel || *noted_at == doc.now)).map(|note| note.text);
 
     // A single button does all jobs, so that it keeps the focus.
     let press = Callback::from(move |()| finder.press(next));
@@ -92,29 +93,29 @@ struct Finder {
 
 impl Finder {
     fn press(&self, next: Next) {
-        let work = self.actions.work.get();
+        let doc = self.actions.doc.get();
         match next {
-            Next::Find => match own_violation(&work) {
+            Next::Find => match own_violation(&doc) {
                 Some((key, text)) => {
                     self.actions.go(key);
-                    self.note.set(text.map(|text| Note { scenario: work.scenario.clone(), text, next }));
+                    self.note.set(text.map(|text| Note { scenario: doc.scenario.clone(), text, next }));
                 }
-                None => match failing_example(&work.scenario) {
+                None => match failing_example(&doc.scenario) {
                     Some((example, key, text)) => self.note.set(Some(self.open(example, key, &text))),
-                    None => self.clone().hunt(search(&work.scenario)),
+                    None => self.clone().hunt(search(&doc.scenario)),
                 },
             },
             Next::Cancel => self.job.borrow_mut().cancel(),
             Next::Resume => self.clone().hunt(self.stopped.take()),
-            Next::Back => self.actions.work.dispatch(WorkAction::Undo),
+            Next::Back => self.actions.doc.dispatch(DocumentAction::Undo),
         }
     }
 
     fn hunt(self, search: Option<Search>) {
         let Some(mut search) = search else { return };
-        self.actions.work.dispatch(WorkAction::Pause);
+        self.actions.doc.dispatch(DocumentAction::Pause);
         let ticket = Job::begin(&self.job);
-        let own = self.actions.work.get().scenario.clone();
+        let own = self.actions.doc.get().scenario.clone();
         let stopped = self.stopped.clone();
         let report = Callback::from(move |status| self.report(&own, &status));
 
@@ -128,7 +129,7 @@ impl Finder {
 
     /// Shows the hunt's progress, or opens its finding. An edit of the reader's `own` run ends the hunt.
     fn report(&self, own: &Rc<Scenario>, status: &Status) {
-        if !is_same_run(own, &self.actions.work.get().scenario) {
+        if !is_same_run(own, &self.actions.doc.get().scenario) {
             self.job.borrow_mut().stop();
             return self.note.set(None);
         }
@@ -167,18 +168,18 @@ impl Finder {
 }
 
 /// The moment of the run's first violation, and a sentence if the caption will not tell of it.
-fn own_violation(work: &Work) -> Option<(Key, Option<String>)> {
-    let session = &*work.run.session();
+fn own_violation(doc: &OpenDocument) -> Option<(Key, Option<String>)> {
+    let session = &*doc.run.session();
     let trace = session.trace();
     if let Some(violation) = trace.violations().first() {
         return Some((trace.event(violation.event)?.key, None));
     }
-    if !work.run.is_done() || trace.ops().nth(MAX_CALLS).is_some() {
+    if !doc.run.is_done() || trace.ops().nth(MAX_CALLS).is_some() {
         return None;
     }
 
-    let failure = judge_history(session, work.scenario.until, &[]).failure?;
-    let breaks = breaks(&work.scenario, &failure.guarantee.to_string(), &failure.text);
+    let failure = judge_history(session, doc.scenario.until, &[]).failure?;
+    let breaks = breaks(&doc.scenario, &failure.guarantee.to_string(), &failure.text);
     Some((Key::end_of(failure.at), Some(format!("This run {breaks}"))))
 }
 

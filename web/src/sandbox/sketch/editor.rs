@@ -20,11 +20,11 @@ use crate::sandbox::parts::lines::Lines;
 use crate::sandbox::sketch::pen::Pen;
 use crate::sandbox::sketch::text::{EXAMPLES, select_label};
 use crate::state::actions::{Actions, use_actions};
+use crate::state::doc::OpenDocument;
 use crate::state::keep;
-use crate::state::look::LookAction;
 use crate::state::pick::Pick;
 use crate::state::shown::Shown;
-use crate::state::work::Work;
+use crate::state::view_state::ViewAction;
 
 /// The debounce delay from typing to redrawing. Each redraw is one undo step.
 const TYPING_MS: u32 = 250;
@@ -54,7 +54,7 @@ const TOOLS: [(Option<Tool>, Sign, &str, &str); 9] = [
 
 #[derive(Clone, Properties, PartialEq)]
 pub struct EditorProps {
-    pub work: Handle<Work>,
+    pub doc: Handle<OpenDocument>,
     pub shown: Shown,
     pub stamps: Stamps,
     pub pick: Option<Pick>,
@@ -71,17 +71,17 @@ struct Outcome {
 
 #[component]
 pub fn Editor(props: &EditorProps) -> Html {
-    let (actions, work, field) = (use_actions(), &props.work, use_node_ref());
+    let (actions, doc, field) = (use_actions(), &props.doc, use_node_ref());
     let tool = use_state_eq(|| Some(Tool::Pen));
     let outcome = use_state_eq(|| None::<Outcome>);
-    let (text, ontext) = use_text(&actions, work);
-    use_clocks(&actions, work);
+    let (text, ontext) = use_text(&actions, doc);
+    use_clocks(&actions, doc);
     let read = use_memo(text.clone(), |text| Sketch::read(text));
     let (chooser, first_line) = use_diagrams(&actions, &text, &ontext);
     let change = {
         let (actions, text, outcome) = (actions.clone(), text.clone(), outcome.setter());
         Callback::from(move |drawn: Result<Drawn, String>| {
-            drawn.iter().for_each(|drawn| apply(&actions, &actions.work.get(), &drawn.text));
+            drawn.iter().for_each(|drawn| apply(&actions, &actions.doc.get(), &drawn.text));
             outcome.set(Some(match drawn {
                 Ok(Drawn { text, line }) => Outcome { text, result: Ok(line) },
                 Err(why) => Outcome { text: text.clone(), result: Err(why) },
@@ -100,7 +100,7 @@ pub fn Editor(props: &EditorProps) -> Html {
         move |line| line.iter().filter(|_| is_note).for_each(|&line| select_label(&field, line))
     });
     let picked_line =
-        props.pick.zip((*read).as_ref().ok()).and_then(|(pick, sketch)| line_of(work, sketch, pick));
+        props.pick.zip((*read).as_ref().ok()).and_then(|(pick, sketch)| line_of(doc, sketch, pick));
     let status = match (&*read, result) {
         (Err(bad), _) => Err(format!("Line {}: {}.", bad.line, bad.text)),
         (_, Some(Err(why))) => Err(format!("Not drawn: {why}.")),
@@ -127,10 +127,10 @@ pub fn Editor(props: &EditorProps) -> Html {
     let clocks =
         [(Stamps::Lamport, "lamport", "Lamport clocks"), (Stamps::Vector, "vector", "Vector clocks")];
     let clocks = clocks.map(|(stamps, word, name)| {
-        let (is_on, text, look) = (props.stamps == stamps, text.clone(), actions.look.clone());
+        let (is_on, text, view_state) = (props.stamps == stamps, text.clone(), actions.view_state.clone());
         let turns_off = is_on && !props.is_presented;
         let onclick = change.reform(move |_| {
-            look.dispatch(LookAction::Stamps(if turns_off { Stamps::None } else { stamps }));
+            view_state.dispatch(ViewAction::Stamps(if turns_off { Stamps::None } else { stamps }));
             set_clocks(&text, if turns_off { "" } else { word })
         });
         Button::new(Sign::Hourglass, name, onclick)
@@ -145,7 +145,7 @@ pub fn Editor(props: &EditorProps) -> Html {
                 <div role="group" aria-label="Tool">{ for tools }</div>
                 <div role="group" aria-label="Clocks">{ for clocks }</div>
                 <p class="small" role="status">{ status.err().as_deref().or(how) }</p>
-                <Pen tool={*tool} run={work.run.clone()} shown={props.shown.clone()} {onstroke} />
+                <Pen tool={*tool} run={doc.run.clone()} shown={props.shown.clone()} {onstroke} />
             </section>
         };
     }
@@ -160,7 +160,7 @@ pub fn Editor(props: &EditorProps) -> Html {
                 </div>
             </div>
             <p class="small sketch-how">{ how }</p>
-            <Pen tool={*tool} run={work.run.clone()} shown={props.shown.clone()} {onstroke} />
+            <Pen tool={*tool} run={doc.run.clone()} shown={props.shown.clone()} {onstroke} />
             <Lines label="Text of the sketch" examples={EXAMPLES} remark="You can also paste a sequence diagram of Mermaid or PlantUML."
                 {field} {text} {ontext} lit={picked_line.or(drawn_line).or(first_line)} wrong={(*read).as_ref().err().map(|bad| bad.line)} />
             <p role="status" class={if status.is_ok() { "unseen" } else { "wrong" }}>{ status.unwrap_or_else(|why| why) }</p>
@@ -193,18 +193,18 @@ fn use_diagrams(actions: &Actions, text: &str, ontext: &Callback<String>) -> (Ht
 }
 
 /// Applies a valid sketch text as one undoable edit.
-fn apply(actions: &Actions, work: &Work, text: &str) {
-    if text == text_of(&work.scenario) {
+fn apply(actions: &Actions, doc: &OpenDocument, text: &str) {
+    if text == text_of(&doc.scenario) {
         return;
     }
     let mut edited = scenario(text);
     // Never shrink below the initial length, and leave one spare step when growing.
-    edited.until = if edited.until > work.origin.until { edited.until + STEP } else { work.origin.until };
+    edited.until = if edited.until > doc.origin.until { edited.until + STEP } else { doc.origin.until };
     let is_note = |action: &Action| matches!(action, Action::Note { .. });
-    edited.script = work.scenario.script.iter().filter(|entry| is_note(&entry.action)).cloned().collect();
+    edited.script = doc.scenario.script.iter().filter(|entry| is_note(&entry.action)).cloned().collect();
     let end = Key::end_of(edited.until);
     actions.apply(edited);
-    if work.now != end {
+    if doc.now != end {
         actions.go(end);
     }
 }
@@ -212,16 +212,16 @@ fn apply(actions: &Actions, work: &Work, text: &str) {
 /// The text in the field, and the callback for typing. While the text has an error, the last good picture stays,
 /// and the tab keeps the text over a reload.
 #[hook]
-fn use_text(actions: &Actions, work: &Handle<Work>) -> (String, Callback<String>) {
+fn use_text(actions: &Actions, doc: &Handle<OpenDocument>) -> (String, Callback<String>) {
     let draft = use_state_eq(|| None::<String>);
     let applied = use_mut_ref(|| None::<String>);
-    let saved = text_of(&work.scenario).to_owned();
-    let has_storage = actions.offer.has_storage;
+    let saved = text_of(&doc.scenario).to_owned();
+    let has_storage = actions.config.has_storage;
     let document = use_mut_ref(|| None::<u32>);
 
     // Discard the draft when a stroke, an undo or another document changes the saved text. Keep it if the change came
     // from the draft itself, since the user may have typed more by now.
-    use_effect_with((work.number, saved.clone()), {
+    use_effect_with((doc.number, saved.clone()), {
         let (draft, applied) = (draft.setter(), applied.clone());
         move |(number, saved)| {
             let is_typed = applied.take().as_ref() == Some(saved);
@@ -242,7 +242,7 @@ fn use_text(actions: &Actions, work: &Handle<Work>) -> (String, Callback<String>
                 Timeout::new(TYPING_MS, move || {
                     if Sketch::read(&text).is_ok() {
                         applied.replace(Some(text.clone()));
-                        apply(&actions, &actions.work.get(), &text);
+                        apply(&actions, &actions.doc.get(), &text);
                     }
                 })
             });
@@ -253,8 +253,8 @@ fn use_text(actions: &Actions, work: &Handle<Work>) -> (String, Callback<String>
     let (set, actions) = (draft.setter(), actions.clone());
     let ontext = Callback::from(move |text: String| {
         if has_storage {
-            let work = actions.work.get();
-            keep::keep_draft(work.number, text_of(&work.scenario), &text);
+            let doc = actions.doc.get();
+            keep::keep_draft(doc.number, text_of(&doc.scenario), &text);
         }
         set.set(Some(text));
     });
@@ -263,24 +263,24 @@ fn use_text(actions: &Actions, work: &Handle<Work>) -> (String, Callback<String>
 
 /// Switches the diagram's timestamps whenever an edit changes the sketch's `clocks` setting.
 #[hook]
-fn use_clocks(actions: &Actions, work: &Work) {
-    let stamps = match work.scenario.params.get("clocks").and_then(|clocks| clocks.as_str()) {
+fn use_clocks(actions: &Actions, doc: &OpenDocument) {
+    let stamps = match doc.scenario.params.get("clocks").and_then(|clocks| clocks.as_str()) {
         Some("lamport") => Stamps::Lamport,
         Some("vector") => Stamps::Vector,
         _ => Stamps::None,
     };
-    let (before, look) = (use_mut_ref(|| (work.number, stamps)), actions.look.clone());
-    use_effect_with((work.number, stamps), move |&(number, stamps)| {
+    let (before, view_state) = (use_mut_ref(|| (doc.number, stamps)), actions.view_state.clone());
+    use_effect_with((doc.number, stamps), move |&(number, stamps)| {
         let (old_number, old_stamps) = before.replace((number, stamps));
         if old_number == number && old_stamps != stamps {
-            look.dispatch(LookAction::Stamps(stamps));
+            view_state.dispatch(ViewAction::Stamps(stamps));
         }
     });
 }
 
 /// The source line of the selected event or message.
-fn line_of(work: &Work, sketch: &Sketch, pick: Pick) -> Option<usize> {
-    let session = work.run.session();
+fn line_of(doc: &OpenDocument, sketch: &Sketch, pick: Pick) -> Option<usize> {
+    let session = doc.run.session();
     let id: EventId = match pick {
         Pick::Event(id) => id,
         Pick::Message(id) => session.trace().sender(id)?,

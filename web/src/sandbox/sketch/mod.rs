@@ -18,7 +18,7 @@ pub use self::editor::EditorProps;
 use crate::base::lazy::{self, Lazy};
 use crate::sandbox::hooks::keys::is_held;
 use crate::state::actions::Actions;
-use crate::state::offer::Offer;
+use crate::state::config::Config;
 use crate::state::opening::Opening;
 
 lazy::chunk! {
@@ -26,8 +26,8 @@ lazy::chunk! {
 }
 
 /// The editor, if the document is a sketch and the page has room for it.
-pub fn editor(offer: &Offer, props: EditorProps, has_room: bool) -> Html {
-    match has_room && is_sketch(&props.work.scenario) && !offer.is_hosted {
+pub fn editor(config: &Config, props: EditorProps, has_room: bool) -> Html {
+    match has_room && is_sketch(&props.doc.scenario) && !config.is_hosted {
         true => html! { <Lazy key="sketch" part={EDITOR.with(props)} /> },
         false => html! { <span key="no sketch" hidden=true /> },
     }
@@ -58,7 +58,7 @@ pub fn use_paste(actions: &Actions) {
             let data = js_sys::Reflect::get(event, &"clipboardData".into()).unwrap_or_default();
             let text = data.dyn_ref::<DataTransfer>().and_then(|data| data.get_data("text/plain").ok());
             let marks = ["sequenceDiagram", "@startuml", "sketch 1", " -> "];
-            match text.filter(|_| !is_held("v") && !actions.offer.is_hosted) {
+            match text.filter(|_| !is_held("v") && !actions.config.is_hosted) {
                 Some(text) if marks.iter().any(|mark| text.contains(mark)) => {
                     actions.open.emit(opening(text))
                 }

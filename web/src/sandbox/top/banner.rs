@@ -6,25 +6,25 @@ use crate::base::icons::{Sign, icon};
 use crate::base::parts::button::Button;
 use crate::base::parts::retry::Retry;
 use crate::state::actions::Actions;
-use crate::state::work::{Work, WorkAction};
+use crate::state::doc::{DocumentAction, OpenDocument};
 
-pub fn banners(actions: &Actions, work: &Work) -> Html {
-    let (trouble, left, quiz) = (work.trouble.as_ref(), work.left, work.quiz);
+pub fn banners(actions: &Actions, doc: &OpenDocument) -> Html {
+    let (trouble, left, quiz) = (doc.trouble.as_ref(), doc.left, doc.quiz);
     let notices = html! {
         <div class="banners notices">
             <div class="banner trouble" role="alert" hidden={trouble.is_none()}>
                 { icon(Sign::Alert) }
                 <span class="banner-text">{ trouble.map(|trouble| with_code(&trouble.text)).unwrap_or_default() }</span>
-                <span class="banner-retry">{ trouble.filter(|_| work.is_unloaded).map(|_| html! { <Retry again={again(actions, work)} /> }) }</span>
-                { Button::new(Sign::Cross, "Dismiss", actions.working(WorkAction::Dismiss)).class("quiet").html() }
+                <span class="banner-retry">{ trouble.filter(|_| doc.is_unloaded).map(|_| html! { <Retry again={again(actions, doc)} /> }) }</span>
+                { Button::new(Sign::Cross, "Dismiss", actions.working(DocumentAction::Dismiss)).class("quiet").html() }
             </div>
-            <div class="banner" role="status" hidden={work.awaited.is_none()}>
-                <span class="banner-text">{ work.awaited.map(|title| format!("Loading {title}…")).unwrap_or_default() }</span>
+            <div class="banner" role="status" hidden={doc.awaited.is_none()}>
+                <span class="banner-text">{ doc.awaited.map(|title| format!("Loading {title}…")).unwrap_or_default() }</span>
             </div>
             <div class="banner left" role="status" hidden={left.is_none()}>
                 <span class="banner-text">{ left.map(|title| format!("The run of “{title}” is kept, with your edits.")).unwrap_or_default() }</span>
                 { Button::new(Sign::Undo, "Go back to it", actions.back.reform(|_| ())).worded().html() }
-                { Button::new(Sign::Cross, "Stay here", actions.working(WorkAction::Forget)).class("quiet").html() }
+                { Button::new(Sign::Cross, "Stay here", actions.working(DocumentAction::Forget)).class("quiet").html() }
             </div>
         </div>
     };
@@ -33,7 +33,7 @@ pub fn banners(actions: &Actions, work: &Work) -> Html {
             <section class="banner quiz" aria-label="Quiz" hidden={!quiz}>
                 { icon(Sign::Eye) }
                 <span class="banner-text">{ "What happens next? The rest of this run is hidden." }</span>
-                { Button::new(Sign::Eye, "Reveal", actions.working(WorkAction::Reveal)).worded().html() }
+                { Button::new(Sign::Eye, "Reveal", actions.working(DocumentAction::Reveal)).worded().html() }
             </section>
         </div>
     };
@@ -52,7 +52,7 @@ pub fn with_code(text: &str) -> Html {
     text.split('`').enumerate().map(part).collect()
 }
 
-fn again(actions: &Actions, work: &Work) -> Option<Callback<MouseEvent>> {
-    let missed = work.missed.clone()?;
+fn again(actions: &Actions, doc: &OpenDocument) -> Option<Callback<MouseEvent>> {
+    let missed = doc.missed.clone()?;
     Some(actions.open.reform(move |_| (*missed).clone()))
 }

@@ -17,9 +17,9 @@ use crate::sandbox::top::chrome::Chrome;
 use crate::sandbox::top::scenarios::Scenarios;
 use crate::sandbox::transport::verbs::servers_button;
 use crate::state::actions::{Actions, Pop, use_actions};
-use crate::state::lecture::Order;
+use crate::state::doc::{DocumentAction, OpenDocument};
+use crate::state::lecture::PlayerCommand;
 use crate::state::opening::Opening;
-use crate::state::work::{Work, WorkAction};
 
 /// The entry in the list of protocols that opens the search. No protocol has this name.
 const SEARCH: &str = "?";
@@ -46,7 +46,7 @@ pub fn Bar(props: &BarProps) -> Html {
     };
     html! {
         <header class="bar">
-            if !actions.offer.is_hosted && !dom::is_saved_file() {
+            if !actions.config.is_hosted && !dom::is_saved_file() {
                 { site::links(Some(Area::Sandbox)) }
                 { site::menu(Area::Sandbox) }
             }
@@ -59,14 +59,14 @@ pub fn Bar(props: &BarProps) -> Html {
             <span class="bar-gap"></span>
             <div class="bar-group" role="group" aria-label="History">
                 { undo(&actions, props.can_undo) }
-                { Button::new(Sign::Redo, "Redo", actions.working(WorkAction::Redo)).hint("Ctrl+Shift+Z").disabled(!props.can_redo).html() }
+                { Button::new(Sign::Redo, "Redo", actions.working(DocumentAction::Redo)).hint("Ctrl+Shift+Z").disabled(!props.can_redo).html() }
             </div>
             <div class="bar-group bar-page" role="group" aria-label="Page" data-pops="">
                 { crate::sandbox::program::button(&actions, props.chrome.has_editor) }
                 { props.chrome.tools_button(&actions) }
                 { props.chrome.panels_button(&actions) }
                 { opens(Sign::Link, "Share", Pop::Share).worded().hint("s").html() }
-                { Button::new(Sign::Screen, "Present", actions.ordering(Order::Present)).worded().hint("v: only the diagram, large").class("present").html() }
+                { Button::new(Sign::Screen, "Present", actions.on_command(PlayerCommand::Present)).worded().hint("v: only the diagram, large").class("present").html() }
             </div>
             <div class="bar-group" data-pops="">
                 { opens(Sign::Help, "Help", Pop::Help).hint("?").html() }
@@ -77,10 +77,10 @@ pub fn Bar(props: &BarProps) -> Html {
 }
 
 /// Renders the buttons that move to the transport when there is no top bar.
-pub fn slim_buttons(actions: &Actions, chrome: &Chrome, work: &Work, pop: &Option<Pop>) -> Html {
+pub fn slim_buttons(actions: &Actions, chrome: &Chrome, doc: &OpenDocument, pop: &Option<Pop>) -> Html {
     html! {
         <div class="bar-group slim-buttons" data-pops="">
-            <span hidden={!chrome.has_verbs}>{ undo(actions, work.can_undo()) }</span>
+            <span hidden={!chrome.has_verbs}>{ undo(actions, doc.can_undo()) }</span>
             { crate::sandbox::program::button(actions, chrome.has_editor) }
             { chrome.panels_button(actions) }
             { more(actions, pop) }
@@ -89,7 +89,7 @@ pub fn slim_buttons(actions: &Actions, chrome: &Chrome, work: &Work, pop: &Optio
 }
 
 fn undo(actions: &Actions, can_undo: bool) -> Html {
-    let button = Button::new(Sign::Undo, "Undo", actions.working(WorkAction::Undo));
+    let button = Button::new(Sign::Undo, "Undo", actions.working(DocumentAction::Undo));
     button.hint("u, Ctrl+Z").class("quiet").disabled(!can_undo).html()
 }
 
@@ -146,6 +146,6 @@ pub fn dice(actions: &Actions, scenario: &Rc<Scenario>) -> Callback<MouseEvent> 
     let (actions, scenario) = (actions.clone(), scenario.clone());
     Callback::from(move |_| {
         actions.apply(Scenario { seed: dom::chance(), ..(*scenario).clone() });
-        actions.work.dispatch(WorkAction::Restart);
+        actions.doc.dispatch(DocumentAction::Restart);
     })
 }

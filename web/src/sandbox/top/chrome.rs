@@ -12,14 +12,14 @@ use crate::base::parts::button::Button;
 use crate::sandbox::panels::write::is_text;
 use crate::sandbox::program;
 use crate::state::actions::Actions;
+use crate::state::config::Config;
+use crate::state::doc::OpenDocument;
 use crate::state::gesture;
-use crate::state::look::{Look, LookAction, ViewKind};
-use crate::state::offer::Offer;
 use crate::state::picture::Picture;
 use crate::state::preferences::{Preferences, PreferencesAction};
 use crate::state::requests::{Request, use_requests};
 use crate::state::run::is_program;
-use crate::state::work::Work;
+use crate::state::view_state::{ViewAction, ViewKind, ViewState};
 
 /// Maps the names in a link's `panels` option to internal panel ids.
 const NAMES: [(&str, &str); 12] = [
@@ -60,37 +60,35 @@ pub struct Chrome {
 impl Chrome {
     /// `is_looking` is whether the reader has selected an event or a message.
     pub fn new(
-        offer: &Offer,
-        work: &Work,
-        look: &Look,
+        config: &Config,
+        doc: &OpenDocument,
+        view_state: &ViewState,
         preferences: &Preferences,
         is_looking: bool,
     ) -> Chrome {
-        let is_listed = |name: &str| look.panels.iter().flatten().any(|listed| listed == name);
-        let (is_free, is_log) = (look.panels.is_none(), is_recorded(&work.scenario));
-        let follows_reader = follows_reader(offer, look);
-        let is_slim = !is_free && offer.is_hosted;
+        let is_listed = |name: &str| view_state.panels.iter().flatten().any(|listed| listed == name);
+        let (is_free, is_log) = (view_state.panels.is_none(), is_recorded(&doc.scenario));
+        let follows_reader = follows_reader(config, view_state);
+        let is_slim = !is_free && config.is_hosted;
         // A lab without a `panels` option may refer to any panel, so show them all by default.
-        let has_all = if follows_reader { !preferences.aside } else { is_free != look.other_panels };
-        let has_verbs = !is_log && (!is_slim || has_all || is_listed(VERBS) || work.can_undo());
-        let is_choosing = has_verbs && gesture::holds_all(&*work.run.session(), work.now);
-        let picture = Picture::of(work, look);
+        let has_all = if follows_reader { !preferences.aside } else { is_free != view_state.other_panels };
+        let has_verbs = !is_log && (!is_slim || has_all || is_listed(VERBS) || doc.can_undo());
+        let is_choosing = has_verbs && gesture::holds_all(&*doc.run.session(), doc.now);
+        let picture = Picture::of(doc, view_state);
         let has_inboxes = is_choosing && matches!(picture, Picture::Story | Picture::AllMessages);
         let is_needed = |panel: &str| match panel {
-            "look" => is_looking || look.search.request.is_some(),
+            "look" => is_looking || view_state.search.request.is_some(),
             "next" => is_choosing && !has_inboxes,
-            "saw" => {
-                is_free && is_sketch(&work.scenario) && work.run.session().trace().ops().next().is_some()
-            }
+            "saw" => is_free && is_sketch(&doc.scenario) && doc.run.session().trace().ops().next().is_some(),
             "setup" => {
-                follows_reader && look.sight == ViewKind::Illustration(Kind::Tiers) && !matches(NARROW)
+                follows_reader && view_state.sight == ViewKind::Illustration(Kind::Tiers) && !matches(NARROW)
             }
-            "write" => is_free && is_text(&work.scenario),
+            "write" => is_free && is_text(&doc.scenario),
             _ => false,
         };
         let shown = NAMES.into_iter().filter(|(name, panel)| is_listed(name) || is_needed(panel));
-        let needs_tools = !look.search.text.is_empty()
-            || (!is_slim && ((is_log && !is_sketch(&work.scenario)) || !picture.is_diagram()));
+        let needs_tools = !view_state.search.text.is_empty()
+            || (!is_slim && ((is_log && !is_sketch(&doc.scenario)) || !picture.is_diagram()));
         Chrome {
             only: (!has_all).then(|| shown.map(|(_, panel)| panel).collect()),
             has_tools: needs_tools || if is_slim { has_all } else { preferences.tools },
@@ -98,7 +96,7 @@ impl Chrome {
             has_verbs,
             has_inboxes,
             is_slim,
-            has_editor: is_program(&work.scenario).then(|| program::has_editor(offer, work, look)),
+            has_editor: is_program(&doc.scenario).then(|| program::has_editor(config, doc, view_state)),
         }
     }
 
@@ -131,16 +129,16 @@ impl Chrome {
 }
 
 /// Whether the reader's stored preference controls the panels.
-fn follows_reader(offer: &Offer, look: &Look) -> bool {
-    look.panels.is_none() && !offer.is_hosted
+fn follows_reader(config: &Config, view_state: &ViewState) -> bool {
+    view_state.panels.is_none() && !config.is_hosted
 }
 
 /// Switches between all panels and those in use.
 pub fn toggle_panels(actions: &Actions) {
-    if follows_reader(&actions.offer, &actions.look.get()) {
+    if follows_reader(&actions.config, &actions.view_state.get()) {
         actions.preferences.dispatch(PreferencesAction::Aside);
     } else {
-        actions.look.dispatch(LookAction::OtherPanels);
+        actions.view_state.dispatch(ViewAction::OtherPanels);
     }
 }
 
@@ -150,8 +148,8 @@ pub fn use_panel_list(actions: &Actions) {
     let stores = actions.clone();
     let handler = move |request| {
         let Request::ListPanel(panel) = request else { return false };
-        let Actions { offer, work, look, preferences, .. } = &stores;
-        if !Chrome::new(offer, &work.get(), &look.get(), &preferences.get(), false).shows(panel) {
+        let Actions { config, doc, view_state, preferences, .. } = &stores;
+        if !Chrome::new(config, &doc.get(), &view_state.get(), &preferences.get(), false).shows(panel) {
             toggle_panels(&stores);
         }
         true

@@ -14,17 +14,17 @@ use crate::sandbox::top::bar::dice;
 use crate::sandbox::transport::speeds;
 use crate::sandbox::transport::verbs::choose;
 use crate::state::actions::{Actions, ImportTarget, Pop};
-use crate::state::lecture::Order;
-use crate::state::look::LookAction;
+use crate::state::doc::{DocumentAction, OpenDocument};
+use crate::state::lecture::PlayerCommand;
 use crate::state::opening::Opening;
 use crate::state::preferences::{Preferences, PreferencesAction, Shade};
 use crate::state::run::protocol;
-use crate::state::work::{Work, WorkAction};
+use crate::state::view_state::ViewAction;
 
 #[derive(Clone, PartialEq)]
 pub struct More {
     pub actions: Actions,
-    pub work: Handle<Work>,
+    pub doc: Handle<OpenDocument>,
     pub preferences: Preferences,
     /// Whether there is no top bar, in which case its buttons appear in this menu.
     pub is_slim: bool,
@@ -33,18 +33,18 @@ pub struct More {
 fn start_with_moves(actions: &Actions) -> Callback<MouseEvent> {
     let actions = actions.clone();
     Callback::from(move |_| {
-        let scenario = (*actions.work.get().scenario).clone();
+        let scenario = (*actions.doc.get().scenario).clone();
         let Some(entry) = protocol(&scenario.protocol) else { return };
         match lightcone_moves::tidy(scenario, entry) {
             Ok(tidy) => actions.open_scenario(tidy),
             Err(why) => {
-                actions.work.dispatch(WorkAction::Complain(format!("This run cannot have moves: {why}.")))
+                actions.doc.dispatch(DocumentAction::Complain(format!("This run cannot have moves: {why}.")))
             }
         }
     })
 }
 
-pub fn more(More { actions, work, preferences, is_slim }: &More) -> Html {
+pub fn more(More { actions, doc, preferences, is_slim }: &More) -> Html {
     let row = |sign, label: &'static str, key, onclick| Button::new(sign, label, onclick).worded().hint(key);
     let does = |action| actions.working(action);
     let opens = |pop| actions.popping(Some(pop));
@@ -66,21 +66,21 @@ pub fn more(More { actions, work, preferences, is_slim }: &More) -> Html {
         let actions = actions.clone();
         Callback::from(move |_| {
             actions.pop.set(None);
-            actions.look.dispatch(LookAction::Charts(chart::usual()));
+            actions.view_state.dispatch(ViewAction::Charts(chart::usual()));
         })
     };
     let onchoose = {
         let actions = actions.clone();
-        Callback::from(move |_| choose(&actions, &actions.work.get()))
+        Callback::from(move |_| choose(&actions, &actions.doc.get()))
     };
-    let seed = format!("New seed ({})", work.scenario.seed);
+    let seed = format!("New seed ({})", doc.scenario.seed);
     html! {
         <Sheet key="more" title="More" name="more">
             <div class="menu-rows" role="group" aria-label="Go">
-                { row(Sign::ToStart, "To start", "Home", actions.ordering(Order::ToStart)).html() }
-                { row(Sign::ToEnd, "To end", "End", does(WorkAction::ToEnd)).html() }
-                { row(Sign::Previous, "Previous highlight", "a", actions.ordering(Order::Highlight(false))).html() }
-                { row(Sign::Go, "Jump to…", "J", opens(Pop::Jump)).disabled(work.hides()).html() }
+                { row(Sign::ToStart, "To start", "Home", actions.on_command(PlayerCommand::ToStart)).html() }
+                { row(Sign::ToEnd, "To end", "End", does(DocumentAction::ToEnd)).html() }
+                { row(Sign::Previous, "Previous highlight", "a", actions.on_command(PlayerCommand::Highlight(false))).html() }
+                { row(Sign::Go, "Jump to…", "J", opens(Pop::Jump)).disabled(doc.hides()).html() }
                 <div class="speed" role="group" aria-label="Speed">
                     { row(Sign::Minus, "Slower", "−", actions.preferring(PreferencesAction::Faster(false))).html() }
                     { speeds(actions, preferences.speed) }
@@ -89,21 +89,21 @@ pub fn more(More { actions, work, preferences, is_slim }: &More) -> Html {
             </div>
             <div class="menu-rows" role="group" aria-label="Run">
                 // In a lab or an iframe, the hosting page chooses the run.
-                if !is_recorded(&work.scenario) && !actions.offer.is_hosted {
-                    { Button::new(Sign::Dice, seed, dice(actions, &work.scenario)).worded().hint("another random run").html() }
-                    { row(Sign::Reset, "Reset", "back to the run as you opened it", does(WorkAction::Reset)).html() }
+                if !is_recorded(&doc.scenario) && !actions.config.is_hosted {
+                    { Button::new(Sign::Dice, seed, dice(actions, &doc.scenario)).worded().hint("another random run").html() }
+                    { row(Sign::Reset, "Reset", "back to the run as you opened it", does(DocumentAction::Reset)).html() }
                     { row(Sign::Hourglass, "Start with moves", "a tidy run, in which you say what happens", start_with_moves(actions)).html() }
                 }
-                if work.scenario.has_moves() {
+                if doc.scenario.has_moves() {
                     { row(Sign::Hold, "Choose the next message", "C: every message is late", onchoose).html() }
                 }
-                if !actions.offer.is_hosted {
+                if !actions.config.is_hosted {
                     { row(Sign::Pen, "New sketch", "draw or type a diagram of your own", sketch).html() }
                     { row(Sign::Plus, "New protocol", "write one in JavaScript", program).html() }
                 }
                 <FileField label="Open" hint="a run, or the log or trace of a real system" {onfiles} />
                 if *is_slim {
-                    { row(Sign::Redo, "Redo", "Ctrl+Shift+Z", does(WorkAction::Redo)).disabled(!work.can_redo()).html() }
+                    { row(Sign::Redo, "Redo", "Ctrl+Shift+Z", does(DocumentAction::Redo)).disabled(!doc.can_redo()).html() }
                     { row(Sign::Link, "Share", "s", opens(Pop::Share)).html() }
                     { row(Sign::Help, "Help", "?", opens(Pop::Help)).html() }
                 }
@@ -111,7 +111,7 @@ pub fn more(More { actions, work, preferences, is_slim }: &More) -> Html {
             <div class="menu-rows" role="group" aria-label="Look">
                 { row(Sign::Large, "Large text", "t, for a lecture hall", actions.preferring(PreferencesAction::Enlarge)).pressed(preferences.large).html() }
                 { Button::new(shade, format!("Colours: {word}"), actions.preferring(PreferencesAction::Shade(next))).worded().html() }
-                if !is_recorded(&work.scenario) {
+                if !is_recorded(&doc.scenario) {
                     { row(Sign::Chart, "Charts", "latency, goodput, gauges", oncharts).html() }
                 }
                 { row(Sign::Sliders, "Diagram options", "direction, clocks, lanes", opens(Pop::Options)).html() }

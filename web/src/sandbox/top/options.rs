@@ -16,16 +16,16 @@ use crate::sandbox::parts::pop::Sheet;
 use crate::sandbox::rule;
 use crate::sandbox::top::state::StateChoice;
 use crate::state::actions::Actions;
-use crate::state::look::{Look, LookAction};
+use crate::state::doc::OpenDocument;
 use crate::state::preferences::{Preferences, PreferencesAction, Shade};
+use crate::state::view_state::{ViewAction, ViewState};
 use crate::state::words;
-use crate::state::work::Work;
 
 #[derive(Clone, PartialEq)]
 pub struct Options {
     pub actions: Actions,
-    pub look: Handle<Look>,
-    pub work: Handle<Work>,
+    pub view_state: Handle<ViewState>,
+    pub doc: Handle<OpenDocument>,
     pub lanes: Vec<NodeId>,
     pub large: bool,
     /// Whether single-character shortcuts are disabled.
@@ -34,16 +34,16 @@ pub struct Options {
 }
 
 pub fn options(shown: &Options) -> Html {
-    let (actions, look) = (&shown.actions, &shown.look);
-    let turn = match (look.turned, look.view.flow) {
+    let (actions, view_state) = (&shown.actions, &shown.view_state);
+    let turn = match (view_state.turned, view_state.view.flow) {
         (false, _) => "auto",
         (true, Flow::LeftToRight) => "across",
         (true, Flow::TopToBottom) => "down",
     };
     let onturn = {
-        let look = actions.look.clone();
+        let view_state = actions.view_state.clone();
         Callback::from(move |value: String| {
-            look.dispatch(LookAction::Turn(match value.as_str() {
+            view_state.dispatch(ViewAction::Turn(match value.as_str() {
                 "across" => Some(Flow::LeftToRight),
                 "down" => Some(Flow::TopToBottom),
                 _ => None,
@@ -51,12 +51,12 @@ pub fn options(shown: &Options) -> Html {
         })
     };
     let onfold = {
-        let look = actions.look.clone();
-        Callback::from(move |event: Event| look.dispatch(LookAction::Fold(dom::ticked(&event))))
+        let view_state = actions.view_state.clone();
+        Callback::from(move |event: Event| view_state.dispatch(ViewAction::Fold(dom::ticked(&event))))
     };
     let onlocal = {
-        let look = actions.look.clone();
-        Callback::from(move |event: Event| look.dispatch(LookAction::FoldLocal(dom::ticked(&event))))
+        let view_state = actions.view_state.clone();
+        Callback::from(move |event: Event| view_state.dispatch(ViewAction::FoldLocal(dom::ticked(&event))))
     };
     let onlarge = {
         let preferences = actions.preferences.clone();
@@ -70,7 +70,7 @@ pub fn options(shown: &Options) -> Html {
             preferences.dispatch(PreferencesAction::Keyless(!dom::ticked(&event)))
         })
     };
-    let (clock, clocks, onclock) = clocks(&actions.look, look.view.stamps);
+    let (clock, clocks, onclock) = clocks(&actions.view_state, view_state.view.stamps);
     let (shade, shades, onshade) = shades(&actions.preferences, shown.shade);
     let turns = vec![
         ("auto".into(), "to suit the window".into()),
@@ -81,20 +81,20 @@ pub fn options(shown: &Options) -> Html {
         <Sheet key="options" title="Diagram" name="options">
             <PickList label="Time runs" choices={turns} value={turn} onpick={onturn} name="flow" />
             <PickList label="Clocks at events" choices={clocks} value={clock} onpick={onclock} name="stamps" />
-            <label class="tick"><input type="checkbox" checked={look.view.fold_routine} onchange={onfold} /><span>{ "Fold routine messages, such as heartbeats" }</span></label>
-            if is_recorded(&shown.work.scenario) {
-                <label class="tick"><input type="checkbox" checked={look.view.fold_local} onchange={onlocal} /><span>{ "Fold events between two messages into one mark" }</span></label>
+            <label class="tick"><input type="checkbox" checked={view_state.view.fold_routine} onchange={onfold} /><span>{ "Fold routine messages, such as heartbeats" }</span></label>
+            if is_recorded(&shown.doc.scenario) {
+                <label class="tick"><input type="checkbox" checked={view_state.view.fold_local} onchange={onlocal} /><span>{ "Fold events between two messages into one mark" }</span></label>
             }
             { story_tick(actions) }
             { rule_tick(shown) }
             <label class="tick"><input type="checkbox" checked={shown.large} onchange={onlarge} /><span>{ "Large text, for a lecture hall" }</span></label>
             <label class="tick"><input type="checkbox" checked={!shown.keyless} onchange={onkeys} /><span>{ "Single-key shortcuts, such as c for a crash" }</span></label>
             <PickList label="Colours" choices={shades} value={shade} onpick={onshade} name="shade" />
-            <StateChoice run={shown.work.run.clone()} look={look.clone()} />
+            <StateChoice run={shown.doc.run.clone()} view_state={view_state.clone()} />
             <h3>{ "Messages" }</h3>
-            <div class="ticks">{ for kinds(&shown.work).iter().map(|kind| kind_tick(&actions.look, look, kind)) }</div>
+            <div class="ticks">{ for kinds(&shown.doc).iter().map(|kind| kind_tick(&actions.view_state, view_state, kind)) }</div>
             <h3>{ "Lanes" }</h3>
-            <div class="ticks">{ for groups(&shown.work.scenario).into_iter().map(|group| group_tick(actions, shown, group)) }</div>
+            <div class="ticks">{ for groups(&shown.doc.scenario).into_iter().map(|group| group_tick(actions, shown, group)) }</div>
             <ol class="lane-list">{ for (0..shown.lanes.len()).map(|place| lane_row(actions, shown, place)) }</ol>
         </Sheet>
     }
@@ -104,15 +104,16 @@ fn story_tick(actions: &Actions) -> Option<Html> {
     let preferences = actions.preferences.clone();
     let checked = preferences.get().story;
     let onchange = move |event: Event| preferences.dispatch(PreferencesAction::Story(dom::ticked(&event)));
-    (!actions.offer.arranges_views).then(|| html! {
+    (!actions.config.arranges_views).then(|| html! {
         <label class="tick"><input type="checkbox" {checked} {onchange} /><span>{ "Open each scenario as a story" }</span></label>
     })
 }
 
 fn rule_tick(shown: &Options) -> Option<Html> {
-    shown.work.run.session().pseudocode()?;
-    let (look, checked) = (shown.actions.look.clone(), shown.look.rule.unwrap_or_else(rule::is_shown));
-    let onchange = move |event: Event| look.dispatch(LookAction::Rule(Some(dom::ticked(&event))));
+    shown.doc.run.session().pseudocode()?;
+    let (view_state, checked) =
+        (shown.actions.view_state.clone(), shown.view_state.rule.unwrap_or_else(rule::is_shown));
+    let onchange = move |event: Event| view_state.dispatch(ViewAction::Rule(Some(dom::ticked(&event))));
     Some(html! {
         <label class="tick"><input type="checkbox" {checked} {onchange} /><span>{ "Pseudocode, with the rule that fired" }</span></label>
     })
@@ -120,7 +121,7 @@ fn rule_tick(shown: &Options) -> Option<Html> {
 
 type Choices = Vec<(AttrValue, AttrValue)>;
 
-fn clocks(look: &Store<Look>, shown: Stamps) -> (&'static str, Choices, Callback<String>) {
+fn clocks(view_state: &Store<ViewState>, shown: Stamps) -> (&'static str, Choices, Callback<String>) {
     const ALL: [(Stamps, &str); 5] = [
         (Stamps::None, "none"),
         (Stamps::Lamport, "Lamport clock"),
@@ -128,10 +129,10 @@ fn clocks(look: &Store<Look>, shown: Stamps) -> (&'static str, Choices, Callback
         (Stamps::Dotted, "dotted version vector"),
         (Stamps::Tree, "interval tree clock"),
     ];
-    let look = look.clone();
+    let view_state = view_state.clone();
     let onpick = Callback::from(move |value: String| {
         if let Some(&(stamps, _)) = ALL.iter().find(|(_, word)| *word == value) {
-            look.dispatch(LookAction::Stamps(stamps));
+            view_state.dispatch(ViewAction::Stamps(stamps));
         }
     });
     let word = ALL.iter().find(|(stamps, _)| *stamps == shown).map_or("none", |(_, word)| word);
@@ -150,24 +151,24 @@ fn shades(preferences: &Store<Preferences>, shade: Shade) -> (&'static str, Choi
     (word(shade), all.map(|(_, word)| (word.into(), word.into())).to_vec(), onpick)
 }
 
-fn kind_tick(dispatcher: &Store<Look>, look: &Look, kind: &'static str) -> Html {
+fn kind_tick(dispatcher: &Store<ViewState>, view_state: &ViewState, kind: &'static str) -> Html {
     let dispatcher = dispatcher.clone();
     let onchange = Callback::from(move |event: Event| {
-        dispatcher.dispatch(LookAction::Kind(kind.to_owned(), !dom::ticked(&event)));
+        dispatcher.dispatch(ViewAction::Kind(kind.to_owned(), !dom::ticked(&event)));
     });
     html! {
         <label key={kind} class="tick">
-            <input type="checkbox" checked={!look.view.hidden_kinds.contains(kind)} {onchange} /><span>{ kind }</span>
+            <input type="checkbox" checked={!view_state.view.hidden_kinds.contains(kind)} {onchange} /><span>{ kind }</span>
         </label>
     }
 }
 
 fn group_tick(actions: &Actions, shown: &Options, Group { name, nodes }: Group) -> Html {
-    let (count, is_one) = (nodes.len(), shown.look.view.groups.contains(&nodes));
+    let (count, is_one) = (nodes.len(), shown.view_state.view.groups.contains(&nodes));
     let onchange = {
-        let look = actions.look.clone();
+        let view_state = actions.view_state.clone();
         Callback::from(move |event: Event| {
-            look.dispatch(LookAction::Group(nodes.clone(), dom::ticked(&event)));
+            view_state.dispatch(ViewAction::Group(nodes.clone(), dom::ticked(&event)));
         })
     };
     html! {
@@ -179,13 +180,13 @@ fn group_tick(actions: &Actions, shown: &Options, Group { name, nodes }: Group) 
 
 fn lane_row(actions: &Actions, shown: &Options, place: usize) -> Html {
     let node = shown.lanes[place];
-    let name = words::name(&shown.work.scenario, node);
-    let hidden = shown.look.view.hidden_nodes.contains(&node);
+    let name = words::name(&shown.doc.scenario, node);
+    let hidden = shown.view_state.view.hidden_nodes.contains(&node);
     let onchange = {
-        let look = actions.look.clone();
-        Callback::from(move |event: Event| look.dispatch(LookAction::Lane(node, !dom::ticked(&event))))
+        let view_state = actions.view_state.clone();
+        Callback::from(move |event: Event| view_state.dispatch(ViewAction::Lane(node, !dom::ticked(&event))))
     };
-    let moved = |by: isize| actions.looking(LookAction::Order(moved(&shown.lanes, place, by)));
+    let moved = |by: isize| actions.on_view_action(ViewAction::Order(moved(&shown.lanes, place, by)));
     html! {
         <li key={node.to_string()} class="row">
             <label class="tick"><input type="checkbox" checked={!hidden} {onchange} /><span translate="no">{ name.clone() }</span></label>
@@ -206,13 +207,13 @@ pub fn moved(lanes: &[NodeId], place: usize, by: isize) -> Vec<NodeId> {
 }
 
 /// The lane order: the user's, or else grouped by the sides of partitions.
-pub fn order(look: &Look, work: &Work) -> Vec<NodeId> {
-    lane_order(&*work.run.session(), &look.view)
+pub fn order(view_state: &ViewState, doc: &OpenDocument) -> Vec<NodeId> {
+    lane_order(&*doc.run.session(), &view_state.view)
 }
 
 /// The sorted message kinds in a run, sampled from 5,000 messages at most.
-fn kinds(work: &Work) -> Vec<&'static str> {
-    let session = work.run.session();
+fn kinds(doc: &OpenDocument) -> Vec<&'static str> {
+    let session = doc.run.session();
     let messages = session.trace().messages().take(5_000);
     let mut kinds: Vec<&'static str> =
         messages.filter_map(|(id, _)| session.message(id)).map(|view| view.kind).collect();

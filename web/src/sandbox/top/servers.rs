@@ -9,18 +9,20 @@ use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
 use crate::sandbox::diagram::aim::RunProps;
 use crate::sandbox::parts::pop::Sheet;
+use crate::state::doc::DocumentAction;
 use crate::state::opening::Opening;
 use crate::state::servers::{ADD, REMOVE, members, resized};
 use crate::state::words;
-use crate::state::work::WorkAction;
 
 pub fn servers_menu(run: &RunProps) -> Html {
-    let RunProps { actions, work, .. } = run;
+    let RunProps { actions, doc, .. } = run;
     let restart = |count| {
-        let resized = resized(&work.scenario, count)?;
-        let onclick = if work.scenario.has_moves() {
-            let replay = actions
-                .working(WorkAction::Apply(Box::new(Scenario { nodes: count, ..(*work.scenario).clone() })));
+        let resized = resized(&doc.scenario, count)?;
+        let onclick = if doc.scenario.has_moves() {
+            let replay = actions.working(DocumentAction::Apply(Box::new(Scenario {
+                nodes: count,
+                ..(*doc.scenario).clone()
+            })));
             let pop = actions.pop.clone();
             Callback::from(move |event| {
                 pop.set(None);
@@ -34,7 +36,7 @@ pub fn servers_menu(run: &RunProps) -> Html {
     let restarts: Vec<Html> = [3, 5].into_iter().filter_map(restart).collect();
     let advice = if restarts.is_empty() {
         "This set-up does not run with three or five servers. Change it under Panels › Set-up."
-    } else if work.scenario.has_moves() {
+    } else if doc.scenario.has_moves() {
         "Play the moves with:"
     } else {
         "Start again with:"
@@ -49,20 +51,20 @@ pub fn servers_menu(run: &RunProps) -> Html {
     }
 }
 
-fn membership_changes(RunProps { actions, work, .. }: &RunProps) -> Option<Html> {
-    let members = members(&work.scenario, work.now)?;
-    let outsider = (0..=work.scenario.nodes).map(NodeId::server).find(|node| !members.contains(node))?;
+fn membership_changes(RunProps { actions, doc, .. }: &RunProps) -> Option<Html> {
+    let members = members(&doc.scenario, doc.now)?;
+    let outsider = (0..=doc.scenario.nodes).map(NodeId::server).find(|node| !members.contains(node))?;
 
     // The call goes to the latest leader, or else to a member that is up.
-    let session = work.run.session();
-    let status = |node| session.trace().status(node, work.now);
+    let session = doc.run.session();
+    let status = |node| session.trace().status(node, doc.now);
     let server =
         *members.iter().max_by_key(|&&node| status(node).map(|it| (it.weight == Weight::Thick, it.epoch)))?;
 
     let change = |sign, word: &str, verb: &'static str, node: NodeId| {
         let actions = actions.clone();
         let onclick = Callback::from(move |_| actions.call(format!("{verb} {node}"), server));
-        Button::new(sign, format!("{word} {}", words::name(&work.scenario, node)), onclick).worded()
+        Button::new(sign, format!("{word} {}", words::name(&doc.scenario, node)), onclick).worded()
     };
     Some(html! {
         <>

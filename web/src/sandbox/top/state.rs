@@ -6,13 +6,13 @@ use yew::prelude::*;
 use crate::base::dom;
 use crate::base::hooks::store::Handle;
 use crate::state::actions::use_actions;
-use crate::state::look::{Look, LookAction, ViewKind};
 use crate::state::run::Run;
+use crate::state::view_state::{ViewAction, ViewKind, ViewState};
 
 #[derive(Properties, PartialEq)]
 pub struct StateChoiceProps {
     pub run: Run,
-    pub look: Handle<Look>,
+    pub view_state: Handle<ViewState>,
 }
 
 /// A checkbox for each state picture of the run, and for each other field of its nodes.
@@ -20,9 +20,9 @@ pub struct StateChoiceProps {
 pub fn StateChoice(props: &StateChoiceProps) -> Html {
     let actions = use_actions();
     let names = use_memo(props.run.clone(), |run| state_names(&*run.session()));
-    let view = &props.look.view;
+    let view = &props.view_state.view;
     let legend = props.run.session().legend();
-    let is_auto = props.look.sight == ViewKind::SpaceTime
+    let is_auto = props.view_state.sight == ViewKind::SpaceTime
         && actions.shown.plan().is_some_and(|plan| plan.0.view().has_auto_state());
     let chosen: Vec<String> = match &view.state {
         Some(names) if !view.has_auto_state() => names.clone(),
@@ -31,10 +31,10 @@ pub fn StateChoice(props: &StateChoiceProps) -> Html {
     };
     let tick = |&name: &&'static str| {
         let checked = chosen.iter().any(|own| own == name);
-        let (look, chosen) = (actions.look.clone(), chosen.clone());
+        let (view_state, chosen) = (actions.view_state.clone(), chosen.clone());
         let onchange = Callback::from(move |event: Event| {
             let others = chosen.iter().filter(|own| *own != name).cloned();
-            look.dispatch(LookAction::State(
+            view_state.dispatch(ViewAction::State(
                 others.chain(dom::ticked(&event).then(|| name.to_owned())).collect(),
             ));
         });

@@ -17,9 +17,9 @@ use crate::base::lazy::{self, Fetching, NotFetched};
 use crate::base::parts::button::Button;
 use crate::state::actions::Actions;
 use crate::state::code;
-use crate::state::look::{LESSON, Look, LookAction};
+use crate::state::doc::{DocumentAction, Lesson, LessonBeat, OpenDocument};
 use crate::state::opening::Opening;
-use crate::state::work::{Lesson, LessonBeat, Work, WorkAction};
+use crate::state::view_state::{LESSON, ViewAction, ViewState};
 
 /// The labels of a lesson's three notes.
 pub const NOTES: [&str; 3] = ["Point at", "Ask", "Answer"];
@@ -51,7 +51,7 @@ fn prepare(lesson: &lightcone_labs::Lesson) -> Option<(Document, Lesson)> {
 
     let mut scenes = Vec::new();
     for (beat, stop) in beats.iter().zip(&source.stops) {
-        let view = Look::from_map(&stop.document.view).view;
+        let view = ViewState::from_map(&stop.document.view).view;
         scenes.push(LessonBeat {
             at: stop.document.playhead?,
             caption: beat.sentence()?,
@@ -73,7 +73,7 @@ pub(super) fn open(actions: &Actions, name: &str) {
         match fetched(name).await {
             Ok(Some((document, _))) => actions.open.emit(Opening::Document(Box::new(document))),
             Ok(None) => {}
-            Err(NotFetched) => actions.work.dispatch(WorkAction::NotLoaded(NOT_HERE.to_owned())),
+            Err(NotFetched) => actions.doc.dispatch(DocumentAction::NotLoaded(NOT_HERE.to_owned())),
         }
     });
 }
@@ -88,44 +88,44 @@ pub(crate) async fn fetched(name: String) -> Result<Option<(Document, Lesson)>, 
 /// Loads the named lesson, and hides the future while the lesson is open.
 #[hook]
 pub fn use_lesson(actions: &Actions, name: &Option<String>) {
-    let Actions { work, look, .. } = actions.clone();
+    let Actions { doc, view_state, .. } = actions.clone();
     use_effect_with(name.clone(), move |name| {
         let is_open = name.is_some();
         if let Some(name) = name.clone() {
-            let work = work.clone();
-            work.dispatch(WorkAction::Veil(true));
+            let doc = doc.clone();
+            doc.dispatch(DocumentAction::Veil(true));
             spawn_local(async move {
                 if let Ok(Some((_, lesson))) = fetched(name.clone()).await
-                    && look.get().lesson == Some(name)
+                    && view_state.get().lesson == Some(name)
                 {
-                    work.dispatch(WorkAction::Teach(Some(Rc::new(lesson))));
+                    doc.dispatch(DocumentAction::Teach(Some(Rc::new(lesson))));
                 }
             });
         }
 
         move || {
             if is_open {
-                work.dispatch(WorkAction::Teach(None));
+                doc.dispatch(DocumentAction::Teach(None));
             }
         }
     });
 }
 
-/// Copies the lesson's current scene into the look, so that links and exported pictures show it too.
+/// Copies the lesson's current scene into the view state, so that links and exported pictures show it too.
 #[hook]
-pub fn use_scenes(actions: &Actions, work: &Work) {
+pub fn use_scenes(actions: &Actions, doc: &OpenDocument) {
     let had_scene = use_mut_ref(|| false);
-    let look = actions.look.clone();
-    use_effect_with(work.scene().cloned(), move |scene| {
+    let view_state = actions.view_state.clone();
+    use_effect_with(doc.scene().cloned(), move |scene| {
         if had_scene.replace(scene.is_some()) || scene.is_some() {
-            look.dispatch(LookAction::Scene(scene.clone()));
+            view_state.dispatch(ViewAction::Scene(scene.clone()));
         }
     });
 }
 
 /// While a lesson is open: a row with every lesson, and below it the notes.
-pub fn teach(actions: &Actions, open: &Option<String>, work: &Work) -> Html {
-    let close = Button::new(Sign::Cross, "End the lesson", actions.looking(LookAction::EndLesson));
+pub fn teach(actions: &Actions, open: &Option<String>, doc: &OpenDocument) -> Html {
+    let close = Button::new(Sign::Cross, "End the lesson", actions.on_view_action(ViewAction::EndLesson));
     html! {
         <section class="teach" aria-label="Lessons" hidden={open.is_none()}>
             <div class="lessons">
@@ -133,7 +133,7 @@ pub fn teach(actions: &Actions, open: &Option<String>, work: &Work) -> Html {
                 { choices(actions, open) }
                 { close.class("quiet").html() }
             </div>
-            if let Some(lesson) = work.lesson_notes() { { notes(lesson, work.is_answered()) } }
+            if let Some(lesson) = doc.lesson_notes() { { notes(lesson, doc.is_answered()) } }
         </section>
     }
 }

@@ -19,8 +19,8 @@ use crate::base::lazy;
 use crate::base::parts::button::Button;
 use crate::sandbox::top::banner::with_code;
 use crate::state::actions::Actions;
+use crate::state::doc::OpenDocument;
 use crate::state::run::{Run, protocol};
-use crate::state::work::Work;
 
 /// A run is audited once it has stayed the same for this long, so that edits stay quick.
 const PAUSE_MS: u32 = 150;
@@ -59,13 +59,13 @@ lazy::chunk! {
 }
 
 #[hook]
-pub fn use_audit(actions: &Actions, work: &Work, is_wanted: bool) -> Audit {
+pub fn use_audit(actions: &Actions, doc: &OpenDocument, is_wanted: bool) -> Audit {
     let mut models = (*use_store(&actions.claimed_models)).clone();
     let chosen = use_store(&actions.chosen);
     models.extend((*chosen).as_ref().filter(|it| it.verdict.holds() == Some(false)).map(|it| it.model));
 
     let update = use_force_update();
-    let result = use_memo((work.run.clone(), work.scenario.until, models), |(run, until, models)| {
+    let result = use_memo((doc.run.clone(), doc.scenario.until, models), |(run, until, models)| {
         let result = Rc::new(std::cell::OnceCell::new());
         if !is_wanted || !run.is_done() {
             return result;
@@ -99,7 +99,7 @@ fn examine(Subject { actions, run, until, models }: &Subject) -> Audit {
         let text = format!("No call succeeds: {}.", found.reason);
         // A lab chooses its own parameters, and explains them.
         let advice =
-            if actions.offer.arranges_views { Html::default() } else { advice(actions, &text, found) };
+            if actions.config.arranges_views { Html::default() } else { advice(actions, &text, found) };
         let flaw = Flaw {
             label: "no call succeeds".to_owned(),
             text: text.replace('`', ""),

@@ -8,10 +8,10 @@ use crate::base::icons::{Sign, icon};
 use crate::sandbox::panels::checks;
 use crate::sandbox::transport::audit::{Audit, Flaw};
 use crate::state::actions::Actions;
+use crate::state::doc::OpenDocument;
 use crate::state::pick::Pick;
 use crate::state::run::is_program;
 use crate::state::words;
-use crate::state::work::Work;
 
 pub enum Health {
     Violated(Flaw),
@@ -24,14 +24,14 @@ pub enum Health {
 
 impl Health {
     /// `has_claims` is whether a text stands beside the run. It may be about a failure that no check knows.
-    pub fn of(work: &Work, audit: &Audit, has_claims: bool) -> Health {
-        let session = &*work.run.session();
-        let is_hidden = work.hides();
-        let broken = broken_invariant(session, work.now);
+    pub fn of(doc: &OpenDocument, audit: &Audit, has_claims: bool) -> Health {
+        let session = &*doc.run.session();
+        let is_hidden = doc.hides();
+        let broken = broken_invariant(session, doc.now);
         // A failure without an event is a statement about the whole run, and would give the future away.
         let audited = audit.flaw.as_ref().filter(|flaw| !is_hidden || flaw.event.is_some());
         let flaws = || broken.iter().chain(audited);
-        if let Some(flaw) = flaws().find(|flaw| flaw.key <= work.now) {
+        if let Some(flaw) = flaws().find(|flaw| flaw.key <= doc.now) {
             return Health::Violated(flaw.clone());
         }
         if let Some(flaw) = flaws().next().filter(|_| !is_hidden) {

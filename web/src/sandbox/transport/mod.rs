@@ -20,10 +20,10 @@ use crate::base::{dom, site};
 use crate::sandbox::ask::AnswerLine;
 use crate::sandbox::transport::health::Health;
 use crate::state::actions::Actions;
-use crate::state::lecture::{Caption, Order};
+use crate::state::doc::computing::Computing;
+use crate::state::doc::{DocumentAction, OpenDocument};
+use crate::state::lecture::{Caption, PlayerCommand};
 use crate::state::preferences::{PreferencesAction, SPEEDS};
-use crate::state::work::computing::Computing;
-use crate::state::work::{Work, WorkAction};
 
 pub const NEXT_HIGHLIGHT: &str = "Next highlight";
 
@@ -59,7 +59,7 @@ pub struct Transport {
 pub fn transport(actions: &Actions, shown: &Transport) -> Html {
     let place = html! { <span class="place" data-place={shown.place.0.to_string()}>{ place(shown) }</span> };
     let health = shown.health.html(actions);
-    let scrubber = if actions.work.get().scenario.has_moves() {
+    let scrubber = if actions.doc.get().scenario.has_moves() {
         beat_scrubber(actions)
     } else {
         scrubber(actions, shown.now, shown.until, shown.when.clone())
@@ -68,7 +68,7 @@ pub fn transport(actions: &Actions, shown: &Transport) -> Html {
     let speed = html! { <span class="speed">{ shown.speeds.clone() }</span> };
 
     let keys = shown.keys.clone();
-    let (beside_sentence, row) = if actions.offer.is_hosted {
+    let (beside_sentence, row) = if actions.config.is_hosted {
         (html! { <>{ place }{ health }</> }, html! { <>{ scrubber }{ keys }{ clock }{ speed }</> })
     } else {
         let row =
@@ -94,25 +94,26 @@ pub fn transport(actions: &Actions, shown: &Transport) -> Html {
     }
 }
 
-pub fn keys(actions: &Actions, work: &Work) -> Html {
-    let key =
-        |sign, label: &'static str, order, hint| Button::new(sign, label, actions.ordering(order)).hint(hint);
-    let (sign, label) = if work.playing { (Sign::Pause, "Pause") } else { (Sign::Play, "Play") };
-    let play = key(sign, label, Order::Play, "Space").worded();
-    let next = key(Sign::Next, NEXT_HIGHLIGHT, Order::Highlight(true), "d");
-    let step = |label| key(Sign::Step, label, Order::Step, "→").worded();
-    let back = if work.is_story() {
-        key(Sign::StepBack, "Back to the previous highlight", Order::Highlight(false), "a")
+pub fn keys(actions: &Actions, doc: &OpenDocument) -> Html {
+    let key = |sign, label: &'static str, command, hint| {
+        Button::new(sign, label, actions.on_command(command)).hint(hint)
+    };
+    let (sign, label) = if doc.playing { (Sign::Pause, "Pause") } else { (Sign::Play, "Play") };
+    let play = key(sign, label, PlayerCommand::Play, "Space").worded();
+    let next = key(Sign::Next, NEXT_HIGHLIGHT, PlayerCommand::Highlight(true), "d");
+    let step = |label| key(Sign::Step, label, PlayerCommand::Step, "→").worded();
+    let back = if doc.is_story() {
+        key(Sign::StepBack, "Back to the previous highlight", PlayerCommand::Highlight(false), "a")
     } else {
-        key(Sign::StepBack, "Back one event", Order::StepBack, "←")
+        key(Sign::StepBack, "Back one event", PlayerCommand::StepBack, "←")
     };
 
     // A lab has its own Back and Continue, for its steps.
-    let is_in_lab = actions.offer.arranges_views;
+    let is_in_lab = actions.config.arranges_views;
     let keys = if is_in_lab {
         [
             play.class("strong main-key"),
-            key(Sign::StepBack, "Step back", Order::StepBack, "←"),
+            key(Sign::StepBack, "Step back", PlayerCommand::StepBack, "←"),
             step("Step"),
             next,
         ]
@@ -163,10 +164,10 @@ pub fn speeds(actions: &Actions, speed: f64) -> Html {
 
 /// Moves take next to no time, so their slider goes from beat to beat.
 fn beat_scrubber(actions: &Actions) -> Html {
-    let work = actions.work.get();
-    let beats = [vec![Key::end_of(Ns::ZERO)], work.beats()].concat();
+    let doc = actions.doc.get();
+    let beats = [vec![Key::end_of(Ns::ZERO)], doc.beats()].concat();
     let last = beats.len() - 1;
-    let place = beats.partition_point(|&beat| beat <= work.now).saturating_sub(1);
+    let place = beats.partition_point(|&beat| beat <= doc.now).saturating_sub(1);
 
     let actions = actions.clone();
     let oninput = Callback::from(move |event: InputEvent| {
@@ -181,20 +182,20 @@ fn beat_scrubber(actions: &Actions) -> Html {
 }
 
 fn scrubber(actions: &Actions, now: Key, until: Ns, value_text: String) -> Html {
-    let work = actions.work.clone();
-    let onchange = Callback::from(move |_: Event| work.dispatch(WorkAction::Pause));
-    let work = actions.work.clone();
+    let doc = actions.doc.clone();
+    let onchange = Callback::from(move |_: Event| doc.dispatch(DocumentAction::Pause));
+    let doc = actions.doc.clone();
     let ms = |at: Ns| (at.0 / 1_000_000).to_string();
     let oninput = Callback::from(move |event: InputEvent| {
         let field = event.target_dyn_into::<HtmlInputElement>();
         if let Some(ms) = field.and_then(|field| field.value().parse::<u64>().ok()) {
-            work.dispatch(WorkAction::Drag(if ms == 0 { Key::START } else { Key::end_of(Ns::ms(ms)) }));
+            doc.dispatch(DocumentAction::Drag(if ms == 0 { Key::START } else { Key::end_of(Ns::ms(ms)) }));
         }
     });
     let share = now.at.as_secs_f64() / until.as_secs_f64().max(1e-9) * 100.0;
-    let has_fog = actions.look.get().viewer().is_some();
-    let gaps = if has_fog { "none".to_owned() } else { sections::gaps(&actions.work.get()) };
-    let onpointermove = (!has_fog).then(|| sections::naming(actions.work.clone()));
+    let has_fog = actions.view_state.get().viewer().is_some();
+    let gaps = if has_fog { "none".to_owned() } else { sections::gaps(&actions.doc.get()) };
+    let onpointermove = (!has_fog).then(|| sections::naming(actions.doc.clone()));
     html! {
         <input type="range" class="scrubber" min="0" max={ms(until)} step="1" value={ms(now.at)} {oninput} {onchange} {onpointermove} title={has_fog.then_some("")}
             ~style={format!("--share: {share:.2}%; --gaps: {gaps}")} aria-label="Moment of the run" aria-valuetext={value_text} />

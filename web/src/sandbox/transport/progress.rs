@@ -6,8 +6,8 @@ use yew::prelude::*;
 use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
 use crate::state::actions::Actions;
-use crate::state::work::WorkAction;
-use crate::state::work::computing::Computing;
+use crate::state::doc::DocumentAction;
+use crate::state::doc::computing::Computing;
 
 pub fn progress(actions: &Actions, computing: Option<Computing>) -> Html {
     let Computing { percent, is_edit, is_stopped, is_full, runaway, .. } = computing.unwrap_or_default();
@@ -24,9 +24,9 @@ pub fn progress(actions: &Actions, computing: Option<Computing>) -> Html {
         (true, false, false) => "The run is being computed. Escape stops that.",
     };
     let way = if is_stopped {
-        Button::new(Sign::Play, "Go on", actions.working(WorkAction::GoOn))
+        Button::new(Sign::Play, "Go on", actions.working(DocumentAction::GoOn))
     } else {
-        Button::new(Sign::Cross, "Cancel", actions.working(WorkAction::Cancel)).hint("Esc")
+        Button::new(Sign::Cross, "Cancel", actions.working(DocumentAction::Cancel)).hint("Esc")
     };
     html! {
         <div class="computing-place">

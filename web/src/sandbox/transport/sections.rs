@@ -5,28 +5,28 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use crate::base::store::Store;
-use crate::state::work::Work;
+use crate::state::doc::OpenDocument;
 
 /// The width of the slider's thumb in `transport.css`. Its centre stays half of that away from either end.
 const THUMB_PX: f64 = 18.0;
 const GAP_PX: f64 = 2.0;
 /// The slider has at most about this many gaps. A busy run's episodes share sections.
-const MOST_GAPS: usize = 40;
+const MAX_GAPS: usize = 40;
 
-fn share(work: &Work, moment: Key) -> f64 {
-    moment.at.as_secs_f64() / work.scenario.until.as_secs_f64().max(1e-9)
+fn share(doc: &OpenDocument, moment: Key) -> f64 {
+    moment.at.as_secs_f64() / doc.scenario.until.as_secs_f64().max(1e-9)
 }
 
 /// A CSS image with a gap at the end of each episode.
-pub(super) fn gaps(work: &Work) -> String {
-    if !work.is_story() {
+pub(super) fn gaps(doc: &OpenDocument) -> String {
+    if !doc.is_story() {
         return "none".to_owned();
     }
 
     let mut ends: Vec<f64> =
-        work.run.story().episodes(work.now).iter().map(|episode| share(work, episode.end())).collect();
-    if ends.len() > MOST_GAPS {
-        ends.dedup_by_key(|end| (*end * MOST_GAPS as f64) as usize);
+        doc.run.story().episodes(doc.now).iter().map(|episode| share(doc, episode.end())).collect();
+    if ends.len() > MAX_GAPS {
+        ends.dedup_by_key(|end| (*end * MAX_GAPS as f64) as usize);
     }
 
     let mut image = "linear-gradient(to right, #0000 0".to_owned();
@@ -38,20 +38,19 @@ pub(super) fn gaps(work: &Work) -> String {
 }
 
 /// Returns a handler that makes the heading of the section under the pointer the slider's tooltip.
-pub(super) fn naming(work: Store<Work>) -> Callback<PointerEvent> {
+pub(super) fn naming(doc: Store<OpenDocument>) -> Callback<PointerEvent> {
     Callback::from(move |event: PointerEvent| {
         let Some(slider) = event.target_dyn_into::<Element>().filter(|_| event.buttons() == 0) else {
             return;
         };
         let along = f64::from(event.offset_x()) - THUMB_PX / 2.0 - GAP_PX;
-        let heading = heading_at(&work.get(), along / (f64::from(slider.client_width()) - THUMB_PX));
+        let heading = heading_at(&doc.get(), along / (f64::from(slider.client_width()) - THUMB_PX));
         let _ = slider.set_attribute("title", &heading.unwrap_or_default());
     })
 }
 
-fn heading_at(work: &Work, pointer: f64) -> Option<String> {
-    let story = work.is_story().then(|| work.run.story())?;
-    let episode =
-        story.episodes(work.now).into_iter().find(|episode| share(work, episode.end()) >= pointer)?;
-    Some(episode.heading(&*work.run.session()).to_string())
+fn heading_at(doc: &OpenDocument, pointer: f64) -> Option<String> {
+    let story = doc.is_story().then(|| doc.run.story())?;
+    let episode = story.episodes(doc.now).into_iter().find(|episode| share(doc, episode.end()) >= pointer)?;
+    Some(episode.heading(&*doc.run.session()).to_string())
 }

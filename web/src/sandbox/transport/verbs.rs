@@ -11,14 +11,14 @@ use crate::base::parts::button::Button;
 use crate::sandbox::diagram::menu::crash_or_recover;
 use crate::state::actions::{Actions, Pop, use_actions};
 use crate::state::calls::{self, Verb};
-use crate::state::lecture::Order;
-use crate::state::look::LookAction;
+use crate::state::doc::{DocumentAction, Intervention, OpenDocument};
+use crate::state::lecture::PlayerCommand;
 use crate::state::run::is_program;
-use crate::state::work::{Intervention, Work, WorkAction};
+use crate::state::view_state::ViewAction;
 use crate::state::{gesture, words};
 
 /// The most *Recover* buttons that a row has room for. *Crash* offers all of them.
-const MOST_RECOVERIES: usize = 2;
+const MAX_RECOVERIES: usize = 2;
 
 /// The classes of the button to press first.
 const MAIN_CALL: &str = "call-key main-call strong";
@@ -36,34 +36,34 @@ pub struct Switches {
 }
 
 impl Switches {
-    pub fn of(work: &Work) -> Switches {
-        let session = work.run.session();
+    pub fn of(doc: &OpenDocument) -> Switches {
+        let session = doc.run.session();
         let trace = session.trace();
         let is_down = |&node: &NodeId| {
-            trace.status(node, work.now).is_none()
-                && matches!(crash_or_recover(&*session, work.now, node), Action::Recover { .. })
+            trace.status(node, doc.now).is_none()
+                && matches!(crash_or_recover(&*session, doc.now, node), Action::Recover { .. })
         };
 
         Switches {
-            is_holding: gesture::holds_all(&*session, work.now),
-            is_parted: gesture::cuts(trace, work.now).next().is_some(),
-            has_traffic: work.has_traffic(),
-            has_late_messages: work.has_late_messages(),
-            awaits_call: work.awaits_call(),
-            awaits_time_out: work.awaits_time_out(),
-            down: trace.nodes().iter().filter(is_down).take(MOST_RECOVERIES).collect(),
+            is_holding: gesture::holds_all(&*session, doc.now),
+            is_parted: gesture::cuts(trace, doc.now).next().is_some(),
+            has_traffic: doc.has_traffic(),
+            has_late_messages: doc.has_late_messages(),
+            awaits_call: doc.awaits_call(),
+            awaits_time_out: doc.awaits_time_out(),
+            down: trace.nodes().iter().filter(is_down).take(MAX_RECOVERIES).collect(),
         }
     }
 }
 
 /// The calls that have buttons. An author's scene has none, since a call may add a client to it.
-pub fn offered_calls(actions: &Actions, work: &Work) -> Vec<Verb> {
-    if actions.offer.arranges_views { Vec::new() } else { calls::verbs(&work.scenario) }
+pub fn offered_calls(actions: &Actions, doc: &OpenDocument) -> Vec<Verb> {
+    if actions.config.arranges_views { Vec::new() } else { calls::verbs(&doc.scenario) }
 }
 
 /// All calls, faults and switches. `pop` is the menu that is currently open.
-pub fn verbs(actions: &Actions, work: &Work, pop: &Option<Pop>) -> Html {
-    let Switches { is_holding, has_traffic, .. } = Switches::of(work);
+pub fn verbs(actions: &Actions, doc: &OpenDocument, pop: &Option<Pop>) -> Html {
+    let Switches { is_holding, has_traffic, .. } = Switches::of(doc);
     let onhold = {
         let actions = actions.clone();
         Callback::from(move |_| hold(&actions, !is_holding))
@@ -72,44 +72,44 @@ pub fn verbs(actions: &Actions, work: &Work, pop: &Option<Pop>) -> Html {
     let switches = html! {
         <>
             // Moves seldom need this, and leave it to the menus.
-            if !work.scenario.has_moves() || is_holding || *pop == Some(Pop::WhatIf) {
+            if !doc.scenario.has_moves() || is_holding || *pop == Some(Pop::WhatIf) {
                 { switch("Choose the next message", "Nothing arrives, no timer fires and no client calls until you say so (C)", is_holding, onhold) }
             }
-            if work.scenario.has_moves() {
+            if doc.scenario.has_moves() {
                 { text_button(actions) }
-            } else if !offered_calls(actions, work).is_empty() {
-                { switch("Traffic", "Clients call by themselves", has_traffic, actions.working(WorkAction::ToggleTraffic)) }
+            } else if !offered_calls(actions, doc).is_empty() {
+                { switch("Traffic", "Clients call by themselves", has_traffic, actions.working(DocumentAction::ToggleTraffic)) }
             }
         </>
     };
-    row(actions, work, pop, switches)
+    row(actions, doc, pop, switches)
 }
 
 /// The calls and faults of a presentation. The switches are under *What if…*.
 #[component]
 pub fn PresentedVerbs() -> Html {
     let actions = use_actions();
-    let work = use_store_by(&actions.work, |work| (work.run.clone(), Switches::of(work)));
+    let doc = use_store_by(&actions.doc, |doc| (doc.run.clone(), Switches::of(doc)));
     let pop = use_store(&actions.pop);
-    if is_recorded(&work.scenario) {
+    if is_recorded(&doc.scenario) {
         return html! { <div hidden=true /> };
     }
 
     let what_if = Button::new(Sign::Pointer, "What if…", actions.toggling(&pop, &Pop::WhatIf));
-    row(&actions, &work, &pop, what_if.worded().class("what-if").html())
+    row(&actions, &doc, &pop, what_if.worded().class("what-if").html())
 }
 
 /// The button for the number of servers. A program, a log and a hosted run keep their servers.
 pub fn servers_button(actions: &Actions, scenario: &Scenario, pop: &Option<Pop>) -> Option<Html> {
-    let is_fixed = actions.offer.is_hosted || is_recorded(scenario) || is_program(scenario);
+    let is_fixed = actions.config.is_hosted || is_recorded(scenario) || is_program(scenario);
     let button = Button::new(Sign::Plus, "Servers…", actions.toggling(pop, &Pop::Servers)).text("Servers");
     (!is_fixed).then(|| button.hint("more or fewer").expanded(*pop == Some(Pop::Servers)).html())
 }
 
 /// The calls and faults, followed by `rest`.
-fn row(actions: &Actions, work: &Work, pop: &Option<Pop>, rest: Html) -> Html {
+fn row(actions: &Actions, doc: &OpenDocument, pop: &Option<Pop>, rest: Html) -> Html {
     let Switches { is_parted, has_traffic, has_late_messages, awaits_call, awaits_time_out, down, .. } =
-        Switches::of(work);
+        Switches::of(doc);
     let verb = |sign, text: &str, hint, opens: Pop| {
         let button =
             Button::new(sign, format!("{text}…"), actions.toggling(pop, &opens)).text(text.to_owned());
@@ -122,23 +122,23 @@ fn row(actions: &Actions, work: &Work, pop: &Option<Pop>, rest: Html) -> Html {
 
     let heal = actions.at_and_close(None, Action::Heal { from: None, to: None });
     let recover = |node| {
-        let label = format!("Recover {}", words::name(&work.scenario, node));
+        let label = format!("Recover {}", words::name(&doc.scenario, node));
         let onclick = actions.at_and_close(None, Action::Recover { node });
         Button::new(Sign::Play, label, onclick).worded().class("recover-key").html()
     };
     // A lab's author chooses its tools.
-    let down = if actions.offer.arranges_views { Vec::new() } else { down };
+    let down = if actions.config.arranges_views { Vec::new() } else { down };
 
     html! {
         <div class="verbs" role="group" aria-label="Change the run" data-pops="">
-            <>{ for offered_calls(actions, work).into_iter().enumerate().map(call) }</>
-            if work.scenario.has_moves() {
+            <>{ for offered_calls(actions, doc).into_iter().enumerate().map(call) }</>
+            if doc.scenario.has_moves() {
                 { verb(Sign::Hourglass, "Time out", "fire a node's timer", Pop::TimeOut).class(if awaits_time_out { MAIN_CALL } else { "call-key" }).html() }
             }
             if has_late_messages {
                 { verb(Sign::Go, "Late messages", "let them arrive, or lose them", Pop::Late).class("recover-key").html() }
             }
-            if has_traffic && matches!(work.scenario.workload.mode, WorkloadMode::Poisson(_)) {
+            if has_traffic && matches!(doc.scenario.workload.mode, WorkloadMode::Poisson(_)) {
                 { verb(Sign::Chart, "Load", "more or fewer calls, for a while", Pop::Load).html() }
             }
             { verb(Sign::Split, "Partition", "p", Pop::Partition(None, None)).html() }
@@ -155,14 +155,14 @@ fn row(actions: &Actions, work: &Work, pop: &Option<Pop>, rest: Html) -> Html {
 
 /// A presentation has no room for the text, and so ends.
 fn text_button(actions: &Actions) -> Option<Html> {
-    let actions = Some(actions.clone()).filter(|it| !it.offer.is_hosted)?;
+    let actions = Some(actions.clone()).filter(|it| !it.config.is_hosted)?;
     let onclick = Callback::from(move |_| {
         let is_presenting = actions.lecture.get().on;
         if is_presenting {
-            actions.order(Order::Present);
+            actions.command(PlayerCommand::Present);
         }
         actions.pop.set(None);
-        actions.look.dispatch(LookAction::Text(is_presenting || !actions.look.get().has_text));
+        actions.view_state.dispatch(ViewAction::Text(is_presenting || !actions.view_state.get().has_text));
     });
     Some(Button::new(Sign::Book, "As text", onclick).worded().hint("read and edit the moves").html())
 }
@@ -176,16 +176,16 @@ fn switch(text: &'static str, title: &'static str, is_on: bool, onclick: Callbac
 }
 
 /// Switches *Choose the next message* on or off at the playhead.
-pub fn choose(actions: &Actions, work: &Work) {
-    if is_recorded(&work.scenario) {
-        return actions.work.dispatch(WorkAction::Complain(words::unchangeable(&work.scenario).to_owned()));
+pub fn choose(actions: &Actions, doc: &OpenDocument) {
+    if is_recorded(&doc.scenario) {
+        return actions.doc.dispatch(DocumentAction::Complain(words::unchangeable(&doc.scenario).to_owned()));
     }
-    let is_on = gesture::holds_all(&*work.run.session(), work.now);
+    let is_on = gesture::holds_all(&*doc.run.session(), doc.now);
     hold(actions, !is_on);
 }
 
 fn hold(actions: &Actions, on: bool) {
     actions.pop.set(None);
-    actions.work.dispatch(WorkAction::Pause);
+    actions.doc.dispatch(DocumentAction::Pause);
     actions.act(Intervention::Now(Action::HoldAll { on }));
 }

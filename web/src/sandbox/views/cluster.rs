@@ -27,9 +27,9 @@ pub fn Cluster(props: &ViewProps) -> Html {
     let node = use_node_ref();
     let size = use_size(&node);
     let still = use_media(STILL);
-    let work = &props.work;
+    let doc = &props.doc;
     let onclick = {
-        let (actions, run) = (actions.clone(), work.run.clone());
+        let (actions, run) = (actions.clone(), doc.run.clone());
         Callback::from(move |event: MouseEvent| {
             // Release the borrow of the session before acting: a borrowed session cannot be computed further.
             let click = {
@@ -42,8 +42,12 @@ pub fn Cluster(props: &ViewProps) -> Html {
     };
     // The node selected with the keyboard.
     let chosen = use_state_eq(|| None::<NodeId>);
-    let shown: Vec<NodeId> =
-        props.lanes.iter().copied().filter(|node| !props.look.view.hidden_nodes.contains(node)).collect();
+    let shown: Vec<NodeId> = props
+        .lanes
+        .iter()
+        .copied()
+        .filter(|node| !props.view_state.view.hidden_nodes.contains(node))
+        .collect();
     let onkeydown = {
         let (actions, chosen, shown, node) = (actions.clone(), chosen.clone(), shown.clone(), node.clone());
         Callback::from(move |event: KeyboardEvent| {
@@ -73,12 +77,12 @@ pub fn Cluster(props: &ViewProps) -> Html {
         })
     };
     let chosen = chosen.filter(|chosen| shown.contains(chosen));
-    let session = work.run.session();
+    let session = doc.run.session();
     let trace = session.trace();
     // With reduced motion, update only at events.
-    let last = trace.last_event(work.now).filter(|_| still).and_then(|last| trace.event(last));
-    let now = last.map_or(work.now, |last| last.key);
-    let view = View { text_px: props.text_px, hide_future: work.hides(), ..props.look.view.clone() };
+    let last = trace.last_event(doc.now).filter(|_| still).and_then(|last| trace.event(last));
+    let now = last.map_or(doc.now, |last| last.key);
+    let view = View { text_px: props.text_px, hide_future: doc.hides(), ..props.view_state.view.clone() };
     let frame = Frame { selected: props.pick.map(selected), ..Frame::at(now) };
     let picture = size.map(|(width, height)| {
         let drawn = cluster(&*session, &view, &frame, (width, height));
@@ -96,7 +100,7 @@ pub fn Cluster(props: &ViewProps) -> Html {
                 { sights(&actions, props.sight, &*session) }
                 // On a phone, leave the space to the picture.
                 if !props.narrow {
-                    <>{ labels(&actions, props.look.view.labels) }{ more(&actions, props.options_open) }</>
+                    <>{ labels(&actions, props.view_state.view.labels) }{ more(&actions, props.options_open) }</>
                 }
             </div>
             <div ref={node} class="cluster" translate="no" tabindex="0" role="application" aria-label="Nodes of the cluster" aria-description={HOW} aria-activedescendant={chosen.map(|_| "cluster-node")} {onclick} {onkeydown}>

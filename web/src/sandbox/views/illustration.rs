@@ -12,8 +12,8 @@ use crate::sandbox::diagram::click::{click_on, clicked};
 use crate::sandbox::views::ViewProps;
 use crate::sandbox::views::sights::{sights, title};
 use crate::state::actions::use_actions;
-use crate::state::look::{LookAction, ViewKind};
 use crate::state::pointer::Click;
+use crate::state::view_state::{ViewAction, ViewKind};
 
 const CUT_HINT: &str = "Click an event to move the cut. Enter moves it at the playhead's event.";
 
@@ -22,16 +22,16 @@ pub fn Illustration(props: &ViewProps) -> Html {
     let actions = use_actions();
     let node = use_node_ref();
     let size = use_size(&node);
-    let (work, is_cut) = (&props.work, props.sight == ViewKind::Illustration(Kind::Cut));
+    let (doc, is_cut) = (&props.doc, props.sight == ViewKind::Illustration(Kind::Cut));
     let toggle = {
-        let (actions, work, look) = (actions.clone(), work.clone(), props.look.clone());
+        let (actions, doc, view_state) = (actions.clone(), doc.clone(), props.view_state.clone());
         Callback::from(move |event| {
-            let cut = look.illustration_view(Kind::Cut).toggled(&*work.run.session(), work.now, event);
-            actions.look.dispatch(LookAction::Illustrate(cut));
+            let cut = view_state.illustration_view(Kind::Cut).toggled(&*doc.run.session(), doc.now, event);
+            actions.view_state.dispatch(ViewAction::Illustrate(cut));
         })
     };
     let onclick = {
-        let (actions, run, toggle) = (actions.clone(), work.run.clone(), toggle.clone());
+        let (actions, run, toggle) = (actions.clone(), doc.run.clone(), toggle.clone());
         Callback::from(move |event: MouseEvent| {
             let target = target::under(event.target(), run.session().trace());
             let click = match target {
@@ -42,19 +42,19 @@ pub fn Illustration(props: &ViewProps) -> Html {
             clicked(&actions, click.unwrap_or(Click::Nothing), &event);
         })
     };
-    let session = work.run.session();
-    let last = session.trace().last_event(work.now).filter(|_| is_cut);
+    let session = doc.run.session();
+    let last = session.trace().last_event(doc.now).filter(|_| is_cut);
     let onkeydown = move |event: KeyboardEvent| {
         if let Some(last) = last.filter(|_| event.key() == "Enter") {
             event.prevent_default();
             toggle.emit(last);
         }
     };
-    let view = View { hide_future: work.hides(), ..props.look.for_run(work).view };
+    let view = View { hide_future: doc.hides(), ..props.view_state.for_run(doc).view };
     let draw = |(width, height): (f64, f64)| {
         let with_type = |text_px| {
             let view = View { text_px, ..view.clone() };
-            illustrate(&*session, &props.look.sight_name(), &view, work.now, (width, height.floor()))
+            illustrate(&*session, &props.view_state.sight_name(), &view, doc.now, (width, height.floor()))
         };
         let least = least_px(props.text_px);
         let scene = with_type(props.text_px).filter(|scene| scene.height <= height || props.text_px <= least);

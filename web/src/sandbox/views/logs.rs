@@ -15,9 +15,9 @@ use crate::render::epoch;
 use crate::sandbox::views::ViewProps;
 use crate::sandbox::views::sights::sights;
 use crate::state::actions::{Actions, Pop, use_actions};
+use crate::state::doc::OpenDocument;
 use crate::state::pick::Pick;
 use crate::state::words;
-use crate::state::work::Work;
 
 /// The entry width in text heights: (replicated log, local log).
 const WIDTHS: (f64, f64) = (5.6, 8.6);
@@ -56,31 +56,31 @@ pub fn Logs(props: &ViewProps) -> Html {
     let actions = use_actions();
     let node = use_node_ref();
     let size = use_size(&node);
-    let work = &props.work;
+    let doc = &props.doc;
     let servers = props.servers();
-    let session = work.run.session();
-    let longest = longest_log(&*session, &servers, work.now);
+    let session = doc.run.session();
+    let longest = longest_log(&*session, &servers, doc.now);
     let scrolled = use_scrolled(&node, longest);
     let is_shared = session.log(NodeId::server(0), Key::START, 0, 0).is_some_and(|log| log.shared.is_some());
     let cell = (props.text_px * if is_shared { WIDTHS.0 } else { WIDTHS.1 }).round();
     let name = (props.text_px * if props.narrow { NAMES.1 } else { NAMES.0 }).round();
     let room = (size.map_or(0.0, |(width, _)| width) - name).max(cell);
-    let alike = are_alike(&*session, &servers, work.now, longest);
+    let alike = are_alike(&*session, &servers, doc.now, longest);
     // If all entries have the same text, show only their epochs so that more fit.
     let least = props.text_px * if props.narrow { NARROW.1 } else { NARROW.0 };
     let cell = if alike { cell.min((room / longest as f64).floor()).max(least) } else { cell };
     let count = (room / cell).ceil() as u64 + 1;
     let before = ((scrolled / cell) as u64).min(longest.saturating_sub(1));
     let window = Window { before, count: count.min(longest - before), longest, cell };
-    let rows = logs(&*session, &servers, work.now, (window.before, window.count));
-    let fresh = fresh(&*session, work, &window);
+    let rows = logs(&*session, &servers, doc.now, (window.before, window.count));
+    let fresh = fresh(&*session, doc, &window);
     let picked = props.pick.and_then(|pick| pick.event(session.trace())).map(|event| event.node);
     let row = |row: &LogRow| {
         let new: &[LogItem] = match &fresh {
             Some((node, old)) if *node == row.node => old,
             _ => &[],
         };
-        html_of_row(&actions, work, row, &window, new, picked == Some(row.node))
+        html_of_row(&actions, doc, row, &window, new, picked == Some(row.node))
     };
     let header = (window.before + 1..=window.before + window.count).map(|index| {
         html! { <th key={index} scope="col" class="log-index">{ index }</th> }
@@ -140,11 +140,11 @@ fn use_scrolled(node: &NodeRef, longest: u64) -> f64 {
 }
 
 /// Returns the last event's node, and the visible log entries that the last step added or replaced there.
-fn fresh(session: &dyn Session, work: &Work, window: &Window) -> Option<(NodeId, Vec<LogItem>)> {
-    let last = session.trace().last_event(work.now)?;
-    let before = session.trace().step_back(work.now)?;
+fn fresh(session: &dyn Session, doc: &OpenDocument, window: &Window) -> Option<(NodeId, Vec<LogItem>)> {
+    let last = session.trace().last_event(doc.now)?;
+    let before = session.trace().step_back(doc.now)?;
     let items = |now| session.log(last.node, now, window.before, window.count).map(|log| log.items);
-    let (old, new) = (items(before)?, items(work.now)?);
+    let (old, new) = (items(before)?, items(doc.now)?);
     let is_new = |item: &LogItem| {
         !old.iter().any(|old| (old.index, old.epoch, &old.text) == (item.index, item.epoch, &item.text))
     };
@@ -153,22 +153,22 @@ fn fresh(session: &dyn Session, work: &Work, window: &Window) -> Option<(NodeId,
 
 fn html_of_row(
     actions: &Actions,
-    work: &Work,
+    doc: &OpenDocument,
     row: &LogRow,
     window: &Window,
     new: &[LogItem],
     picked: bool,
 ) -> Html {
     let node = row.node;
-    let session = work.run.session();
-    let status = session.trace().status(node, work.now);
+    let session = doc.run.session();
+    let status = session.trace().status(node, doc.now);
     let role = status.map_or_else(|| "is down".to_owned(), |status| session.role_words(status));
     let hue = epoch::class_in(&*session, status.and_then(|status| status.epoch));
     let (so_far, more) = match (row.shared, status) {
         (Some(shared), Some(_)) => {
             (format!("committed {}", shared.committed), format!(", executed {}", shared.applied))
         }
-        _ if is_recorded(&work.scenario) => (format!("{} events", row.length), String::new()),
+        _ if is_recorded(&doc.scenario) => (format!("{} events", row.length), String::new()),
         _ => (format!("{} on disk", row.length), String::new()),
     };
     let onmenu = {
@@ -181,11 +181,11 @@ fn html_of_row(
             )));
         })
     };
-    let name = words::name(&work.scenario, node);
+    let name = words::name(&doc.scenario, node);
     let cells = (window.before + 1..=window.before + window.count).map(|index| {
         let entry = row.entries.iter().find(|entry| entry.item.index == index);
         match entry {
-            Some(entry) => cell(actions, work, row, entry, new.contains(&entry.item)),
+            Some(entry) => cell(actions, doc, row, entry, new.contains(&entry.item)),
             None => html! { <td key={index} class="log-none" /> },
         }
     });
@@ -201,16 +201,16 @@ fn html_of_row(
     }
 }
 
-fn cell(actions: &Actions, work: &Work, row: &LogRow, entry: &LogEntry, is_new: bool) -> Html {
+fn cell(actions: &Actions, doc: &OpenDocument, row: &LogRow, entry: &LogEntry, is_new: bool) -> Html {
     let item = &entry.item;
-    let session = work.run.session();
+    let session = doc.run.session();
     let epoch_name = item.epoch.map(|epoch| session.epoch_name(epoch)).unwrap_or_default();
     let known = if item.committed { "committed" } else { "not known to be committed" };
     let odd = if entry.conflicts { ", conflicts with the leader's log" } else { "" };
     let tooltip = format!(
         "Entry {} of {}: {}, {epoch_name}, {known}{odd}",
         item.index,
-        words::name(&work.scenario, row.node),
+        words::name(&doc.scenario, row.node),
         item.text
     );
     let class = classes!(
@@ -224,7 +224,7 @@ fn cell(actions: &Actions, work: &Work, row: &LogRow, entry: &LogEntry, is_new: 
     let is_last = row.shared.is_some_and(|shared| shared.committed == item.index);
     let onclick = {
         let (actions, run, node, item, now) =
-            (actions.clone(), work.run.clone(), row.node, item.clone(), work.now);
+            (actions.clone(), doc.run.clone(), row.node, item.clone(), doc.now);
         Callback::from(move |_| {
             // Release the borrow of the session before acting: a borrowed session cannot be computed further.
             let event = entered(&*run.session(), node, &item, now);

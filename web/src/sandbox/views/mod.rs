@@ -12,15 +12,15 @@ use yew::prelude::*;
 
 use crate::base::hooks::store::Handle;
 use crate::base::{lazy, style};
-use crate::state::look::{Look, ViewKind};
+use crate::state::doc::OpenDocument;
 use crate::state::pick::Pick;
-use crate::state::work::Work;
+use crate::state::view_state::{ViewKind, ViewState};
 
 #[derive(Clone, Properties, PartialEq)]
 pub struct ViewProps {
     pub sight: ViewKind,
-    pub work: Handle<Work>,
-    pub look: Handle<Look>,
+    pub doc: Handle<OpenDocument>,
+    pub view_state: Handle<ViewState>,
     /// Size of the smallest text.
     pub text_px: f64,
     pub pick: Option<Pick>,
@@ -34,7 +34,7 @@ pub struct ViewProps {
 
 impl ViewProps {
     fn servers(&self) -> Vec<NodeId> {
-        let hidden = &self.look.view.hidden_nodes;
+        let hidden = &self.view_state.view.hidden_nodes;
         self.lanes.iter().copied().filter(|node| !node.is_client() && !hidden.contains(node)).collect()
     }
 }

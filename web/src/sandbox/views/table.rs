@@ -25,10 +25,10 @@ use crate::sandbox::find::field;
 use crate::sandbox::views::ViewProps;
 use crate::sandbox::views::sights::sights;
 use crate::state::actions::{Actions, use_actions};
+use crate::state::doc::OpenDocument;
 use crate::state::pick::Pick;
 use crate::state::search::Search;
 use crate::state::words;
-use crate::state::work::Work;
 
 /// The number of extra rows rendered on each side of the viewport.
 const MORE: usize = 8;
@@ -78,13 +78,13 @@ pub fn Table(props: &ViewProps) -> Html {
     let actions = use_actions();
     let node = use_node_ref();
     let filter = use_state_eq(Filter::default);
-    let work = &props.work;
+    let doc = &props.doc;
     let order = use_state_eq(|| Order::Time);
-    let rows = use_rows(work, &filter, &props.look.search, *order);
+    let rows = use_rows(doc, &filter, &props.view_state.search, *order);
     use_focus(&node, props.chosen);
     let height = (props.text_px * if props.narrow { 3.8 } else { 2.3 }).round();
-    let session = work.run.session();
-    let here = rows.at(&*session, work.now);
+    let session = doc.run.session();
+    let here = rows.at(&*session, doc.now);
     let picked = props.pick.and_then(|pick| pick.event(session.trace()));
     let picked = picked.and_then(|event| rows.of(&*session, event));
     let first = use_window(&node, &rows, height, here, picked);
@@ -92,12 +92,12 @@ pub fn Table(props: &ViewProps) -> Html {
     let count = (size.map_or(0.0, |(_, height)| height) / height).ceil() as usize + 2 * MORE + STEP;
     let last = (first + count).min(rows.0.len());
     let first = first.min(last);
-    let onkeydown = use_keys_of_table(&actions, work, &rows, picked.or(here));
+    let onkeydown = use_keys_of_table(&actions, doc, &rows, picked.or(here));
     let columns = if props.narrow { "3" } else { "5" };
     let gap = |rows: usize, key: &'static str| {
         html! { <tr {key} class="gap" aria-hidden="true" ~style={format!("height: {}px", rows as f64 * height)} hidden={rows == 0}><td colspan={columns} /></tr> }
     };
-    let row = |place: usize| Row { place, now: here, picked }.html(&actions, work, rows.0[place]);
+    let row = |place: usize| Row { place, now: here, picked }.html(&actions, doc, rows.0[place]);
     let lasts = session.trace().order().iter().take(LOOKED_AT).any(|&id| session.lasted(id).is_some());
     let in_sight = picked.filter(|place| (first..last).contains(place));
     let active = in_sight.map(|place| format!("row-{}", rows.0[place]));
@@ -105,16 +105,16 @@ pub fn Table(props: &ViewProps) -> Html {
         <section class="pane" aria-label="Events" data-view="table">
             <div class="toolbar" role="toolbar" aria-label="Diagram">
                 { sights(&actions, props.sight, &*session) }
-                { field(&actions, work, &props.look.search, props.pick) }
-                { filters(work, &filter, &props.lanes) }
+                { field(&actions, doc, &props.view_state.search, props.pick) }
+                { filters(doc, &filter, &props.lanes) }
                 <span class="small row-count" role="status">{ counted(rows.0.len()) }</span>
             </div>
             <div ref={node} class="rows" ~style={format!("--row: {height}px")}>
-                <table class={classes!("row-table", (!work.scenario.names.is_empty()).then_some("named"), (!session.trace().is_timed()).then_some("numbered"))} role="grid" tabindex="0" aria-label="Events of the run" aria-rowcount={(rows.0.len() + 1).to_string()}
+                <table class={classes!("row-table", (!doc.scenario.names.is_empty()).then_some("named"), (!session.trace().is_timed()).then_some("numbered"))} role="grid" tabindex="0" aria-label="Events of the run" aria-rowcount={(rows.0.len() + 1).to_string()}
                     aria-activedescendant={active} {onkeydown}>
                     <thead><tr aria-rowindex="1">
                         <th scope="col" class="at">{ "Time" }</th><th scope="col" class="who">{ "Node" }</th><th scope="col" class="sort">{ "Kind" }</th>
-                        <th scope="col" class="what">{ "What happened" }</th>{ if lasts { length_column(&actions, work, &rows, &order) } else { html! { <th scope="col" class="lamport">{ "Lamport" }</th> } } }
+                        <th scope="col" class="what">{ "What happened" }</th>{ if lasts { length_column(&actions, doc, &rows, &order) } else { html! { <th scope="col" class="lamport">{ "Lamport" }</th> } } }
                     </tr></thead>
                     <tbody>{ gap(first, "before") }{ for (first..last).map(row) }{ gap(rows.0.len() - last, "after") }</tbody>
                 </table>
@@ -124,9 +124,9 @@ pub fn Table(props: &ViewProps) -> Html {
 }
 
 /// Renders the duration column's header. Clicking it toggles sorting by duration, which selects the longest event.
-fn length_column(actions: &Actions, work: &Work, rows: &Rows, order: &UseStateHandle<Order>) -> Html {
+fn length_column(actions: &Actions, doc: &OpenDocument, rows: &Rows, order: &UseStateHandle<Order>) -> Html {
     let is_sorted = **order == Order::Length;
-    let (actions, run, rows, order) = (actions.clone(), work.run.clone(), rows.clone(), order.clone());
+    let (actions, run, rows, order) = (actions.clone(), doc.run.clone(), rows.clone(), order.clone());
     let onclick = Callback::from(move |_| {
         order.set(if is_sorted { Order::Time } else { Order::Length });
         if !is_sorted {
@@ -147,8 +147,8 @@ fn counted(rows: usize) -> String {
 }
 
 /// The last moment that rows may mention: the playhead if the future is hidden.
-fn known_until(work: &Work) -> Key {
-    if work.hides() { work.now } else { Key::end_of(Ns::NEVER) }
+fn known_until(doc: &OpenDocument) -> Key {
+    if doc.hides() { doc.now } else { Key::end_of(Ns::NEVER) }
 }
 
 /// Focuses the table when the user switches to it, so that arrow keys work. Takes no focus on page load, or in an
@@ -167,11 +167,11 @@ fn use_focus(node: &NodeRef, chosen: bool) {
 
 /// Returns the events that match the filter and the search, excluding a hidden future.
 #[hook]
-fn use_rows(work: &Work, filter: &Filter, search: &Search, order: Order) -> Rows {
-    let until = if work.hides() { work.now } else { Key::end_of(work.scenario.until) };
+fn use_rows(doc: &OpenDocument, filter: &Filter, search: &Search, order: Order) -> Rows {
+    let until = if doc.hides() { doc.now } else { Key::end_of(doc.scenario.until) };
     let found = search.found.clone();
     let rows = use_memo(
-        (work.run.clone(), filter.clone(), until, known_until(work), found, order),
+        (doc.run.clone(), filter.clone(), until, known_until(doc), found, order),
         |(run, filter, until, known, found, order)| {
             let session = run.session();
             let mut rows: Vec<EventId> = match found {
@@ -245,11 +245,11 @@ fn bring_into_sight(element: &Element, row: usize, height: f64) {
 #[hook]
 fn use_keys_of_table(
     actions: &Actions,
-    work: &Work,
+    doc: &OpenDocument,
     rows: &Rows,
     from: Option<usize>,
 ) -> Callback<KeyboardEvent> {
-    let (actions, run, rows) = (actions.clone(), work.run.clone(), rows.clone());
+    let (actions, run, rows) = (actions.clone(), doc.run.clone(), rows.clone());
     Callback::from(move |event: KeyboardEvent| {
         if event.shift_key() || event.ctrl_key() || event.meta_key() || event.alt_key() {
             return;
@@ -274,7 +274,7 @@ fn use_keys_of_table(
     })
 }
 
-fn filters(work: &Work, filter: &UseStateHandle<Filter>, lanes: &[NodeId]) -> Html {
+fn filters(doc: &OpenDocument, filter: &UseStateHandle<Filter>, lanes: &[NodeId]) -> Html {
     let change = |change: fn(&mut Filter, String)| {
         let filter = filter.clone();
         move |value: String| {
@@ -286,7 +286,7 @@ fn filters(work: &Work, filter: &UseStateHandle<Filter>, lanes: &[NodeId]) -> Ht
     let onnode = Callback::from(change(|filter, node| filter.node = node.parse().ok()));
     let onsort = Callback::from(change(|filter, sort| filter.sort = sort.parse().ok()));
     let all = |word: &'static str| (AttrValue::from(""), AttrValue::from(word));
-    let nodes = lanes.iter().map(|&node| (node.to_string().into(), words::name(&work.scenario, node).into()));
+    let nodes = lanes.iter().map(|&node| (node.to_string().into(), words::name(&doc.scenario, node).into()));
     let sorts = SORTS.iter().enumerate().map(|(place, (name, _))| (place.to_string().into(), (*name).into()));
     let node = filter.node.map(|node| node.to_string()).unwrap_or_default();
     let sort = filter.sort.map(|sort| sort.to_string()).unwrap_or_default();
@@ -306,14 +306,14 @@ struct Row {
 }
 
 impl Row {
-    fn html(&self, actions: &Actions, work: &Work, id: EventId) -> Html {
-        let session = work.run.session();
+    fn html(&self, actions: &Actions, doc: &OpenDocument, id: EventId) -> Html {
+        let session = doc.run.session();
         let trace = session.trace();
         let key = id.to_string();
         let Some(event) = trace.event(id).copied() else { return html! { <tr {key} /> } };
         let (is_now, is_picked) = (self.now == Some(self.place), self.picked == Some(self.place));
-        let is_ahead = event.key > work.now;
-        let description = sentence(&*session, id, known_until(work));
+        let is_ahead = event.key > doc.now;
+        let description = sentence(&*session, id, known_until(doc));
         let span = session.span(id).unwrap_or_default();
         let last = match (span.lasted, event.lamport) {
             (Some(lasted), _) => brief(lasted),
@@ -331,8 +331,8 @@ impl Row {
             is_picked.then_some("picked")
         );
         let moved =
-            if is_recorded(&work.scenario) { clock_words(trace, id.node, event.key) } else { String::new() };
-        let title = format!("{} · {description}", words::id(&work.scenario, id));
+            if is_recorded(&doc.scenario) { clock_words(trace, id.node, event.key) } else { String::new() };
+        let title = format!("{} · {description}", words::id(&doc.scenario, id));
         let ondblclick = {
             let actions = actions.clone();
             Callback::from(move |_| actions.go(event.key))
@@ -341,7 +341,7 @@ impl Row {
             <tr {key} id={format!("row-{id}")} {class} aria-rowindex={(self.place + 2).to_string()} aria-selected={if is_picked { "true" } else { "false" }}
                 aria-current={is_now.then_some("true")} data-event={id.to_string()} {title} onclick={actions.picking(Some(Pick::Event(id)))} {ondblclick}>
                 <td class="at">{ words::moment(session.trace(), event.at()) }<span class="unseen">{ if is_now { "the playhead is here" } else if is_ahead { "to come" } else { "" } }</span></td>
-                <td class="who" translate="no">{ words::name(&work.scenario, id.node) }</td>
+                <td class="who" translate="no">{ words::name(&doc.scenario, id.node) }</td>
                 <td class="sort">{ sort_of(event.kind) }</td>
                 <td class="what"><div><span class="moved-clock" hidden={moved.is_empty()} title="The host's clock was behind. The time in this row is corrected.">{ moved.clone() }</span><span class="violated" hidden={!is_error(&*session, id)}>{ if span.failed { "failed " } else { "▲ " } }</span><span class="violated" hidden={broken.is_none()}>{ broken.clone().map(|broken| broken + " ").unwrap_or_default() }</span>{ description }</div></td>
                 <td class="lamport">{ last }</td>

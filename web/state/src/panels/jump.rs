@@ -5,18 +5,18 @@ use lightcone_sim::landmarks::Landmark;
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 
+use crate::doc::OpenDocument;
 use crate::words;
-use crate::work::Work;
 
 /// The maximum number of a node's events searched for a value, to avoid freezing the page.
 const FARTHEST: usize = 20_000;
 
 /// Finds the first landmark of this kind after the playhead.
-pub fn landmark(work: &Work, kind: Landmark) -> Result<(EventId, Key), String> {
-    if work.quiz {
+pub fn landmark(doc: &OpenDocument, kind: Landmark) -> Result<(EventId, Key), String> {
+    if doc.quiz {
         return Err("The rest of the run stays hidden in a quiz.".to_owned());
     }
-    let found = work.run.session().trace().next_landmark(work.now, kind);
+    let found = doc.run.session().trace().next_landmark(doc.now, kind);
     found.ok_or_else(|| format!("There is no {} ahead in this run.", wanted(kind)))
 }
 

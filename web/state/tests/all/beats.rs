@@ -7,51 +7,51 @@ use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
 use lightcone_web_state::calls::verbs;
+use lightcone_web_state::doc::{DocumentAction, Intervention, OpenDocument};
 use lightcone_web_state::link;
 use lightcone_web_state::run::protocol;
 use lightcone_web_state::store::Reducer;
-use lightcone_web_state::work::{Intervention, Work, WorkAction};
 
 const A: NodeId = NodeId::server(0);
 const C: NodeId = NodeId::server(2);
 
-fn story(scenario: Scenario, ms: u64) -> Rc<Work> {
-    let work = Work::open(1, scenario, Some(Key::end_of(Ns::ms(ms))), false, || 0.0).expect("it runs");
-    Rc::new(work).reduce(WorkAction::WantStory(true))
+fn story(scenario: Scenario, ms: u64) -> Rc<OpenDocument> {
+    let doc = OpenDocument::open(1, scenario, Some(Key::end_of(Ns::ms(ms))), false, || 0.0).expect("it runs");
+    Rc::new(doc).reduce(DocumentAction::WantStory(true))
 }
 
 fn quiet(name: &str) -> Scenario {
     link::from_link(&format!("{name}?quiet")).expect("a link").scenario
 }
 
-fn call(work: Rc<Work>, server: NodeId) -> Rc<Work> {
-    let op = verbs(&work.scenario)[0].fresh_op(&*work.run.session());
-    work.reduce(WorkAction::Call { op, server, is_still: true })
+fn call(doc: Rc<OpenDocument>, server: NodeId) -> Rc<OpenDocument> {
+    let op = verbs(&doc.scenario)[0].fresh_op(&*doc.run.session());
+    doc.reduce(DocumentAction::Call { op, server, is_still: true })
 }
 
-fn act(work: Rc<Work>, action: Action) -> Rc<Work> {
-    work.reduce(WorkAction::Do(Intervention::Now(action)))
+fn act(doc: Rc<OpenDocument>, action: Action) -> Rc<OpenDocument> {
+    doc.reduce(DocumentAction::Do(Intervention::Now(action)))
 }
 
-fn next(work: &Rc<Work>) -> Rc<Work> {
-    let playing = work.clone().reduce(WorkAction::Highlight(true));
-    if playing.playing { playing.reduce(WorkAction::Highlight(true)) } else { playing }
+fn next(doc: &Rc<OpenDocument>) -> Rc<OpenDocument> {
+    let playing = doc.clone().reduce(DocumentAction::Highlight(true));
+    if playing.playing { playing.reduce(DocumentAction::Highlight(true)) } else { playing }
 }
 
 /// `start`, and the document after each press of *Next* that moves the playhead.
-fn presses(start: Rc<Work>) -> Vec<Rc<Work>> {
-    std::iter::successors(Some(start), |work| Some(next(work)).filter(|next| next.notice.is_none()))
+fn presses(start: Rc<OpenDocument>) -> Vec<Rc<OpenDocument>> {
+    std::iter::successors(Some(start), |doc| Some(next(doc)).filter(|next| next.notice.is_none()))
         .take(40)
         .collect()
 }
 
-fn sentence(work: &Rc<Work>) -> String {
-    work.sentence_at(work.now)
+fn sentence(doc: &Rc<OpenDocument>) -> String {
+    doc.sentence_at(doc.now)
 }
 
-fn just_sent(work: &Work) -> Vec<MsgId> {
-    let event = work.last_event().expect("an event");
-    work.run.session().trace().sends(event).map(|seq| MsgId::new(event.node, seq)).collect()
+fn just_sent(doc: &OpenDocument) -> Vec<MsgId> {
+    let event = doc.last_event().expect("an event");
+    doc.run.session().trace().sends(event).map(|seq| MsgId::new(event.node, seq)).collect()
 }
 
 #[test]
@@ -71,14 +71,14 @@ fn back_undoes_next_and_no_beat_repeats() {
     for name in ["raft", "paxos", "2pc", "session"] {
         for seed in 1..=6 {
             let called = call(story(Scenario { seed, ..quiet(name) }, 500), A);
-            let later = called.reduce(WorkAction::Go(Key::end_of(Ns::ms(500 + 13 * seed))));
+            let later = called.reduce(DocumentAction::Go(Key::end_of(Ns::ms(500 + 13 * seed))));
             let path = presses(act(later, Action::Crash { node: NodeId::server(seed as u16 % 3) }));
 
             let mut back = path[path.len() - 1].clone();
             for pair in path.windows(2).rev() {
                 assert!(pair[0].now < pair[1].now, "{name}, seed {seed}");
                 assert_ne!(sentence(&pair[0]), sentence(&pair[1]), "{name}, seed {seed}");
-                back = back.reduce(WorkAction::Highlight(false));
+                back = back.reduce(DocumentAction::Highlight(false));
                 assert_eq!(back.now, pair[0].now, "{name}, seed {seed}");
             }
         }
@@ -98,13 +98,13 @@ fn figure_8_heals_in_one_beat() {
 #[test]
 fn next_passes_over_idle_timers_and_ends_without_an_error() {
     let path = presses(act(call(story(quiet("session"), 0), A), Action::Crash { node: A }));
-    assert!(!path.iter().any(|work| sentence(work).contains("nothing to pass on")));
+    assert!(!path.iter().any(|doc| sentence(doc).contains("nothing to pass on")));
 
     let last = &path[path.len() - 1];
     let over = next(last);
     assert_eq!((over.now, &over.trouble), (last.now, &None));
     assert!(over.notice.as_deref().is_some_and(|it| it.starts_with("The end. ")));
-    assert_eq!(over.reduce(WorkAction::Highlight(false)).notice, None);
+    assert_eq!(over.reduce(DocumentAction::Highlight(false)).notice, None);
 }
 
 #[test]
@@ -122,7 +122,8 @@ fn next_does_not_end_while_a_decision_is_on_its_way() {
     for (seed, op) in (1..=12).zip(["run", "run no=C"].into_iter().cycle()) {
         let start =
             story(Scenario { seed, ..link::from_link("2pc?quiet&p.phases=true").unwrap().scenario }, 0);
-        let path = presses(start.reduce(WorkAction::Call { op: op.to_owned(), server: A, is_still: true }));
+        let path =
+            presses(start.reduce(DocumentAction::Call { op: op.to_owned(), server: A, is_still: true }));
         let last = &path[path.len() - 1];
         for node in [NodeId::server(1), C] {
             assert_ne!(

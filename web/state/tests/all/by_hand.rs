@@ -4,7 +4,7 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Action;
 use lightcone_sim::time::Ns;
-use lightcone_web_state::work::WorkAction;
+use lightcone_web_state::doc::DocumentAction;
 use serde_json::json;
 
 use crate::reader::{A, B, C, Reader, assert_says};
@@ -91,34 +91,34 @@ fn a_step_in_a_story_passes_over_heartbeats_and_says_when_nothing_else_follows()
             { "at": "1400ms", "do": "heal" },
         ],
     }));
-    reader.press(WorkAction::WantStory(true));
-    reader.press(WorkAction::Go(Key::end_of(Ns::ms(1300))));
+    reader.press(DocumentAction::WantStory(true));
+    reader.press(DocumentAction::Go(Key::end_of(Ns::ms(1300))));
 
-    let (before, _) = reader.work.place();
-    reader.press(WorkAction::Step);
-    assert_eq!(reader.work.now.at, Ns::ms(1400));
-    assert!(reader.work.place().0 > before + 7);
+    let (before, _) = reader.doc.place();
+    reader.press(DocumentAction::Step);
+    assert_eq!(reader.doc.now.at, Ns::ms(1400));
+    assert!(reader.doc.place().0 > before + 7);
 
     let is_over = |reader: &Reader| reader.caption().contains("Only routine messages follow");
     reader.step_until(is_over);
-    assert_eq!(reader.work.trouble, None);
-    reader.press(WorkAction::StepBack);
+    assert_eq!(reader.doc.trouble, None);
+    reader.press(DocumentAction::StepBack);
     assert!(!is_over(&reader));
 }
 
 #[test]
 fn to_end_stops_playing_after_the_last_event_and_to_start_before_the_first() {
     let mut reader = Reader::at("raft?t=300ms&until=1s");
-    reader.press(WorkAction::TogglePlay);
-    reader.press(WorkAction::ToEnd);
-    let (passed, events) = reader.work.place();
-    assert_eq!((reader.work.now, passed, reader.work.playing), (Key::end_of(Ns::s(1)), events, false));
+    reader.press(DocumentAction::TogglePlay);
+    reader.press(DocumentAction::ToEnd);
+    let (passed, events) = reader.doc.place();
+    assert_eq!((reader.doc.now, passed, reader.doc.playing), (Key::end_of(Ns::s(1)), events, false));
 
     // The end moves when the run grows.
-    reader.press(WorkAction::Reach(Ns::s(2)));
-    reader.press(WorkAction::ToEnd);
-    assert!(reader.work.now.at >= Ns::s(2));
+    reader.press(DocumentAction::Reach(Ns::s(2)));
+    reader.press(DocumentAction::ToEnd);
+    assert!(reader.doc.now.at >= Ns::s(2));
 
-    reader.press(WorkAction::ToStart);
-    assert_eq!(reader.work.place().0, 0);
+    reader.press(DocumentAction::ToStart);
+    assert_eq!(reader.doc.place().0, 0);
 }

@@ -9,9 +9,9 @@ use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Entry, Scenario};
 use lightcone_sim::time::Ns;
 use lightcone_test_data::{is_sample, sample};
+use lightcone_web_state::doc::{DocumentAction, Fault, Intervention, OpenDocument};
 use lightcone_web_state::run::Run;
 use lightcone_web_state::store::Reducer;
-use lightcone_web_state::work::{Fault, Intervention, Work, WorkAction};
 
 /// A playhead, and the reader's intervention there.
 type Gesture = (Ns, Intervention);
@@ -56,25 +56,26 @@ fn lose(message: &str, ms: u64) -> Gesture {
     now(ms, Action::Drop { message: id(message) })
 }
 
-fn computed(mut work: Rc<Work>) -> Rc<Work> {
-    while work.under_way().is_some() {
-        work = work.reduce(WorkAction::Continue);
+fn computed(mut doc: Rc<OpenDocument>) -> Rc<OpenDocument> {
+    while doc.under_way().is_some() {
+        doc = doc.reduce(DocumentAction::Continue);
     }
-    work
+    doc
 }
 
-fn edited(given: &Scenario, gestures: &[Gesture]) -> Rc<Work> {
-    let work = computed(Rc::new(Work::open(1, given.clone(), None, false, || 0.0).expect("it runs")));
-    let actions =
-        gestures.iter().flat_map(|(at, it)| [WorkAction::Go(Key::end_of(*at)), WorkAction::Do(it.clone())]);
-    actions.fold(work, |work, action| computed(work.reduce(action)))
+fn edited(given: &Scenario, gestures: &[Gesture]) -> Rc<OpenDocument> {
+    let doc = computed(Rc::new(OpenDocument::open(1, given.clone(), None, false, || 0.0).expect("it runs")));
+    let actions = gestures
+        .iter()
+        .flat_map(|(at, it)| [DocumentAction::Go(Key::end_of(*at)), DocumentAction::Do(it.clone())]);
+    actions.fold(doc, |doc, action| computed(doc.reduce(action)))
 }
 
 /// Returns the task's feedback after applying `gestures` in `step` (counted from 1). Empty if they solve the task.
 fn feedback(lab: &Lab, step: usize, gestures: &[Gesture]) -> Vec<String> {
     let (given, task) = (lab.scenario_of(step - 1), lab.steps[step - 1].task.as_ref().expect("a task"));
-    let work = edited(given, gestures);
-    let session = work.run.session();
+    let doc = edited(given, gestures);
+    let session = doc.run.session();
     Judge::new(&*session, &given.script).feedback(task, all())
 }
 
@@ -207,8 +208,8 @@ fn each_further_gesture_is_one_more_change_and_a_note_is_none() {
 fn a_delay_is_the_same_wherever_the_playhead_is() {
     let lab = lab("cons/linearizable");
     let arrival = |gestures: &[Gesture]| {
-        let work = edited(&lab.scenario, gestures);
-        work.run.session().trace().message(id("c1#1")).expect("it is sent").fate.at.0
+        let doc = edited(&lab.scenario, gestures);
+        doc.run.session().trace().message(id("c1#1")).expect("it is sent").fate.at.0
     };
     let late = arrival(&[]) + Ns::ms(20);
     for playhead in [Ns::ZERO, Ns::ms(190), lab.scenario.until] {

@@ -4,19 +4,19 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
-use lightcone_web_state::work::WorkAction;
+use lightcone_web_state::doc::DocumentAction;
 use serde_json::Value;
 
 use crate::reader::{A, B, Reader, assert_says};
 
 fn call(reader: &mut Reader, op: &str, server: NodeId) {
-    reader.press(WorkAction::Call { op: op.to_owned(), server, is_still: true });
+    reader.press(DocumentAction::Call { op: op.to_owned(), server, is_still: true });
 }
 
 /// The sentence, and the last heading of each run.
 fn endings(reader: &Reader, patch: &Value) -> (String, [String; 2]) {
-    let endings = reader.work.run.endings(patch).unwrap();
-    let after = reader.work.run.session();
+    let endings = reader.doc.run.endings(patch).unwrap();
+    let after = reader.doc.run.session();
     let last = [(0, &*endings.before), (1, &*after)].map(|(run, session)| {
         endings.stories[run].episodes(endings.rests[run]).last().unwrap().heading(session).title
     });
@@ -27,12 +27,12 @@ fn endings(reader: &Reader, patch: &Value) -> (String, [String; 2]) {
 fn a_recovery_ends_the_blocking_that_the_crash_has_caused() {
     let mut reader = Reader::at("2pc?quiet&seed=4&p.phases=true");
     call(&mut reader, "run", A);
-    reader.press(WorkAction::Go(Key::end_of(Ns::ms(37))));
+    reader.press(DocumentAction::Go(Key::end_of(Ns::ms(37))));
     reader.act(Action::Crash { node: A });
     reader.read_on();
     reader.act(Action::Recover { node: A });
 
-    let changes = reader.work.changes();
+    let changes = reader.doc.changes();
     let (sentence, last) = endings(&reader, &changes[0].1);
     assert_eq!(last, ["B and C are blocked on t1", "B and C abort t1"]);
     assert_says(&sentence, "Without the change, at 10.000 s B and C still wait for A, which is down.");
@@ -50,7 +50,7 @@ fn the_last_fault_comes_before_the_calls_that_have_shown_its_effect() {
         reader.read_on();
     }
 
-    let changes = reader.work.changes();
+    let changes = reader.doc.changes();
     assert_says(&changes[0].0, "Clock of B");
     assert_says(&changes[1].0, "get x");
     assert_says(&endings(&reader, &changes[0].1).0, "A drops x=2");
@@ -59,12 +59,12 @@ fn the_last_fault_comes_before_the_calls_that_have_shown_its_effect() {
 #[test]
 fn a_found_violation_is_compared_with_its_own_schedule() {
     let found =
-        Reader::of_example("raft", "Figure 8: counted as committed, and overwritten").work.scenario.clone();
+        Reader::of_example("raft", "Figure 8: counted as committed, and overwritten").doc.scenario.clone();
     let mut reader = Reader::at("raft?quiet&p.variant=commit-older-term");
-    let saved = lightcone_sim::ask::patch_between(&found, &reader.work.scenario);
-    reader.press(WorkAction::Apply(Box::new((*found).clone())));
+    let saved = lightcone_sim::ask::patch_between(&found, &reader.doc.scenario);
+    reader.press(DocumentAction::Apply(Box::new((*found).clone())));
 
-    for patch in [&reader.work.changes()[0].1, &saved] {
+    for patch in [&reader.doc.changes()[0].1, &saved] {
         let (sentence, _) = endings(&reader, patch);
         assert!(sentence.starts_with("Before: x=1 is on a majority. Without the rule"), "{sentence}");
         assert_says(&sentence, ": B commits x=1.");
@@ -76,12 +76,12 @@ fn held_runs_are_not_told_as_ended() {
     let mut reader = Reader::at("raft?quiet");
     reader.act(Action::HoldAll { on: true });
     reader.act(Action::Crash { node: A });
-    assert_says(&endings(&reader, &reader.work.changes()[0].1).0, "Neither run is over");
+    assert_says(&endings(&reader, &reader.doc.changes()[0].1).0, "Neither run is over");
 }
 
 #[test]
 fn another_seed_is_no_change_to_compare() {
     let mut reader = Reader::at("raft?quiet");
-    reader.press(WorkAction::Apply(Box::new(Scenario { seed: 9, ..(*reader.work.scenario).clone() })));
-    assert_eq!(reader.work.changes(), []);
+    reader.press(DocumentAction::Apply(Box::new(Scenario { seed: 9, ..(*reader.doc.scenario).clone() })));
+    assert_eq!(reader.doc.changes(), []);
 }

@@ -3,9 +3,9 @@
 use lightcone_explore::Network;
 use lightcone_models::askable_in;
 use lightcone_sim::explored::LINEARIZABLE;
+use lightcone_web_state::doc::DocumentAction;
 use lightcone_web_state::panels::explore::form::{Form, NUMBERS, Origin, SHOWN};
 use lightcone_web_state::panels::explore::outcome::{Outcome, Over};
-use lightcone_web_state::work::WorkAction;
 
 use crate::reader::{Reader, assert_says};
 
@@ -17,7 +17,7 @@ struct Panel {
 impl Panel {
     fn at(address: &str) -> Panel {
         let reader = Reader::at(address);
-        let scenario = &reader.work.scenario;
+        let scenario = &reader.doc.scenario;
         Panel { form: Form::new(askable_in(scenario), scenario), reader }
     }
 
@@ -26,8 +26,8 @@ impl Panel {
     }
 
     fn search(&self) -> Result<Outcome, String> {
-        let question = self.form.asking(self.reader.work.now)?;
-        let scenario = self.form.scenario(&self.reader.work.scenario);
+        let question = self.form.asking(self.reader.doc.now)?;
+        let scenario = self.form.scenario(&self.reader.doc.scenario);
         let mut query = self.form.asker()(&scenario, &question)?;
         loop {
             if let Some(over) = Over::of(query.search.run(64).map_err(|why| why.to_string())?) {
@@ -59,7 +59,7 @@ fn the_bully_election_holds_while_messages_arrive_in_time_and_breaks_once_they_m
     let outcome = panel.search().unwrap();
     assert_says(&outcome.heading().1, "A run violates “one coordinator");
     assert!(panel.reader.is_safe());
-    panel.reader.press(WorkAction::Apply(Box::new(outcome.story.unwrap().scenario.unwrap())));
+    panel.reader.press(DocumentAction::Apply(Box::new(outcome.story.unwrap().scenario.unwrap())));
     assert!(!panel.reader.is_safe());
 }
 

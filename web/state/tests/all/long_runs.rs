@@ -3,8 +3,8 @@
 use std::cell::Cell;
 
 use lightcone_sim::scenario::Action;
+use lightcone_web_state::doc::DocumentAction;
 use lightcone_web_state::link;
-use lightcone_web_state::work::WorkAction;
 
 use crate::reader::{C, D, Reader};
 
@@ -16,15 +16,15 @@ fn slow_machine() -> f64 {
 
 fn long_run() -> Reader {
     let reader = Reader::with_clock(&link::from_link("raft?t=1s&until=120s").unwrap(), slow_machine);
-    assert!(reader.work.under_way().is_some());
+    assert!(reader.doc.under_way().is_some());
     reader
 }
 
 fn wait(reader: &mut Reader) {
-    while reader.work.under_way().is_some() {
-        reader.press(WorkAction::Continue);
+    while reader.doc.under_way().is_some() {
+        reader.press(DocumentAction::Continue);
     }
-    assert_eq!(reader.work.computing(), None);
+    assert_eq!(reader.doc.computing(), None);
 }
 
 #[test]
@@ -37,8 +37,8 @@ fn edits_during_a_computation_add_up_and_can_be_undone() {
     assert_eq!(reader.script(), ["C crashes", "D crashes"]);
     assert!(reader.is_down(C) && reader.is_down(D));
 
-    reader.press(WorkAction::Undo);
-    reader.press(WorkAction::Undo);
+    reader.press(DocumentAction::Undo);
+    reader.press(DocumentAction::Undo);
     wait(&mut reader);
     assert!(reader.script().is_empty() && !reader.is_down(C));
 }

@@ -5,6 +5,7 @@
 mod beats;
 mod by_hand;
 mod challenges;
+mod doc;
 mod endings;
 mod explore;
 mod long_runs;
@@ -16,4 +17,3 @@ mod reader;
 mod sentences;
 mod stage;
 mod undo;
-mod work;

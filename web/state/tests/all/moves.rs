@@ -6,17 +6,17 @@ use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
 use lightcone_test_data::input_text;
+use lightcone_web_state::doc::{DocumentAction, Intervention};
 use lightcone_web_state::link;
 use lightcone_web_state::opening::Opening;
 use lightcone_web_state::run::protocol;
-use lightcone_web_state::work::{Intervention, WorkAction};
 
 use crate::reader::{A, B, C, Reader, assert_says};
 
 impl Reader {
     fn of_moves(text: &str) -> Reader {
         let mut reader = Reader::with_clock(&Opening::Moves(text.to_owned()).document().unwrap(), || 0.0);
-        reader.press(WorkAction::WantStory(true));
+        reader.press(DocumentAction::WantStory(true));
         reader
     }
 
@@ -27,35 +27,35 @@ impl Reader {
             let (word, name) = step.rsplit_once(' ').unwrap_or((step, "A"));
             let node: NodeId = name.parse().unwrap();
             match word {
-                "next" => {
-                    [WorkAction::Highlight(true), WorkAction::Pause].into_iter().for_each(|it| self.press(it))
-                }
+                "next" => [DocumentAction::Highlight(true), DocumentAction::Pause]
+                    .into_iter()
+                    .for_each(|it| self.press(it)),
                 "time-out" => self.choose(name, ""),
-                "lane" => self.press(WorkAction::Move(Gesture::Reach(node))),
-                "late" => self.press(WorkAction::Move(Gesture::Fate(self.message_to(node), Fate::Late))),
-                "arrive" => self.press(WorkAction::Move(Gesture::Late(Fate::Arrives))),
+                "lane" => self.press(DocumentAction::Move(Gesture::Reach(node))),
+                "late" => self.press(DocumentAction::Move(Gesture::Fate(self.message_to(node), Fate::Late))),
+                "arrive" => self.press(DocumentAction::Move(Gesture::Late(Fate::Arrives))),
                 "crash" => self.act(Action::Crash { node }),
-                "crash-and-lose" => self.press(WorkAction::Move(Gesture::CrashAndLose(node))),
+                "crash-and-lose" => self.press(DocumentAction::Move(Gesture::CrashAndLose(node))),
                 "recover" => self.act(Action::Recover { node }),
                 "fast" => self.act(Action::clock(node, None, Some(5_000_000))),
                 "ahead" => self.act(Action::clock(node, Some(120_000_000), None)),
-                op => self.press(WorkAction::Call { op: op.to_owned(), server: node, is_still: true }),
+                op => self.press(DocumentAction::Call { op: op.to_owned(), server: node, is_still: true }),
             }
-            assert_eq!(self.work.trouble, None, "{step}\n{}", self.text());
+            assert_eq!(self.doc.trouble, None, "{step}\n{}", self.text());
         }
     }
 
     fn message_to(&self, node: NodeId) -> MsgId {
-        let is_to_node = |&id: &MsgId| self.work.run.session().trace().message(id).unwrap().to == node;
-        self.work.messages_under_way().into_iter().find(is_to_node).unwrap()
+        let is_to_node = |&id: &MsgId| self.doc.run.session().trace().message(id).unwrap().to == node;
+        self.doc.messages_under_way().into_iter().find(is_to_node).unwrap()
     }
 
     fn text(&self) -> String {
-        lightcone_moves::write(&self.work.scenario, protocol(&self.work.scenario.protocol).unwrap()).unwrap()
+        lightcone_moves::write(&self.doc.scenario, protocol(&self.doc.scenario.protocol).unwrap()).unwrap()
     }
 
     fn hash(&self) -> [u8; 32] {
-        self.work.run.session().hash(Key::end_of(self.work.scenario.until))
+        self.doc.run.session().hash(Key::end_of(self.doc.scenario.until))
     }
 }
 
@@ -98,9 +98,9 @@ fn an_election_waits_with_its_requests_under_way_and_then_takes_one_press() {
     assert_says(&reader.caption(), "Press Time out and click a server.");
 
     reader.does("time-out B");
-    assert_eq!((reader.work.messages_under_way().len(), reader.work.reachable()), (2, vec![A, C]));
+    assert_eq!((reader.doc.messages_under_way().len(), reader.doc.reachable()), (2, vec![A, C]));
     reader.does("next");
-    assert_eq!((reader.role(B), reader.work.messages_under_way()), ("leader", Vec::new()));
+    assert_eq!((reader.role(B), reader.doc.messages_under_way()), ("leader", Vec::new()));
     assert_says(&reader.caption(), "term 1");
 
     reader.does("next");
@@ -120,7 +120,7 @@ fn undo_takes_back_one_gesture_and_a_second_click_does_too() {
     reader.does("time-out A, lane B, late C");
     assert_says(&reader.text(), "A times out, reaching C, its vote? to C late\n");
 
-    reader.press(WorkAction::Undo);
+    reader.press(DocumentAction::Undo);
     assert_says(&reader.text(), "A times out, reaching C\n");
     reader.does("lane B");
     assert_says(&reader.text(), "A times out\n");
@@ -130,12 +130,12 @@ fn undo_takes_back_one_gesture_and_a_second_click_does_too() {
 fn a_move_in_the_past_replaces_the_later_moves_and_says_so() {
     let mut reader = Reader::of_moves("raft; A times out; put x 1 at A; B times out");
     let whole = reader.text();
-    reader.press(WorkAction::Go(reader.work.beats()[0]));
+    reader.press(DocumentAction::Go(reader.doc.beats()[0]));
     reader.act(Action::Crash { node: B });
 
-    assert_says(&reader.work.trouble.clone().unwrap().text, "replaces those from “put x 1 at A” on");
+    assert_says(&reader.doc.trouble.clone().unwrap().text, "replaces those from “put x 1 at A” on");
     assert_eq!(reader.text(), "raft with 3 servers\nA times out\nB crashes\n");
-    reader.press(WorkAction::Undo);
+    reader.press(DocumentAction::Undo);
     assert_eq!(reader.text(), whole);
 }
 
@@ -143,11 +143,11 @@ fn a_move_in_the_past_replaces_the_later_moves_and_says_so() {
 fn a_replay_removes_an_edit_that_is_no_move_and_says_so() {
     let mut reader = Reader::of_moves("raft");
     reader.does("time-out A");
-    reader.press(WorkAction::Do(Intervention::Delay(reader.message_to(B), Ns::ms(5))));
+    reader.press(DocumentAction::Do(Intervention::Delay(reader.message_to(B), Ns::ms(5))));
     reader.does("next, put x 1 A");
     assert_says(&reader.text(), "# This text lacks the edits that are no moves");
 
-    reader.press(WorkAction::Apply(Box::new(Scenario { nodes: 5, ..(*reader.work.scenario).clone() })));
+    reader.press(DocumentAction::Apply(Box::new(Scenario { nodes: 5, ..(*reader.doc.scenario).clone() })));
     assert_says(&reader.caption(), "without your edits that are no moves");
     assert_eq!(reader.text(), "raft with 5 servers\nA times out\nput x 1 at A\n");
 }
@@ -155,11 +155,11 @@ fn a_replay_removes_an_edit_that_is_no_move_and_says_so() {
 #[test]
 fn both_endings_replay_the_moves_without_a_fault() {
     let mut reader = Reader::of_moves("raft; A times out; put x 1 at A, reaching B; A crashes; C times out");
-    reader.press(WorkAction::Reach(Ns::s(2)));
-    let changes = reader.work.changes();
+    reader.press(DocumentAction::Reach(Ns::s(2)));
+    let changes = reader.doc.changes();
     assert_eq!(changes[1].0, "write x=1 at A, reaching B");
     assert_says(
-        &reader.work.run.endings(&changes[1].1).unwrap().sentence,
+        &reader.doc.run.endings(&changes[1].1).unwrap().sentence,
         "With “write x=1 at A”: C wins term 2",
     );
 }
@@ -182,7 +182,7 @@ fn choosing_each_message_makes_moves() {
 
 #[test]
 fn only_a_link_with_moves_has_version_2_and_it_can_be_played_on() {
-    let fragment = |reader: &Reader| link::fragment(&link::document(&reader.work, &reader.look));
+    let fragment = |reader: &Reader| link::fragment(&link::document(&reader.doc, &reader.view_state));
     let mut plain = Reader::at("raft?quiet");
     plain.act(Action::Crash { node: A });
     assert!(fragment(&plain).starts_with("1~"));
@@ -198,11 +198,11 @@ fn only_a_link_with_moves_has_version_2_and_it_can_be_played_on() {
 #[test]
 fn each_message_travels_once_also_a_lost_one() {
     let mut reader = Reader::of_moves("raft; A times out, reaching B");
-    reader.press(WorkAction::Go(Key::end_of(Ns::ms(1))));
+    reader.press(DocumentAction::Go(Key::end_of(Ns::ms(1))));
     let mut step = || {
-        let before = reader.work.now;
-        reader.press(WorkAction::Step);
-        reader.work.travellers(before).iter().map(ToString::to_string).collect::<Vec<_>>()
+        let before = reader.doc.now;
+        reader.press(DocumentAction::Step);
+        reader.doc.travellers(before).iter().map(ToString::to_string).collect::<Vec<_>>()
     };
     assert_eq!(step(), ["A#1", "A#2"]);
     assert_eq!(step(), ["B#1"]);

@@ -13,7 +13,7 @@ use crate::reader::{B, Reader, assert_says};
 fn edited_raft() -> Document {
     let mut reader = Reader::at("raft?t=300ms");
     reader.act(Action::Crash { node: B });
-    link::document(&reader.work, &reader.look)
+    link::document(&reader.doc, &reader.view_state)
 }
 
 #[track_caller]
@@ -63,17 +63,17 @@ fn a_file_that_cannot_be_opened_says_why() {
 
 #[test]
 fn a_link_to_a_moment_far_beyond_the_end_shows_the_end_and_says_so() {
-    let Reader { work, .. } = Reader::at("raft?until=2s&t=999999s");
-    assert_eq!(work.now, Key::end_of(Ns::s(2)));
-    let banner = &work.trouble.as_ref().unwrap().text;
+    let Reader { doc, .. } = Reader::at("raft?until=2s&t=999999s");
+    assert_eq!(doc.now, Key::end_of(Ns::s(2)));
+    let banner = &doc.trouble.as_ref().unwrap().text;
     assert_says(banner, "This run ends at 2.000 s, so the playhead is there. The link asks for 999999.000 s");
 }
 
 #[test]
 fn a_silly_zoom_in_a_link_is_as_good_as_none() {
     let zoom = |option: &str| {
-        let Reader { look, .. } = Reader::at(&format!("raft?t=1.9s&view.{option}"));
-        (look.zoom, look.fitted)
+        let Reader { view_state, .. } = Reader::at(&format!("raft?t=1.9s&view.{option}"));
+        (view_state.zoom, view_state.fitted)
     };
     assert_eq!(zoom("zoom=2"), (2.0, None));
     for silly in ["zoom=-3", "zoom=0", "zoom=%22big%22", "fit=17"] {
@@ -88,6 +88,6 @@ fn a_run_in_which_no_message_leads_to_an_outcome_opens_with_all_messages() {
         "network": { "loss_ppm": 1_000_000 },
         "workload": { "clients": 1, "every": "3s", "ops": [{ "op": "rumour {n}" }] },
     }));
-    assert!(!all_lost.work.suits_story());
-    assert!(Reader::at("gossip").work.suits_story());
+    assert!(!all_lost.doc.suits_story());
+    assert!(Reader::at("gossip").doc.suits_story());
 }

@@ -4,14 +4,14 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::landmarks::Landmark;
 use lightcone_sim::scenario::Action;
 use lightcone_sim::session::PendingItem;
+use lightcone_web_state::doc::{DocumentAction, OpenDocument};
 use lightcone_web_state::panels::waiting::{Conditions, waits_for};
 use lightcone_web_state::panels::{jump, partition};
-use lightcone_web_state::work::{Work, WorkAction};
 
 use crate::reader::{A, B, C, D, E, Reader, assert_says};
 
-fn proposed_groups(Reader { work, .. }: &Reader) -> Vec<Vec<NodeId>> {
-    partition::groups(&partition::first_grouping(&*work.run.session(), &work.scenario, work.now, None))
+fn proposed_groups(Reader { doc, .. }: &Reader) -> Vec<Vec<NodeId>> {
+    partition::groups(&partition::first_grouping(&*doc.run.session(), &doc.scenario, doc.now, None))
 }
 
 #[test]
@@ -27,7 +27,7 @@ fn without_a_leader_it_proposes_to_part_two_servers_from_three() {
 }
 
 fn why_not_yet(reader: &Reader, item: PendingItem) -> String {
-    let Work { run, scenario, now, quiz, .. } = &*reader.work;
+    let OpenDocument { run, scenario, now, quiz, .. } = &*reader.doc;
     let pending = reader.pending().into_iter().find(|row| row.what == item).unwrap();
     waits_for(&*run.session(), scenario, &pending, *now, *quiz, &Conditions::default())
 }
@@ -52,18 +52,18 @@ fn a_pending_event_says_what_it_waits_for() {
     ] {
         reader.act(action);
         assert_says(&why_not_yet(&reader, item), &reason);
-        reader.press(WorkAction::Undo);
+        reader.press(DocumentAction::Undo);
     }
 }
 
 #[test]
 fn a_jump_leads_to_the_next_leader_unless_a_quiz_hides_it() {
     let mut reader = Reader::at("raft?t=10ms");
-    let (event, moment) = jump::landmark(&reader.work, Landmark::Leader).unwrap();
-    reader.press(WorkAction::Go(moment));
+    let (event, moment) = jump::landmark(&reader.doc, Landmark::Leader).unwrap();
+    reader.press(DocumentAction::Go(moment));
     assert_eq!(reader.role(event.node), "leader");
 
-    let refusal = |reader: Reader, kind| jump::landmark(&reader.work, kind).unwrap_err();
+    let refusal = |reader: Reader, kind| jump::landmark(&reader.doc, kind).unwrap_err();
     assert_eq!(refusal(reader, Landmark::Violation), "There is no violation ahead in this run.");
     assert_says(&refusal(Reader::at("raft?t=10ms&quiz"), Landmark::Leader), "stays hidden in a quiz");
 }

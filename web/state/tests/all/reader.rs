@@ -6,10 +6,10 @@ use lightcone_formats::link::Document;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::Action;
 use lightcone_sim::session::{Condition, Pending, PendingItem};
-use lightcone_web_state::look::Look;
+use lightcone_web_state::doc::{DocumentAction, Intervention, OpenDocument};
 use lightcone_web_state::run::{Clock, protocol};
 use lightcone_web_state::store::Reducer;
-use lightcone_web_state::work::{Intervention, Work, WorkAction};
+use lightcone_web_state::view_state::ViewState;
 use lightcone_web_state::{gesture, link, opening, words};
 
 pub const A: NodeId = NodeId::server(0);
@@ -19,8 +19,8 @@ pub const D: NodeId = NodeId::server(3);
 pub const E: NodeId = NodeId::server(4);
 
 pub struct Reader {
-    pub work: Rc<Work>,
-    pub look: Look,
+    pub doc: Rc<OpenDocument>,
+    pub view_state: ViewState,
 }
 
 impl Reader {
@@ -53,30 +53,30 @@ impl Reader {
     }
 
     pub fn with_clock(document: &Document, clock: Clock) -> Reader {
-        let (work, look) = opening::start(1, document, clock, false).unwrap();
-        Reader { work: Rc::new(work).reduce(WorkAction::Pause), look }
+        let (doc, view_state) = opening::start(1, document, clock, false).unwrap();
+        Reader { doc: Rc::new(doc).reduce(DocumentAction::Pause), view_state }
     }
 
-    pub fn press(&mut self, action: WorkAction) {
-        self.work = self.work.clone().reduce(action);
+    pub fn press(&mut self, action: DocumentAction) {
+        self.doc = self.doc.clone().reduce(action);
     }
 
     /// Adds a fault or another action at the playhead.
     pub fn act(&mut self, action: Action) {
-        self.press(WorkAction::Do(Intervention::Now(action)));
+        self.press(DocumentAction::Do(Intervention::Now(action)));
     }
 
     /// Presses *Next* in the story until it ends, and returns the captions.
     pub fn read_on(&mut self) -> Vec<String> {
-        self.press(WorkAction::WantStory(true));
+        self.press(DocumentAction::WantStory(true));
         let mut captions = Vec::new();
         for _ in 0..60 {
-            self.press(WorkAction::Highlight(true));
-            if self.work.playing {
-                self.press(WorkAction::Highlight(true));
+            self.press(DocumentAction::Highlight(true));
+            if self.doc.playing {
+                self.press(DocumentAction::Highlight(true));
             }
             captions.push(self.caption());
-            if self.work.notice.is_some() {
+            if self.doc.notice.is_some() {
                 break;
             }
         }
@@ -89,7 +89,7 @@ impl Reader {
             if is_seen(self) {
                 return;
             }
-            self.press(WorkAction::Step);
+            self.press(DocumentAction::Step);
         }
         panic!("not seen within 400 steps. The caption is: {}", self.caption());
     }
@@ -100,46 +100,46 @@ impl Reader {
         let pending = self.pending();
         let choice = pending.iter().filter(|row| row.label.contains(label)).find_map(|row| match row.what {
             PendingItem::Message { id, to } => {
-                (words::route(&self.work.scenario, id, to) == place).then_some(Intervention::Deliver(id))
+                (words::route(&self.doc.scenario, id, to) == place).then_some(Intervention::Deliver(id))
             }
             PendingItem::Timer(id) => (id.node.to_string() == place).then_some(Intervention::Fire(id)),
         });
         let Some(choice) = choice else { panic!("no “{label}” at {place} among {pending:#?}") };
-        self.press(WorkAction::Do(choice));
+        self.press(DocumentAction::Do(choice));
     }
 
     pub fn pending(&self) -> Vec<Pending> {
-        gesture::pending(&*self.work.run.session(), self.work.now)
+        gesture::pending(&*self.doc.run.session(), self.doc.now)
     }
 
     pub fn caption(&self) -> String {
-        let work = &self.work;
-        work.caption_at(work.now).with_notice(work, work.invitation()).text.to_string()
+        let doc = &self.doc;
+        doc.caption_at(doc.now).with_notice(doc, doc.invitation()).text.to_string()
     }
 
     pub fn script(&self) -> Vec<String> {
-        let Work { scenario, run, .. } = &*self.work;
+        let OpenDocument { scenario, run, .. } = &*self.doc;
         scenario.script.iter().map(|entry| words::action(&entry.action, scenario, &*run.session())).collect()
     }
 
     pub fn is_down(&self, node: NodeId) -> bool {
-        self.work.run.session().node(node, self.work.now).unwrap().condition == Condition::Down
+        self.doc.run.session().node(node, self.doc.now).unwrap().condition == Condition::Down
     }
 
     pub fn role(&self, node: NodeId) -> &'static str {
-        let state = self.work.run.session().node(node, self.work.now).unwrap();
+        let state = self.doc.run.session().node(node, self.doc.now).unwrap();
         state.status.map_or("", |status| status.role)
     }
 
     /// A field of the node's card, or an empty text if the card lacks it.
     pub fn field(&self, node: NodeId, name: &str) -> String {
-        let view = self.work.run.session().node(node, self.work.now).unwrap().view.unwrap();
+        let view = self.doc.run.session().node(node, self.doc.now).unwrap().view.unwrap();
         view.fields.into_iter().find(|field| field.name == name).map(|field| field.value).unwrap_or_default()
     }
 
     /// Whether the run has invariants, and violates none.
     pub fn is_safe(&self) -> bool {
-        let session = self.work.run.session();
+        let session = self.doc.run.session();
         !session.monitors().is_empty() && session.trace().violations().is_empty()
     }
 }

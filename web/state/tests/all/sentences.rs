@@ -4,12 +4,12 @@ use lightcone_sim::ask::{Question, Subject};
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
 use lightcone_sim::time::Ns;
-use lightcone_web_state::work::WorkAction;
+use lightcone_web_state::doc::DocumentAction;
 
 use crate::reader::{Reader, assert_says};
 
 fn answer(reader: &Reader, question: Question, now: Key) -> String {
-    let run = &reader.work.run;
+    let run = &reader.doc.run;
     let answer = question.answer(&*run.session(), &run.story(), now).unwrap();
     let lanes = answer.lanes.iter().map(|lane| format!(" [{}: {}]", lane.node, lane.text));
     answer.sentence.clone() + &lanes.collect::<String>()
@@ -17,12 +17,12 @@ fn answer(reader: &Reader, question: Question, now: Key) -> String {
 
 /// Each heading with its answer, the answers for the calls that wait, and the captions of the first steps.
 fn transcript(reader: &Reader) -> String {
-    let session = reader.work.run.session();
+    let session = reader.doc.run.session();
     let trace = session.trace();
     let end = Key::end_of(trace.reached());
 
     let mut lines = Vec::new();
-    for episode in reader.work.run.story().episodes(end) {
+    for episode in reader.doc.run.story().episodes(end) {
         let why = answer(reader, Question::Why(Subject::Episode(episode.first())), episode.end());
         lines.push(format!("{} | {why}", episode.heading(&*session)));
     }
@@ -31,7 +31,7 @@ fn transcript(reader: &Reader) -> String {
         lines.push(answer(reader, Question::Why(Subject::Event(event)), end));
     }
     lines.extend(
-        trace.order().iter().take(250).map(|&id| reader.work.sentence_at(trace.event(id).unwrap().key)),
+        trace.order().iter().take(250).map(|&id| reader.doc.sentence_at(trace.event(id).unwrap().key)),
     );
     lines.join("\n")
 }
@@ -116,7 +116,7 @@ fn an_answer_does_not_blame_another_attempt_or_another_fault() {
         let file = lightcone_test_data::input_text(&format!("sentences/{name}.json"));
         let reader = Reader::of_file(&file.parse().unwrap());
         let moments = reader
-            .work
+            .doc
             .beats()
             .into_iter()
             .filter(|beat| (Ns::ms(ms - 1)..=Ns::ms(ms)).contains(&beat.at))
@@ -179,15 +179,15 @@ fn the_last_caption_says_who_still_waits() {
 fn next_goes_on_until_a_follower_has_caught_up() {
     let Some(mut reader) = Reader::of_finding("study/c3.link") else { return };
     reader.read_on();
-    let session = reader.work.run.session();
+    let session = reader.doc.run.session();
     let length =
-        |node: &str| session.node(node.parse().unwrap(), reader.work.now).unwrap().view.unwrap().log.len();
+        |node: &str| session.node(node.parse().unwrap(), reader.doc.now).unwrap().view.unwrap().log.len();
     assert_eq!([length("A"), length("C")], [6, 6]);
 }
 
 #[test]
 fn next_stops_at_a_commit_after_a_timeout() {
     let Some(mut reader) = Reader::of_finding("demos/d14c.link") else { return };
-    reader.press(WorkAction::Go(Key::START));
+    reader.press(DocumentAction::Go(Key::START));
     assert_says(&reader.read_on().join("\n"), "0.163 s: A ");
 }

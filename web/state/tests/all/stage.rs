@@ -12,36 +12,36 @@ use lightcone_sim::story::Episode;
 use lightcone_sim::time::Ns;
 use lightcone_test_data::sample;
 use lightcone_web_state::calls::verbs;
-use lightcone_web_state::look::{Look, ViewKind};
+use lightcone_web_state::doc::{DocumentAction, Intervention, OpenDocument};
 use lightcone_web_state::store::Reducer;
-use lightcone_web_state::work::{Intervention, Work, WorkAction};
+use lightcone_web_state::view_state::{ViewKind, ViewState};
 use lightcone_web_state::{gesture, link, opening, servers};
 
 const A: NodeId = NodeId::server(0);
 const B: NodeId = NodeId::server(1);
 const C: NodeId = NodeId::server(2);
 
-fn open(link: &str, ms: u64) -> Rc<Work> {
+fn open(link: &str, ms: u64) -> Rc<OpenDocument> {
     let scenario = link::from_link(link).expect("a link").scenario;
-    Rc::new(Work::open(1, scenario, Some(Key::end_of(Ns::ms(ms))), false, || 0.0).expect("it runs"))
+    Rc::new(OpenDocument::open(1, scenario, Some(Key::end_of(Ns::ms(ms))), false, || 0.0).expect("it runs"))
 }
 
-fn act(work: &Rc<Work>, action: Action) -> Rc<Work> {
-    work.clone().reduce(WorkAction::Do(Intervention::Now(action)))
+fn act(doc: &Rc<OpenDocument>, action: Action) -> Rc<OpenDocument> {
+    doc.clone().reduce(DocumentAction::Do(Intervention::Now(action)))
 }
 
 /// Presses the call button at `place`, and clicks `server`.
-fn call(work: &Rc<Work>, place: usize, server: NodeId) -> Rc<Work> {
-    let op = verbs(&work.scenario)[place].fresh_op(&*work.run.session());
-    let after = work.clone().reduce(WorkAction::Call { op, server, is_still: true });
-    assert_eq!(after.trouble, None, "{}", work.scenario.protocol);
-    assert_same_past(work, &after);
+fn call(doc: &Rc<OpenDocument>, place: usize, server: NodeId) -> Rc<OpenDocument> {
+    let op = verbs(&doc.scenario)[place].fresh_op(&*doc.run.session());
+    let after = doc.clone().reduce(DocumentAction::Call { op, server, is_still: true });
+    assert_eq!(after.trouble, None, "{}", doc.scenario.protocol);
+    assert_same_past(doc, &after);
     after
 }
 
-fn assert_same_past(before: &Work, after: &Work) {
-    let past = |work: &Work| {
-        let session = work.run.session();
+fn assert_same_past(before: &OpenDocument, after: &OpenDocument) {
+    let past = |doc: &OpenDocument| {
+        let session = doc.run.session();
         let events = before
             .run
             .nodes()
@@ -52,14 +52,14 @@ fn assert_same_past(before: &Work, after: &Work) {
     assert_eq!(past(before), past(after), "{}", before.scenario.protocol);
 }
 
-fn calls(work: &Work) -> Vec<(String, Option<String>)> {
-    let session = work.run.session();
+fn calls(doc: &OpenDocument) -> Vec<(String, Option<String>)> {
+    let session = doc.run.session();
     session.trace().ops().filter_map(|op| session.op(op.id)).collect()
 }
 
-fn part(work: &Rc<Work>) -> Rc<Work> {
+fn part(doc: &Rc<OpenDocument>) -> Rc<OpenDocument> {
     let groups = vec![vec![A, C], vec![B, NodeId::server(3), NodeId::server(4)]];
-    act(work, Action::Partition { groups, until: None, one_way: false })
+    act(doc, Action::Partition { groups, until: None, one_way: false })
 }
 
 #[test]
@@ -81,7 +81,7 @@ fn sweep_every_protocol_is_quiet_until_a_button_calls_or_traffic_begins() {
         }
 
         if buttons > 0 {
-            let busy = quiet.clone().reduce(WorkAction::ToggleTraffic);
+            let busy = quiet.clone().reduce(DocumentAction::ToggleTraffic);
             assert!(busy.has_traffic() && !calls(&busy).is_empty(), "{address}");
             assert_same_past(&quiet, &busy);
         }
@@ -89,16 +89,16 @@ fn sweep_every_protocol_is_quiet_until_a_button_calls_or_traffic_begins() {
 }
 
 /// Opens a protocol as the list of protocols does.
-fn start(name: &str) -> (Rc<Work>, Look) {
+fn start(name: &str) -> (Rc<OpenDocument>, ViewState) {
     let entry = lightcone_protocols::find(name).expect("a protocol");
     let document = link::from_link(&entry.menu_link()).expect("a link");
-    let (work, look) = opening::start(1, &document, || 0.0, false).expect("it runs");
-    (Rc::new(work), look)
+    let (doc, view_state) = opening::start(1, &document, || 0.0, false).expect("it runs");
+    (Rc::new(doc), view_state)
 }
 
 /// The events of the run's episodes after `since`.
-fn outcomes(work: &Work, since: Key) -> Vec<EventId> {
-    let story = work.run.story();
+fn outcomes(doc: &OpenDocument, since: Key) -> Vec<EventId> {
+    let story = doc.run.story();
     let episodes = story.episodes(Key::end_of(Ns::NEVER)).into_iter();
     episodes.filter(|episode| episode.first() > since).flat_map(Episode::events).collect()
 }
@@ -106,26 +106,26 @@ fn outcomes(work: &Work, since: Key) -> Vec<EventId> {
 #[test]
 fn a_call_or_a_fault_from_the_quiet_start_yields_an_episode() {
     let is_silent = |name: &&str| {
-        let (mut quiet, look) = start(name);
+        let (mut quiet, view_state) = start(name);
         if quiet.awaits_time_out() {
-            quiet = quiet.reduce(WorkAction::Move(Gesture::Wait));
-            quiet = quiet.clone().reduce(WorkAction::Go(Key::end_of(quiet.scenario.until)));
+            quiet = quiet.reduce(DocumentAction::Move(Gesture::Wait));
+            quiet = quiet.clone().reduce(DocumentAction::Go(Key::end_of(quiet.scenario.until)));
         }
-        let declares = |work: &Work| {
-            outcomes(work, quiet.now).into_iter().any(|event| !work.run.session().headlines(event).is_empty())
+        let declares = |doc: &OpenDocument| {
+            outcomes(doc, quiet.now).into_iter().any(|event| !doc.run.session().headlines(event).is_empty())
         };
 
-        if look.sight != ViewKind::SpaceTime {
+        if view_state.sight != ViewKind::SpaceTime {
             false
         } else if verbs(&quiet.scenario).is_empty() {
             // A crash at the start may leave only a stall, which the protocol need not declare.
             let crashed = [A, B].map(|node| act(&quiet, Action::Crash { node }));
-            crashed.iter().all(|work| outcomes(work, quiet.now).is_empty())
-                || !crashed.iter().chain([&quiet]).any(|work| declares(work))
+            crashed.iter().all(|doc| outcomes(doc, quiet.now).is_empty())
+                || !crashed.iter().chain([&quiet]).any(|doc| declares(doc))
         } else {
             // An answer alone would be an episode of any protocol.
             let called = call(&quiet, 0, A);
-            !declares(&called.reduce(WorkAction::Highlight(true)).reduce(WorkAction::Highlight(true)))
+            !declares(&called.reduce(DocumentAction::Highlight(true)).reduce(DocumentAction::Highlight(true)))
         }
     };
 
@@ -148,7 +148,7 @@ fn every_protocol_opens_with_its_purpose_and_has_a_lab() {
 #[test]
 fn a_quiet_protocol_with_calls_opens_past_its_election() {
     for name in ["raft", "multi_paxos", "zab", "spanner", "cockroach"] {
-        let quiet = crate::reader::Reader::at(&format!("{name}?quiet")).work;
+        let quiet = crate::reader::Reader::at(&format!("{name}?quiet")).doc;
         let session = quiet.run.session();
         let leads =
             |node| session.trace().status(node, quiet.now).is_some_and(|it| it.weight == Weight::Thick);
@@ -163,36 +163,36 @@ fn a_write_to_each_side_takes_a_client_on_that_side_in_one_edit() {
     let both = call(&minority, 0, B);
     assert_eq!(calls(&both), [("put x 1".to_owned(), None), ("put x 2".to_owned(), Some("ok".to_owned()))]);
     assert_eq!(both.scenario.script.len(), 3);
-    assert_eq!(both.reduce(WorkAction::Undo).scenario, minority.scenario);
+    assert_eq!(both.reduce(DocumentAction::Undo).scenario, minority.scenario);
 }
 
 #[test]
 fn under_traffic_the_only_client_changes_sides() {
-    let mut work = part(&open("raft", 900)).reduce(WorkAction::Go(Key::end_of(Ns::s(2))));
+    let mut doc = part(&open("raft", 900)).reduce(DocumentAction::Go(Key::end_of(Ns::s(2))));
     for (server, out_of_reach) in [(C, 3), (B, 2), (C, 3)] {
-        work = call(&work, 0, server);
-        let session = work.run.session();
+        doc = call(&doc, 0, server);
+        let session = doc.run.session();
         let is_cut = |node| {
-            gesture::cuts(session.trace(), work.now).any(|cut| cut.sender.is_client() && cut.receiver == node)
+            gesture::cuts(session.trace(), doc.now).any(|cut| cut.sender.is_client() && cut.receiver == node)
         };
         assert!(!is_cut(server));
-        assert_eq!(work.run.nodes().iter().filter(|&node| is_cut(node)).count(), out_of_reach);
+        assert_eq!(doc.run.nodes().iter().filter(|&node| is_cut(node)).count(), out_of_reach);
     }
 }
 
 #[test]
 fn traffic_stops_and_resumes_at_the_playhead() {
     let busy = open("raft", 2_000);
-    let calm = busy.clone().reduce(WorkAction::ToggleTraffic);
+    let calm = busy.clone().reduce(DocumentAction::ToggleTraffic);
     assert_same_past(&busy, &calm);
     assert!(!calm.has_traffic() && calls(&calm).len() * 3 < calls(&busy).len());
-    assert_eq!(calls(&calm.reduce(WorkAction::ToggleTraffic)), calls(&busy));
+    assert_eq!(calls(&calm.reduce(DocumentAction::ToggleTraffic)), calls(&busy));
 }
 
 #[test]
 fn only_the_promise_beyond_the_quorum_is_futile() {
-    let waiting = |work: &Work, kind: &str| -> Vec<MsgId> {
-        let pending = work.run.session().pending(work.now).into_iter();
+    let waiting = |doc: &OpenDocument, kind: &str| -> Vec<MsgId> {
+        let pending = doc.run.session().pending(doc.now).into_iter();
         let ids = pending.filter_map(|pending| match pending.what {
             PendingItem::Message { id, .. } if pending.label.starts_with(kind) => Some(id),
             _ => None,
@@ -200,13 +200,13 @@ fn only_the_promise_beyond_the_quorum_is_futile() {
         ids.collect()
     };
 
-    let mut work = call(&act(&open("paxos?quiet", 0), Action::HoldAll { on: true }), 0, A);
+    let mut doc = call(&act(&open("paxos?quiet", 0), Action::HoldAll { on: true }), 0, A);
     for kind in ["propose", "prepare", "prepare", "promise"] {
-        assert_eq!(work.futile(waiting(&work, "").into_iter()), []);
-        let next = waiting(&work, kind)[0];
-        work = work.reduce(WorkAction::Do(Intervention::Deliver(next)));
+        assert_eq!(doc.futile(waiting(&doc, "").into_iter()), []);
+        let next = waiting(&doc, kind)[0];
+        doc = doc.reduce(DocumentAction::Do(Intervention::Deliver(next)));
     }
-    assert_eq!(work.futile(waiting(&work, "").into_iter()), [waiting(&work, "promise")[0]]);
+    assert_eq!(doc.futile(waiting(&doc, "").into_iter()), [waiting(&doc, "promise")[0]]);
 }
 
 #[test]
@@ -220,24 +220,24 @@ fn a_skew_without_effect_is_explained() {
     assert_eq!(why("lww", A, Some(1_000_000_000), None), None);
 }
 
-fn call_op(work: &Rc<Work>, op: &str, server: NodeId) -> Rc<Work> {
-    let after = work.clone().reduce(WorkAction::Call { op: op.to_owned(), server, is_still: true });
+fn call_op(doc: &Rc<OpenDocument>, op: &str, server: NodeId) -> Rc<OpenDocument> {
+    let after = doc.clone().reduce(DocumentAction::Call { op: op.to_owned(), server, is_still: true });
     assert_eq!(after.trouble, None, "{op}");
-    assert_same_past(work, &after);
+    assert_same_past(doc, &after);
     after
 }
 
 #[test]
 fn a_raft_server_joins_and_leaves_without_changing_the_past() {
-    let members = |work: &Work| servers::members(&work.scenario, work.now).map(|members| members.len());
+    let members = |doc: &OpenDocument| servers::members(&doc.scenario, doc.now).map(|members| members.len());
     let five = open("raft?quiet", 700);
-    let six = call_op(&five, "add-server F", C).reduce(WorkAction::Go(Key::end_of(Ns::s(2))));
+    let six = call_op(&five, "add-server F", C).reduce(DocumentAction::Go(Key::end_of(Ns::s(2))));
     let fewer = call_op(&six, "remove-server A", C);
 
     assert_eq!([members(&five), members(&six), members(&fewer)], [5, 6, 5].map(Some));
     assert!(calls(&fewer).iter().all(|(_, result)| result.as_deref() == Some("ok")));
     assert_eq!(servers::resized(&fewer.scenario, 3).map(|scenario| scenario.nodes), Some(3));
-    assert_eq!(six.reduce(WorkAction::Undo).scenario, five.scenario);
+    assert_eq!(six.reduce(DocumentAction::Undo).scenario, five.scenario);
     assert_eq!(members(&start("multi_paxos").0), None);
 }
 

@@ -1,7 +1,7 @@
 //! Undo, redo and branches.
 
 use lightcone_sim::scenario::Action;
-use lightcone_web_state::work::WorkAction;
+use lightcone_web_state::doc::DocumentAction;
 
 use crate::reader::{B, D, Reader};
 
@@ -9,12 +9,12 @@ use crate::reader::{B, D, Reader};
 fn an_edit_after_undo_leaves_nothing_to_redo() {
     let mut reader = Reader::at("raft?t=900ms");
     reader.act(Action::Crash { node: B });
-    reader.press(WorkAction::Undo);
-    assert!(reader.work.can_redo());
+    reader.press(DocumentAction::Undo);
+    assert!(reader.doc.can_redo());
 
     reader.act(Action::Crash { node: D });
-    assert!(!reader.work.can_redo());
-    reader.press(WorkAction::Redo);
+    assert!(!reader.doc.can_redo());
+    reader.press(DocumentAction::Redo);
     assert_eq!(reader.script(), ["D crashes"]);
 }
 
@@ -22,17 +22,17 @@ fn an_edit_after_undo_leaves_nothing_to_redo() {
 fn each_branch_keeps_its_script_and_its_undo() {
     let mut reader = Reader::at("raft?t=900ms");
     let go_to_other =
-        |reader: &mut Reader| reader.press(WorkAction::Switch(reader.work.branches.shown().unwrap().id));
-    reader.press(WorkAction::Branch);
+        |reader: &mut Reader| reader.press(DocumentAction::Switch(reader.doc.branches.shown().unwrap().id));
+    reader.press(DocumentAction::Branch);
     reader.act(Action::Crash { node: B });
 
     go_to_other(&mut reader);
-    assert_eq!(reader.work.branches.name(), "First");
-    assert!(reader.script().is_empty() && !reader.work.can_undo());
+    assert_eq!(reader.doc.branches.name(), "First");
+    assert!(reader.script().is_empty() && !reader.doc.can_undo());
 
     go_to_other(&mut reader);
-    assert_eq!(reader.work.branches.name(), "Branch 2");
+    assert_eq!(reader.doc.branches.name(), "Branch 2");
     assert_eq!(reader.script(), ["B crashes"]);
-    reader.press(WorkAction::Undo);
+    reader.press(DocumentAction::Undo);
     assert!(reader.script().is_empty());
 }

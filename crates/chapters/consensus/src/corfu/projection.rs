@@ -15,7 +15,7 @@ use super::messages::{Msg, Projection, Timer};
 
 /// The number of retries before a client presumes a server down.
 const REPEATS: u8 = 2;
-const MOST_DOUBLINGS: u32 = 4;
+const MAX_DOUBLINGS: u32 = 4;
 
 impl Step<'_, '_> {
     pub(super) fn ask(&mut self) {
@@ -23,7 +23,7 @@ impl Step<'_, '_> {
         self.ctx.send(self.corfu.auxiliary(), Msg::Which);
         // Back off exponentially, so that two clients do not seal each other's projections forever.
         let timeout = self.corfu.params.timeout;
-        let most = Ns(timeout.0 << self.client.attempts.min(MOST_DOUBLINGS));
+        let most = Ns(timeout.0 << self.client.attempts.min(MAX_DOUBLINGS));
         self.ctx.set_timer(Timer::Answer, timeout, timeout + most);
         self.client.attempts += 1;
     }

@@ -11,7 +11,7 @@ use super::messages::{Msg, Projection};
 use super::{Corfu, Variant};
 
 /// The maximum number of entries in a reply to `Read`.
-const MOST_AT_ONCE: u64 = 32;
+const MAX_AT_ONCE: u64 = 32;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
@@ -72,7 +72,7 @@ impl Corfu {
             Msg::Write { epoch, position, command } => self.write(from, *epoch, (*position, command), ctx),
             Msg::Read { epoch, position } => {
                 let entries = &ctx.stable().entries;
-                let commands = (position.0..position.0.saturating_add(MOST_AT_ONCE))
+                let commands = (position.0..position.0.saturating_add(MAX_AT_ONCE))
                     .map_while(|position| entries.get(&Index(position)).cloned())
                     .collect_vec();
                 ctx.note(|| match commands.len() {

@@ -13,7 +13,7 @@ use super::messages::{Answer, Msg, Promise, Proposal, Reply, Timer};
 use super::{Lease, Multi, Variant};
 
 /// The maximum number of commands in a reply to `Ask`.
-const MOST_AT_ONCE: u32 = 64;
+const MAX_AT_ONCE: u32 = 64;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
@@ -98,7 +98,7 @@ impl Step<'_, '_> {
             }
             Msg::Ask { from: first } => {
                 self.ctx.report(LearnerFact::IsAsked);
-                let entries = self.disk().chosen.entries_from(*first, MOST_AT_ONCE);
+                let entries = self.disk().chosen.entries_from(*first, MAX_AT_ONCE);
                 let commands = entries.into_iter().map(|entry| entry.command).collect_vec();
                 if !commands.is_empty() {
                     self.ctx.send(from, Msg::Chosen { from: *first, commands });

@@ -14,7 +14,7 @@ use super::messages::{Msg, Proposal, digest};
 use super::replica::{Replica, Stable, Step};
 
 /// The maximum number of requests to retransmit at once.
-const MOST_AT_ONCE: u32 = 16;
+const MAX_AT_ONCE: u32 = 16;
 
 impl Step<'_, '_> {
     pub(super) fn take_checkpoint(&mut self, n: Index) {
@@ -76,7 +76,7 @@ impl Step<'_, '_> {
         let disk = self.disk();
         let Stable { view: mine, is_changing, .. } = *disk;
         if executed < disk.executed.last_index() {
-            let entries = disk.executed.entries_from(executed.next(), MOST_AT_ONCE);
+            let entries = disk.executed.entries_from(executed.next(), MAX_AT_ONCE);
             let commands = entries.into_iter().map(|entry| entry.command).collect_vec();
             self.commit_done(from, view, executed.next(), &commands);
             self.ctx.send(from, Msg::Executed { n: executed.next(), commands });
@@ -111,7 +111,7 @@ impl Step<'_, '_> {
 
     /// Resends this replica's messages of `view` for the requests after `executed`.
     fn say_again(&mut self, to: NodeId, view: u64, executed: Index) {
-        let proposals = self.disk().accepted.iter_from(&executed.next()).take(MOST_AT_ONCE as usize);
+        let proposals = self.disk().accepted.iter_from(&executed.next()).take(MAX_AT_ONCE as usize);
         let proposals = proposals.filter(|(_, proposal)| proposal.view == view);
         let proposals = proposals.map(|(n, proposal)| (*n, proposal.clone())).collect_vec();
         let was_primary = self.pbft.primary(view) == self.ctx.me();
@@ -133,7 +133,7 @@ impl Step<'_, '_> {
     pub(super) fn reported(&mut self, from: NodeId, first: Index, commands: &[Command]) {
         let executed = self.disk().executed.last_index();
         for (command, n) in commands.iter().zip(first.0..) {
-            if n > executed.0 && n <= executed.0 + u64::from(MOST_AT_ONCE) {
+            if n > executed.0 && n <= executed.0 + u64::from(MAX_AT_ONCE) {
                 self.replica.reports.insert((Index(n), from), command.clone());
             }
         }

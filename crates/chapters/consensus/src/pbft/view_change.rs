@@ -14,7 +14,7 @@ use super::facts::ViewChangeFact as Fact;
 use super::messages::{Msg, NewView, Proposal, Timer, ViewChange, digest};
 use super::replica::Step;
 
-const MOST_DOUBLINGS: u32 = 3;
+const MAX_DOUBLINGS: u32 = 3;
 
 /// Computes, from a quorum's `ViewChange` messages, the latest stable checkpoint and the requests that keep their
 /// sequence numbers. Gaps are filled with no-ops.
@@ -61,7 +61,7 @@ impl Step<'_, '_> {
 
         let patience = self.pbft.params.patience;
         if waits && !self.replica.is_timing {
-            let after = Ns(patience.0 << self.replica.attempts.min(MOST_DOUBLINGS));
+            let after = Ns(patience.0 << self.replica.attempts.min(MAX_DOUBLINGS));
             self.report(Fact::StartsTimer);
             self.ctx.set_timer_after(Timer::Primary, after);
         } else if !waits && self.replica.is_timing {

@@ -16,10 +16,10 @@ use super::server::{Role, Step};
 use crate::named;
 
 /// The maximum number of proposals to resend to a follower per ping.
-const MOST_AT_ONCE: u32 = 16;
+const MAX_AT_ONCE: u32 = 16;
 
 /// The most pending syncs that get a no-op each. Without a limit, clients that retry add no-ops faster than they commit.
-const MOST_SYNCS: usize = 8;
+const MAX_SYNCS: usize = 8;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct LeaderState {
@@ -386,7 +386,7 @@ impl Step<'_, '_> {
         };
 
         // Any entry that is proposed after the request gives the same proof.
-        if leading.syncs.len() >= MOST_SYNCS || leading.syncs.iter().any(|(.., upto)| *upto == next) {
+        if leading.syncs.len() >= MAX_SYNCS || leading.syncs.iter().any(|(.., upto)| *upto == next) {
             leading.syncs.push((from, syncing, next));
             return self
                 .ctx
@@ -473,7 +473,7 @@ impl Step<'_, '_> {
             .map(|(node, upto)| (*node, *upto))
             .collect_vec();
         for (follower, accepted) in behind {
-            let missing = self.disk().history.entries_from(accepted.next(), MOST_AT_ONCE);
+            let missing = self.disk().history.entries_from(accepted.next(), MAX_AT_ONCE);
             for (index, entry) in (accepted.0 + 1..).map(Index).zip(missing) {
                 self.ctx.send(follower, Msg::Propose { epoch, index, entry });
             }

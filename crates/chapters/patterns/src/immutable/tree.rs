@@ -6,7 +6,7 @@ use lightcone_sim::illustration::{Form, Illustration, Replay, Tone, Vertex};
 use super::{Immutable, Msg, Name, Slot};
 use crate::parts::{A, counted};
 
-const MOST_ROOTS: usize = 3;
+const MAX_ROOTS: usize = 3;
 
 pub(super) fn illustrate(protocol: &Immutable, run: &Replay<'_, Immutable>) -> Option<Illustration> {
     let pointer = run.disk(A)?.root.name;
@@ -14,7 +14,7 @@ pub(super) fn illustrate(protocol: &Immutable, run: &Replay<'_, Immutable>) -> O
         (_, Msg::Swap(_, root, _)) => root.name,
         _ => None,
     });
-    let roots = proposed.filter(|&name| Some(name) != pointer).take(MOST_ROOTS - 1).sorted().dedup();
+    let roots = proposed.filter(|&name| Some(name) != pointer).take(MAX_ROOTS - 1).sorted().dedup();
     let block = |name: Name| run.trace().nodes().iter().find_map(|node| run.disk(node)?.blocks.get(&name));
     let fanout = u64::from(protocol.params.fanout);
     // A level's blocks, each with its place in that level of a full tree.

@@ -8,7 +8,7 @@ use lightcone_sim::trace::{EventKind, EventRecord};
 use super::{Action, Msg, Restore};
 use crate::parts::{A, C, counted};
 
-const MOST_POINTS: usize = 12;
+const MAX_POINTS: usize = 12;
 
 pub(super) fn illustrate(run: &Replay<'_, Restore>) -> Option<Illustration> {
     let at = |event: &EventRecord| event.at().0 as f64;
@@ -42,7 +42,7 @@ pub(super) fn illustrate(run: &Replay<'_, Restore>) -> Option<Illustration> {
             _ => None,
         });
     }
-    let omitted = |points: &[Point]| points.iter().rev().nth(MOST_POINTS).map_or(0, |point| point.at as u64);
+    let omitted = |points: &[Point]| points.iter().rev().nth(MAX_POINTS).map_or(0, |point| point.at as u64);
     let (start, unit) = (omitted(&payments).max(omitted(&backups)), Ns::ms(100).0);
     let start = start - start % unit;
     let stride = (run.now().at.0 - start).div_ceil(4 * unit).max(1) * unit;

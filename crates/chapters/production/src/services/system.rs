@@ -12,7 +12,7 @@ use super::fields::complete;
 use super::op::{Change, Word};
 
 /// Shorter periods would fill a run with checks.
-const LEAST_PERIOD: Ns = Ns::ms(1);
+const MIN_PERIOD: Ns = Ns::ms(1);
 
 #[derive(Debug)]
 pub(super) struct System {
@@ -156,7 +156,7 @@ fn check_tiers(tiers: &[Tier]) -> Result<(), String> {
             "`push-back` needs `workers` and `queue`"
         } else if tier.health == Health::Deep && tier.calls.iter().all(|call| call.check_every.is_none()) {
             "`deep` health needs a call with `check_every`"
-        } else if tier.flags_every < LEAST_PERIOD {
+        } else if tier.flags_every < MIN_PERIOD {
             "`flags_every` must be at least 1 ms"
         } else {
             continue;
@@ -226,7 +226,7 @@ fn route(tiers: &[Tier], from: &Tier, call: &Call, flags: &[String]) -> Result<R
     if !call.weights.is_empty() && call.weights.len() != usize::from(*count) {
         return Err(format!("`weights` needs {count} numbers, one for each server of `{name}`"));
     }
-    if call.check_every.map_or(call.load == Load::Reported, |every| every < LEAST_PERIOD) {
+    if call.check_every.map_or(call.load == Load::Reported, |every| every < MIN_PERIOD) {
         return Err("health checks and reported loads need a `check_every` of at least 1 ms".to_owned());
     }
     if call.flag.is_some() && from.flags_from.is_none() {
@@ -235,7 +235,7 @@ fn route(tiers: &[Tier], from: &Tier, call: &Call, flags: &[String]) -> Result<R
     let via = call.via.as_ref().map(|name| find(tiers, "via", Some(name))).transpose()?;
     let callers = caller_count(tiers, name);
     let share = share_of_room(&tiers[place], callers);
-    let pause = tiers[place].work.usual().max(LEAST_PERIOD);
+    let pause = tiers[place].work.usual().max(MIN_PERIOD);
     Ok(Route {
         call: call.clone(),
         to: name.clone(),

@@ -14,10 +14,10 @@ use super::{Services, show};
 
 type Run<'a> = Replay<'a, Services>;
 
-/// Use is measured over this time, or over `MOST_EVENTS` if that is shorter, because every frame replays it.
+/// Use is measured over this time, or over `MAX_EVENTS` if that is shorter, because every frame replays it.
 const WINDOW: Ns = Ns::s(2);
-const MOST_EVENTS: usize = 2_000;
-const MOST_DOTS: usize = 16;
+const MAX_EVENTS: usize = 2_000;
+const MAX_DOTS: usize = 16;
 
 /// A tier's totals over the window.
 #[derive(Clone, Copy, Default)]
@@ -73,7 +73,7 @@ pub(super) fn illustrate(system: &System, run: &mut Run<'_>) -> Illustration {
 fn measure(system: &System, run: &mut Run<'_>) -> (Vec<Usage>, f64) {
     let (trace, now) = (run.trace(), run.now());
     let past = &trace.order()[..trace.count_until(now)];
-    let earliest = past.iter().rev().nth(MOST_EVENTS).and_then(|&id| trace.event(id));
+    let earliest = past.iter().rev().nth(MAX_EVENTS).and_then(|&id| trace.event(id));
     let start =
         earliest.map_or(Key::START, |event| event.key).max(Key::end_of(now.at.since(WINDOW))).min(now);
     let read = |run: &Run<'_>, node| {
@@ -148,7 +148,7 @@ fn member(system: &System, run: &Run<'_>, node: NodeId, unread: &[(MsgId, NodeId
     let queue = || state.into_iter().flat_map(|state| state.server.queue.iter());
     let active = state.into_iter().flat_map(|state| state.server.active.iter());
     let waiting = state.map_or(0, |state| state.server.queue.len()) + unread.len();
-    let step = (waiting / MOST_DOTS).max(1);
+    let step = (waiting / MAX_DOTS).max(1);
     let samples = queue().step_by(step).map(|job| job_patience(system, run, job));
     let unread_samples = unread.iter().step_by(step).map(|&(from, tag, _)| patience(system, run, from, tag));
     let note = match state.map(show::status) {
@@ -163,7 +163,7 @@ fn member(system: &System, run: &Run<'_>, node: NodeId, unread: &[(MsgId, NodeId
             .max(unread.first().map(|request| run.now().at.since(request.2)))
             .unwrap_or_default(),
         queue: samples.chain(unread_samples).collect(),
-        working: active.take(MOST_DOTS).map(|(_, job)| job_patience(system, run, job)).collect(),
+        working: active.take(MAX_DOTS).map(|(_, job)| job_patience(system, run, job)).collect(),
         note,
     }
 }

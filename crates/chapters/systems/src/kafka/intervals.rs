@@ -7,23 +7,23 @@ use lightcone_sim::trace::EventKind;
 
 use super::Kafka;
 
-const MOST_OFFSETS: u64 = 6;
+const MAX_OFFSETS: u64 = 6;
 /// The number of a broker's events that are searched for a truncation.
-const MOST_EVENTS: usize = 200;
+const MAX_EVENTS: usize = 200;
 
 pub(super) fn illustrate(kafka: &Kafka, run: &mut Replay<'_, Kafka>) -> Illustration {
     let (trace, now) = (run.trace(), run.now());
     let log = |run: &Replay<'_, Kafka>, node, before| {
-        kafka.log(run.state(node), run.disk(node)?, before, MOST_OFFSETS)
+        kafka.log(run.state(node), run.disk(node)?, before, MAX_OFFSETS)
     };
     let servers = (0..trace.nodes().servers).map(NodeId::server);
     let brokers: Vec<_> = servers.filter_map(|node| Some((node, log(run, node, 0)?.length))).collect();
     let longest = brokers.iter().map(|broker| broker.1).max().unwrap_or(0);
-    let first = longest.saturating_sub(MOST_OFFSETS - 1);
+    let first = longest.saturating_sub(MAX_OFFSETS - 1);
     let (mut rows, mut losses) = (Vec::new(), Vec::new());
     for (node, _) in brokers {
         let (mut items, mut points) = (Vec::<LogItem>::new(), Vec::new());
-        for event in run.events(node).iter().rev().take(MOST_EVENTS).rev() {
+        for event in run.events(node).iter().rev().take(MAX_EVENTS).rev() {
             run.seek(event.key);
             let next = log(run, node, first).unwrap_or_default().items;
             let verb = if event.kind == EventKind::Amnesia { "lost" } else { "cut off" };

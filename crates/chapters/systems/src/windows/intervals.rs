@@ -4,7 +4,7 @@ use lightcone_sim::illustration::{Form, Illustration, Interval, Intervals, Point
 
 use super::{Job, Op, Params, SINK, SOURCE, State, Time, WORKER, Window, Windows};
 
-const MOST_EVENTS: usize = 24;
+const MAX_EVENTS: usize = 24;
 
 pub(super) fn illustrate(params: &Params, run: &Replay<'_, Windows>) -> Option<Illustration> {
     let job = match run.state(WORKER) {
@@ -20,7 +20,7 @@ pub(super) fn illustrate(params: &Params, run: &Replay<'_, Windows>) -> Option<I
             events.push((value, time, reader.dropped > dropped));
         }
     }
-    let events = &events[events.len().saturating_sub(MOST_EVENTS)..];
+    let events = &events[events.len().saturating_sub(MAX_EVENTS)..];
     let point = |&(value, time, is_dropped): &(u32, Time, bool)| Point {
         at: time.0 as f64,
         label: value.to_string(),

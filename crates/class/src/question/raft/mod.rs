@@ -11,14 +11,14 @@ use lightcone_sim::protocol::LogItem;
 use lightcone_sim::rules;
 use lightcone_sim::run::Run;
 
-use super::observe::{Practised, Server, Step};
+use super::observe::{ObservedStep, Practised, Server};
 use super::part::NONE;
 use super::{Part, Row};
 
 impl Practised for Raft {
     const ASSUMPTIONS: &'static str = "No message is under way. Any server may crash or recover, and keeps its disk. Any message may be lost.";
 
-    fn own_state(Step { before, .. }: &Step<Raft>) -> Option<Row> {
+    fn own_state(ObservedStep { before, .. }: &ObservedStep<Raft>) -> Option<Row> {
         let server = running(before)?;
         let row = with_log(before)
             .field("votedFor", before.disk.voted_for.text_or(NONE))
@@ -69,7 +69,9 @@ impl Practised for Raft {
         if *timer == Timer::Election { "Your election timer fires" } else { "Your heartbeat timer fires" }
     }
 
-    fn reaction(Step { before, message, after, sent, servers }: &Step<Raft>) -> Option<Vec<Part>> {
+    fn reaction(
+        ObservedStep { before, message, after, sent, servers }: &ObservedStep<Raft>,
+    ) -> Option<Vec<Part>> {
         let own = before.disk.current_term;
         let other = message.as_ref().map_or(Some(own), Msg::term)?;
         // The window shifts with the log's length, so that the answer has no fixed place in it.

@@ -7,10 +7,10 @@ use lightcone_sim::story::Heading;
 use crate::content::focus::search::Search;
 
 /// A subject writes at most this many headings: the first. Each is required, and a picture has room for few.
-const MOST_HEADINGS: usize = 6;
+const MAX_HEADINGS: usize = 6;
 
 /// An error lists at most this many other headings.
-const MOST_HINTS: usize = 12;
+const MAX_HINTS: usize = 12;
 
 /// Words of released headings, which saved subjects may quote, and the words that stand in their place. `#` is a
 /// digit, and `@` a server that the heading no longer names. Of two rows that overlap, the first applies.
@@ -134,7 +134,7 @@ impl Search<'_> {
                     parts.iter().all(|part| text.contains(part))
                 };
                 if !is_match {
-                    if others.len() < MOST_HINTS && !others.contains(&text) {
+                    if others.len() < MAX_HINTS && !others.contains(&text) {
                         others.push(text);
                     }
                     continue;
@@ -143,7 +143,7 @@ impl Search<'_> {
                 found.push(id);
                 let is_repeat =
                     written.iter().any(|(event, earlier)| event.node == id.node && *earlier == text);
-                if written.len() < MOST_HEADINGS && !is_repeat {
+                if written.len() < MAX_HEADINGS && !is_repeat {
                     written.push((id, text));
                 }
             }

@@ -11,7 +11,7 @@ use crate::content::focus::search::Search;
 
 /// The maximum number of calls in focus for which per-server times are shown. More would not fit, and each call costs a
 /// replay.
-const MOST_CALLS: usize = 24;
+const MAX_CALLS: usize = 24;
 
 /// A request at one server, from its arrival until the server has finished it.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -40,7 +40,7 @@ impl Search<'_> {
 
     /// The server visits of the calls in focus that overlap the span, sorted by arrival.
     pub fn stays(&self) -> Vec<Stay> {
-        if !(1..=MOST_CALLS).contains(&self.marks.ops.len()) {
+        if !(1..=MAX_CALLS).contains(&self.marks.ops.len()) {
             return Vec::new();
         }
         let mut stays = Vec::new();

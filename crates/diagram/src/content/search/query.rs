@@ -14,7 +14,7 @@ use crate::content::table::SORTS;
 /// A parsed search query: conditions on one event, or on a chain of events.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Query {
-    pub(super) steps: Vec<Step>,
+    pub(super) steps: Vec<EventPattern>,
     /// A drawn pattern. If set, the query has a single step, which some event of each occurrence must match.
     pub(super) motif: Option<Motif>,
 }
@@ -23,7 +23,7 @@ pub const PATTERN_KEY: &str = "pattern:";
 
 /// The conditions on one event of a chain. All terms must match.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Step {
+pub(super) struct EventPattern {
     pub terms: Vec<Term>,
     /// The relation to the previous step.
     pub link: Link,
@@ -102,7 +102,7 @@ const OFFERED: usize = 8;
 
 impl Query {
     pub fn read(text: &str, session: &dyn Session) -> Result<Query, BadQuery> {
-        let mut steps = vec![Step::default()];
+        let mut steps = vec![EventPattern::default()];
         // The byte range of the last arrow, for error messages.
         let mut arrow = 0..0;
         let mut at = 0;
@@ -128,7 +128,7 @@ impl Query {
             match (link, steps.last_mut()) {
                 (Some(_), _) if is_empty => return Err(lacks(&(at..end))),
                 (Some(link), _) => {
-                    steps.push(Step { terms: Vec::new(), link });
+                    steps.push(EventPattern { terms: Vec::new(), link });
                     arrow = at..end;
                 }
                 (None, Some(step)) => step.terms.push(read_term(text, at..end, session)?),

@@ -16,15 +16,15 @@ use crate::layout::room::LONGEST_LINE;
 use crate::layout::tail::cells::BOX;
 use crate::layout::texts::{About, Owner, Text, Topic};
 
-const MOST_LINES: usize = 10;
+const MAX_LINES: usize = 10;
 /// A sentence is wrapped rather than get wider than this, in em. It must be in sight together with its mark.
 const COLUMN: f64 = 20.0;
 /// A count may begin so far before its event, in em. That is room for five dots, but not for words.
 const COUNT_LEAD: f64 = 6.5;
 /// The number of a group's arrows at which its label is tried.
-const MOST_ARROWS: usize = 24;
+const MAX_ARROWS: usize = 24;
 /// The number of points at which a leader line is tried.
-const MOST_FEET: usize = 12;
+const MAX_FEET: usize = 12;
 /// The amount by which any other mark must be farther from a text than its own, in px.
 const MARGIN: f64 = 0.8;
 /// The clearance between the ends of a text and anything else, in px.
@@ -66,7 +66,7 @@ impl Search<'_> {
     /// The cheapest place for one of the text's wordings.
     pub fn find(&mut self, wording: usize) -> Option<Placement> {
         let mut forms: Vec<Form> = Vec::new();
-        for count in 1..=MOST_LINES {
+        for count in 1..=MAX_LINES {
             if forms.last().is_some_and(|_| forms.len() * self.per_line() >= self.limit) {
                 break;
             }
@@ -163,7 +163,7 @@ impl Search<'_> {
                 }
             }
             Owner::Arrows(places) => {
-                for (place, path) in self.paths(places, MOST_ARROWS) {
+                for (place, path) in self.paths(places, MAX_ARROWS) {
                     if form.cost >= self.limit {
                         return;
                     }
@@ -365,7 +365,7 @@ impl Search<'_> {
                 bars.iter().map(spine).collect()
             }
             Owner::Arrows(places) => {
-                let paths = self.paths(places, MOST_FEET / 2).into_iter();
+                let paths = self.paths(places, MAX_FEET / 2).into_iter();
                 paths
                     .filter_map(|(place, path)| {
                         Some((*path.get(path.len().checked_sub(1)? / 2)?, Some(place)))
@@ -384,7 +384,7 @@ impl Search<'_> {
         let feet = [0.55, 0.3, 0.75, 0.15, 0.42, 0.86].into_iter().flat_map(|part| {
             lines.iter().map(move |&(line, arrow)| (line.point(part), arrow, crowding(line.point(part))))
         });
-        feet.take(MOST_FEET).collect()
+        feet.take(MAX_FEET).collect()
     }
 
     /// Searches in growing squares around each foot.

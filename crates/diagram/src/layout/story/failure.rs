@@ -16,13 +16,13 @@ use crate::content::cast::{NEVER, Reason, key_of};
 use crate::layout::Layout;
 use crate::layout::framing::most_screens;
 use crate::layout::story::board::{Board, Part, Subject, Writer};
-use crate::layout::story::focused::{Change, MOST_EPISODES};
+use crate::layout::story::focused::{Change, MAX_EPISODES};
 use crate::layout::story::spacing::Width;
-use crate::layout::story::{Fold, MOST_STRETCH, Telling, Written, extent};
+use crate::layout::story::{Fold, MAX_STRETCH, Telling, Written, extent};
 
 /// A board that is too long by up to this factor is scaled down. Only a longer one makes the columns with evidence
 /// narrow.
-const MOST_SQUEEZE: f64 = 1.4;
+const MAX_SQUEEZE: f64 = 1.4;
 
 /// The number of episodes before the first evidence that may get columns, for context.
 const LEAD_IN: usize = 3;
@@ -77,7 +77,7 @@ impl Writer<'_> {
     fn board_of_evidence(&self) -> Option<Board> {
         let start = self.stage.view.unfolded.iter().map(|&id| key_of(self.session.trace(), id)).min()?;
         let first = self.episodes.partition_point(|episode| episode.end() < start).saturating_sub(LEAD_IN);
-        if self.episodes.len() > first + 2 * MOST_EPISODES {
+        if self.episodes.len() > first + 2 * MAX_EPISODES {
             return None;
         }
 
@@ -93,7 +93,7 @@ impl Writer<'_> {
 
         let length = board.length();
         board.scale_to(if length < self.room {
-            self.room.min(length * MOST_STRETCH)
+            self.room.min(length * MAX_STRETCH)
         } else {
             length.min(most)
         });
@@ -143,8 +143,8 @@ impl Writer<'_> {
             (most, &leave_out),
             (most, &shed(Reason::Kept)),
             (most, &widths(Width::Crowded, Width::Least)),
-            (most * MOST_SQUEEZE, &widths(Width::Narrow, Width::Least)),
-            (most * MOST_SQUEEZE, &widths(Width::Least, Width::Least)),
+            (most * MAX_SQUEEZE, &widths(Width::Narrow, Width::Least)),
+            (most * MAX_SQUEEZE, &widths(Width::Least, Width::Least)),
         ];
         self.change_until_it_fits(board, &changes);
     }

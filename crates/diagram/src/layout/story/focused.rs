@@ -26,13 +26,13 @@ use crate::layout::story::board::{Board, Part, Subject, Writer};
 use crate::layout::story::spacing::Width;
 use crate::layout::story::{Fold, Telling, Written, extent};
 
-/// A focus with more episodes than this, or with more than `MOST_EVENTS` events, cannot fit in any viewport. It is
+/// A focus with more episodes than this, or with more than `MAX_EVENTS` events, cannot fit in any viewport. It is
 /// rejected before any layout work.
-pub(super) const MOST_EPISODES: usize = 40;
-const MOST_EVENTS: usize = 300;
+pub(super) const MAX_EPISODES: usize = 40;
+const MAX_EVENTS: usize = 300;
 
 /// A board that exceeds the viewport by less than this factor is scaled down to fit, so that it need not scroll.
-const MOST_SQUEEZE: f64 = 1.08;
+const MAX_SQUEEZE: f64 = 1.08;
 
 /// One step in shrinking a board: a target length, and a change to apply to column after column as long as the board is
 /// longer than that. A target of 0 applies the change to all columns.
@@ -87,8 +87,8 @@ impl Layout {
         let kept = subjects.events.iter().chain(&view.unfolded).chain(&view.marked);
         let start = kept.map(|&id| key_of(trace, id).at).fold(subjects.span.0.min(now.at), Ns::min);
         let from = start.0.checked_sub(1).map_or(Key::START, |before| Key::end_of(Ns(before)));
-        if subjects.events.len() > MOST_EVENTS
-            || story.episodes(now).len() > story.episodes(from).len() + MOST_EPISODES
+        if subjects.events.len() > MAX_EVENTS
+            || story.episodes(now).len() > story.episodes(from).len() + MAX_EPISODES
         {
             return Err(NoBoard::TooLong);
         }
@@ -171,7 +171,7 @@ impl Writer<'_> {
         if board.stops().next().is_none() {
             return Err(NoBoard::NoStory);
         }
-        board.scale_to(if board.length() < self.room * MOST_SQUEEZE { self.room } else { board.length() });
+        board.scale_to(if board.length() < self.room * MAX_SQUEEZE { self.room } else { board.length() });
         Ok(board)
     }
 

@@ -98,10 +98,10 @@ pub(crate) const SMALL: f64 = 0.7;
 
 /// If the viewport grows by this many em, the board is laid out afresh to use the space. Smaller changes keep the marks
 /// in place, as when the web page stops showing the waiting messages beside the lanes.
-const MOST_GROWTH: f64 = 16.0;
+const MAX_GROWTH: f64 = 16.0;
 
 /// The largest factor by which a figure's columns are stretched to fill the viewport.
-const MOST_STRETCH: f64 = 3.0;
+const MAX_STRETCH: f64 = 3.0;
 
 /// Selects the part of a story to lay out, and how to present it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -242,7 +242,7 @@ impl Written {
             && (own.view.flow, own.view.text_px) == (view.flow, view.text_px)
             && own.view.stamps == view.stamps
             && (view.stamps == Stamps::None || own.view.hidden_nodes == view.hidden_nodes)
-            && space.along_px < self.least_px + MOST_GROWTH * view.text_px
+            && space.along_px < self.least_px + MAX_GROWTH * view.text_px
     }
 }
 
@@ -288,7 +288,7 @@ impl Layout {
             writer.board(written.zip(seen).map(|(it, seen)| (&it.board, seen.now.min(telling.now))));
         // Fit a figure to the viewport, but never shrink columns of states: their pictures have a fixed size.
         if telling.fills && !(telling.states && board.length() > writer.room) {
-            board.scale_to(writer.room.min(board.length() * MOST_STRETCH));
+            board.scale_to(writer.room.min(board.length() * MAX_STRETCH));
         }
 
         let layout = stage.with_board(session, story, *telling, &board, written.and(known));

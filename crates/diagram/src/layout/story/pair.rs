@@ -22,7 +22,7 @@ use crate::layout::lanes::Lanes;
 use crate::layout::shaft::Shaft;
 use crate::layout::story::board::{Board, Writer};
 use crate::layout::story::headings::{LINES, MARGIN, row};
-use crate::layout::story::{Fold, MOST_STRETCH, Telling, Told, Written, extent, is_spare};
+use crate::layout::story::{Fold, MAX_STRETCH, Telling, Told, Written, extent, is_spare};
 use crate::layout::{Layout, sane};
 
 /// The minimum distance between the servers' lanes, in em. The font shrinks until the lanes are this far apart.
@@ -32,7 +32,7 @@ const WANTED_GAP: f64 = 2.3;
 const NAME: f64 = 11.0;
 
 /// The minimum length available to a board when time runs down, in em.
-const LEAST_DOWN: f64 = 40.0;
+const MIN_DOWN: f64 = 40.0;
 
 /// Aligning two boards makes them longer. If they then do not fit, they are planned again for each of these fractions
 /// of the available length in turn, until they do.
@@ -121,7 +121,7 @@ fn stages(sessions: [&dyn Session; 2], ends: [Key; 2], wanted: &View, space: Spa
     let mut heads = (0..2).map(|run| gutter(sessions[run], &lanes[run], &view)).fold(0.0, f64::max);
     match flow {
         Flow::LeftToRight => heads = heads.max(NAME * view.text_px),
-        Flow::TopToBottom => space.along_px = space.along_px.max(LEAST_DOWN * view.text_px),
+        Flow::TopToBottom => space.along_px = space.along_px.max(MIN_DOWN * view.text_px),
     }
 
     let mut stages = [0, 1].map(|run| {
@@ -191,7 +191,7 @@ fn boards(mut writers: [Writer<'_>; 2]) -> [Board; 2] {
 
     // If time runs down, never scale down: a taller picture is better than squeezed headings.
     let least = if writers[0].stage.view.flow == Flow::TopToBottom { 1.0 } else { 0.0 };
-    let factor = (room / length(&boards)).clamp(least, MOST_STRETCH);
+    let factor = (room / length(&boards)).clamp(least, MAX_STRETCH);
     boards.iter_mut().for_each(|board| board.scale_to(board.length() * factor));
     boards
 }

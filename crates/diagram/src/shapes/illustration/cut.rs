@@ -16,7 +16,7 @@ use crate::content::focus::gather;
 use crate::layout::geometry::Area;
 use crate::layout::tail::not_shown;
 
-const MOST_EVENTS: usize = 48;
+const MAX_EVENTS: usize = 48;
 /// The number of events that are drawn after the playhead, unless a focus sets the end.
 const AHEAD: usize = 6;
 
@@ -73,7 +73,7 @@ fn candidates(trace: &Trace, lanes: &[(NodeId, u32)], view: &View, now: Key) -> 
         Some(to) => trace.count_until(Key::end_of(to)).max(past),
         None => trace.order().len().min(past + AHEAD),
     };
-    let events = trace.order()[end.saturating_sub(MOST_EVENTS)..end].iter().copied();
+    let events = trace.order()[end.saturating_sub(MAX_EVENTS)..end].iter().copied();
     events.filter(|event| lanes.iter().any(|lane| lane.0 == event.node)).collect()
 }
 

@@ -11,10 +11,10 @@ use crate::base::place::{Place, at};
 use crate::base::scene::{Anchor, Target};
 
 /// The most points that get a badge, and the most keys that get a label.
-const MOST_NAMED: usize = 24;
-const MOST_KEYS: usize = 250;
+const MAX_NAMED: usize = 24;
+const MAX_KEYS: usize = 250;
 /// Arcs shorter than this share of the ring merge into the next.
-const LEAST_ARC: f64 = 1.0 / 1_500.0;
+const MIN_ARC: f64 = 1.0 / 1_500.0;
 
 fn hue(node: NodeId) -> Option<u8> {
     Some(lane_hue(node.number().into()))
@@ -33,7 +33,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, ring: &Ring) {
     };
     let mut from = ring.points.last().map_or(0.0, |last| last.0 - 1.0);
     for &(to, node) in &ring.points {
-        if to - from >= LEAST_ARC {
+        if to - from >= MIN_ARC {
             let half = em * if ring.emphasized.contains(&node) { 0.5 } else { 0.18 };
             let steps = ((to - from) * 120.0).ceil() as u32;
             let shares = (0..=steps).map(|step| from + (to - from) * f64::from(step) / f64::from(steps));
@@ -46,16 +46,16 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, ring: &Ring) {
 
     // A mark moves along its radius until it covers no earlier one.
     let spots = |share: f64, offsets: [f64; 4]| offsets.map(|offset| place(share, offset * em));
-    for &(share, node) in ring.points.iter().filter(|_| ring.points.len() <= MOST_NAMED) {
+    for &(share, node) in ring.points.iter().filter(|_| ring.points.len() <= MAX_NAMED) {
         let size = (canvas.text_width(&canvas.name(node)).max(em) + 0.3 * em, 1.3 * em);
         if let Some(centre) = canvas.free(&spots(share, [0.0, 1.5, -1.5, -2.0]), size) {
             badge(canvas, centre, node);
         }
     }
-    for key in ring.keys.iter().step_by(ring.keys.len().div_ceil(MOST_KEYS).max(1)) {
+    for key in ring.keys.iter().step_by(ring.keys.len().div_ceil(MAX_KEYS).max(1)) {
         let title = format!("key {} on {}", key.label, canvas.name(key.owner));
         let size = (canvas.text_width(&key.label).max(em) + 0.3 * em, 1.35 * em);
-        let named = (ring.keys.len() <= MOST_NAMED)
+        let named = (ring.keys.len() <= MAX_NAMED)
             .then(|| canvas.free(&spots(key.at, [-2.0, -3.8, -4.4, -5.8]), size))
             .flatten();
         if let Some(centre) = named {
@@ -87,7 +87,7 @@ fn legend(canvas: &mut Canvas<'_>, ring: &Ring, x: f64) {
         let left = x + more + 1.3 * em;
         canvas.text("word", at(left, y(place)), Anchor::Start, &canvas.shortened(text, canvas.width - left));
     }
-    if (1..=MOST_NAMED).contains(&ring.keys.len()) {
+    if (1..=MAX_NAMED).contains(&ring.keys.len()) {
         let has_moved = ring.keys.iter().any(|key| key.has_moved);
         let (class, word) =
             if has_moved { ("key marked plain", "a moved key") } else { ("key plain", "a key") };

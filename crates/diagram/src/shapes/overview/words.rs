@@ -14,7 +14,7 @@ use crate::shapes::overview::viewport::Viewport;
 use crate::shapes::pen::Pen;
 
 /// With more bands in sight, the rest are only counted.
-const MOST_BANDS: usize = 12;
+const MAX_BANDS: usize = 12;
 
 pub(super) struct Words<'a> {
     viewport: &'a Viewport<'a>,
@@ -123,7 +123,7 @@ impl<'a> Words<'a> {
             count += 1;
             let start = Area::point(flow.xy(at(from.max(viewport.window.0), strip.near.midpoint(strip.far))));
             let near = Near::required(start, flow.xy(at(1.0, 0.0)), self.em());
-            match (count <= MOST_BANDS).then(|| self.label(near, &band.name)).flatten() {
+            match (count <= MAX_BANDS).then(|| self.label(near, &band.name)).flatten() {
                 Some(label) => {
                     self.labels.label(&format!("band {}", band.entry), "band-name", &label, None, None)
                 }

@@ -16,7 +16,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 
-use crate::drawing::{Drawing, Form, Mark, Paint, Rgb, Style, Text, path_data, rounded};
+use crate::drawing::{Drawing, Form, Paint, Primitive, Rgb, Style, Text, path_data, rounded};
 use crate::picture::{Picture, Screen, Size};
 
 /// Keeps coordinates below TeX's maximum length of 16,383 pt. TikZ reads a px as 1 pt before it scales the picture.
@@ -101,7 +101,7 @@ fn document(scene: &Scene, sheet: &Sheet, theme: Theme, is_too_long: bool) -> St
     out + "\\end{tikzpicture}\n\\end{document}\n"
 }
 
-fn command(Mark { form, style, .. }: &Mark) -> String {
+fn command(Primitive { form, style, .. }: &Primitive) -> String {
     let path = match form {
         Form::Text(text) => return node(text, style),
         Form::Circle((x, y), radius) => format!("({x},{y}) circle[radius={radius}]"),

@@ -1,6 +1,6 @@
 //! Joins each arrow's line and head, so that PowerPoint gets one connector whose end can be dragged.
 
-use crate::drawing::{Form, Mark, Point, Segment};
+use crate::drawing::{Form, Point, Primitive, Segment};
 
 /// The last message is drawn a second time, heavier. The tips of both arrows are at most this far apart, in px.
 const SAME_TIP_PX: f64 = 4.0;
@@ -9,12 +9,12 @@ const LARGE_FROM: f64 = 4.0;
 
 /// A mark, or an arrow's line up to its tip.
 pub(super) struct Piece {
-    pub mark: Mark,
+    pub mark: Primitive,
     /// The arrow's head in DrawingML.
     pub line_end: Option<String>,
 }
 
-pub(super) fn joined(marks: &[Mark]) -> Vec<Piece> {
+pub(super) fn joined(marks: &[Primitive]) -> Vec<Piece> {
     let mut pieces: Vec<Piece> = Vec::new();
     let mut marks = marks.iter().peekable();
     while let Some(mark) = marks.next() {
@@ -42,7 +42,7 @@ impl Piece {
 }
 
 /// One arrow, if `head` is a triangle in which `line` ends.
-fn arrow(line: &Mark, head: &Mark) -> Option<Piece> {
+fn arrow(line: &Primitive, head: &Primitive) -> Option<Piece> {
     let (from, to) = ends(line).filter(|_| line.group == head.group)?;
     let Form::Path(outline) = &head.form else { return None };
     let [Segment::Move(tip), Segment::Line(corner), Segment::Line(_), Segment::Close] = outline[..] else {
@@ -58,12 +58,12 @@ fn arrow(line: &Mark, head: &Mark) -> Option<Piece> {
     let kind = if is_filled { "triangle" } else { "arrow" };
     let size = if length > LARGE_FROM * line.style.width { "lg" } else { "med" };
     Some(Piece {
-        mark: Mark { form: Form::Path(vec![Segment::Move(from), Segment::Line(tip)]), ..line.clone() },
+        mark: Primitive { form: Form::Path(vec![Segment::Move(from), Segment::Line(tip)]), ..line.clone() },
         line_end: Some(format!(r#"<a:tailEnd type="{kind}" w="{size}" len="{size}"/>"#)),
     })
 }
 
-fn ends(mark: &Mark) -> Option<(Point, Point)> {
+fn ends(mark: &Primitive) -> Option<(Point, Point)> {
     let Form::Path(segments) = &mark.form else { return None };
     let [Segment::Move(from), Segment::Line(to)] = segments[..] else { return None };
     Some((from, to))

@@ -5,7 +5,7 @@ use lightcone_diagram::{Anchor, escape_markup};
 
 use super::LINK_RELATION;
 use super::arrows::{Piece, joined};
-use crate::drawing::{Bounds, Form, Mark, Paint, Segment, Style, Text, bounds};
+use crate::drawing::{Bounds, Form, Paint, Primitive, Segment, Style, Text, bounds};
 use crate::slides::{LEADING, Role, TextBox};
 
 const RECTANGLE: &str = r#"<a:prstGeom prst="rect"><a:avLst/></a:prstGeom>"#;
@@ -93,7 +93,7 @@ impl ShapeTree {
         );
     }
 
-    pub fn figure(&mut self, description: &str, marks: &[Mark]) {
+    pub fn figure(&mut self, description: &str, marks: &[Primitive]) {
         if marks.is_empty() {
             return;
         }
@@ -125,7 +125,7 @@ impl ShapeTree {
         );
     }
 
-    fn piece(&mut self, Piece { mark: Mark { name, form, style, .. }, line_end }: &Piece) {
+    fn piece(&mut self, Piece { mark: Primitive { name, form, style, .. }, line_end }: &Piece) {
         let room = room(form);
         let preset = |name: &str, values: &str| {
             format!(r#"<a:prstGeom prst="{name}"><a:avLst>{values}</a:avLst></a:prstGeom>"#)

@@ -7,7 +7,7 @@ use super::Draw;
 use crate::draw::Calls;
 
 /// The most phases of a call that is not interrupted.
-const MOST_PHASES: u64 = 4;
+const MAX_PHASES: u64 = 4;
 
 impl Draw {
     pub(super) fn take_phases(&mut self) {
@@ -27,7 +27,7 @@ impl Draw {
             };
 
             if self.dice().percent(if left == 0 { 70 } else { 15 }) {
-                self.advance(actor, MOST_PHASES);
+                self.advance(actor, MAX_PHASES);
                 continue;
             }
             self.stop_halfway(actor);
@@ -40,12 +40,12 @@ impl Draw {
 
         for actor in interrupted {
             if self.dice().percent(2 * resume) {
-                self.advance(actor, MOST_PHASES);
+                self.advance(actor, MAX_PHASES);
             }
         }
         for server in self.fill_up(Vec::new(), self.servers.clone(), self.servers.len()) {
             self.call(server, Calls::read);
-            self.advance(server, MOST_PHASES);
+            self.advance(server, MAX_PHASES);
         }
     }
 

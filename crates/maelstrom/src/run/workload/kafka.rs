@@ -6,7 +6,7 @@ use rand::RngExt;
 use serde_json::{Value, json};
 
 use super::transactions::Keys;
-use super::{Body, Field, Nanos, Operation, Options, Random, Script, Step, take};
+use super::{Body, Field, Nanos, NextAction, Operation, Options, Random, Script, take};
 use crate::numbers::is_integer;
 use crate::run::client::is_list_of;
 use crate::run::nanos;
@@ -83,16 +83,16 @@ impl Kafka {
         keys
     }
 
-    fn assign(&mut self, worker: usize, operation: &Operation) -> Step {
+    fn assign(&mut self, worker: usize, operation: &Operation) -> NextAction {
         let positions = &mut self.consumers[worker].positions;
         let keys = operation.value.as_array().into_iter().flatten().filter_map(Value::as_str);
         // As in Maelstrom, a key that is new to the client starts at 0, whatever offset is committed.
         let position = |key: &str| positions.get(key).copied().filter(|_| !operation.is_final).unwrap_or(0);
         *positions = keys.map(|key| (key.to_owned(), position(key))).collect();
-        Step::Ok(operation.value.clone())
+        NextAction::Ok(operation.value.clone())
     }
 
-    fn polled(&mut self, worker: usize, logs: Value) -> Step {
+    fn polled(&mut self, worker: usize, logs: Value) -> NextAction {
         let (last, consumer) = (last_offsets(&logs), &mut self.consumers[worker]);
         for key in logs.as_object().into_iter().flat_map(|logs| logs.keys()) {
             raise(&mut consumer.positions, key, last.get(key).map_or(0, |offset| offset.saturating_add(1)));
@@ -101,11 +101,11 @@ impl Kafka {
         if last.is_empty() {
             self.committed(worker)
         } else {
-            Step::send("commit_offsets", json!({"offsets": last}), None)
+            NextAction::send("commit_offsets", json!({"offsets": last}), None)
         }
     }
 
-    fn committed(&mut self, worker: usize) -> Step {
+    fn committed(&mut self, worker: usize) -> NextAction {
         let consumer = &mut self.consumers[worker];
         let logs = consumer.uncommitted.take();
         for (key, offset) in last_offsets(&logs) {
@@ -115,7 +115,7 @@ impl Kafka {
                 consumer.missing.remove(&key);
             }
         }
-        Step::Ok(json!([["poll", logs]]))
+        NextAction::Ok(json!([["poll", logs]]))
     }
 }
 
@@ -146,24 +146,24 @@ impl Script for Kafka {
         }
     }
 
-    fn invoke(&mut self, worker: usize, operation: &Operation) -> Step {
+    fn invoke(&mut self, worker: usize, operation: &Operation) -> NextAction {
         let value = &operation.value;
         match operation.f {
-            "send" => Step::send(
+            "send" => NextAction::send(
                 "send",
                 json!({"key": value[0][1], "msg": value[0][2]}),
                 Some(Field::integer("offset")),
             ),
             "poll" => {
-                Step::send("poll", json!({"offsets": self.consumers[worker].positions}), Some(MESSAGES))
+                NextAction::send("poll", json!({"offsets": self.consumers[worker].positions}), Some(MESSAGES))
             }
             "assign" if operation.is_final => self.assign(worker, operation),
-            "assign" => Step::send("list_committed_offsets", json!({"keys": value}), Some(OFFSETS)),
-            _ => Step::Crash,
+            "assign" => NextAction::send("list_committed_offsets", json!({"keys": value}), Some(OFFSETS)),
+            _ => NextAction::Crash,
         }
     }
 
-    fn resume(&mut self, worker: usize, operation: &Operation, reply: Body) -> Step {
+    fn resume(&mut self, worker: usize, operation: &Operation, reply: Body) -> NextAction {
         match operation.f {
             "send" => {
                 let (key, message, offset) =
@@ -173,7 +173,7 @@ impl Script for Kafka {
                     key.as_str().unwrap_or_default(),
                     offset.as_i64().unwrap_or(i64::MAX),
                 );
-                Step::Ok(json!([["send", key, [offset, message]]]))
+                NextAction::Ok(json!([["send", key, [offset, message]]]))
             }
             "poll" if reply.contains_key("msgs") => self.polled(worker, take(reply, "msgs")),
             "poll" => self.committed(worker),

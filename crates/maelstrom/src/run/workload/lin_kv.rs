@@ -3,7 +3,7 @@
 use rand::RngExt;
 use serde_json::json;
 
-use super::{Body, Field, Nanos, Operation, Options, Random, Script, Step, take};
+use super::{Body, Field, Nanos, NextAction, Operation, Options, Random, Script, take};
 
 /// A key is replaced once more than this many processes have used it. Each unknown outcome (`:info`) adds a process,
 /// and makes the key's history harder to check.
@@ -45,17 +45,17 @@ impl Script for LinKv {
         }
     }
 
-    fn invoke(&mut self, _: usize, operation: &Operation) -> Step {
+    fn invoke(&mut self, _: usize, operation: &Operation) -> NextAction {
         let (key, value) = (&operation.value[0], &operation.value[1]);
         match operation.f {
-            "read" => Step::send("read", json!({"key": key}), Some(Field::any("value"))),
-            "write" => Step::send("write", json!({"key": key, "value": value}), None),
-            _ => Step::send("cas", json!({"key": key, "from": value[0], "to": value[1]}), None),
+            "read" => NextAction::send("read", json!({"key": key}), Some(Field::any("value"))),
+            "write" => NextAction::send("write", json!({"key": key, "value": value}), None),
+            _ => NextAction::send("cas", json!({"key": key, "from": value[0], "to": value[1]}), None),
         }
     }
 
-    fn resume(&mut self, _: usize, operation: &Operation, reply: Body) -> Step {
-        Step::Ok(match operation.f {
+    fn resume(&mut self, _: usize, operation: &Operation, reply: Body) -> NextAction {
+        NextAction::Ok(match operation.f {
             "read" => json!([operation.value[0], take(reply, "value")]),
             _ => operation.value.clone(),
         })

@@ -26,16 +26,16 @@ impl Operation {
     }
 }
 
-pub(super) enum Step {
+pub(super) enum NextAction {
     Send(Request),
     Ok(Value),
     /// Replace the client.
     Crash,
 }
 
-impl Step {
-    fn send(kind: &'static str, fields: Value, reply: Option<Field>) -> Step {
-        Step::Send(Request { kind, fields, reply })
+impl NextAction {
+    fn send(kind: &'static str, fields: Value, reply: Option<Field>) -> NextAction {
+        NextAction::Send(Request { kind, fields, reply })
     }
 }
 
@@ -43,10 +43,10 @@ impl Step {
 pub(super) trait Script {
     fn generate(&mut self, worker: usize, elapsed: Nanos, random: &mut Random) -> Operation;
 
-    fn invoke(&mut self, worker: usize, operation: &Operation) -> Step;
+    fn invoke(&mut self, worker: usize, operation: &Operation) -> NextAction;
 
     /// Returns the next step after a well-formed reply.
-    fn resume(&mut self, worker: usize, operation: &Operation, reply: Body) -> Step;
+    fn resume(&mut self, worker: usize, operation: &Operation, reply: Body) -> NextAction;
 
     /// Whether the workload ends with healing, a wait, and final operations.
     fn has_final_phase(&self) -> bool {

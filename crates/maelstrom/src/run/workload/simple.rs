@@ -3,7 +3,7 @@
 use rand::RngExt;
 use serde_json::{Value, json};
 
-use super::{Body, Field, Nanos, Operation, Random, Script, Step, take};
+use super::{Body, Field, Nanos, NextAction, Operation, Random, Script, take};
 
 pub(super) struct Echo;
 
@@ -12,12 +12,12 @@ impl Script for Echo {
         Operation::new("echo", format!("Please echo {}", random.random_range(0..128)))
     }
 
-    fn invoke(&mut self, _: usize, operation: &Operation) -> Step {
-        Step::send("echo", json!({"echo": operation.value}), Some(Field::any("echo")))
+    fn invoke(&mut self, _: usize, operation: &Operation) -> NextAction {
+        NextAction::send("echo", json!({"echo": operation.value}), Some(Field::any("echo")))
     }
 
-    fn resume(&mut self, _: usize, _: &Operation, reply: Body) -> Step {
-        Step::Ok(reply.into())
+    fn resume(&mut self, _: usize, _: &Operation, reply: Body) -> NextAction {
+        NextAction::Ok(reply.into())
     }
 }
 
@@ -28,12 +28,12 @@ impl Script for UniqueIds {
         Operation::new("generate", Value::Null)
     }
 
-    fn invoke(&mut self, _: usize, _: &Operation) -> Step {
-        Step::send("generate", json!({}), Some(Field::any("id")))
+    fn invoke(&mut self, _: usize, _: &Operation) -> NextAction {
+        NextAction::send("generate", json!({}), Some(Field::any("id")))
     }
 
-    fn resume(&mut self, _: usize, _: &Operation, reply: Body) -> Step {
-        Step::Ok(take(reply, "id"))
+    fn resume(&mut self, _: usize, _: &Operation, reply: Body) -> NextAction {
+        NextAction::Ok(take(reply, "id"))
     }
 }
 
@@ -60,15 +60,15 @@ impl Script for Set {
         Operation::new(self.add, self.next_element - 1)
     }
 
-    fn invoke(&mut self, _: usize, operation: &Operation) -> Step {
+    fn invoke(&mut self, _: usize, operation: &Operation) -> NextAction {
         match operation.f {
-            "read" => Step::send("read", json!({}), Some(Field::list(self.elements))),
-            _ => Step::send(self.add, json!({self.element: operation.value}), None),
+            "read" => NextAction::send("read", json!({}), Some(Field::list(self.elements))),
+            _ => NextAction::send(self.add, json!({self.element: operation.value}), None),
         }
     }
 
-    fn resume(&mut self, _: usize, operation: &Operation, reply: Body) -> Step {
-        Step::Ok(match (operation.f, take(reply, self.elements)) {
+    fn resume(&mut self, _: usize, operation: &Operation, reply: Body) -> NextAction {
+        NextAction::Ok(match (operation.f, take(reply, self.elements)) {
             ("read", Value::Null) => json!([]),
             ("read", elements) => elements,
             _ => operation.value.clone(),
@@ -99,15 +99,15 @@ impl Script for Counter {
         }
     }
 
-    fn invoke(&mut self, _: usize, operation: &Operation) -> Step {
+    fn invoke(&mut self, _: usize, operation: &Operation) -> NextAction {
         match operation.f {
-            "read" => Step::send("read", json!({}), Some(Field::integer("value"))),
-            _ => Step::send("add", json!({"delta": operation.value}), None),
+            "read" => NextAction::send("read", json!({}), Some(Field::integer("value"))),
+            _ => NextAction::send("add", json!({"delta": operation.value}), None),
         }
     }
 
-    fn resume(&mut self, _: usize, operation: &Operation, reply: Body) -> Step {
-        Step::Ok(if operation.f == "read" { take(reply, "value") } else { operation.value.clone() })
+    fn resume(&mut self, _: usize, operation: &Operation, reply: Body) -> NextAction {
+        NextAction::Ok(if operation.f == "read" { take(reply, "value") } else { operation.value.clone() })
     }
 
     fn has_final_phase(&self) -> bool {

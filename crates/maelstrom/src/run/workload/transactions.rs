@@ -3,7 +3,7 @@
 use rand::RngExt;
 use serde_json::{Value, json};
 
-use super::{Body, Field, Nanos, Operation, Options, Random, Script, Step, take};
+use super::{Body, Field, Nanos, NextAction, Operation, Options, Random, Script, take};
 use crate::run::client::is_list_of;
 
 /// The keys in use. Each is twice as likely as the one before it.
@@ -86,16 +86,16 @@ impl Script for Transactions {
         Operation::new("txn", steps.collect::<Value>())
     }
 
-    fn invoke(&mut self, _: usize, operation: &Operation) -> Step {
-        Step::send(
+    fn invoke(&mut self, _: usize, operation: &Operation) -> NextAction {
+        NextAction::send(
             "txn",
             json!({"txn": operation.value}),
             Some(if self.write == "w" { REGISTER_TXN } else { LIST_TXN }),
         )
     }
 
-    fn resume(&mut self, _: usize, _: &Operation, reply: Body) -> Step {
+    fn resume(&mut self, _: usize, _: &Operation, reply: Body) -> NextAction {
         let txn = take(reply, "txn");
-        Step::Ok(if txn.is_null() { json!([]) } else { txn })
+        NextAction::Ok(if txn.is_null() { json!([]) } else { txn })
     }
 }

@@ -5,7 +5,7 @@
 //! that, B timed out, because C's “heartbeat” was lost."
 
 use super::Inquiry;
-use super::step::MOST_EVENTS;
+use super::step::MAX_EVENTS;
 use crate::ask::{Answer, Tone};
 use crate::ids::{EventId, NodeId, TimerId};
 use crate::order::Key;
@@ -152,7 +152,7 @@ impl Inquiry<'_> {
         };
         let (effect, (timeout, silences)) = [lead.event]
             .iter()
-            .chain(evidence.iter().take(MOST_EVENTS))
+            .chain(evidence.iter().take(MAX_EVENTS))
             .find_map(|&id| Some((id, self.timeout_behind(id)?)))?;
         if silences.iter().any(|it| answer.events.contains(&it.event)) {
             return None;

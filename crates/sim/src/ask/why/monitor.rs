@@ -2,7 +2,7 @@
 //! outcome that no node knows of yet.
 
 use super::Inquiry;
-use super::step::MOST_EVENTS;
+use super::step::MAX_EVENTS;
 use crate::ask::{Answer, Tone};
 use crate::ids::EventId;
 use crate::monitor::Violation;
@@ -66,7 +66,7 @@ impl Inquiry<'_> {
         evidence: &[EventId],
         deed: fn(Self, EventId) -> Option<String>,
     ) {
-        let steps = evidence.iter().chain([&event]).rev().take(MOST_EVENTS);
+        let steps = evidence.iter().chain([&event]).rev().take(MAX_EVENTS);
         for &step in steps.filter(|&&it| self.key(it).is_some()) {
             answer.add_lane(
                 step.node,

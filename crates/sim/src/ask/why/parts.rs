@@ -14,7 +14,7 @@ use crate::trace::FateKind;
 use crate::words;
 
 /// The most nodes that a sentence lists by name. Beyond that, it gives only their number.
-const MOST_NAMED: usize = 3;
+const MAX_NAMED: usize = 3;
 
 /// How far an exchange has got, or what stopped it.
 ///
@@ -290,7 +290,7 @@ impl Inquiry<'_> {
 
     pub(super) fn names(self, nodes: &[NodeId]) -> String {
         match nodes.len() {
-            ..=MOST_NAMED => words::list(nodes, self.session.scenario()),
+            ..=MAX_NAMED => words::list(nodes, self.session.scenario()),
             count => format!("{count} nodes"),
         }
     }

@@ -16,7 +16,7 @@ use crate::trace::{Cause, FateKind};
 use crate::{why, words};
 
 /// The most events of an episode, or of a monitor's evidence, that an answer examines. Each one needs a replay.
-pub(super) const MOST_EVENTS: usize = 16;
+pub(super) const MAX_EVENTS: usize = 16;
 
 impl Inquiry<'_> {
     pub(super) fn event(self, id: EventId) -> Option<Answer> {
@@ -295,7 +295,7 @@ impl Inquiry<'_> {
     /// An episode can join the same outcome at several nodes, as in `B and C vote yes`, while the sentence explains
     /// only one of them. This adds a lane text for each of the others.
     pub(super) fn add_like_deeds(self, answer: &mut Answer, episode: Episode<'_>) {
-        for step in episode.events().take(MOST_EVENTS) {
+        for step in episode.events().take(MAX_EVENTS) {
             if !answer.has_lane(step.node)
                 && let Some(deed) = self.outcome(step).and_then(|_| self.deed(step))
             {

@@ -14,7 +14,7 @@ use crate::sandbox::open::ready;
 use crate::sandbox::{Embedding, Sandbox};
 use crate::state::actions::Actions;
 use crate::state::link;
-use crate::state::look::Look;
+use crate::state::view_state::ViewState;
 
 const INVITATION: &str = "Click a node or a message, and change it. Then step on.";
 
@@ -24,17 +24,17 @@ pub fn open(link: &str) -> Option<Actions> {
     document.quiz = true;
     document.view.retain(|name, _| !matches!(name.as_str(), "pick" | "lesson" | "before"));
 
-    let (mut work, look) = ready(1, &document).ok()?;
-    work.playing = false;
-    work.wants_story = look.wants_story();
-    Some(stores((work, Look { bare: true, ..look })))
+    let (mut doc, view_state) = ready(1, &document).ok()?;
+    doc.playing = false;
+    doc.wants_story = view_state.wants_story();
+    Some(stores((doc, ViewState { bare: true, ..view_state })))
 }
 
 #[derive(Properties, PartialEq)]
 pub struct LiveProps {
     pub embed: Props,
     pub actions: Actions,
-    pub obey: Callback<Ask>,
+    pub execute: Callback<Ask>,
     /// The slide's number, from 1.
     pub step: usize,
     pub size: (f64, f64),
@@ -42,23 +42,23 @@ pub struct LiveProps {
 }
 
 #[component]
-pub fn Live(&LiveProps { ref embed, ref actions, ref obey, step, size, held }: &LiveProps) -> Html {
-    let work = use_store(&actions.work);
-    let start = *use_memo((), |()| work.now);
-    let is_untouched = work.now == start && !work.can_undo();
+pub fn Live(&LiveProps { ref embed, ref actions, ref execute, step, size, held }: &LiveProps) -> Html {
+    let doc = use_store(&actions.doc);
+    let start = *use_memo((), |()| doc.now);
+    let is_untouched = doc.now == start && !doc.can_undo();
 
     let below = Row {
         place: (step, step),
         way_back: Some("Back to the slide"),
-        now: work.now,
-        playing: work.playing,
-        can_undo: work.can_undo(),
-        words: (String::new(), if is_untouched { INVITATION.into() } else { what_if::caption(&work) }),
-        trouble: work.trouble.as_ref().map(|trouble| trouble.text.clone()),
+        now: doc.now,
+        playing: doc.playing,
+        can_undo: doc.can_undo(),
+        words: (String::new(), if is_untouched { INVITATION.into() } else { what_if::caption(&doc) }),
+        trouble: doc.trouble.as_ref().map(|trouble| trouble.text.clone()),
         options: &embed.options,
     };
     let whole = Callback::from(move |()| {
-        format!("{}#{}", dom::page(), link::fragment(&link::document(&work, &Look::default())))
+        format!("{}#{}", dom::page(), link::fragment(&link::document(&doc, &ViewState::default())))
     });
     let embedding = Embedding {
         class: classes!(embed.class.clone(), held.then_some("held")),
@@ -68,7 +68,7 @@ pub fn Live(&LiveProps { ref embed, ref actions, ref obey, step, size, held }: &
         wants_rule: false,
         has_own_charts: true,
         step,
-        transport: row(below, obey, whole),
+        transport: row(below, execute, whole),
     };
     html! { <Sandbox actions={actions.clone()} embedding={Rc::new(embedding)} /> }
 }

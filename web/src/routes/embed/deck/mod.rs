@@ -74,7 +74,7 @@ fn Slides(SlidesProps { embed, slides, theme }: &SlidesProps) -> Html {
     let last = slides.len() - 1;
     let store = use_memo((), |()| Store::new(Position { slide: opened.step.min(last), what_if: None }));
     let position = use_store(&store);
-    let obey = use_callback((*store).clone(), move |ask, store| obey(ask, store, last));
+    let execute = use_callback((*store).clone(), move |ask, store| execute(ask, store, last));
 
     let root = use_node_ref();
     let measured = use_size(&root);
@@ -82,7 +82,7 @@ fn Slides(SlidesProps { embed, slides, theme }: &SlidesProps) -> Html {
     let height = if size.0 < PHONE_PX { PHONE_PX } else { size.0 * SIZE.1 / SIZE.0 };
     use_wanting(host, size.0, height.round() as u32);
 
-    let requests = use_requests(embed, &obey, {
+    let requests = use_requests(embed, &execute, {
         let (store, slides, theme) = (store.clone(), slides.clone(), *theme);
         Callback::from(move |ask| reply(ask, &store, &slides, theme))
     });
@@ -91,15 +91,15 @@ fn Slides(SlidesProps { embed, slides, theme }: &SlidesProps) -> Html {
     what_if::use_notice(host, position.what_if.is_some());
 
     let onescape = position.what_if.clone().map(|actions| {
-        let (obey, step) = (obey.clone(), now.step);
+        let (execute, step) = (execute.clone(), now.step);
         Callback::from(move |()| {
             let has_menu = actions.pop.get().is_some()
                 || actions.pick.get().is_some()
-                || actions.look.get().is_answering();
-            if has_menu { what_if::close_menus(&actions) } else { obey.emit(Ask::GoTo(step)) }
+                || actions.view_state.get().is_answering();
+            if has_menu { what_if::close_menus(&actions) } else { execute.emit(Ask::GoTo(step)) }
         })
     });
-    use_frame_keys(embed.keys, host, obey.clone(), onescape);
+    use_frame_keys(embed.keys, host, execute.clone(), onescape);
     let held = use_hold();
     use_swipes(embed.keys, host, held || size.0 < PHONE_PX);
 
@@ -111,11 +111,11 @@ fn Slides(SlidesProps { embed, slides, theme }: &SlidesProps) -> Html {
     html! {
         <div ref={root} class="sandbox">
             if let Some(actions) = position.what_if.clone() {
-                <live::Live embed={embed.clone()} {actions} {obey} step={now.step} {size} {held} />
+                <live::Live embed={embed.clone()} {actions} {execute} step={now.step} {size} {held} />
             } else {
                 <div class={classes!(embed.class.clone(), "deck")} data-step={now.step.to_string()}>
                     { slide::html(slide, &opened.content) }
-                    { row(slide, now, embed.options.controls, &obey, onwhatif) }
+                    { row(slide, now, embed.options.controls, &execute, onwhatif) }
                 </div>
             }
         </div>
@@ -126,11 +126,11 @@ fn row(
     slide: &Slide,
     now: Now,
     has_controls: bool,
-    obey: &Callback<Ask>,
+    execute: &Callback<Ask>,
     onwhatif: Option<Callback<MouseEvent>>,
 ) -> Html {
     let button = |sign, label: &'static str, ask: Ask| {
-        Button::new(sign, label, obey.reform(move |_| ask.clone())).class("quiet")
+        Button::new(sign, label, execute.reform(move |_| ask.clone())).class("quiet")
     };
     html! {
         <footer class="deck-row">
@@ -146,12 +146,12 @@ fn row(
     }
 }
 
-fn obey(ask: Ask, store: &Store<Position>, last: usize) {
+fn execute(ask: Ask, store: &Store<Position>, last: usize) {
     let position = store.get();
     let go = |slide: usize| store.set(Position { slide: slide.min(last), what_if: None });
     match (ask, &position.what_if) {
         (Ask::GoTo(step), _) => go(step.saturating_sub(1)),
-        (ask, Some(actions)) => what_if::obey(&ask, actions),
+        (ask, Some(actions)) => what_if::execute(&ask, actions),
         (Ask::Next | Ask::Play(None), None) => go(position.slide + 1),
         (Ask::Previous, None) => go(position.slide.saturating_sub(1)),
         (Ask::FillScreen, None) => _ = dom::full_screen(!dom::fills_screen()),

@@ -14,18 +14,18 @@ use crate::routes::embed::frame::Opened;
 use crate::routes::embed::options::Options;
 use crate::sandbox::top::share::slides::{MAX_EVENTS, is_prepared};
 use crate::state::code;
+use crate::state::doc::OpenDocument;
 use crate::state::run::protocol;
-use crate::state::work::Work;
 
 /// Each slide's link is the fragment of its run.
 pub fn slides(opened: &Opened, options: &Options, theme: Theme) -> Result<Vec<Slide>, String> {
     let registry = code::loaded();
     let maker = SlideMaker::new(&registry, theme, Some(""));
-    let (work, look) = &opened.first;
-    match (&opened.content, look.lesson.clone().filter(|_| !work.scenes().is_empty())) {
+    let (doc, view_state) = &opened.first;
+    match (&opened.content, view_state.lesson.clone().filter(|_| !doc.scenes().is_empty())) {
         (Content::Lab(id, lesson), _) => maker.lab(id, &lesson.lab),
         (Content::Run(_), Some(name)) => maker.item(&Item::Lesson(name), None),
-        (Content::Run(document), None) => of_run(maker, (**document).clone(), work, options),
+        (Content::Run(document), None) => of_run(maker, (**document).clone(), doc, options),
     }
 }
 
@@ -36,13 +36,13 @@ pub fn can_be_edited(opened: &Opened) -> bool {
 fn of_run(
     maker: SlideMaker<'_>,
     mut document: Document,
-    work: &Work,
+    doc: &OpenDocument,
     options: &Options,
 ) -> Result<Vec<Slide>, String> {
     let entry = protocol(&document.scenario.protocol).ok_or("there is no such protocol")?;
     document.complete_sketch(entry);
-    let until = document.scenario.until.max(work.now.at);
-    let end = document.playhead.filter(|_| !is_prepared(work)).unwrap_or(Key::end_of(until));
+    let until = document.scenario.until.max(doc.now.at);
+    let end = document.playhead.filter(|_| !is_prepared(doc)).unwrap_or(Key::end_of(until));
 
     let mut run = (entry.start)(document.scenario.clone()).map_err(|bad| bad.to_string())?;
     run.run_until(until, MAX_EVENTS as u64);

@@ -19,8 +19,8 @@ use crate::sandbox::panels::consistency::file::bars::Bars;
 use crate::sandbox::panels::consistency::verdicts::Judged;
 use crate::sandbox::panels::consistency::{CSS, labels};
 use crate::state::actions::{Actions, use_actions};
+use crate::state::doc::DocumentAction;
 use crate::state::verdict::{Chosen, SharedHistory};
-use crate::state::work::WorkAction;
 
 /// The file size limit in bytes.
 const LARGEST: f64 = 128e6;
@@ -40,7 +40,7 @@ pub fn File(props: &FileProps) -> Html {
     use_effect_with(props.file.clone(), {
         let (actions, set) = (actions.clone(), observed.setter());
         move |file: &web_sys::File| {
-            actions.work.dispatch(WorkAction::Pause);
+            actions.doc.dispatch(DocumentAction::Pause);
             let file = file.clone();
             spawn_local(async move {
                 match opened(&file).await {
@@ -55,7 +55,7 @@ pub fn File(props: &FileProps) -> Html {
                         let text = format!(
                             "{name} could not be opened as a history: {why}. Nothing else has changed."
                         );
-                        actions.work.dispatch(WorkAction::Complain(text));
+                        actions.doc.dispatch(DocumentAction::Complain(text));
                         actions.pop.set(None);
                     }
                 }

@@ -28,18 +28,18 @@ pub fn progress(under: &SearchProgress) -> Html {
 
 /// A button that starts a suggested follow-up search.
 #[derive(Clone, PartialEq)]
-pub struct Offer {
+pub struct Suggestion {
     pub words: AttrValue,
     pub onclick: Callback<MouseEvent>,
 }
 
 /// Follow-up searches to offer after an inconclusive one.
 #[derive(Clone, PartialEq)]
-pub struct Offers {
+pub struct Suggestions {
     /// For a search that did not finish.
-    pub smaller: Option<Offer>,
+    pub smaller: Option<Suggestion>,
     /// For a search in which nothing could happen.
-    pub busier: Offer,
+    pub busier: Suggestion,
 }
 
 #[derive(Properties, PartialEq)]
@@ -49,7 +49,7 @@ pub struct AnswerProps {
     pub number: u32,
     /// The follow-up searches to offer. `None` for a search requested by a link.
     #[prop_or_default]
-    pub offers: Option<Offers>,
+    pub offers: Option<Suggestions>,
 }
 
 #[component]
@@ -87,7 +87,7 @@ pub struct RefusalProps {
     pub why: String,
     /// An alternative search that can run.
     #[prop_or_default]
-    pub offer: Option<Offer>,
+    pub suggestion: Option<Suggestion>,
 }
 
 #[component]
@@ -100,24 +100,25 @@ pub fn Refusal(props: &RefusalProps) -> Html {
     html! {
         <div ref={whole} class="explore-answer" data-answer="refused">
             <p class="explore-head wrong">{ format!("Cannot run this search: {}.", props.why) }</p>
-            { offer_row(props.offer.as_ref()) }
+            { suggestion_row(props.suggestion.as_ref()) }
         </div>
     }
 }
 
-fn offered(outcome: &Outcome, offers: &Offers) -> Html {
-    let offer = match outcome.over {
+fn offered(outcome: &Outcome, offers: &Suggestions) -> Html {
+    let suggestion = match outcome.over {
         _ if outcome.story.is_some() => None,
         Over::Ended => Some(&offers.busier).filter(|_| outcome.is_idle()),
         Over::Full | Over::Stopped => offers.smaller.as_ref(),
     };
-    offer_row(offer)
+    suggestion_row(suggestion)
 }
 
-fn offer_row(offer: Option<&Offer>) -> Html {
-    let button =
-        |offer: &Offer| Button::new(Sign::Eye, offer.words.clone(), offer.onclick.clone()).worded().html();
-    html! { <div class="row" hidden={offer.is_none()}>{ offer.map(button).unwrap_or_default() }</div> }
+fn suggestion_row(suggestion: Option<&Suggestion>) -> Html {
+    let button = |suggestion: &Suggestion| {
+        Button::new(Sign::Eye, suggestion.words.clone(), suggestion.onclick.clone()).worded().html()
+    };
+    html! { <div class="row" hidden={suggestion.is_none()}>{ suggestion.map(button).unwrap_or_default() }</div> }
 }
 
 /// Explains why a search does not end.

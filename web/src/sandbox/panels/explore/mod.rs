@@ -17,8 +17,8 @@ use yew::prelude::*;
 use crate::base::lazy;
 use crate::sandbox::parts::unfold::unfold;
 use crate::state::actions::Actions;
-use crate::state::look::Look;
 use crate::state::run::Run;
+use crate::state::view_state::ViewState;
 
 lazy::chunk! {
     pub static EXPLORE: explore(ExploreProps) = panel;
@@ -34,9 +34,9 @@ fn panel(props: &ExploreProps) -> Html {
 
 /// Expands the Explore panel when a link requests a search.
 #[hook]
-pub fn use_written(actions: &Actions, look: &Look) {
+pub fn use_written(actions: &Actions, view_state: &ViewState) {
     let actions = actions.clone();
-    use_effect_with((look.replaced, look.written.clone()), move |(_, written)| {
+    use_effect_with((view_state.replaced, view_state.written.clone()), move |(_, written)| {
         if written.is_some() {
             unfold(&actions, "explore", None);
         }

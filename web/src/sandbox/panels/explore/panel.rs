@@ -8,15 +8,15 @@ use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
 use crate::base::style;
 use crate::sandbox::panels::explore::ExploreProps;
-use crate::sandbox::panels::explore::answer::{Answer, Offer, Offers, Refusal, progress};
+use crate::sandbox::panels::explore::answer::{Answer, Refusal, Suggestion, Suggestions, progress};
 use crate::sandbox::panels::explore::elected::Elected;
 use crate::sandbox::panels::explore::form;
 use crate::sandbox::panels::explore::job::{self, JobStatus};
 use crate::sandbox::panels::job::{CSS, use_job};
 use crate::state::actions::use_actions;
+use crate::state::doc::DocumentAction;
 use crate::state::panels::explore::form::{Form, situation};
 use crate::state::requests::{Request, use_request};
-use crate::state::work::WorkAction;
 
 #[component]
 pub fn Explore(props: &ExploreProps) -> Html {
@@ -39,10 +39,10 @@ pub fn Explore(props: &ExploreProps) -> Html {
     let seen = situation(&*props.run.session(), props.now);
     let begin = {
         let (form, scenario, job, set) = (form.clone(), props.scenario.clone(), job.clone(), status.setter());
-        let (now, work) = (props.now, actions.work.clone());
+        let (now, doc) = (props.now, actions.doc.clone());
         Callback::from(move |next_form: Form| {
             // Keep the playhead at the moment being explored.
-            work.dispatch(WorkAction::Pause);
+            doc.dispatch(DocumentAction::Pause);
             let put = next_form.asker();
             match next_form.asking(now) {
                 Ok(asking) => job::begin(&job, next_form.scenario(&scenario), asking, set.clone(), put),
@@ -56,19 +56,19 @@ pub fn Explore(props: &ExploreProps) -> Html {
         move |_: MouseEvent| (*form).clone()
     });
     // Follow-up searches, in case this one is inconclusive.
-    let offer = |next_form: Form, words: AttrValue| Offer {
+    let suggestion = |next_form: Form, words: AttrValue| Suggestion {
         words,
         onclick: begin.reform(move |_| next_form.clone()),
     };
-    let offers = Offers {
+    let offers = Suggestions {
         smaller: form
             .smaller()
-            .map(|(next_form, less)| offer(next_form, format!("Search again with {less}").into())),
-        busier: offer(form.busier(), "Let each client call once".into()),
+            .map(|(next_form, less)| suggestion(next_form, format!("Search again with {less}").into())),
+        busier: suggestion(form.busier(), "Let each client call once".into()),
     };
     let fewer = form
         .within_limits(&props.scenario)
-        .map(|next_form| offer(next_form, "Search a smaller system".into()));
+        .map(|next_form| suggestion(next_form, "Search a smaller system".into()));
     let stop = {
         let job = job.clone();
         Callback::from(move |_: MouseEvent| job.borrow_mut().cancel())
@@ -89,7 +89,7 @@ pub fn Explore(props: &ExploreProps) -> Html {
             <div class="explore-told" role="status" aria-live="polite">
                 { match &*status {
                     JobStatus::Idle => Html::default(),
-                    JobStatus::Refused(why) => html! { <Refusal why={why.clone()} offer={fewer} /> },
+                    JobStatus::Refused(why) => html! { <Refusal why={why.clone()} suggestion={fewer} /> },
                     JobStatus::Running(report) => progress(report),
                     JobStatus::Answer(outcome) => html! { <Answer outcome={outcome.clone()} actions={actions.clone()} number={props.number} {offers} /> },
                 } }

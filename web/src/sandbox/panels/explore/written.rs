@@ -15,7 +15,7 @@ use crate::sandbox::panels::explore::job::{self, JobStatus};
 use crate::sandbox::panels::explore::panel::Explore;
 use crate::sandbox::panels::job::{CSS, use_job};
 use crate::state::actions::use_actions;
-use crate::state::work::WorkAction;
+use crate::state::doc::DocumentAction;
 
 /// The search's memory limit in bytes.
 const MEMORY: u64 = 600_000_000;
@@ -44,9 +44,9 @@ pub fn Written(props: &ExploreProps) -> Html {
     let words: Rc<str> = props.written.clone().unwrap_or_default();
     let start = {
         let (scenario, job, set) = (props.scenario.clone(), job.clone(), status.setter());
-        let (work, words) = (actions.work.clone(), words.clone());
+        let (doc, words) = (actions.doc.clone(), words.clone());
         Callback::from(move |()| {
-            work.dispatch(WorkAction::Pause);
+            doc.dispatch(DocumentAction::Pause);
             let (words, limits) = (words.clone(), Limits { bytes: MEMORY, ..Limits::default() });
             job::begin(&job, scenario.clone(), asking(), set.clone(), move |_, _| {
                 ask_written(&words, limits)

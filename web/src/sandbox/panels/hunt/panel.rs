@@ -22,9 +22,9 @@ use crate::sandbox::panels::hunt::search::{Search, Stage, Status};
 use crate::sandbox::panels::job::{self, Job, use_job};
 use crate::sandbox::panels::promises::voided;
 use crate::state::actions::{Actions, use_actions};
+use crate::state::doc::{DocumentAction, Moment};
 use crate::state::requests::{Request, use_request};
 use crate::state::run::{protocol, unknown_protocol};
-use crate::state::work::{Moment, WorkAction};
 
 #[derive(Clone, PartialEq)]
 pub struct Hunted {
@@ -132,7 +132,7 @@ struct Hunter {
 
 impl Hunter {
     fn begin(self, mut search: Search, own: Moment, is_beyond: bool) {
-        self.actions.work.dispatch(WorkAction::Pause);
+        self.actions.doc.dispatch(DocumentAction::Pause);
         let (ticket, hunted) = (Job::begin(&self.job), own.scenario.clone());
         let report = Callback::from(move |status| {
             self.set.set(Some(Rc::new(Hunted { own: own.clone(), is_beyond, status })));

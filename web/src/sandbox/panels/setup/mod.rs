@@ -22,9 +22,9 @@ use crate::sandbox::panels::setup::row::{Form, Wrong, small, whole};
 use crate::sandbox::panels::setup::system::{System, SystemProps};
 use crate::sandbox::top::bar::dice;
 use crate::state::actions::use_actions;
+use crate::state::doc::DocumentAction;
 use crate::state::run::{fitted, protocol};
 use crate::state::words;
-use crate::state::work::WorkAction;
 
 lazy::chunk! {
     pub static SETUP: setup(SetupProps) = |props| html! { <Setup key={props.number} ..props.clone() /> };
@@ -58,7 +58,7 @@ pub fn Setup(props: &SetupProps) -> Html {
             <p class="small">{ entry.map(|entry| entry.summary).unwrap_or_default() }</p>
             <div class="row">
                 { Button::new(Sign::Dice, "New seed", dice(&actions, scenario)).worded().html() }
-                { Button::new(Sign::Reset, "Reset", actions.working(WorkAction::Reset)).worded().html() }
+                { Button::new(Sign::Reset, "Reset", actions.working(DocumentAction::Reset)).worded().html() }
             </div>
             { crate::state::warnings::list(scenario, "small setup-warnings") }
             if is_system {

@@ -17,9 +17,9 @@ use crate::sandbox::panels::start::stored::{self, use_draft};
 use crate::sandbox::panels::start::table::{SERVERS_MAX, Table, help};
 use crate::sandbox::parts::unfold::{explore_here, unfold};
 use crate::state::actions::{Actions, use_actions};
-use crate::state::look::LookAction;
 use crate::state::requests::Request;
 use crate::state::run::{Run, is_same_run};
+use crate::state::view_state::ViewAction;
 
 #[derive(Properties, PartialEq)]
 pub struct EditorProps {
@@ -93,7 +93,7 @@ fn start(actions: &Actions, draft: &Draft) {
     if draft.base.protocol == "raft" && !logs.is_empty() {
         // Entries without commands would all read "no-op".
         let picture = if logs.contains(':') { "log" } else { "terms" };
-        actions.look.dispatch(LookAction::State(vec![picture.to_owned()]));
+        actions.view_state.dispatch(ViewAction::State(vec![picture.to_owned()]));
     }
 }
 

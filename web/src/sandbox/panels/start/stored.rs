@@ -23,7 +23,7 @@ struct StoredDraft {
 #[hook]
 pub fn use_draft(actions: &Actions, original: &Draft) -> UseStateHandle<Draft> {
     let key = key(actions, original);
-    let document = (original.given != Given::default()).then_some(actions.work.get().number);
+    let document = (original.given != Given::default()).then_some(actions.doc.get().number);
     let draft = use_state(|| {
         let stored = key.as_ref().and_then(|key| recall(key, document, &original.scenario()));
         stored.unwrap_or_else(|| original.clone())
@@ -46,7 +46,7 @@ pub fn forget(actions: &Actions, draft: &Draft) {
 }
 
 fn key(actions: &Actions, draft: &Draft) -> Option<String> {
-    actions.offer.has_storage.then(|| format!("lightcone.start.{}", draft.base.protocol))
+    actions.config.has_storage.then(|| format!("lightcone.start.{}", draft.base.protocol))
 }
 
 fn recall(key: &str, document: Option<u32>, original: &Scenario) -> Option<Draft> {

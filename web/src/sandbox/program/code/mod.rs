@@ -88,7 +88,7 @@ fn use_review(text: &Rc<str>) -> Rc<Review> {
     use_effect_with(text.clone(), move |text| {
         let text = text.clone();
         let timer = Timeout::new(REVIEW_MS, move || {
-            let scenario = actions.work.get().scenario.clone();
+            let scenario = actions.doc.get().scenario.clone();
             let rules = scenario.params.get(RULES).and_then(|rules| rules.as_str()).unwrap_or_default();
             setter.set(Rc::new(Review {
                 error: syntax_error(&text),

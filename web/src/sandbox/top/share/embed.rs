@@ -12,10 +12,10 @@ use crate::base::dom;
 use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
 use crate::base::parts::pick_list::PickList;
+use crate::state::doc::OpenDocument;
 use crate::state::link;
 use crate::state::preferences::{Preferences, Shade};
 use crate::state::run::protocol;
-use crate::state::work::Work;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Shown {
@@ -33,12 +33,12 @@ pub enum Shown {
 
 impl Shown {
     /// A story is told up to the playhead, or to its end if it has not begun.
-    fn of(work: &Work, fragment: String) -> Shown {
-        if !work.is_story() {
+    fn of(doc: &OpenDocument, fragment: String) -> Shown {
+        if !doc.is_story() {
             return Shown::Run(fragment);
         }
-        let stops = work.run.story().stops();
-        let passed = stops.partition_point(|&stop| stop <= work.now);
+        let stops = doc.run.story().stops();
+        let passed = stops.partition_point(|&stop| stop <= doc.now);
         Shown::Story(fragment, if passed == 0 { stops.len() } else { passed })
     }
 
@@ -256,9 +256,9 @@ fn Snippet(props: &CodeProps) -> Html {
 
 #[component]
 pub fn Embed(props: &ShareProps) -> Html {
-    let document = link::document(&props.work, &props.look);
+    let document = link::document(&props.doc, &props.view_state);
     let fragment = link::fragment(&document);
-    html! { <Code page={dom::home()} shown={Shown::of(&props.work, fragment)} title={title(&document)} /> }
+    html! { <Code page={dom::home()} shown={Shown::of(&props.doc, fragment)} title={title(&document)} /> }
 }
 
 #[cfg(test)]

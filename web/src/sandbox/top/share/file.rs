@@ -19,7 +19,7 @@ pub fn File(props: &ShareProps) -> Html {
     let actions = use_actions();
     let onfiles = Callback::from(move |files: Option<FileList>| actions.take(files, ImportTarget::Here));
     let onsave = Callback::from({
-        let document = link::document(&props.work, &props.look);
+        let document = link::document(&props.doc, &props.view_state);
         move |_| {
             let name = format!("{}.lightcone.json", document.scenario.protocol);
             let scenario = whole(&document.scenario).unwrap_or_else(|_| document.scenario.clone());

@@ -20,15 +20,17 @@ use crate::state::run::protocol;
 
 #[component]
 pub fn Link(props: &ShareProps) -> Html {
-    let offer = use_actions().offer;
+    let config = use_actions().config;
     let quiz = use_state_eq(|| false);
     let status = use_state_eq(|| "");
     let field = use_node_ref();
-    let mut document = link::document(&props.work, &props.look);
+    let mut document = link::document(&props.doc, &props.view_state);
     document.quiz = *quiz;
     if *quiz {
         // Both endings and the order of two events may tell of the future.
-        document.view.retain(|name, _| name != "before" && (name != "ask" || props.look.pair().is_none()));
+        document
+            .view
+            .retain(|name, _| name != "before" && (name != "ask" || props.view_state.pair().is_none()));
     }
     document.view.extend(props.pick.map(Pick::option));
     let fragment = link::fragment(&document);
@@ -39,7 +41,7 @@ pub fn Link(props: &ShareProps) -> Html {
     let item = item(props, &document, &fragment);
     let link_is_local = link.starts_with("file:");
     let oncopy = {
-        let oncopy = offer.oncopy.clone();
+        let oncopy = config.oncopy.clone();
         let (link, field, status) = (link.clone(), field.clone(), status.setter());
         Callback::from(move |_| {
             oncopy.emit(());
@@ -60,7 +62,7 @@ pub fn Link(props: &ShareProps) -> Html {
                     { Button::new(Sign::Link, "Copy link", oncopy).worded().class("strong").html() }
                     <span role="status" class="told">{ *status }</span>
                 </div>
-                <div>{ (offer.has_storage && !link_is_local && !too_long).then(|| html! { <Add offers={vec![("Add to lecture", item)]} /> }) }</div>
+                <div>{ (config.has_storage && !link_is_local && !too_long).then(|| html! { <Add offers={vec![("Add to lecture", item)]} /> }) }</div>
                 <p class="small" hidden={!link_is_local}>{ "This page is a file on your machine, and the link points to that file. To share the run, send the file, or save a new one under File." }</p>
             </div>
             <p hidden={!too_long}>
@@ -74,7 +76,7 @@ pub fn Link(props: &ShareProps) -> Html {
 /// run as a link.
 fn item(props: &ShareProps, document: &Document, fragment: &str) -> Item {
     let scenario = &document.scenario;
-    match props.look.lesson.clone().filter(|_| !props.work.scenes().is_empty()) {
+    match props.view_state.lesson.clone().filter(|_| !props.doc.scenes().is_empty()) {
         Some(name) => Item::Lesson(name),
         None => Item::of_sketch(scenario).unwrap_or_else(|| Item::Run {
             fragment: fragment.to_owned(),

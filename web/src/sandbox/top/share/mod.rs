@@ -21,37 +21,37 @@ use crate::base::hooks::store::Handle;
 use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
 use crate::base::{lazy, style};
-use crate::state::look::{Look, ViewKind};
+use crate::state::doc::OpenDocument;
 use crate::state::pick::Pick;
 use crate::state::shown::Shown;
-use crate::state::work::Work;
+use crate::state::view_state::{ViewKind, ViewState};
 
 #[derive(Clone, Properties)]
 pub struct ShareProps {
-    pub work: Handle<Work>,
-    pub look: Handle<Look>,
+    pub doc: Handle<OpenDocument>,
+    pub view_state: Handle<ViewState>,
     pub shown: Shown,
     pub pick: Option<Pick>,
 }
 
 impl PartialEq for ShareProps {
     fn eq(&self, other: &ShareProps) -> bool {
-        self.work == other.work && self.look == other.look && self.pick == other.pick
+        self.doc == other.doc && self.view_state == other.view_state && self.pick == other.pick
     }
 }
 
 impl ShareProps {
     /// The view options, with those that the page has chosen by itself and that a link leaves out.
     fn on_screen(&self) -> Map<String, Value> {
-        let mut options = self.look.for_run(&self.work).to_map();
+        let mut options = self.view_state.for_run(&self.doc).to_map();
         let state = self
             .shown
             .plan()
-            .filter(|_| self.look.question.is_none())
+            .filter(|_| self.view_state.question.is_none())
             .and_then(|plan| plan.0.view().state.clone());
         options.extend(state.map(|names| ("state".to_owned(), Value::from(names))));
         options.extend(self.pick.map(Pick::option));
-        options.insert("story".to_owned(), self.work.is_story().into());
+        options.insert("story".to_owned(), self.doc.is_story().into());
         options.insert("rule".to_owned(), crate::sandbox::rule::is_shown().into());
         options
     }
@@ -60,7 +60,7 @@ impl ShareProps {
     fn omissions(&self) -> Html {
         // The table's filter and the host's choice of charts are in no store, so ask the page.
         let is_shown = |selector: &str| document().query_selector(selector).ok().flatten().is_some();
-        let is_searched = self.look.sight == ViewKind::Table && self.look.search.found.is_some();
+        let is_searched = self.view_state.sight == ViewKind::Table && self.view_state.search.found.is_some();
         let is_filtered = is_searched || is_shown("select[name^='row-'] option:checked:not(:first-child)");
         let sentence = match (is_filtered, is_shown("section.charts")) {
             (true, true) => "The export ignores the table's filter and search, and leaves out the charts.",

@@ -20,7 +20,7 @@ use crate::state::run::protocol;
 pub fn SavePage(props: &ShareProps) -> Html {
     let status = use_state_eq(String::new);
     let onclick = {
-        let (document, status) = (link::document(&props.work, &props.look), status.setter());
+        let (document, status) = (link::document(&props.doc, &props.view_state), status.setter());
         Callback::from(move |_| {
             let (name, fragment) = (document.scenario.protocol.clone(), link::fragment(&document));
             let status = status.clone();

@@ -42,7 +42,7 @@ const AT_ONCE: usize = 4;
 /// Warn about a picture longer than this, which fits no screen or page.
 const STRIP_PX: f64 = 4_000.0;
 /// The limit on step pictures per export. More would take hundreds of megabytes.
-const MOST_STEPS: usize = 500;
+const MAX_STEPS: usize = 500;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Shown {
@@ -91,8 +91,8 @@ struct Choice {
 
 impl Choice {
     /// Defaults to the time range that is visible in the diagram.
-    fn first(ShareProps { work, look, shown: on_page, .. }: &ShareProps) -> Choice {
-        let element = document().query_selector(".scroll").ok().flatten().filter(|_| !work.is_story());
+    fn first(ShareProps { doc, view_state, shown: on_page, .. }: &ShareProps) -> Choice {
+        let element = document().query_selector(".scroll").ok().flatten().filter(|_| !doc.is_story());
         let span = on_page.plan().zip(element).and_then(|(Plan(layout), element)| {
             let (from, to) = span_in_sight(&element, &layout);
             let is_part = from > Ns::ZERO || to < layout.time_at(layout.length());
@@ -100,10 +100,10 @@ impl Choice {
             is_part.then(|| (ms(from), ms(to + Ns::ms(1))))
         });
         let (shown, size, theme) = (Shown::Moment, Size::Natural, Theme::Light);
-        let is_over = work.run.session().trace().step(work.now).is_none();
+        let is_over = doc.run.session().trace().step(doc.now).is_none();
         let has_more =
-            work.now.at == Ns::ZERO || work.scenario.script.iter().any(|entry| entry.at > work.now.at);
-        let is_plain = picture::Picture::of(work, look) == picture::Picture::AllMessages && !work.quiz;
+            doc.now.at == Ns::ZERO || doc.scenario.script.iter().any(|entry| entry.at > doc.now.at);
+        let is_plain = picture::Picture::of(doc, view_state) == picture::Picture::AllMessages && !doc.quiz;
         Choice {
             shown,
             size,
@@ -160,23 +160,23 @@ pub fn Picture(props: &ShareProps) -> Html {
     // Dropped on unmount, which cancels any export in progress.
     let open = use_memo((), |()| Rc::new(()));
     let status = use_state_eq(String::new);
-    let work = &props.work;
-    let end = Key::end_of(work.scenario.until);
-    let now = if choice.shown == Shown::Moment { work.now } else { end };
+    let doc = &props.doc;
+    let end = Key::end_of(doc.scenario.until);
+    let now = if choice.shown == Shown::Moment { doc.now } else { end };
     let laid = use_memo(
         (
-            work.run.clone(),
+            doc.run.clone(),
             props.on_screen(),
-            work.quiz,
+            doc.quiz,
             (*choice).clone(),
-            (choice.size == Size::Slide || work.is_story()).then_some(now),
+            (choice.size == Size::Slide || doc.is_story()).then_some(now),
         ),
         |(run, view, quiz, choice, _)| choice.lay(run, view, *quiz, now),
     );
     // Each new layout has a new address, so the pointer serves as the memo key.
     let place = (*laid).as_ref().map(|(_, laid)| Rc::as_ptr(laid));
     let drawn = use_memo((place, now), |_| {
-        let svg = (*laid).as_ref().map(|(_, laid)| laid.svg(&*work.run.session(), now)).unwrap_or_default();
+        let svg = (*laid).as_ref().map(|(_, laid)| laid.svg(&*doc.run.session(), now)).unwrap_or_default();
         let svg = if choice.is_transparent { without_ground(&svg) } else { svg };
         (format!("data:image/svg+xml,{}", js_sys::encode_uri_component(&svg)), svg)
     });
@@ -189,16 +189,16 @@ pub fn Picture(props: &ShareProps) -> Html {
     let saving = Saving {
         is_transparent: choice.is_transparent,
         laid: laid.clone(),
-        run: work.run.clone(),
-        name: name(&work.scenario),
+        run: doc.run.clone(),
+        name: name(&doc.scenario),
         screen,
         now,
         status: status.setter(),
         wanted: Rc::downgrade(&open),
     };
-    let steps = if choice.shown == Shown::Steps { laid.steps(&*work.run.session()).len() } else { 0 };
-    let too_many = steps > MOST_STEPS;
-    let warning = laid.warning(&*work.run.session(), now);
+    let steps = if choice.shown == Shown::Steps { laid.steps(&*doc.run.session()).len() } else { 0 };
+    let too_many = steps > MAX_STEPS;
+    let warning = laid.warning(&*doc.run.session(), now);
     html! {
         <>
             { options(&choice, &status) }
@@ -206,7 +206,7 @@ pub fn Picture(props: &ShareProps) -> Html {
             { props.omissions() }
             <p class="small" hidden={!is_strip}>{ "The whole run makes a very long picture. Enter a start and an end time, or choose a size." }</p>
             <p class="small" hidden={warning.is_none()}>{ warning.as_ref().map(|warning| format!("{warning}. Choose a shorter part of the run.")) }</p>
-            <p class="small" hidden={steps == 0}>{ format!("{steps} pictures{}", if too_many { format!(": too many at once. Enter a start and an end time that cover at most {MOST_STEPS}.") } else { ".".to_owned() }) }</p>
+            <p class="small" hidden={steps == 0}>{ format!("{steps} pictures{}", if too_many { format!(": too many at once. Enter a start and an end time that cover at most {MAX_STEPS}.") } else { ".".to_owned() }) }</p>
             <div class="row" hidden={too_many}>{ buttons(choice.shown, svg, &saving) }</div>
             <p role="status" class="told">{ (*status).clone() }</p>
         </>

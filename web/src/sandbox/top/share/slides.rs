@@ -25,8 +25,8 @@ use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
 use crate::base::{dom, lazy};
 use crate::state::code;
+use crate::state::doc::OpenDocument;
 use crate::state::run::{Run, protocol};
-use crate::state::work::Work;
 
 /// Each scene lays out the whole run, so a longer one would block the page for too long.
 pub const MAX_EVENTS: usize = 50_000;
@@ -71,33 +71,33 @@ lazy::chunk! {
 }
 
 /// Whether a run's slides go on past the playhead. An improvised run ends there, but a prepared one has script entries ahead.
-pub fn is_prepared(work: &Work) -> bool {
-    let has_begun = work.stops().first().is_some_and(|&first| first <= work.now);
-    work.run.session().trace().is_sketch()
+pub fn is_prepared(doc: &OpenDocument) -> bool {
+    let has_begun = doc.stops().first().is_some_and(|&first| first <= doc.now);
+    doc.run.session().trace().is_sketch()
         || !has_begun
-        || work.scenario.script.iter().any(|entry| entry.at > work.now.at)
+        || doc.scenario.script.iter().any(|entry| entry.at > doc.now.at)
 }
 
 /// The Share section.
 #[component]
 pub fn Slides(props: &ShareProps) -> Html {
-    let work = &props.work;
-    let session = work.run.session();
-    let (trace, params) = (session.trace(), &work.scenario.params);
+    let doc = &props.doc;
+    let session = doc.run.session();
+    let (trace, params) = (session.trace(), &doc.scenario.params);
     let pace = use_state_eq(|| Pace::Highlights);
-    let is_whole = use_state_eq(|| is_prepared(work));
-    let has_rule = use_state_eq(|| crate::sandbox::rule::is_shown() && !work.is_story());
-    if let Some(name) = props.look.lesson.clone().filter(|_| !work.scenes().is_empty()) {
+    let is_whole = use_state_eq(|| is_prepared(doc));
+    let has_rule = use_state_eq(|| crate::sandbox::rule::is_shown() && !doc.is_story());
+    if let Some(name) = props.view_state.lesson.clone().filter(|_| !doc.scenes().is_empty()) {
         return html! { <SaveSlides title={Item::Lesson(name.clone()).label()} source={Source::Lesson(name)} /> };
     }
-    if work.run.events() > MAX_EVENTS {
+    if doc.run.events() > MAX_EVENTS {
         return html! { <p>{ "This run has more than 50,000 events, too many for slides. Shorten it, or save a part of it under Picture." }</p> };
     }
-    let mut document = Document { view: props.on_screen(), ..Document::from((*work.scenario).clone()) };
+    let mut document = Document { view: props.on_screen(), ..Document::from((*doc.scenario).clone()) };
     document.view.insert("rule".to_owned(), (*has_rule).into());
     document.view.remove("pick");
-    document.view.insert("story".to_owned(), (work.is_story() && *pace == Pace::Highlights).into());
-    let end = if *is_whole { Key::end_of(work.scenario.until) } else { work.now };
+    document.view.insert("story".to_owned(), (doc.is_story() && *pace == Pace::Highlights).into());
+    let end = if *is_whole { Key::end_of(doc.scenario.until) } else { doc.now };
     let moments =
         Screen::of(&document.view, true).map_or(Vec::new(), |screen| moments(&*session, &screen, *pace, end));
     let count = match moments.len() {
@@ -107,7 +107,7 @@ pub fn Slides(props: &ShareProps) -> Html {
     };
     let title = params.get("title").and_then(|title| title.as_str());
     let title =
-        title.or(protocol(&work.scenario.protocol).map(|entry| entry.title)).unwrap_or("A run").to_owned();
+        title.or(protocol(&doc.scenario.protocol).map(|entry| entry.title)).unwrap_or("A run").to_owned();
     let (set_pace, set_whole, set_rule) = (pace.setter(), is_whole.setter(), has_rule.setter());
     html! {
         <>
@@ -121,7 +121,7 @@ pub fn Slides(props: &ShareProps) -> Html {
                 <span>{ "With the rule that each event follows" }</span>
             </label>
             { props.omissions() }
-            <SaveSlides {title} source={Source::Run(work.run.clone(), Rc::new(document), moments)} />
+            <SaveSlides {title} source={Source::Run(doc.run.clone(), Rc::new(document), moments)} />
         </>
     }
 }

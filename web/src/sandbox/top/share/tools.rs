@@ -27,9 +27,9 @@ pub fn Tools(props: &ShareProps) -> Html {
     let chosen = use_state_eq(|| Format::Mermaid);
     let status = use_state_eq(|| "");
     let format = *chosen;
-    let run = props.work.run.clone();
-    let scene = Screen::of(&props.on_screen(), props.work.quiz).ok().filter(|_| format == Format::Tikz);
-    let scene = scene.map(|screen| (screen, props.work.now));
+    let run = props.doc.run.clone();
+    let scene = Screen::of(&props.on_screen(), props.doc.quiz).ok().filter(|_| format == Format::Tikz);
+    let scene = scene.map(|screen| (screen, props.doc.now));
     let text = use_memo((run.clone(), format, scene.clone()), |(run, format, scene)| {
         (run.events() <= MANY).then(|| written(run, *format, scene.as_ref()))
     });
@@ -57,7 +57,7 @@ pub fn Tools(props: &ShareProps) -> Html {
         })
     };
     let onsave = {
-        let (text, protocol) = (text.clone(), props.work.scenario.protocol.clone());
+        let (text, protocol) = (text.clone(), props.doc.scenario.protocol.clone());
         Callback::from(move |_| {
             let name = format!("{protocol}.{}", format.extension());
             dom::hand_over(&name, Blob::new_with_options(text().as_str(), Some("text/plain")));
@@ -65,7 +65,7 @@ pub fn Tools(props: &ShareProps) -> Html {
     };
     let choices: Vec<(AttrValue, AttrValue)> =
         Format::ALL.map(|format| (format.name().into(), format.title().into())).to_vec();
-    let is_short = props.work.run.events() <= MANY;
+    let is_short = props.doc.run.events() <= MANY;
     let whole = if is_short { text() } else { String::new() };
     let (beginning, warning) = (beginning(&whole), format.warning(&whole));
     // A run too long to preview is also far beyond Mermaid's size limit, so warn without generating the export.

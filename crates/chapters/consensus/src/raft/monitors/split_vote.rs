@@ -13,7 +13,7 @@ use super::PerServer;
 use crate::raft::Raft;
 
 /// A heading names at most this many candidates.
-const MOST_NAMED: usize = 5;
+const MAX_NAMED: usize = 5;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct SplitVote {
@@ -72,9 +72,7 @@ impl SplitVote {
         }
 
         let result = match counts.len() {
-            ..=MOST_NAMED => {
-                counts.iter().map(|(candidate, count)| format!("{candidate} {count}")).join(", ")
-            }
+            ..=MAX_NAMED => counts.iter().map(|(candidate, count)| format!("{candidate} {count}")).join(", "),
             many => format!("{many} candidates"),
         };
         self.told = self.term;

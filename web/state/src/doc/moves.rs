@@ -10,10 +10,10 @@ use lightcone_sim::scenario::{Action, Scenario, Target};
 use lightcone_sim::trace::FateKind;
 use serde_json::Value;
 
+use crate::doc::{Intervention, OpenDocument};
 use crate::gesture::holds_all;
 use crate::run::{fitted, protocol, unknown_protocol};
 use crate::servers::with_joining_server;
-use crate::work::{Intervention, Work};
 
 /// *Both endings* offers at most this many faults. Each costs a replay.
 const MAX_FAULTS: usize = 8;
@@ -22,7 +22,7 @@ fn demo(scenario: &Scenario) -> Result<Demo<'static>, String> {
     Demo::of(scenario, protocol(&scenario.protocol).ok_or_else(|| unknown_protocol(&scenario.protocol))?)
 }
 
-impl Work {
+impl OpenDocument {
     /// Returns false if the gesture is no move. An error is shown, and counts as done.
     pub(super) fn make_move(&mut self, gesture: Gesture) -> bool {
         let now = self.stop.unwrap_or(self.now);
@@ -134,7 +134,7 @@ impl Work {
         self.scenario.until > until
     }
 
-    /// See [`Work::changes`].
+    /// See [`OpenDocument::changes`].
     pub(super) fn changes_of_moves(&self) -> Vec<(String, Value)> {
         let with_rule = rules::sign(&*self.run.session()).and_then(|sign| {
             let mut sound = (*self.scenario).clone();

@@ -4,9 +4,9 @@ use lightcone_sim::order::Key;
 use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::time::Ns;
 
+use crate::doc::OpenDocument;
 use crate::gesture;
 use crate::run::Run;
-use crate::work::Work;
 
 /// One press of *Next*. It may have begun between two beats.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -15,7 +15,7 @@ pub(super) struct Press {
     to: Key,
 }
 
-impl Work {
+impl OpenDocument {
     /// The moments at which *Next* stops, in order.
     pub fn beats(&self) -> Vec<Key> {
         self.beats_in(&self.run)

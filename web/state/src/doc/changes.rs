@@ -7,14 +7,14 @@ use lightcone_sim::rules;
 use lightcone_sim::scenario::{Action, Entry, Scenario};
 use serde_json::{Value, json};
 
+use crate::doc::OpenDocument;
 use crate::run::is_same_run;
 use crate::words;
-use crate::work::Work;
 
 /// A list offers at most this many entries of the script.
 const MAX_ENTRIES: usize = 30;
 
-impl Work {
+impl OpenDocument {
     /// The scenario before the last edit, unless that edit has opened another run.
     pub fn before_last_edit(&self) -> Option<&Scenario> {
         let before = &*self.history().past.last()?.scenario;

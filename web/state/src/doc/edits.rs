@@ -9,11 +9,11 @@ use lightcone_sim::scenario::{Action, Entry, Scenario};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Instant;
 
+use crate::doc::{Fault, Intervention, Moment, OpenDocument, Touch};
 use crate::run::{Run, fitted};
-use crate::work::{Fault, Intervention, Moment, Touch, Work};
 use crate::{gesture, words};
 
-impl Work {
+impl OpenDocument {
     /// Applies a changed scenario as an undoable edit. If it is invalid, shows the error and returns `false`.
     pub(super) fn edit(&mut self, scenario: Scenario) -> bool {
         match self.edited(scenario) {
@@ -220,13 +220,13 @@ fn forget_arrivals(scenario: &mut Scenario, message: MsgId, from: Ns) {
 }
 
 /// Computes the light cone of the edit from the current scenario to `scenario`. A move's own column shows that.
-fn touch(work: &Work, scenario: &Scenario, run: &Run, back: bool) -> Option<Touch> {
+fn touch(doc: &OpenDocument, scenario: &Scenario, run: &Run, back: bool) -> Option<Touch> {
     if scenario.has_moves() {
         return None;
     }
 
-    let (old, new) = (work.run.session(), run.session());
-    let cone = Cone::of_edit((&work.scenario, old.trace()), (scenario, new.trace()))?;
-    let count = work.touched.as_ref().map_or(0, |touch| touch.count) + 1;
+    let (old, new) = (doc.run.session(), run.session());
+    let cone = Cone::of_edit((&doc.scenario, old.trace()), (scenario, new.trace()))?;
+    let count = doc.touched.as_ref().map_or(0, |touch| touch.count) + 1;
     Some(Touch { count, cone: Rc::new(cone), back })
 }

@@ -8,7 +8,7 @@ use std::rc::Rc;
 use lightcone_sim::cone::Cone;
 use lightcone_sim::runaway::Runaway;
 
-use crate::work::Work;
+use crate::doc::OpenDocument;
 
 /// The minimum wait before a partial new run is shown. Most runs complete sooner.
 const AWAIT_MS: f64 = 400.0;
@@ -28,13 +28,13 @@ pub struct Computing {
     pub runaway: Option<Runaway>,
 }
 
-impl Work {
+impl OpenDocument {
     fn wall_ms(&self) -> f64 {
         self.run.clock()()
     }
 
     /// The pending document if there is one, or else this one.
-    fn coming(&self) -> &Work {
+    fn coming(&self) -> &OpenDocument {
         self.coming.as_deref().unwrap_or(self)
     }
 
@@ -46,13 +46,13 @@ impl Work {
 
     /// Returns the progress of an incomplete run, once it has stopped or has taken more than `PATIENCE_MS`.
     pub fn computing(&self) -> Option<Computing> {
-        let work = self.coming();
-        let (run, is_stopped) = (&work.run, !work.run.is_going_on());
-        let is_late = is_stopped || self.wall_ms() - work.began > PATIENCE_MS;
+        let doc = self.coming();
+        let (run, is_stopped) = (&doc.run, !doc.run.is_going_on());
+        let is_late = is_stopped || self.wall_ms() - doc.began > PATIENCE_MS;
         (!run.is_done() && is_late).then(|| Computing {
             percent: (run.reached().as_secs_f64() / run.wanted().as_secs_f64().max(1e-9) * 100.0) as u32,
             is_awaited: self.coming.is_some(),
-            is_edit: self.coming.is_some() || work.before.is_some(),
+            is_edit: self.coming.is_some() || doc.before.is_some(),
             is_stopped,
             is_full: run.is_full(),
             runaway: run.runaway(),
@@ -61,7 +61,7 @@ impl Work {
 
     /// Returns the state to store after an action on `base`. If the action started a long run, keeps showing `base`
     /// with `self` pending.
-    pub(super) fn settled(mut self, base: &Rc<Work>) -> Rc<Work> {
+    pub(super) fn settled(mut self, base: &Rc<OpenDocument>) -> Rc<OpenDocument> {
         if self.run.hides(self.now.at) {
             self.run = self.run.drawn();
         }
@@ -80,11 +80,11 @@ impl Work {
         if self.run.is_full() {
             return Rc::new(self);
         }
-        Rc::new(Work { coming: Some(Rc::new(self)), ..(**base).clone() })
+        Rc::new(OpenDocument { coming: Some(Rc::new(self)), ..(**base).clone() })
     }
 
     /// Computes the next slice, and shows the pending document once it is ready.
-    pub(super) fn continued(self: Rc<Work>) -> Rc<Work> {
+    pub(super) fn continued(self: Rc<OpenDocument>) -> Rc<OpenDocument> {
         let mut next = self.coming().clone();
         if !next.run.is_going_on() {
             return self;
@@ -98,11 +98,11 @@ impl Work {
             }
             return Rc::new(next.finished());
         }
-        Rc::new(Work { coming: Some(Rc::new(next)), ..(*self).clone() })
+        Rc::new(OpenDocument { coming: Some(Rc::new(next)), ..(*self).clone() })
     }
 
     /// If the run is complete, drops the previous document and computes the edit's final light cone.
-    fn finished(mut self) -> Work {
+    fn finished(mut self) -> OpenDocument {
         if self.run.runaway().is_some() {
             self.before = None;
         }
@@ -119,21 +119,21 @@ impl Work {
 
     /// Cancels the computation. If an edit started it, the edit is undone. If opening a document started it, the part
     /// computed so far is kept.
-    pub(super) fn cancelled(&self) -> Work {
+    pub(super) fn cancelled(&self) -> OpenDocument {
         let announce = |words: &str| self.announcement.then(words.to_owned());
         if self.coming.is_some() {
             let announcement = announce("Cancelled: nothing has changed.");
-            return Work { coming: None, playing: false, announcement, ..self.clone() };
+            return OpenDocument { coming: None, playing: false, announcement, ..self.clone() };
         }
         if let Some(before) = self.before.as_ref().filter(|_| self.run.is_going_on()) {
             let announcement = announce("Cancelled: the run is back as it was.");
-            return Work { playing: false, announcement, ..(**before).clone() };
+            return OpenDocument { playing: false, announcement, ..(**before).clone() };
         }
         if !self.run.is_going_on() {
             return self.clone();
         }
         let run = self.run.clone().drawn().stopped(true);
-        Work {
+        OpenDocument {
             run,
             playing: false,
             announcement: announce("Stopped. The part computed so far is kept."),

@@ -6,18 +6,18 @@ use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 
+use crate::doc::{Intervention, OpenDocument};
 use crate::run::{Run, protocol};
-use crate::work::{Intervention, Work};
 use crate::{gesture, words};
 
 /// Trials on a longer run would block the page.
-const MOST_EVENTS: usize = 20_000;
+const MAX_EVENTS: usize = 20_000;
 
-impl Work {
+impl OpenDocument {
     /// Those of the held `messages` that would change nothing if they arrived next. Tries as many as time allows.
     /// The answer to the last delivery is never among them, since the reader waits for it.
     pub fn futile(&self, messages: impl Iterator<Item = MsgId>) -> Vec<MsgId> {
-        let trials = MOST_EVENTS / self.run.events().max(100);
+        let trials = MAX_EVENTS / self.run.events().max(100);
         let is_answer = |id| {
             let session = self.run.session();
             let trace = session.trace();
@@ -73,7 +73,7 @@ impl Work {
                 && (entry.at, entry.rank) <= self.now.instant()
         });
         let skew = skews.max_by_key(|entry| (entry.at, entry.rank))?;
-        if self.quiz || self.scenario.has_moves() || !self.run.is_done() || self.run.events() > MOST_EVENTS {
+        if self.quiz || self.scenario.has_moves() || !self.run.is_done() || self.run.events() > MAX_EVENTS {
             return None;
         }
 

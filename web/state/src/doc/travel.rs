@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use crate::work::{History, Moment, Work};
+use crate::doc::{History, Moment, OpenDocument};
 
 impl History {
     pub fn is_same(&self, other: &History) -> bool {
@@ -10,7 +10,7 @@ impl History {
     }
 }
 
-impl Work {
+impl OpenDocument {
     pub fn history(&self) -> &History {
         &self.history
     }

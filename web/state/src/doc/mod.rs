@@ -27,16 +27,17 @@ use lightcone_sim::scenario::{Action, Entry, Scenario};
 use lightcone_sim::time::Ns;
 
 pub use self::lesson::{Lesson, LessonBeat};
+use crate::doc::branches::Branches;
 use crate::opening::Opening;
 use crate::run::{Clock, Run, fitted};
 use crate::store::Reducer;
-use crate::work::branches::Branches;
 
 /// Without a fault, the same moves may take a few more rounds. A comparison looks this far beyond their end.
 const MOVES_AHEAD: Ns = Ns::ms(3);
 
+/// A scenario with its run, playhead and undo history. A link or a file holds only a part of it, as a `Document`.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Work {
+pub struct OpenDocument {
     /// The sequence number among the documents that this page has opened.
     pub number: u32,
     pub scenario: Rc<Scenario>,
@@ -59,7 +60,7 @@ pub struct Work {
     pub(super) lesson: Option<Rc<Lesson>>,
     /// The presses of *Next* since the last edit, for *Back* to undo.
     presses: Vec<beats::Press>,
-    /// A copy of `Look::wants_story`, because steps and playback depend on the view.
+    /// A copy of `ViewState::wants_story`, because steps and playback depend on the view.
     pub wants_story: bool,
     /// Describes the last action, for screen readers.
     pub announcement: Announcement,
@@ -83,9 +84,9 @@ pub struct Work {
     pub origin: Rc<Scenario>,
     pub branches: Branches,
     /// The document that will replace this one once enough of its run is computed.
-    coming: Option<Rc<Work>>,
+    coming: Option<Rc<OpenDocument>>,
     /// The document to restore if the computation in progress is cancelled.
-    before: Option<Rc<Work>>,
+    before: Option<Rc<OpenDocument>>,
     /// The wall-clock time in ms at which computation started.
     began: f64,
     history: History,
@@ -174,8 +175,8 @@ pub enum Fault {
 }
 
 #[derive(Clone, Debug)]
-pub enum WorkAction {
-    Replace(Box<Work>),
+pub enum DocumentAction {
+    Replace(Box<OpenDocument>),
     Step,
     StepBack,
     /// Goes to the next (`true`) or previous beat. The story plays to the next one.
@@ -254,21 +255,21 @@ pub enum WorkAction {
     Forget,
 }
 
-impl Work {
+impl OpenDocument {
     pub fn open(
         number: u32,
         scenario: Scenario,
         now: Option<Key>,
         quiz: bool,
         clock: Clock,
-    ) -> Result<Work, String> {
+    ) -> Result<OpenDocument, String> {
         let scenario = fitted(scenario);
         let mut run = Run::start(&scenario, clock)?;
         if let Some(now) = now.filter(|now| now.at > scenario.until) {
             run = run.until(now.at);
         }
         let scenario = Rc::new(scenario);
-        Ok(Work {
+        Ok(OpenDocument {
             number,
             highest: scenario.next_entry().0 - 1,
             origin: scenario.clone(),
@@ -303,8 +304,8 @@ impl Work {
     }
 
     /// Returns a copy without the fields that a step changes, for subscribers that ignore steps.
-    pub fn without_playhead(&self) -> Work {
-        Work {
+    pub fn without_playhead(&self) -> OpenDocument {
+        OpenDocument {
             now: Key::START,
             gone: 0,
             presses: Vec::new(),
@@ -363,149 +364,155 @@ impl Work {
     }
 }
 
-impl Reducer for Work {
-    type Action = WorkAction;
+impl Reducer for OpenDocument {
+    type Action = DocumentAction;
 
-    fn reduce(self: Rc<Self>, action: WorkAction) -> Rc<Self> {
+    fn reduce(self: Rc<Self>, action: DocumentAction) -> Rc<Self> {
         // While a new run is pending, actions apply to its document.
         let base = match (&self.coming, &action) {
-            (_, WorkAction::Continue) => return self.continued(),
-            (_, WorkAction::Cancel) => return Rc::new(self.cancelled()),
-            (_, &WorkAction::WantStory(on)) => return self.wanting_story(on),
-            (Some(_), WorkAction::Tick(_) | WorkAction::Advance(_)) => return self,
+            (_, DocumentAction::Continue) => return self.continued(),
+            (_, DocumentAction::Cancel) => return Rc::new(self.cancelled()),
+            (_, &DocumentAction::WantStory(on)) => return self.wanting_story(on),
+            (Some(_), DocumentAction::Tick(_) | DocumentAction::Advance(_)) => return self,
             (Some(coming), _) => coming.clone(),
             (None, _) => self,
         };
-        let mut work = (*base).clone();
-        let old_notice = work.notice.take();
-        work.is_dragged = matches!(action, WorkAction::Drag(_));
-        work.is_stepped = match action {
-            WorkAction::Go(now) => work.run.session().trace().step(work.now) == Some(now),
-            _ => matches!(action, WorkAction::Step),
+        let mut doc = (*base).clone();
+        let old_notice = doc.notice.take();
+        doc.is_dragged = matches!(action, DocumentAction::Drag(_));
+        doc.is_stepped = match action {
+            DocumentAction::Go(now) => doc.run.session().trace().step(doc.now) == Some(now),
+            _ => matches!(action, DocumentAction::Step),
         };
         match action {
-            WorkAction::Continue | WorkAction::Cancel | WorkAction::WantStory(_) => {}
-            WorkAction::GoOn => work.resume(),
-            WorkAction::Replace(other) => {
-                let Work { is_veiled, lesson, .. } = work;
-                return Rc::new(Work { is_veiled, lesson, presses: Vec::new(), notice: None, ..*other });
+            DocumentAction::Continue | DocumentAction::Cancel | DocumentAction::WantStory(_) => {}
+            DocumentAction::GoOn => doc.resume(),
+            DocumentAction::Replace(other) => {
+                let OpenDocument { is_veiled, lesson, .. } = doc;
+                return Rc::new(OpenDocument {
+                    is_veiled,
+                    lesson,
+                    presses: Vec::new(),
+                    notice: None,
+                    ..*other
+                });
             }
-            WorkAction::Step => work.step(),
-            WorkAction::StepBack => work.step_back(),
-            WorkAction::Highlight(true) => work.next_beat(),
-            WorkAction::Highlight(false) => work.previous_beat(),
-            WorkAction::ToStart => {
-                work.playing = false;
-                work.now = Key::START;
-                work.gone += 1;
-                work.say("At the beginning.");
+            DocumentAction::Step => doc.step(),
+            DocumentAction::StepBack => doc.step_back(),
+            DocumentAction::Highlight(true) => doc.next_beat(),
+            DocumentAction::Highlight(false) => doc.previous_beat(),
+            DocumentAction::ToStart => {
+                doc.playing = false;
+                doc.now = Key::START;
+                doc.gone += 1;
+                doc.say("At the beginning.");
             }
-            WorkAction::ToEnd => {
-                work.playing = false;
-                work.now = Key::end_of(work.scenario.until);
-                work.gone += 1;
-                work.say("At the end.");
+            DocumentAction::ToEnd => {
+                doc.playing = false;
+                doc.now = Key::end_of(doc.scenario.until);
+                doc.gone += 1;
+                doc.say("At the end.");
             }
-            WorkAction::Go(now) | WorkAction::Drag(now) => {
-                work.playing &= !work.is_dragged;
-                let now = if work.reach(now.at) { now } else { Key::end_of(work.scenario.until) };
-                work.now = now;
-                work.gone += 1;
+            DocumentAction::Go(now) | DocumentAction::Drag(now) => {
+                doc.playing &= !doc.is_dragged;
+                let now = if doc.reach(now.at) { now } else { Key::end_of(doc.scenario.until) };
+                doc.now = now;
+                doc.gone += 1;
             }
-            WorkAction::Reach(_) if work.scenario.has_moves() => {
-                work.run = work.run.until(work.scenario.until + MOVES_AHEAD)
+            DocumentAction::Reach(_) if doc.scenario.has_moves() => {
+                doc.run = doc.run.until(doc.scenario.until + MOVES_AHEAD)
             }
-            WorkAction::Reach(until) => {
-                work.reach(until);
+            DocumentAction::Reach(until) => {
+                doc.reach(until);
             }
-            WorkAction::TogglePlay if work.playing => work.playing = false,
-            WorkAction::TogglePlay => work.play(),
+            DocumentAction::TogglePlay if doc.playing => doc.playing = false,
+            DocumentAction::TogglePlay => doc.play(),
             // A menu pauses. Its move must not fall by chance into the middle of the one before.
-            WorkAction::Pause if let Some(stop) = work.stop.filter(|_| work.scenario.has_moves()) => {
-                work.finish_at(stop)
+            DocumentAction::Pause if let Some(stop) = doc.stop.filter(|_| doc.scenario.has_moves()) => {
+                doc.finish_at(stop)
             }
-            WorkAction::Pause => work.playing = false,
-            WorkAction::Tick(passed) if work.playing => work.tick(passed),
-            WorkAction::Advance(steps) if work.playing => work.advance(steps),
-            WorkAction::Tick(_) | WorkAction::Advance(_) => return base,
-            WorkAction::Do(skew @ Intervention::Now(Action::Clock { node, .. })) => {
-                work.act(skew);
-                work.notice = work.why_skew_is_idle(node).map(Into::into);
+            DocumentAction::Pause => doc.playing = false,
+            DocumentAction::Tick(passed) if doc.playing => doc.tick(passed),
+            DocumentAction::Advance(steps) if doc.playing => doc.advance(steps),
+            DocumentAction::Tick(_) | DocumentAction::Advance(_) => return base,
+            DocumentAction::Do(skew @ Intervention::Now(Action::Clock { node, .. })) => {
+                doc.act(skew);
+                doc.notice = doc.why_skew_is_idle(node).map(Into::into);
             }
-            WorkAction::Do(intervention) => work.act(intervention),
-            WorkAction::Move(gesture) => _ = work.make_move(gesture),
-            WorkAction::Call { op, server, .. } if work.scenario.has_moves() => {
-                work.call_in_moves(op, server)
+            DocumentAction::Do(intervention) => doc.act(intervention),
+            DocumentAction::Move(gesture) => _ = doc.make_move(gesture),
+            DocumentAction::Call { op, server, .. } if doc.scenario.has_moves() => {
+                doc.call_in_moves(op, server)
             }
-            WorkAction::Call { op, server, is_still } => work.call(op, server, is_still),
-            WorkAction::ToggleTraffic => work.toggle_traffic(),
-            WorkAction::Apply(scenario) if scenario.has_moves() => work.apply_to_moves(*scenario),
-            WorkAction::Apply(scenario) => {
-                work.edit(*scenario);
+            DocumentAction::Call { op, server, is_still } => doc.call(op, server, is_still),
+            DocumentAction::ToggleTraffic => doc.toggle_traffic(),
+            DocumentAction::Apply(scenario) if scenario.has_moves() => doc.apply_to_moves(*scenario),
+            DocumentAction::Apply(scenario) => {
+                doc.edit(*scenario);
             }
-            WorkAction::Undo => work.travel(false),
-            WorkAction::Redo => work.travel(true),
-            WorkAction::Branch => work.branch(),
-            WorkAction::Switch(id) => work.switch(id),
-            WorkAction::RenameBranch(id, name) => work.rename_branch(id, &name),
-            WorkAction::EditBranch(id, scenario) => work.edit_branch(id, scenario),
-            WorkAction::DropBranch(id) => work.drop_branch(id),
-            WorkAction::Beside(id) => work.show_beside(id),
-            WorkAction::CompareWith(names, scenario) => {
-                let title = work.scenario.params.get("title").and_then(|title| title.as_str());
+            DocumentAction::Undo => doc.travel(false),
+            DocumentAction::Redo => doc.travel(true),
+            DocumentAction::Branch => doc.branch(),
+            DocumentAction::Switch(id) => doc.switch(id),
+            DocumentAction::RenameBranch(id, name) => doc.rename_branch(id, &name),
+            DocumentAction::EditBranch(id, scenario) => doc.edit_branch(id, scenario),
+            DocumentAction::DropBranch(id) => doc.drop_branch(id),
+            DocumentAction::Beside(id) => doc.show_beside(id),
+            DocumentAction::CompareWith(names, scenario) => {
+                let title = doc.scenario.params.get("title").and_then(|title| title.as_str());
                 let title = title.unwrap_or("The first log").to_owned();
                 let first = if names[0].is_empty() { &title } else { &names[0] };
-                work.compare_with([first, &names[1]], *scenario);
+                doc.compare_with([first, &names[1]], *scenario);
             }
-            WorkAction::Reset => {
-                if work.scenario.script != work.origin.script
-                    || *work.scenario != (Scenario { until: work.scenario.until, ..(*work.origin).clone() })
+            DocumentAction::Reset => {
+                if doc.scenario.script != doc.origin.script
+                    || *doc.scenario != (Scenario { until: doc.scenario.until, ..(*doc.origin).clone() })
                 {
-                    work.edit((*work.origin).clone());
+                    doc.edit((*doc.origin).clone());
                 }
-                work.restart();
-                work.say("The run is back as you opened it.");
+                doc.restart();
+                doc.say("The run is back as you opened it.");
             }
-            WorkAction::Restart => work.restart(),
-            WorkAction::Trace => match work.changed() {
-                None => work.say("No edit has changed anything yet."),
+            DocumentAction::Restart => doc.restart(),
+            DocumentAction::Trace => match doc.changed() {
+                None => doc.say("No edit has changed anything yet."),
                 Some(traced) => {
-                    work.traced = !traced;
-                    work.say(if traced {
+                    doc.traced = !traced;
+                    doc.say(if traced {
                         "The last edit is no longer highlighted."
                     } else {
                         "The lanes highlight what the last edit may have changed."
                     });
                 }
             },
-            WorkAction::Reveal => (work.quiz, work.is_veiled) = (false, false),
-            WorkAction::Veil(on) => {
-                work.is_veiled = on;
-                work.say(if on { "Future events are hidden." } else { "Future events are shown." });
+            DocumentAction::Reveal => (doc.quiz, doc.is_veiled) = (false, false),
+            DocumentAction::Veil(on) => {
+                doc.is_veiled = on;
+                doc.say(if on { "Future events are hidden." } else { "Future events are shown." });
             }
-            WorkAction::Teach(lesson) => {
-                work.is_veiled = lesson.is_some();
-                work.lesson = lesson;
+            DocumentAction::Teach(lesson) => {
+                doc.is_veiled = lesson.is_some();
+                doc.lesson = lesson;
             }
-            WorkAction::Present(on) => work.is_veiled = on || work.lesson.is_some(),
-            WorkAction::Complain(text) => work.complain(text),
-            WorkAction::Await(title) => work.awaited = Some(title),
-            WorkAction::Miss(title, opening) => {
-                work.complain(format!(
+            DocumentAction::Present(on) => doc.is_veiled = on || doc.lesson.is_some(),
+            DocumentAction::Complain(text) => doc.complain(text),
+            DocumentAction::Await(title) => doc.awaited = Some(title),
+            DocumentAction::Miss(title, opening) => {
+                doc.complain(format!(
                     "{title} could not be loaded: a download failed. Nothing else has changed."
                 ));
-                (work.missed, work.is_unloaded) = (Some(opening), true);
+                (doc.missed, doc.is_unloaded) = (Some(opening), true);
             }
-            WorkAction::NotLoaded(text) => {
-                work.complain(text);
-                work.is_unloaded = true;
+            DocumentAction::NotLoaded(text) => {
+                doc.complain(text);
+                doc.is_unloaded = true;
             }
-            WorkAction::Dismiss => (work.trouble, work.missed) = (None, None),
-            WorkAction::Forget => work.left = None,
+            DocumentAction::Dismiss => (doc.trouble, doc.missed) = (None, None),
+            DocumentAction::Forget => doc.left = None,
         }
-        let has_changed = work.now != base.now || !work.run.is_of(&base.run);
-        work.notice = work.notice.or(old_notice.filter(|_| !has_changed));
-        work.stop = work.stop.filter(|_| work.playing);
-        work.settled(&base)
+        let has_changed = doc.now != base.now || !doc.run.is_of(&base.run);
+        doc.notice = doc.notice.or(old_notice.filter(|_| !has_changed));
+        doc.stop = doc.stop.filter(|_| doc.playing);
+        doc.settled(&base)
     }
 }

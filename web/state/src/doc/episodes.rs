@@ -7,17 +7,17 @@ use lightcone_sim::order::Key;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Cause;
 
+use crate::doc::OpenDocument;
 use crate::run::Run;
 use crate::words;
-use crate::work::Work;
 
 /// Cutting a longer run into episodes takes too long for a mere sentence.
 const MANY_EVENTS: usize = 20_000;
 
-impl Work {
-    pub(super) fn wanting_story(&self, wants_story: bool) -> Rc<Work> {
+impl OpenDocument {
+    pub(super) fn wanting_story(&self, wants_story: bool) -> Rc<OpenDocument> {
         let coming = self.coming.as_ref().map(|coming| coming.wanting_story(wants_story));
-        Rc::new(Work { wants_story, coming, ..self.clone() })
+        Rc::new(OpenDocument { wants_story, coming, ..self.clone() })
     }
 
     /// The step after `now` in this run or a longer copy of it. The story passes over routine.

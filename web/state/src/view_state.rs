@@ -15,11 +15,11 @@ use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;
 use serde_json::{Map, Value};
 
+use crate::doc::{LessonBeat, OpenDocument};
 use crate::pick::Pick;
 use crate::run::is_same_run;
 use crate::search::{Search, SearchAction};
 use crate::store::Reducer;
-use crate::work::{LessonBeat, Work};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum ViewKind {
@@ -71,7 +71,7 @@ const STORY: &str = "story";
 pub const LESSON: &str = "lesson";
 
 #[derive(Clone, Debug, PartialEq)]
-pub struct Look {
+pub struct ViewState {
     pub sight: ViewKind,
     /// Whether the diagram should be the story rather than all messages. `None` until a sandbox opens a plain scenario.
     pub story: Option<bool>,
@@ -83,7 +83,7 @@ pub struct Look {
     pub question: Option<Question>,
     /// The patch to the scenario before an edit, while the picture shows both endings. Excludes a `question`.
     pub before: Option<Value>,
-    /// The failure that a test has found. It may be of the run before an edit: see [`Look::failure_of`].
+    /// The failure that a test has found. It may be of the run before an edit: see [`ViewState::failure_of`].
     pub failure: Option<Rc<Evidence>>,
     /// The illustration that the document opened with, or the cut that the reader made. It outlasts a change of view.
     pub illustration: Option<IllustrationView>,
@@ -121,7 +121,7 @@ pub struct Look {
     /// An explorer search to start, as the arguments of `lightcone explore`. Not written back to links.
     pub written: Option<Rc<str>>,
     pub search: Search,
-    /// Incremented whenever `opens` should be applied again, such as when the look is replaced.
+    /// Incremented whenever `opens` should be applied again, such as when the view state is replaced.
     pub replaced: u32,
 }
 
@@ -138,9 +138,9 @@ pub struct Opens {
     pub stop: Option<Key>,
 }
 
-impl Default for Look {
-    fn default() -> Look {
-        Look {
+impl Default for ViewState {
+    fn default() -> ViewState {
+        ViewState {
             sight: ViewKind::default(),
             story: None,
             states: false,
@@ -173,8 +173,8 @@ impl Default for Look {
 }
 
 #[derive(Clone, Debug)]
-pub enum LookAction {
-    Replace(Box<Look>),
+pub enum ViewAction {
+    Replace(Box<ViewState>),
     See(ViewKind),
     /// Shows the story, and resets the options that it cannot follow.
     Story,
@@ -236,22 +236,22 @@ pub enum LookAction {
 
 const ZOOM: (f64, f64) = (1e-4, 40.0);
 
-impl Look {
+impl ViewState {
     /// Reads a document's view. A system of services opens as tiers, unless the document has options for the diagram.
-    pub fn of(document: &Document) -> Look {
-        let mut look = Look::from_map(&document.view);
+    pub fn of(document: &Document) -> ViewState {
+        let mut view_state = ViewState::from_map(&document.view);
         // A shared or saved run names the story if it was made there.
         if document.playhead.is_some() || !document.view.is_empty() && !document.scenario.has_moves() {
-            look.story.get_or_insert(false);
+            view_state.story.get_or_insert(false);
         }
 
-        if document.scenario.protocol == "services" && look.panels.is_none() {
-            look.illustration.get_or_insert(Kind::Tiers.into());
+        if document.scenario.protocol == "services" && view_state.panels.is_none() {
+            view_state.illustration.get_or_insert(Kind::Tiers.into());
             if document.view.keys().all(|name| [CHARTS, BARE].contains(&name.as_str())) {
-                look.sight = ViewKind::Illustration(Kind::Tiers);
+                view_state.sight = ViewKind::Illustration(Kind::Tiers);
             }
         }
-        look
+        view_state
     }
 
     /// The two events whose order is asked. They are the same until the reader has chosen the second.
@@ -276,29 +276,29 @@ impl Look {
         }
     }
 
-    /// Returns this look with its focus adapted to the reader's edits.
-    pub fn for_run(&self, work: &Work) -> Look {
-        let mut look = self.clone();
-        look.view.focus = self.focus_for(work);
-        look.failure = self.failure_of(work);
-        look
+    /// Returns this view state with its focus adapted to the reader's edits.
+    pub fn for_run(&self, doc: &OpenDocument) -> ViewState {
+        let mut view_state = self.clone();
+        view_state.view.focus = self.focus_for(doc);
+        view_state.failure = self.failure_of(doc);
+        view_state
     }
 
     /// The failure, for as long as its program and its run are unchanged.
-    pub fn failure_of(&self, work: &Work) -> Option<Rc<Evidence>> {
-        self.failure.clone().filter(|failure| failure.is_of(&work.scenario))
+    pub fn failure_of(&self, doc: &OpenDocument) -> Option<Rc<Evidence>> {
+        self.failure.clone().filter(|failure| failure.is_of(&doc.scenario))
     }
 
     /// The focus that is both drawn and saved. After an edit it loses its remarks, which may be false of the changed
     /// run, and gains the messages and calls that the reader has changed or made.
-    pub fn focus_for(&self, work: &Work) -> Option<Focus> {
+    pub fn focus_for(&self, doc: &OpenDocument) -> Option<Focus> {
         let mut focus = self.view.focus.clone()?;
-        if focus.on.is_empty() || is_same_run(&work.origin, &work.scenario) {
+        if focus.on.is_empty() || is_same_run(&doc.origin, &doc.scenario) {
             return Some(focus);
         }
 
         focus.on.iter_mut().for_each(|subject| subject.truncate(split_remark(subject).0.len()));
-        for entry in work.scenario.script.iter().filter(|entry| !work.origin.script.contains(entry)) {
+        for entry in doc.scenario.script.iter().filter(|entry| !doc.origin.script.contains(entry)) {
             let subject = match entry.action.target() {
                 Target::Message(id) => format!("edited {id}"),
                 Target::Copy(id) => id.to_string(),
@@ -382,7 +382,7 @@ impl Look {
     }
 
     /// Parses the options of a link or a file, ignoring unknown and invalid ones.
-    pub fn from_map(map: &Map<String, Value>) -> Look {
+    pub fn from_map(map: &Map<String, Value>) -> ViewState {
         let mut view = View::default();
         for (name, value) in map {
             let mut one = match serde_json::to_value(&view) {
@@ -413,7 +413,7 @@ impl Look {
         let sight = ViewKind::ALL.into_iter().find(|sight| Some(sight.name()) == view_name);
         let illustration = view_name.and_then(|name| name.parse::<IllustrationView>().ok());
         let sight = sight.or(illustration.as_ref().map(|view| ViewKind::Illustration(view.kind())));
-        Look {
+        ViewState {
             sight: sight.unwrap_or_default(),
             story: if stamps_all_messages { Some(false) } else { story },
             states,
@@ -458,112 +458,116 @@ impl Look {
     }
 }
 
-impl Reducer for Look {
-    type Action = LookAction;
+impl Reducer for ViewState {
+    type Action = ViewAction;
 
-    fn reduce(self: Rc<Self>, action: LookAction) -> Rc<Self> {
-        let mut look = (*self).clone();
+    fn reduce(self: Rc<Self>, action: ViewAction) -> Rc<Self> {
+        let mut view_state = (*self).clone();
         match action {
-            LookAction::Replace(other) => {
+            ViewAction::Replace(other) => {
                 let other_panels = self.other_panels && self.panels == other.panels;
-                look = Look { replaced: self.replaced + 1, other_panels, ..*other };
+                view_state = ViewState { replaced: self.replaced + 1, other_panels, ..*other };
             }
-            LookAction::See(sight) => {
+            ViewAction::See(sight) => {
                 // Only the space-time diagram has fog.
-                look.question.take_if(|question| question.viewer().is_some() && sight != ViewKind::SpaceTime);
-                look = Look { sight, before: None, ..look };
+                view_state
+                    .question
+                    .take_if(|question| question.viewer().is_some() && sight != ViewKind::SpaceTime);
+                view_state = ViewState { sight, before: None, ..view_state };
             }
-            LookAction::Story => look = Look { states: false, ..look.into_story() },
-            LookAction::States(states) => look = Look { states, question: None, ..look },
-            LookAction::AllMessages => look.story = Some(false),
-            LookAction::Inspect(on) if on == look.is_inspecting => return self,
-            LookAction::Inspect(on) => look.is_inspecting = on,
-            LookAction::Ask(question) => look = Look { question, before: None, ..look },
-            LookAction::Endings(patch) => look = Look { question: None, before: Some(patch), ..look },
-            LookAction::Failure(failure) => look.failure = Some(failure),
-            LookAction::Illustrate(view) => look.illustration = Some(view),
-            LookAction::Scale(scale) => look.view.scale = scale,
-            LookAction::Turn(flow) => {
-                look.turned = flow.is_some();
-                look.view.flow = flow.unwrap_or_default();
+            ViewAction::Story => view_state = ViewState { states: false, ..view_state.into_story() },
+            ViewAction::States(states) => view_state = ViewState { states, question: None, ..view_state },
+            ViewAction::AllMessages => view_state.story = Some(false),
+            ViewAction::Inspect(on) if on == view_state.is_inspecting => return self,
+            ViewAction::Inspect(on) => view_state.is_inspecting = on,
+            ViewAction::Ask(question) => view_state = ViewState { question, before: None, ..view_state },
+            ViewAction::Endings(patch) => {
+                view_state = ViewState { question: None, before: Some(patch), ..view_state }
             }
-            LookAction::Labels(labels) => look.view.labels = labels,
-            LookAction::Stamps(stamps) => {
-                look.view.stamps = stamps;
-                look.states = false;
+            ViewAction::Failure(failure) => view_state.failure = Some(failure),
+            ViewAction::Illustrate(view) => view_state.illustration = Some(view),
+            ViewAction::Scale(scale) => view_state.view.scale = scale,
+            ViewAction::Turn(flow) => {
+                view_state.turned = flow.is_some();
+                view_state.view.flow = flow.unwrap_or_default();
             }
-            LookAction::State(names) => look.view.state = Some(names),
-            LookAction::Fold(fold) => look.view.fold_routine = fold,
-            LookAction::Kind(kind, true) => drop(look.view.hidden_kinds.insert(kind)),
-            LookAction::Kind(kind, false) => drop(look.view.hidden_kinds.remove(&kind)),
-            LookAction::Lane(node, true) => drop(look.view.hidden_nodes.insert(node)),
-            LookAction::Lane(node, false) => drop(look.view.hidden_nodes.remove(&node)),
-            LookAction::Group(nodes, is_one) => {
+            ViewAction::Labels(labels) => view_state.view.labels = labels,
+            ViewAction::Stamps(stamps) => {
+                view_state.view.stamps = stamps;
+                view_state.states = false;
+            }
+            ViewAction::State(names) => view_state.view.state = Some(names),
+            ViewAction::Fold(fold) => view_state.view.fold_routine = fold,
+            ViewAction::Kind(kind, true) => drop(view_state.view.hidden_kinds.insert(kind)),
+            ViewAction::Kind(kind, false) => drop(view_state.view.hidden_kinds.remove(&kind)),
+            ViewAction::Lane(node, true) => drop(view_state.view.hidden_nodes.insert(node)),
+            ViewAction::Lane(node, false) => drop(view_state.view.hidden_nodes.remove(&node)),
+            ViewAction::Group(nodes, is_one) => {
                 // Groups can overlap, such as a shard and a city, but a node can be in only one lane.
-                look.view.groups.retain(|group| !group.iter().any(|node| nodes.contains(node)));
-                look.view.groups.extend(is_one.then_some(nodes));
+                view_state.view.groups.retain(|group| !group.iter().any(|node| nodes.contains(node)));
+                view_state.view.groups.extend(is_one.then_some(nodes));
             }
-            LookAction::FoldLocal(fold) => {
-                look.view.fold_local = fold;
-                look.view.unfolded = Set::new();
+            ViewAction::FoldLocal(fold) => {
+                view_state.view.fold_local = fold;
+                view_state.view.unfolded = Set::new();
             }
-            LookAction::Unfold(event) => drop(look.view.unfolded.insert(event)),
-            LookAction::Order(order) => look.view.order = order,
-            LookAction::Zoom(factor) => {
+            ViewAction::Unfold(event) => drop(view_state.view.unfolded.insert(event)),
+            ViewAction::Order(order) => view_state.view.order = order,
+            ViewAction::Zoom(factor) => {
                 // Otherwise the story would come back whenever the zoom passes 1.
-                look.story = Some(false);
-                look.zoom = (look.zoom * factor).clamp(ZOOM.0, ZOOM.1);
-                look.fitted = None;
+                view_state.story = Some(false);
+                view_state.zoom = (view_state.zoom * factor).clamp(ZOOM.0, ZOOM.1);
+                view_state.fitted = None;
             }
-            LookAction::Natural => {
+            ViewAction::Natural => {
                 let factor = self.zoom.recip();
-                return self.reduce(LookAction::Zoom(factor));
+                return self.reduce(ViewAction::Zoom(factor));
             }
-            LookAction::Nearer(nearer) => {
+            ViewAction::Nearer(nearer) => {
                 let step: f64 = if self.zoom < 0.12 { 2.0 } else { 1.25 };
-                return self.reduce(LookAction::Zoom(if nearer { step } else { step.recip() }));
+                return self.reduce(ViewAction::Zoom(if nearer { step } else { step.recip() }));
             }
-            LookAction::Fit => match look.fitted.take() {
-                Some(before) => look.zoom = before,
-                None => look.fitted = Some(look.zoom),
+            ViewAction::Fit => match view_state.fitted.take() {
+                Some(before) => view_state.zoom = before,
+                None => view_state.fitted = Some(view_state.zoom),
             },
-            LookAction::Search(action) => look.search = look.search.after(action),
-            LookAction::Show(from, to) => {
-                look.opens =
-                    Opens { from: Some(from), to: Some(to), pick: look.opens.pick, ..Opens::default() };
-                look.replaced += 1;
+            ViewAction::Search(action) => view_state.search = view_state.search.after(action),
+            ViewAction::Show(from, to) => {
+                view_state.opens =
+                    Opens { from: Some(from), to: Some(to), pick: view_state.opens.pick, ..Opens::default() };
+                view_state.replaced += 1;
             }
-            LookAction::Shown(zoom) => {
-                look.zoom = zoom.clamp(ZOOM.0, ZOOM.1);
-                look.fitted = None;
-                look.opens.to = None;
+            ViewAction::Shown(zoom) => {
+                view_state.zoom = zoom.clamp(ZOOM.0, ZOOM.1);
+                view_state.fitted = None;
+                view_state.opens.to = None;
             }
-            LookAction::Picked if look.opens.pick.is_some() => look.opens.pick = None,
-            LookAction::Scene(beat) => {
-                look.board = beat.as_ref().is_some_and(|beat| beat.is_board);
-                look.view.state = beat.as_ref().and_then(|beat| beat.state.clone());
-                look.view.focus = beat.map(|beat| beat.focus);
-                look.zoom = 1.0;
+            ViewAction::Picked if view_state.opens.pick.is_some() => view_state.opens.pick = None,
+            ViewAction::Scene(beat) => {
+                view_state.board = beat.as_ref().is_some_and(|beat| beat.is_board);
+                view_state.view.state = beat.as_ref().and_then(|beat| beat.state.clone());
+                view_state.view.focus = beat.map(|beat| beat.focus);
+                view_state.zoom = 1.0;
             }
-            LookAction::Charts(charts) => look.charts = Some(charts),
-            LookAction::Rule(rule) => look.rule = rule,
-            LookAction::Focus(focus) => {
-                (look.view.focus, look.zoom, look.fitted) = (focus, 1.0, None);
-                (look.opens, look.replaced) = (Opens::default(), look.replaced + 1);
+            ViewAction::Charts(charts) => view_state.charts = Some(charts),
+            ViewAction::Rule(rule) => view_state.rule = rule,
+            ViewAction::Focus(focus) => {
+                (view_state.view.focus, view_state.zoom, view_state.fitted) = (focus, 1.0, None);
+                (view_state.opens, view_state.replaced) = (Opens::default(), view_state.replaced + 1);
             }
-            LookAction::Text(is_shown) => look.has_text = is_shown,
-            LookAction::OtherPanels => look.other_panels = !look.other_panels,
-            LookAction::EndLesson => {
-                look.lesson = None;
-                look.sign = true;
+            ViewAction::Text(is_shown) => view_state.has_text = is_shown,
+            ViewAction::OtherPanels => view_state.other_panels = !view_state.other_panels,
+            ViewAction::EndLesson => {
+                view_state.lesson = None;
+                view_state.sign = true;
             }
-            LookAction::Fitted(zoom, fits) if look.fitted.is_some() => {
-                look.zoom = zoom;
-                look.cramped = !fits;
+            ViewAction::Fitted(zoom, fits) if view_state.fitted.is_some() => {
+                view_state.zoom = zoom;
+                view_state.cramped = !fits;
             }
-            LookAction::Picked | LookAction::Fitted(..) => return self,
+            ViewAction::Picked | ViewAction::Fitted(..) => return self,
         }
-        Rc::new(look)
+        Rc::new(view_state)
     }
 }
 
@@ -574,13 +578,13 @@ mod tests {
 
     #[test]
     fn as_what_a_run_is_shown_travels_in_its_link_unless_it_is_the_diagram() {
-        assert!(Look::default().to_map().is_empty());
+        assert!(ViewState::default().to_map().is_empty());
         for sight in ViewKind::ALL {
-            let map = Look { sight, ..Look::default() }.to_map();
+            let map = ViewState { sight, ..ViewState::default() }.to_map();
             assert_eq!(map.len(), usize::from(sight != ViewKind::SpaceTime));
-            assert_eq!(Look::from_map(&map).sight, sight);
+            assert_eq!(ViewState::from_map(&map).sight, sight);
         }
         let unknown = Map::from_iter([(SIGHT.to_owned(), Value::from("hologram"))]);
-        assert_eq!(Look::from_map(&unknown).sight, ViewKind::SpaceTime);
+        assert_eq!(ViewState::from_map(&unknown).sight, ViewKind::SpaceTime);
     }
 }

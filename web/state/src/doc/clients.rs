@@ -10,19 +10,19 @@ use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{EventRecord, Instant, Trace};
 
 use crate::calls::verbs;
+use crate::doc::{Intervention, OpenDocument};
 use crate::run::{Run, fitted};
 use crate::servers::with_joining_server;
-use crate::work::{Intervention, Work};
 use crate::{gesture, words};
 
 /// A run is extended to last this long after a call, or after its traffic begins.
 const AFTERWARDS: Ns = Ns::s(3);
 /// The most steps for which the messages of a call without a result are followed.
-const MOST_STEPS: usize = 500;
+const MAX_STEPS: usize = 500;
 /// The pause between a client's calls in a run that has no workload of its own.
 const PAUSE: Ns = Ns::ms(400);
 
-impl Work {
+impl OpenDocument {
     /// Has a spare client call `op` at `server`. The story waits at the call's first beat, so that a fault can come in
     /// time. Other views play to the outcome.
     pub(super) fn call(&mut self, op: String, server: NodeId, is_still: bool) {
@@ -72,7 +72,7 @@ impl Work {
             |at: Key| trace.status(call.client, at).is_some_and(|status| status.weight == Weight::Thick);
 
         let invoked = EventId { node: call.client, index: trace.ops().find(|op| op.id == call)?.invoked };
-        let mut steps = std::iter::successors(Some(self.now), |&at| trace.step(at)).take(MOST_STEPS);
+        let mut steps = std::iter::successors(Some(self.now), |&at| trace.step(at)).take(MAX_STEPS);
         let last_message = || steps.find(|&at| !story.is_unfinished(trace, invoked, at));
         let result = story.result_of(call).filter(|&at| at > self.now).or_else(last_message);
 

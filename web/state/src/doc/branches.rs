@@ -5,7 +5,7 @@ use std::rc::Rc;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
 
-use crate::work::{History, Moment, Work};
+use crate::doc::{History, Moment, OpenDocument};
 
 /// The longest name, in characters.
 const LONGEST: usize = 40;
@@ -15,7 +15,7 @@ pub struct Branch {
     pub id: u32,
     pub parent: Option<u32>,
     pub name: String,
-    /// Stale for the active branch, whose current scenario is in `Work`.
+    /// Stale for the active branch, whose current scenario is in `OpenDocument`.
     pub scenario: Rc<Scenario>,
     /// The playhead when the branch was last active.
     pub now: Key,
@@ -67,7 +67,7 @@ impl Branches {
     }
 }
 
-impl Work {
+impl OpenDocument {
     /// Forks the active branch, switches to the fork, and shows the original beside it.
     pub(super) fn branch(&mut self) {
         self.begin_branches("First");

@@ -11,8 +11,8 @@ use lightcone_sim::session::{Pending, PendingWhat};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::FateKind;
 
+use crate::doc::{Intervention, OpenDocument};
 use crate::run::Run;
-use crate::work::{Intervention, Work};
 use crate::{gesture, words};
 
 /// The amount by which a run is extended at a time.
@@ -23,7 +23,7 @@ const FAR: Ns = Ns::s(60);
 const ONLY_ROUTINE: &str = "Only routine messages follow. Change the run, or open All messages.";
 const ENDS: &str = "The run ends here. Press Play to extend it.";
 
-impl Work {
+impl OpenDocument {
     /// Extends the run to at least `until`. Returns `false` if it is a recording or a run of moves, or would become invalid.
     pub(super) fn reach(&mut self, until: Ns) -> bool {
         if until > self.scenario.until {

@@ -4,7 +4,7 @@ use lightcone_diagram::Focus;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
 
-use crate::work::Work;
+use crate::doc::OpenDocument;
 
 #[derive(Debug, PartialEq)]
 pub struct Lesson {
@@ -28,7 +28,7 @@ pub struct LessonBeat {
     pub is_board: bool,
 }
 
-impl Work {
+impl OpenDocument {
     /// Returns the open lesson's notes, even if its run has been edited.
     pub fn lesson_notes(&self) -> Option<&[String; 3]> {
         Some(&self.lesson.as_ref()?.notes)

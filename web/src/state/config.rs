@@ -4,12 +4,12 @@ use yew::{Callback, Html, Properties};
 
 use crate::base::hooks::store::Handle;
 use crate::state::actions::Actions;
-use crate::state::lecture::{Caption, Lecture, Order};
-use crate::state::work::Work;
+use crate::state::doc::OpenDocument;
+use crate::state::lecture::{Caption, Lecture, PlayerCommand};
 
 /// The features that a route offers to its sandbox. The default offers nothing.
 #[derive(Clone, Default, PartialEq)]
-pub struct Offer {
+pub struct Config {
     /// Whether a lab or another site chooses the run, and has its own text beside it.
     pub is_hosted: bool,
     pub fills_window: bool,
@@ -21,8 +21,8 @@ pub struct Offer {
     pub restarts_scenes: bool,
     /// The endings of the dropped files that the route opens itself.
     pub own_files: &'static [&'static str],
-    /// Carries out the orders of the sandbox's keys and buttons.
-    pub player: Callback<(Actions, Order)>,
+    /// Carries out the commands of the sandbox's keys and buttons.
+    pub player: Callback<(Actions, PlayerCommand)>,
     /// Draws a presentation's part between the diagram and the transport. `None` if the route has no presentation, or
     /// draws its own around the sandbox.
     pub presenter: Option<Callback<StageProps, Html>>,
@@ -32,7 +32,7 @@ pub struct Offer {
 
 #[derive(Clone, Properties, PartialEq)]
 pub struct StageProps {
-    pub work: Handle<Work>,
+    pub doc: Handle<OpenDocument>,
     pub lecture: Lecture,
     pub caption: Caption,
     pub lesson: Option<String>,
