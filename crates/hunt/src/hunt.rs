@@ -187,7 +187,8 @@ impl Hunt {
         Block::new(self.clone(), self.scenario.seed.wrapping_add(number.wrapping_mul(BLOCK)))
     }
 
-    /// A block that looks for the same failure in the same system, with few faults.
+    /// A block of runs that tries to break the same guarantee as `finding`, with its node count and parameters. It
+    /// avoids storms and random loss, duplication and reordering.
     pub(crate) fn block_like(&self, finding: &Finding) -> Block {
         let Scenario { nodes, ref params, seed, .. } = finding.scenario;
         let usual = if nodes == self.scenario.nodes {

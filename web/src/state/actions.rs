@@ -80,7 +80,7 @@ pub enum Pop {
     Crash,
     /// Asks what becomes of the messages of a node that crashes.
     CrashWithMessages(NodeId),
-    /// Asks what becomes of the late messages.
+    /// Asks whether to deliver or lose the messages that the reader has held back as “Late”.
     Late,
     /// A fault's menu, and its position in the window.
     Fault(EntryId, (f64, f64)),

@@ -191,7 +191,8 @@ impl Graph {
         Ok(is_new)
     }
 
-    /// Removes the tentative steps, keeping the first `known` steps, and restores the pasts.
+    /// Undoes `suppose` and `settle`: removes all edges after the first `known`, and restores each node's set of
+    /// predecessors.
     pub fn forget(&mut self, known: usize, pasts: &mut Pasts) {
         while self.steps.len() > known
             && let (Some(step), Some(earlier)) = (self.steps.pop(), self.earlier.pop())

@@ -74,7 +74,7 @@ pub struct Focus {
     pub to: Option<Ns>,
 }
 
-/// The name in [`View::state`] for the pictures that the protocol finds most important, as far as they fit.
+/// As the only entry of [`View::state`], lets the protocol choose the state pictures. As many are shown as fit.
 pub const AUTO_STATE: &str = "auto";
 
 /// The name in [`View::state`] that keeps the lanes' ends free for an answer.

@@ -327,7 +327,7 @@ impl FailingRun {
         let Failure { guarantee, at, .. } = self.failure;
         let mut scenario = self.trial.scenario.clone();
         if is_service(guarantee) {
-            // The trial chooses the end.
+            // `play` ignores this value: it runs until the faults are over and the clients have had time to be served.
             scenario.until = Ns::ZERO;
         } else if convergence::field(guarantee).is_none() {
             scenario.until = scenario.until.max(at + SLACK);

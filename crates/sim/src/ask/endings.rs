@@ -100,8 +100,8 @@ impl Endings {
     }
 }
 
-/// The moment at which the consequences of a run's ending are over: the end of the episodes that follow both the ending
-/// and the edit.
+/// The moment up to which to show a run: the end of the episodes that follow both its ending and the edit, or of the
+/// first few if there are more than `MAX_CONSEQUENCES`.
 ///
 /// The next call or fault ends the search, because later episodes may be its consequences instead. A run made of moves
 /// is one connected demonstration, so its calls and faults do not end the search.

@@ -45,8 +45,8 @@ pub(crate) enum Difference {
         deed: Deed,
         /// Whether the other run has the same outcome too, only fewer times.
         is_surplus: bool,
-        /// The first common outcome that comes after `deed` in this run, but more than 1 ms before the time of `deed`
-        /// in the other run.
+        /// The first outcome of both runs that the other run reaches sooner: here it follows `deed`, but there it
+        /// happens over 1 ms before `deed.at`.
         overtaken: Option<Box<[Deed; 2]>>,
     },
     /// Both runs have the same outcomes, and this is the first whose detail differs.
@@ -128,9 +128,8 @@ impl Deed {
 }
 
 impl Story {
-    /// The outcomes up to `until`, with their phrases. Leaves out outcomes that the story repeats after a fault, and
-    /// stalls that the run gets past: the call is answered later or, for a stall without a call, any node later
-    /// declares an outcome or becomes the leader.
+    /// The outcomes up to `until`. Leaves out stalls that the run gets past, and repeats: a second outcome with the
+    /// same topic and title, or a second stall of one call. Answers and changes of leader always stay.
     fn deeds(&self, session: &dyn Session, until: Ns) -> Vec<Deed> {
         let is_passing = |place: usize, outcome: &Outcome| {
             let mut later = self.outcomes[place + 1..].iter();

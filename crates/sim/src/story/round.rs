@@ -160,8 +160,9 @@ impl<'a> Round<'a> {
             .filter(|it| it.peer != node)
             .collect();
 
-        // The node is a mere learner if its first counting step sent the voters nothing, or only the same kind of
-        // message that the voters or the broadcaster send. Any other message is a request of its own.
+        // Did the node ask for these votes, or does it only listen, like a Paxos learner? Look at the first message
+        // that its first counting step sent to a voter. It only listens if there is none, or if the voters or the
+        // broadcaster send that kind too.
         let own = sent_in(trace, self.first, self.now)
             .find(|&id| receiver(trace, id).is_some_and(|to| self.count.voters.contains(&to)));
         let replies =

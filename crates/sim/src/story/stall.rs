@@ -12,8 +12,9 @@ use crate::session::Session;
 use crate::sorted::Set;
 use crate::trace::{FateKind, Trace};
 
-/// The search for a count looks at this many nodes besides the sender and one receiver, and at this many of each node's
-/// latest counts and waits.
+/// Limits the search for a quorum's size in `is_tolerated`. After the lost message's sender and one running server that
+/// the same step sent to, it tries the run's first `SEARCHED` nodes. At each node it reads the latest `SEARCHED` counts
+/// and waits.
 const SEARCHED: usize = 8;
 
 impl Tally {

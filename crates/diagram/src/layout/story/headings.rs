@@ -30,7 +30,8 @@ pub(crate) const INSET: f64 = 0.5;
 /// ellipsis.
 pub(super) const WIDEST: f64 = 22.0;
 
-/// In an open column, a title up to this width stays on one line, even if wrapping would shorten the column.
+/// If time runs to the right, an open column's title up to this width stays on one line, even if wrapping would shorten
+/// the column.
 const SHORT: f64 = 8.0;
 
 /// A column's heading, with its measurements.
@@ -96,8 +97,8 @@ impl Writer<'_> {
             _ if self.stage.is_board() && part.subject == Subject::Rest => 0.0,
             Fold::Strip if self.stage.is_board() && part.subject == Subject::Earlier => 0.0,
             Fold::Open if self.stage.heading_width(part) == Width::Least => part.head.lengths[2],
-            // Until its outcome, a column with a fault is headed by that fault. Leave room for that text, and for the
-            // playhead's time label below it.
+            // Until its outcome, a column may be headed by its latest fault. If time runs down, four lines leave room
+            // for that text and the playhead's time label. The same minimum applies if time runs right.
             Fold::Open if part.stops.iter().any(|stop| !stop.kind.is_activation()) => {
                 part.head.lengths[0].max(row(4))
             }

@@ -88,7 +88,8 @@ impl Writer<'_> {
 }
 
 impl Layout {
-    /// Puts each move's title on the first of its columns. Moves that begin after the playhead are left out of it.
+    /// Puts each move's title on the first of its columns. Moves that begin in the same column share a title, which
+    /// names only those that have begun by the playhead.
     pub(super) fn name_moves(&self, trace: &Trace, parts: &[Part], columns: &mut [Column], telling: Telling) {
         if telling.move_lines(trace) == 0 {
             return;

@@ -16,8 +16,8 @@ use crate::layout::story::spacing::Width;
 /// The minimum space between a mark of the current column and the viewport's edge. A mark with less does not fit.
 const AHEAD: f64 = 3.0;
 
-/// While more than this length is free after the playhead, the current column is cut off at the viewport's edge if
-/// possible, rather than sliding an older column off. Only columns of the run's setup slide off regardless.
+/// If the playhead is further than this from the viewport's edge, prefer cutting the current column off at the edge to
+/// sliding an older one off. Older columns of `Rank::Setup` slide off anyway.
 const WORTH_FILLING: f64 = 12.0;
 
 /// The fraction of the viewport to free up whenever room must be made, so that the next columns fit without moving

@@ -44,7 +44,7 @@ const FEW_MOVES: usize = 3;
 pub(crate) struct States {
     /// The minimum length of a column along the time axis.
     length: f64,
-    /// The across coordinate from which the rows are measured.
+    /// Where the rows begin, across the time axis: just past the space for the headings.
     pub across: f64,
     /// The offset of a node's role, such as "leader", within its row: below the pictures or to their right, depending
     /// on the space.

@@ -98,8 +98,8 @@ impl<'a> Inquiry<'a> {
             return if of_outcome.is_some() { self.step_with(last, of_outcome) } else { self.event(last) };
         }
         if end >= self.key(last) {
-            // If a call begins or returns here, explain the call and not the episode: the client may have got its
-            // result from a different node than the one in the heading.
+            // If the heading is about an outcome that another step declared, and a call begins or returns here, explain
+            // the call: the client may have got its result from a different node.
             let call = self.call_with(last).filter(|_| !is_of_heading);
             return call.and_then(|call| self.call(call)).or_else(|| self.episode(episode?));
         }

@@ -13,7 +13,8 @@ use crate::words;
 
 impl Inquiry<'_> {
     /// Explains an outcome that only a monitor sees, such as a Paxos value being chosen before any node has learned it.
-    /// If a node is counting toward the same outcome, the answer also gives the size of its quorum.
+    /// If a node is counting toward the same outcome, the answer also gives the size of its quorum, unless size alone
+    /// does not define it, as in a grid.
     pub(super) fn observed(self, seen: &Observed) -> Answer {
         let heading = || Heading::from(seen.phrase.clone()).to_string();
         let mut answer = Answer::why(&self.named(seen.phrase.decision.clone().unwrap_or_else(heading)));

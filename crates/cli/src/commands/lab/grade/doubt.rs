@@ -27,7 +27,8 @@ impl Doubt {
             grader.items.iter().filter_map(Item::program).any(|it| name.contains(&format!("{it}.")));
 
         match text.as_ref().map(|text| &*text.text) {
-            // The second is a whole folder of Moodle that found no room.
+            // A name that ends in `_assignsubmission_` stands for a student's whole Moodle folder, which exceeded the
+            // limits for unpacking.
             _ if is_archive(&name) || name.ends_with("_assignsubmission_") => Doubt::Work,
             Some(text) if HandIn::is_one(text) => Doubt::Work,
             Some(text) if is_program(text) && ending != "json" && !name.ends_with(".d.ts") => Doubt::Program,
