@@ -111,7 +111,7 @@ fn unserved(
 }
 
 /// Whether a call that was open at `from` has only just succeeded. Then the system is still working through a queue, as
-/// after a burst of conflicting transactions. Only so many calls were open, so this cannot excuse it for ever.
+/// after a burst of conflicting transactions. A client that would starve for good is missed in such a run.
 fn is_draining(session: &dyn Session, from: Ns, until: Ns) -> bool {
     let trace = session.trace();
     clients(trace).flat_map(|client| calls(trace, client)).any(|(call, began, ended)| {

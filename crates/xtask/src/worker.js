@@ -40,6 +40,10 @@ async function answerPage({ data: { module, request } }) {
   }
 }
 
-if ("WorkerGlobalScope" in globalThis) addEventListener("message", answerPage);
-else Object.assign(globalThis, { LIGHTCONE_WORKER: startWorker });
+if ("WorkerGlobalScope" in globalThis) {
+  addEventListener("message", answerPage);
+  addEventListener("messageerror", () => postMessage(null));
+} else {
+  Object.assign(globalThis, { LIGHTCONE_WORKER: startWorker });
+}
 

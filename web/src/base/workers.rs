@@ -11,7 +11,7 @@ use std::future::pending;
 use std::ops::Range;
 use std::pin::pin;
 
-use futures_util::future::{select, select_all};
+use futures_util::future::{Either, select, select_all};
 use gloo::timers::future::TimeoutFuture;
 use gloo::utils::{document, window};
 use js_sys::Promise;
@@ -30,6 +30,9 @@ const OWN_SLICE_MS: f64 = 32.0;
 /// A browser fires a hidden tab's timers at most once a second, so short slices would leave it idle.
 const HIDDEN_SLICE_MS: f64 = 900.0;
 const WATCH_INTERVAL_MS: u32 = 150;
+/// The time in which a worker must have fetched its code. A silent network would otherwise hold up work that the page
+/// can do alone.
+const START_LIMIT_MS: u32 = 10_000;
 
 /// A computation, as the page sees it.
 pub trait Plan {
@@ -108,12 +111,14 @@ pub async fn answer(request: &str, chunks: &[Chunk]) -> Option<String> {
     }
 
     let Request { begins, is_cancelled } = serde_json::from_str(request).ok()?;
+    // The first answer comes at once, so that the page can tell a slow start from a slow step.
+    let ms = if begins.is_some() { 0.0 } else { WORKER_SLICE_MS };
     if let Some((kind, input)) = begins {
         PIECE.take();
         let (_, chunk) = chunks.iter().find(|(name, _)| *name == kind)?;
         PIECE.set(chunk.fetch().await.ok()?(&input).await);
     }
-    PIECE.with_borrow_mut(|piece| piece.as_mut()?(WORKER_SLICE_MS, is_cancelled))
+    PIECE.with_borrow_mut(|piece| piece.as_mut()?(ms, is_cancelled))
 }
 
 #[wasm_bindgen]
@@ -166,10 +171,18 @@ pub async fn run<P: Plan>(plan: &mut P, is_wanted: impl Fn() -> bool, show: impl
     (is_wanted() && plan.borrow().open().is_empty()).then_some(())
 }
 
+/// `None` if starting takes too long.
+async fn in_time<T>(start: impl Future<Output = T>) -> Option<T> {
+    match select(pin!(start), TimeoutFuture::new(START_LIMIT_MS)).await {
+        Either::Left((started, _)) => Some(started),
+        Either::Right(_) => None,
+    }
+}
+
 /// Returns `None` as soon as a worker fails.
 async fn in_workers<P: Plan>(plan: &RefCell<&mut P>) -> Option<()> {
     // The page fetches the chunk too, so that the service worker keeps it for offline use.
-    P::Run::CHUNK.1.fetch().await.ok()?;
+    in_time(P::Run::CHUNK.1.fetch()).await?.ok()?;
 
     let cores = window().navigator().hardware_concurrency() as usize;
     let count = cores.min(plan.borrow().open().len()).max(1);
@@ -189,7 +202,9 @@ async fn in_worker<P: Plan>(plan: &RefCell<&mut P>, next: &Cell<usize>) -> Optio
         let mut begins = Some((P::Run::CHUNK.0.to_owned(), input));
         while plan.borrow().open().contains(&number) {
             let request = Request { begins: begins.take(), is_cancelled: plan.borrow().is_cancelled() };
-            let Answer { state, is_over } = worker.ask(&request).await?;
+            let answer = worker.ask(&request);
+            let Answer { state, is_over } =
+                if request.begins.is_some() { in_time(answer).await? } else { answer.await }?;
             plan.borrow_mut().record(number, state);
             if is_over {
                 break;

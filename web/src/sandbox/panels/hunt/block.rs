@@ -135,6 +135,11 @@ impl Piece for BlockRun {
             return;
         }
 
+        if is_cancelled {
+            self.stage = Stage::Nothing { is_cancelled };
+            return;
+        }
+
         if self.shrinker.is_none() {
             self.shrinker = self.block.step().map(|finding| self.hunt.shrinker(finding));
         }

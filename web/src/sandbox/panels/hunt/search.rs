@@ -149,8 +149,12 @@ impl Plan for Search {
 
     /// A resumed hunt repeats the runs of a block that was not finished. They count once.
     fn record(&mut self, number: usize, block: Status) {
-        let is_ahead =
-            |known: &Status| known.tally.runs > block.tally.runs || matches!(known.stage, Stage::Found(_));
+        let is_ahead = |known: &Status| match known.stage {
+            Stage::Found(_) => true,
+            // The shrinker was lost with its worker, and the reader will not wait for the failure to be found again.
+            Stage::Shrinking(_) if block.stage == (Stage::Nothing { is_cancelled: true }) => false,
+            _ => known.tally.runs > block.tally.runs,
+        };
         if !self.blocks.get(&number).is_some_and(is_ahead) {
             self.blocks.insert(number, block);
         }
