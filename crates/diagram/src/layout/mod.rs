@@ -72,7 +72,7 @@ use crate::layout::measures::CHUNK;
 use crate::layout::numbers::Numbers;
 use crate::layout::pulses::{Pulse, pulses};
 use crate::layout::shaft::Shaft;
-use crate::layout::story::Told;
+use crate::layout::story::StoryLayout;
 use crate::layout::strips::{Strip, strips};
 use crate::layout::tail::Tail;
 use crate::layout::through::{IndirectArrow, throughs};
@@ -99,7 +99,7 @@ pub struct Layout {
     pub(crate) numbers: Numbers,
     pub(crate) gutter: f64,
     pub(crate) tail: Tail,
-    pub(crate) told: Option<Told>,
+    pub(crate) told: Option<StoryLayout>,
     /// Whether `folds` can be reused for another layout. They cannot if an overview skipped computing them, or if
     /// fitting a focus to the viewport changed them.
     pub(crate) is_folded: bool,

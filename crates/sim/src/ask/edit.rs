@@ -40,8 +40,8 @@ pub fn patch_between(from: &Scenario, to: &Scenario) -> Value {
         patch.insert(PARAMS.to_owned(), changes(&from.params, &to.params).into());
     }
 
-    let without: Vec<Value> = own_entries(from, to).map(|entry| entry.id.0.into()).collect();
-    let with = own_entries(to, from).filter_map(|entry| serde_json::to_value(entry).ok()).collect();
+    let without: Vec<Value> = entries_only_in(from, to).map(|entry| entry.id.0.into()).collect();
+    let with = entries_only_in(to, from).filter_map(|entry| serde_json::to_value(entry).ok()).collect();
     for (key, values) in [(WITHOUT, without), (WITH, with)] {
         patch.extend((!values.is_empty()).then(|| (key.to_owned(), values.into())));
     }
@@ -102,8 +102,8 @@ pub fn are_related(one: &Scenario, other: &Scenario) -> bool {
             .iter()
             .any(|it| it.id == entry.id && discriminant(&it.action) == discriminant(&entry.action))
     };
-    let removed = own_entries(one, other).filter(|it| is_fresh(it, other));
-    let added = own_entries(other, one).filter(|it| is_fresh(it, one));
+    let removed = entries_only_in(one, other).filter(|it| is_fresh(it, other));
+    let added = entries_only_in(other, one).filter(|it| is_fresh(it, one));
     let entries: Vec<&Entry> = removed.chain(added).collect();
 
     // Adding a call may also add its client to the workload. That is part of the same edit, not a changed setting.
@@ -139,15 +139,15 @@ fn set(map: &mut Map<String, Value>, key: &str, value: &Value) {
 }
 
 /// The entries of `one` that `other` lacks.
-pub(super) fn own_entries<'a>(one: &'a Scenario, other: &'a Scenario) -> impl Iterator<Item = &'a Entry> {
+pub(super) fn entries_only_in<'a>(one: &'a Scenario, other: &'a Scenario) -> impl Iterator<Item = &'a Entry> {
     one.script.iter().filter(|entry| !other.script.contains(entry))
 }
 
 /// Describes the edit as the beginning of a sentence: `If C crashes`. `None` if no short phrase covers the whole edit.
 pub(super) fn words(before: &dyn Session, after: &dyn Session) -> Option<String> {
     let [old, new] = [before, after].map(Session::scenario);
-    let added: Vec<&Entry> = own_entries(new, old).collect();
-    let removed: Vec<&Entry> = own_entries(old, new).collect();
+    let added: Vec<&Entry> = entries_only_in(new, old).collect();
+    let removed: Vec<&Entry> = entries_only_in(old, new).collect();
     let is_replay = new.has_moves() && !old.is_same_world(new);
     if !is_replay && let Some(title) = changed_move(before, after) {
         return Some(format!("With “{title}”"));
@@ -215,7 +215,7 @@ pub(super) fn words(before: &dyn Session, after: &dyn Session) -> Option<String>
 
 /// A label for the run `before`, if the edit added or changed a move: `Without “A times out”` for an added move, or
 /// `With “…”` and the title of the old move for a changed one.
-pub(super) fn moves_before(before: &dyn Session, after: &dyn Session) -> Option<String> {
+pub(super) fn label_before(before: &dyn Session, after: &dyn Session) -> Option<String> {
     let title = changed_move(before, after).filter(|_| before.scenario().is_same_world(after.scenario()))?;
     Some(match changed_move(after, before) {
         Some(own) if before.trace().moves().len() == after.trace().moves().len() => format!("With “{own}”"),

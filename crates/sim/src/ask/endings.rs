@@ -72,7 +72,7 @@ impl Endings {
         let contrast = Contrast::of(sessions, &stories);
 
         let [old, new] = sessions.map(Session::scenario);
-        let entries = edit::own_entries(old, new).chain(edit::own_entries(new, old));
+        let entries = edit::entries_only_in(old, new).chain(edit::entries_only_in(new, old));
         let edit_at = entries.map(|entry| entry.at).min().unwrap_or(Ns::ZERO).min(contrast.until);
         let moments = match &contrast.difference {
             Difference::Both(pair) | Difference::Detail(pair) | Difference::Time(pair) => {
@@ -89,7 +89,7 @@ impl Endings {
             [0, 1].map(|run| rest(sessions[run], &stories[run], moments[run], edit_at, contrast.until));
 
         let edit = edit::words(&*before, after).unwrap_or_else(|| "After the change".to_owned());
-        let names = [edit::moves_before(&*before, after).unwrap_or_else(|| "Before".to_owned()), edit];
+        let names = [edit::label_before(&*before, after).unwrap_or_else(|| "Before".to_owned()), edit];
         let sentence = if stories.iter().all(Story::is_empty) {
             format!("Neither run has an outcome by {}.", clock(contrast.until))
         } else {

@@ -110,7 +110,7 @@ impl Deed {
     /// The list omits stragglers and stalls that the run gets past. If replica D prepares in time in one run and late
     /// in the other, only the first list says so, but the runs do not really differ. So this searches all of the run's
     /// headlines, or all of its stalls.
-    fn is_untold_in(&self, session: &dyn Session, story: &Story) -> bool {
+    fn also_happens_in(&self, session: &dyn Session, story: &Story) -> bool {
         match self.kind {
             Kind::Declared(declaration) => session.trace().lanes().any(|(node, lane)| {
                 let on_topic =
@@ -164,7 +164,7 @@ impl Contrast {
         let mut own = [0, 1].map(|run| stories[run].deeds(sessions[run], until));
         let common = take_common(&mut own);
         for (run, deeds) in own.iter_mut().enumerate() {
-            deeds.retain(|deed| !deed.is_untold_in(sessions[1 - run], &stories[1 - run]));
+            deeds.retain(|deed| !deed.also_happens_in(sessions[1 - run], &stories[1 - run]));
         }
 
         let all = || [1, 0].into_iter().flat_map(|run| own[run].iter().map(move |deed| (run, deed)));

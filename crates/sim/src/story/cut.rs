@@ -24,7 +24,7 @@ const RECENT: usize = 64;
 /// An answer claims the messages of at most this many attempts at its call.
 const ATTEMPTS: usize = 3;
 
-struct Cutter<'a> {
+struct StoryBuilder<'a> {
     trace: &'a Trace,
     story: Story,
     /// The index of the first outcome after the last fault. Checks for repeats look back only this far, because the
@@ -54,7 +54,7 @@ struct Cutter<'a> {
 }
 
 pub(super) fn cut(trace: &Trace) -> Story {
-    let mut cutter = Cutter {
+    let mut builder = StoryBuilder {
         trace,
         story: Story {
             outcomes: Vec::new(),
@@ -77,16 +77,16 @@ pub(super) fn cut(trace: &Trace) -> Story {
 
     for &id in trace.order() {
         if let Some((lane, event)) = trace.lane(id.node).zip(trace.event(id)) {
-            cutter.lose_before(event.key);
-            cutter.begin_moves(event.key);
-            cutter.enter(lane, id, event);
+            builder.lose_before(event.key);
+            builder.begin_moves(event.key);
+            builder.enter(lane, id, event);
         }
     }
-    cutter.lose_before(Key::end_of(trace.reached()));
-    cutter.story
+    builder.lose_before(Key::end_of(trace.reached()));
+    builder.story
 }
 
-impl Cutter<'_> {
+impl StoryBuilder<'_> {
     fn lose_before(&mut self, limit: Key) {
         while let Some((at, wave)) = self.story.waves.next_loss(limit) {
             self.settle(wave, at);
@@ -237,7 +237,7 @@ impl Cutter<'_> {
         let wave = &self.story.waves[id];
         let call = wave.open_call(trace, now).filter(|_| wave.has_lost).map(|call| call.id);
         let call = call.filter(|call| !self.story.waves.is_sending_to(trace, call.client, now));
-        if call.is_none() && !still_stands(trace, wave.first, now) {
+        if call.is_none() && !is_still_candidate(trace, wave.first, now) {
             return;
         }
 
@@ -593,7 +593,7 @@ pub(super) fn leadership(lane: &Lane, id: EventId, event: &EventRecord) -> Optio
 
 /// Whether a timer made a server a candidate at `event`, and the server has the same role and epoch at `now`. False if
 /// the event's last headline says that the server has stopped waiting.
-fn still_stands(trace: &Trace, event: EventId, now: Key) -> bool {
+fn is_still_candidate(trace: &Trace, event: EventId, now: Key) -> bool {
     let is_timer =
         !event.node.is_client() && trace.event(event).is_some_and(|it| it.kind == EventKind::Timer);
     let change = trace.lane(event.node).filter(|_| is_timer).and_then(|lane| change_at(lane, event.index));

@@ -11,7 +11,7 @@ use crate::words;
 impl Episode<'_> {
     /// Whether the step that declares the lead outcome also informs other servers, as a 2PC coordinator does when it
     /// decides. Routine messages, messages that never arrive, and a reply to the step's own sender do not count.
-    fn has_sequel(self, session: &dyn Session) -> bool {
+    fn informs_other_servers(self, session: &dyn Session) -> bool {
         let trace = session.trace();
         let lead = self.lead();
         let is_news = |id| {
@@ -39,7 +39,7 @@ impl Story {
             beats.extend(outcomes.iter().filter(|&at| Some(at) < outcomes.last()));
             beats.extend(
                 self.between(first.at, first.end)
-                    .filter(|it| it.has_sequel(session))
+                    .filter(|it| it.informs_other_servers(session))
                     .map(|it| it.lead().at.at),
             );
             beats.extend(overlapping.iter().map(|it| it.at).filter(|&at| at > first.at));
@@ -70,7 +70,7 @@ impl Story {
         let episodes = self.between(last.at, now.at);
         let episode = episodes.max_by_key(|it| (it.moment(session).at, it.bare_answer().is_none()))?;
 
-        let is_conclusion = last.end <= now.at && !episode.has_sequel(session);
+        let is_conclusion = last.end <= now.at && !episode.informs_other_servers(session);
         (is_conclusion || episode.moment(session).at == now.at).then_some(episode)
     }
 

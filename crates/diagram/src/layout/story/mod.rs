@@ -202,7 +202,7 @@ impl Column {
 
 /// The part of a [`Layout`] that only a story has.
 #[derive(Debug)]
-pub(crate) struct Told {
+pub(crate) struct StoryLayout {
     /// The moment up to which the layout is revealed.
     pub now: Key,
     /// The moment up to which marks and texts have been given positions. It may be later than `now`.
@@ -321,7 +321,7 @@ impl Layout {
         event_layout.window = Some((0.0, event_layout.length));
 
         let columns = self.columns_of(session, story, &board.parts, Telling { now: until, ..telling });
-        let told = Some(Told { now: until, until, columns, failure: telling.failure, written: None });
+        let told = Some(StoryLayout { now: until, until, columns, failure: telling.failure, written: None });
         Layout { told, folds: Rc::new(folds), event_layout, ..self }.furnished(session, board, seen)
     }
 
@@ -452,7 +452,7 @@ impl Layout {
         if subjects.is_none() {
             view.focus = None;
             view.state.get_or_insert_default();
-            view.hidden_nodes.extend(trace.nodes().iter().filter(|&node| is_spare(trace, node, now)));
+            view.hidden_nodes.extend(trace.nodes().iter().filter(|&node| is_idle_client(trace, node, now)));
         }
 
         let em = view.text_px;
@@ -477,8 +477,13 @@ impl Layout {
         let mut stage =
             Layout::bare(session, (view, space), (lanes, gutter), stales, EventLayout::bare(trace, 0.0));
         Rc::make_mut(&mut stage.folds).focus = subjects;
-        stage.told =
-            Some(Told { now, until: now, columns: Vec::new(), failure: telling.failure, written: None });
+        stage.told = Some(StoryLayout {
+            now,
+            until: now,
+            columns: Vec::new(),
+            failure: telling.failure,
+            written: None,
+        });
         if stage.view.stamps == Stamps::Vector && stage.view.flow == Flow::LeftToRight {
             let names = width(&stage.vector_names(session), em) + 1.5 * em;
             stage.gutter = gutter.max(names.min(space.along_px / 5.0).ceil());
@@ -511,7 +516,7 @@ fn extent(trace: &Trace) -> Extent {
 
 /// Whether `node` is a client that has done nothing up to `now`, and so needs no lane. Booting, and the start or end of
 /// a partition, do not count as doing something.
-fn is_spare(trace: &Trace, node: NodeId, now: Key) -> bool {
+fn is_idle_client(trace: &Trace, node: NodeId, now: Key) -> bool {
     let events = trace.lane(node).into_iter().flat_map(|lane| &lane.events);
     node.is_client()
         && events.take_while(|event| event.key <= now).all(|event| {

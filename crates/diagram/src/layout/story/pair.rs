@@ -22,7 +22,7 @@ use crate::layout::lanes::Lanes;
 use crate::layout::shaft::Shaft;
 use crate::layout::story::board::{Board, Writer};
 use crate::layout::story::headings::{LINES, MARGIN, row};
-use crate::layout::story::{Fold, MAX_STRETCH, Telling, Told, Written, extent, is_spare};
+use crate::layout::story::{Fold, MAX_STRETCH, StoryLayout, Telling, Written, extent, is_idle_client};
 use crate::layout::{Layout, sane};
 
 /// The minimum distance between the servers' lanes, in em. The font shrinks until the lanes are this far apart.
@@ -112,7 +112,7 @@ fn stages(sessions: [&dyn Session; 2], ends: [Key; 2], wanted: &View, space: Spa
     let (mut view, mut space) = sane(&view, space, traces[1].reached());
     view.lane_gap_px = 0.0;
     view.hidden_nodes
-        .extend(nodes.iter().filter(|&node| (0..2).all(|run| is_spare(traces[run], node, ends[run]))));
+        .extend(nodes.iter().filter(|&node| (0..2).all(|run| is_idle_client(traces[run], node, ends[run]))));
     let partitions = [1, 0].map(|run| partitions_until(sessions[run], ends[run].at)).concat();
     view.order = lane_order_for(traces[1], &view, &partitions);
 
@@ -134,7 +134,7 @@ fn stages(sessions: [&dyn Session; 2], ends: [Key; 2], wanted: &View, space: Spa
             Rc::new(stales(session)),
             marks,
         );
-        stage.told = Some(Told {
+        stage.told = Some(StoryLayout {
             now: ends[run],
             until: ends[run],
             columns: Vec::new(),

@@ -20,7 +20,7 @@ use crate::layout::placer::Caption;
 use crate::layout::scale::{Axis, Curve};
 use crate::layout::story::board::{Board, Part, Subject};
 use crate::layout::story::headings::{self, of_fault};
-use crate::layout::story::{Column, Fold, Telling, Told, Written};
+use crate::layout::story::{Column, Fold, StoryLayout, Telling, Written};
 use crate::layout::texts::About;
 
 /// Right after an event, the playhead is drawn at this fraction of the distance to the next mark. Arrows grow only up
@@ -110,7 +110,7 @@ impl Written {
         let columns = whole.columns_of(session, story, parts, Telling { now, ..self.telling });
         let until = whole.told.as_ref().map_or(now, |told| told.until);
         Layout {
-            told: Some(Told {
+            told: Some(StoryLayout {
                 now,
                 until,
                 columns,

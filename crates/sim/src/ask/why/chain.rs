@@ -32,8 +32,8 @@ impl Inquiry<'_> {
     /// Rewrites the answer to blame a wrong clock: `A steps down, because C's timer ran out early, because C's clock
     /// runs 6 times as fast.`
     ///
-    /// `otherwise` is the time of the same outcome in a second run with that clock corrected, or `None` if it does not
-    /// happen there.
+    /// `otherwise` is the time of the same outcome in a second run with that clock corrected, or `None` if it has not
+    /// happened there 1 s later.
     fn blame_clock(self, answer: &mut Answer, episode: Episode<'_>, Blame { skew, otherwise }: Blame) {
         let now = episode.lead().at;
         let mut faults = self.story.faults(now).iter().copied().filter(|(_, id)| id.node == skew.node);
@@ -63,7 +63,7 @@ impl Inquiry<'_> {
                 _ => " late",
             };
             clauses.push(format!("{}'s timer ran out{how}", self.name(timeout.node)));
-            self.light_way(answer, episode.event());
+            self.highlight_causes(answer, episode.event());
             answer.events.push(timeout);
         } else if let Some((step, words)) = self.wrong_reading(skew.node, episode.event()) {
             clauses.push(words);
@@ -164,7 +164,7 @@ impl Inquiry<'_> {
             all => format!("faults kept it from hearing {} servers", all.len()),
         };
         answer.sentence += &format!(" Before that, {} timed out, because {faults}.", self.name(timeout.node));
-        self.light_way(answer, effect);
+        self.highlight_causes(answer, effect);
         answer.events.push(timeout);
         answer.add_silences(silences);
         Some(())
@@ -188,7 +188,7 @@ impl Inquiry<'_> {
     }
 
     /// Highlights the chain of messages that led to `effect`, and the event that started the chain.
-    fn light_way(self, answer: &mut Answer, effect: EventId) {
+    fn highlight_causes(self, answer: &mut Answer, effect: EventId) {
         answer.messages.extend(causes(self.trace, effect).filter_map(|id| input(self.trace, id)));
         answer.events.extend(causes(self.trace, effect).last());
     }

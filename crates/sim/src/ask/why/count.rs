@@ -209,7 +209,7 @@ impl<'a> Inquiry<'a> {
     ///
     /// This finds a round whose requests were not sent in one step, as when a Raft leader sends appends to each
     /// follower at that follower's pace. `None` if `model` has no epoch, or fewer than two servers got such a request.
-    pub(super) fn like_exchanges(self, model: MsgId, step: EventId) -> Option<Vec<Exchange>> {
+    pub(super) fn similar_exchanges(self, model: MsgId, step: EventId) -> Option<Vec<Exchange>> {
         let model = self.session.message(model).filter(|it| it.epoch.is_some())?;
         let before = self.key(EventId { index: step.index - 1, ..step })?;
         let sent = sent_since(self.trace, EventId { index: 1, ..step }, before).rev().take(SEARCHED);

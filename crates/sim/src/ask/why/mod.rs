@@ -162,7 +162,7 @@ impl<'a> Inquiry<'a> {
         };
         let mut answer = answer.or_else(|| {
             let mut answer = self.step_with(lead.event, episode.decision(self.session))?;
-            self.add_like_deeds(&mut answer, episode);
+            self.add_other_nodes(&mut answer, episode);
             Some(answer)
         })?;
         self.add_chain(&mut answer, episode);

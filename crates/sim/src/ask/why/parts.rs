@@ -76,7 +76,9 @@ impl Stage {
 
 impl Inquiry<'_> {
     pub(super) fn stage(self, exchange: &Exchange) -> Stage {
-        if exchange.refusal.is_some() || exchange.reply.is_some_and(|reply| self.says_no(reply.id)) {
+        if exchange.refusal.is_some()
+            || exchange.reply.is_some_and(|reply| self.is_refusal_by_label(reply.id))
+        {
             return Stage::Refused;
         }
 
@@ -111,7 +113,7 @@ impl Inquiry<'_> {
     /// The label is not enough: an “abort” that a coordinator broadcasts, or that a node merely forwards, refuses
     /// nothing. So the sending step must also have sent only this message, and have a note that shows a decision of its
     /// own.
-    pub(super) fn says_no(self, id: MsgId) -> bool {
+    pub(super) fn is_refusal_by_label(self, id: MsgId) -> bool {
         let is_own_decision =
             |step| sent_in(self.trace, step, self.now).count() == 1 && self.note(step).is_some();
         self.session.message(id).is_some_and(|it| self.session.legend().is_refusal(&it.label))

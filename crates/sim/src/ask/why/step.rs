@@ -112,7 +112,7 @@ impl Inquiry<'_> {
 
     fn refuses(self, step: EventId) -> bool {
         let asker = input(self.trace, step).map(|id| id.node);
-        let is_no = |id| self.trace.message(id).map(|it| it.to) == asker && self.says_no(id);
+        let is_no = |id| self.trace.message(id).map(|it| it.to) == asker && self.is_refusal_by_label(id);
         headlines_at(self.trace, step).iter().any(|it| it.role == Role::Refusal)
             || sent_in(self.trace, step, self.now).any(is_no)
     }
@@ -203,7 +203,9 @@ impl Inquiry<'_> {
         let exchanges = match (&round, self.asking_step(step, last)) {
             (Some(round), _) => round.exchanges(),
             (None, Some(asking)) => self.exchanges_of(asking),
-            (None, None) => self.like_exchanges(last.filter(|_| self.concludes(step))?.request?.id, step)?,
+            (None, None) => {
+                self.similar_exchanges(last.filter(|_| self.concludes(step))?.request?.id, step)?
+            }
         };
 
         if let Some(last) = last
@@ -294,7 +296,7 @@ impl Inquiry<'_> {
 
     /// An episode can join the same outcome at several nodes, as in `B and C vote yes`, while the sentence explains
     /// only one of them. This adds a lane text for each of the others.
-    pub(super) fn add_like_deeds(self, answer: &mut Answer, episode: Episode<'_>) {
+    pub(super) fn add_other_nodes(self, answer: &mut Answer, episode: Episode<'_>) {
         for step in episode.events().take(MAX_EVENTS) {
             if !answer.has_lane(step.node)
                 && let Some(deed) = self.outcome(step).and_then(|_| self.deed(step))
