@@ -114,6 +114,18 @@ test("a worker that runs away leaves the page free, and Cancel ends it", IN_CHRO
   await hasWorkers(page, 0);
 });
 
+test("Check does not wait for a worker that never starts", async (t) => {
+  const { page } = await open(t, { url: "labs/#program/counter", ...DESK });
+  await page.evaluate(() => {
+    globalThis.Worker = class {
+      postMessage() {}
+      terminate() {}
+    };
+  });
+  await button(page, "Check").click();
+  await page.locator(".program-report .wrong", { hasText: "In the scenario" }).waitFor(CHECKED);
+});
+
 test("the page goes on by itself if a worker fails", IN_CHROMIUM, async (t) => {
   const page = await checkingRaft(t, { expect: [/planted/] });
   await page.workers()[0].evaluate(() => {
