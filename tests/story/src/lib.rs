@@ -8,6 +8,7 @@ pub mod clients;
 pub mod hunted;
 pub mod script;
 pub mod shared_log;
+pub mod texts;
 
 use lightcone_kit::chapter::Registered;
 use lightcone_sim::chance::Chance;

@@ -226,3 +226,8 @@ fn a_ballot_is_called_by_its_round_and_proposer_wherever_it_is_told() {
         assert!(roles.iter().any(|role| role == words), "{words}: {roles:?}");
     }
 }
+
+#[test]
+fn texts() {
+    texts::check(&crate::entry("paxos"), concat!(env!("CARGO_MANIFEST_DIR"), "/tests/texts/paxos"));
+}

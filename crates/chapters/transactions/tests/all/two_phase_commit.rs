@@ -231,3 +231,9 @@ fn a_call_that_was_aborted_before_the_vote_does_not_commit_after_a_restart() {
     assert_eq!(story.answers(), answers(&["aborted t1"]));
     assert_eq!(log(&story, A, Ns::s(9)), ["abort t1", "end t1"]);
 }
+
+#[test]
+fn texts() {
+    let line = lightcone_transactions::protocols().into_iter().find(|line| line.entry.name == "2pc").unwrap();
+    texts::check(&line.entry, concat!(env!("CARGO_MANIFEST_DIR"), "/tests/texts/2pc"));
+}

@@ -13,3 +13,9 @@ mod stage;
 mod tables;
 mod transfer;
 mod variants;
+
+#[test]
+fn texts() {
+    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/texts/raft");
+    lightcone_story::texts::check(&crate::entry("raft"), folder);
+}
