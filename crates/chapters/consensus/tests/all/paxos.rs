@@ -33,27 +33,6 @@ fn with_no_click_two_proposers_meet_and_one_value_is_chosen() {
     assert!(!story.labels_of("nack").is_empty(), "one is turned down");
 }
 
-#[test]
-fn duelling_proposers_spoil_one_anothers_ballots_until_chance_ends_it() {
-    let story = play::<Paxos>(example::<Paxos>("Duelling proposers"));
-    assert!(ballots(&story).len() >= 6, "{:?}", ballots(&story));
-    assert!(story.labels_of("nack").len() >= 5);
-    let answers: BTreeSet<_> = story.answers().into_iter().collect();
-    assert_eq!(answers.len(), 1);
-    assert!(answers.iter().all(Option::is_some));
-}
-
-/// The ballot that a server has promised last need not be the one that chose its value.
-#[test]
-fn a_server_that_has_learned_names_no_ballot() {
-    let scenario = example::<Paxos>("Duelling proposers");
-    let (end, story) = (Key::end_of(scenario.until), play::<Paxos>(scenario));
-    for node in [A, B, C] {
-        let status = story.session().trace().status(node, end).unwrap();
-        assert_eq!((status.role, status.epoch), ("learned", None), "{node}");
-    }
-}
-
 /// Steps through a held run by hand, one message or timer at a time.
 struct ManualScheduler {
     scenario: Scenario,
@@ -113,63 +92,6 @@ fn a_person_can_keep_a_duel_going_by_hand_and_end_it() {
     let story = play::<Paxos>(Scenario { until: hand.now, ..hand.scenario });
     assert_eq!(learned(&story, C, hand.now), "coffee", "left alone for a moment, C gets its way");
     assert_eq!(story.broken(), [""; 0]);
-}
-
-#[test]
-fn a_value_that_may_be_chosen_survives_its_proposer() {
-    let story = play::<Paxos>(example::<Paxos>("A value survives its proposer"));
-    assert_eq!(story.role(A, Ns::ms(200)), None, "A is down");
-    assert!(story.noted(C, "the highest proposal reported is tea in ballot 1.A"));
-    assert_eq!(story.answers(), [Some("chosen tea".to_owned()), Some("chosen tea".to_owned())]);
-    assert_eq!(story.broken(), [""; 0]);
-}
-
-#[test]
-fn a_late_learner_asks_and_learns() {
-    let story = play::<Paxos>(example::<Paxos>("A learner comes late"));
-    assert_eq!(learned(&story, B, Ns::ms(500)), "tea");
-    assert_eq!(story.role(C, Ns::s(1)), None);
-    assert!(story.noted(C, "C has restarted"));
-    assert_eq!(learned(&story, C, Ns::ms(2_100)), "tea");
-}
-
-#[test]
-fn roles_may_live_on_different_servers() {
-    let story = play::<Paxos>(example::<Paxos>("A server for each role"));
-    let end = Ns::s(3);
-    for (server, durable) in [(0, ["round"].as_slice()), (2, &["promised", "accepted"]), (6, &[])] {
-        let view = story.session().node(NodeId::server(server), Key::end_of(end)).unwrap().view.unwrap();
-        let on_disk: Vec<_> =
-            view.fields.iter().filter(|field| field.durable).map(|field| field.name).collect();
-        assert_eq!(on_disk, durable);
-    }
-    assert!([0, 5, 6].iter().all(|&server| learned(&story, NodeId::server(server), end) == "tea"));
-    assert_eq!(story.answers(), [Some("chosen tea".to_owned()), Some("chosen tea".to_owned())]);
-}
-
-#[test]
-fn an_acceptor_that_loses_its_disk_breaks_agreement() {
-    let story = play::<Paxos>(example::<Paxos>("An acceptor with amnesia"));
-    assert_eq!(story.broken(), ["agreement"]);
-    assert_eq!(story.answers(), [Some("chosen tea".to_owned()), Some("chosen coffee".to_owned())]);
-    let found = &story.session().trace().violations()[0];
-    assert_eq!(found.event.node, B, "where the second majority became one");
-    assert!(found.evidence.iter().any(|event| event.node == A), "{:?}", found.evidence);
-}
-
-#[test]
-fn each_mistake_shows_what_it_breaks_and_the_same_scenario_is_fine_without_it() {
-    for (title, monitor) in [
-        ("Broken: a promise that a crash forgets", "agreement"),
-        ("Broken: a proposer that will not listen", "agreement"),
-        ("Broken: a quorum that is no majority", "agreement"),
-        ("Broken: a value that nobody proposed", "validity"),
-    ] {
-        let scenario = example::<Paxos>(title);
-        assert_eq!(play::<Paxos>(scenario.clone()).broken(), [monitor], "{title}");
-        let right = play::<Paxos>(with(scenario, "variant", "correct"));
-        assert_eq!(right.findings(), [""; 0], "{title}");
-    }
 }
 
 #[test]

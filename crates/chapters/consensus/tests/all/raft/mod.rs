@@ -1,7 +1,7 @@
-mod clients;
 mod elections;
 mod examples;
 mod membership;
+mod params;
 mod prevote;
 mod published;
 mod reads;

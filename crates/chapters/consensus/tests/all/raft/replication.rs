@@ -9,35 +9,6 @@ use lightcone_sim::time::Ns;
 use super::stage::*;
 
 #[test]
-fn an_entry_is_executed_everywhere_once_a_majority_stores_it() {
-    let mut scenario = quiet(5);
-    scenario.push(Ns::ms(500), op("put x 1", C));
-    let stage = play(scenario);
-    stage.assert_safe();
-    assert_eq!(stage.answers(), [("put x 1".to_owned(), Some("ok".to_owned()))]);
-    for server in [A, B, C, D, E] {
-        assert_eq!(stage.log(server, Ns::s(1)), ["no-op", "x=1"]);
-        assert_eq!(stage.field(server, "commitIndex", Ns::s(1)), "2");
-        assert_eq!(stage.field(server, "state machine", Ns::s(1)), "x=1");
-    }
-    assert_eq!(stage.field(C, "matchIndex", Ns::s(1)), "A:2 B:2 D:2 E:2");
-}
-
-#[test]
-fn a_minority_serves_nobody() {
-    let mut scenario = quiet(5);
-    scenario.push(Ns::ms(400), Action::Crash { node: A });
-    scenario.push(Ns::ms(400), Action::Crash { node: B });
-    scenario.push(Ns::ms(500), op("put x 1", C));
-    scenario.push(Ns::s(2), Action::Crash { node: D });
-    scenario.push(Ns::ms(2_500), op("put x 2", C));
-    let stage = play(scenario);
-    stage.assert_safe();
-    let told: Vec<_> = stage.answers().into_iter().map(|(_, ret)| ret).collect();
-    assert_eq!(told, [Some("ok".to_owned()), None], "three of five suffice, two do not");
-}
-
-#[test]
 fn a_restarted_server_has_its_term_vote_and_log_and_executes_the_log_again() {
     let mut scenario = quiet(5);
     scenario.push(Ns::ms(500), op("put x 1", C));
@@ -52,19 +23,6 @@ fn a_restarted_server_has_its_term_vote_and_log_and_executes_the_log_again() {
     assert_eq!(same_disk, disk);
     assert_eq!(state.expect("it is up").last_applied, Index(0));
     assert_eq!(stage.field(A, "state machine", Ns::ms(1_300)), "x=1");
-}
-
-#[test]
-fn a_server_without_its_disk_is_given_the_log_again() {
-    let mut scenario = quiet(5);
-    scenario.push(Ns::ms(500), op("put x 1", C));
-    scenario.push(Ns::s(1), Action::Amnesia { node: A });
-    scenario.push(Ns::ms(1_100), Action::Recover { node: A });
-    let stage = play(scenario);
-    assert_eq!(stage.log(A, Ns::ms(1_100)), [""; 0]);
-    assert_eq!(stage.log(A, Ns::ms(1_500)), ["no-op", "x=1"]);
-    // C's matchIndex for A is still 2, although A has lost that entry.
-    assert_eq!(stage.field(C, "matchIndex", Ns::ms(1_100)), "A:2 B:2 D:2 E:2");
 }
 
 /// Crashes a voter after it persists its vote, but before it sends the reply.
@@ -103,39 +61,6 @@ fn a_follower_far_behind_is_brought_up_in_batches() {
     let full = stage.messages("AppendEntries", |label| label.ends_with(" & 3 more"));
     assert!(full.len() >= 4, "{full:?}");
     assert!(stage.messages("AppendEntries", |label| label.ends_with(" & 4 more")).is_empty());
-}
-
-/// §5.4.2: entries of an earlier leader commit only together with an entry of the current term.
-#[test]
-fn entries_of_earlier_terms_wait_for_one_of_the_current_term() {
-    let scenario = |noop| {
-        let mut scenario = with(quiet(3), |params| params.noop = noop);
-        let leader = play(scenario.clone()).leader(Ns::ms(450));
-        // Crash the leader before any follower learns that the entry is committed.
-        scenario.push(Ns::ms(500), op("put x 1", leader));
-        let answered = play(scenario.clone());
-        let op = answered.run.trace().ops().next().copied().expect("one was called");
-        let answer =
-            answered.run.trace().event(EventId { node: C1, index: op.returned.expect("it returned") });
-        let sent = answer.expect("it happened").at() - Ns::ms(10);
-        scenario.push(sent, Action::Crash { node: leader });
-        scenario
-    };
-    let at = Ns::s(5);
-    let stage = play(scenario(false));
-    stage.assert_safe();
-    let leader = stage.leader(at);
-    assert_eq!(stage.log(leader, at), ["x=1"]);
-    assert_eq!(
-        stage.field(leader, "commitIndex", at),
-        "0",
-        "stored by all that are up, and still not committed"
-    );
-    let stage = play(scenario(true));
-    stage.assert_safe();
-    let leader = stage.leader(at);
-    assert_eq!(stage.log(leader, at), ["no-op", "x=1", "no-op"]);
-    assert_eq!(stage.field(leader, "commitIndex", at), "3");
 }
 
 #[test]

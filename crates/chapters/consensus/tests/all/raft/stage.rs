@@ -1,8 +1,6 @@
 //! Test helpers that run a scenario and query the result.
 
-use std::collections::BTreeSet;
-
-use lightcone_consensus::raft::{Msg, Params, Raft, Server, Stable, State};
+use lightcone_consensus::raft::{Params, Raft, Server, Stable, State};
 use lightcone_sim::Cursor;
 use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::order::Key;
@@ -11,7 +9,7 @@ use lightcone_sim::run::Run;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::session::{Progress, Session};
 use lightcone_sim::time::Ns;
-use lightcone_sim::trace::{Cause, EventKind};
+use lightcone_sim::trace::EventKind;
 use serde_json::Value;
 
 pub const A: NodeId = NodeId::server(0);
@@ -54,11 +52,6 @@ pub fn with(mut scenario: Scenario, change: impl FnOnce(&mut Params)) -> Scenari
         other => panic!("parameters are an object: {other:?}"),
     }
     scenario
-}
-
-pub fn example(title: &str) -> Scenario {
-    let found = Raft::examples().into_iter().find(|(name, _)| *name == title);
-    found.unwrap_or_else(|| panic!("no example is called {title}")).1
 }
 
 pub fn op(text: &str, node: NodeId) -> Action {
@@ -140,32 +133,6 @@ impl Stage {
         notes
             .flat_map(|(node, notes)| notes.into_iter().map(move |note| format!("{node}: {note}\n")))
             .collect()
-    }
-
-    /// Lists replies to requests that the server had not received since its last start, as `C answers c1's request 3`.
-    pub fn unasked_answers(&self) -> Vec<String> {
-        let trace = self.run.trace();
-        let (mut requests, mut unasked) = (BTreeSet::new(), Vec::new());
-        for id in trace.order().iter().copied().filter(|id| !id.node.is_client()) {
-            let Some(event) = trace.event(id) else { continue };
-            if event.kind == EventKind::Boot {
-                requests.retain(|&(server, _, _)| server != id.node);
-            }
-            if let Cause::Message(message) = event.cause
-                && let Some(Msg::Request(request)) = self.run.payload(message)
-            {
-                requests.insert((id.node, request.client, request.serial));
-            }
-            for message in trace.sends(id).map(|seq| MsgId::new(id.node, seq)) {
-                if let Some(Msg::Reply(reply)) = self.run.payload(message)
-                    && let Some(client) = trace.message(message).map(|message| message.to)
-                    && !requests.contains(&(id.node, client, reply.serial))
-                {
-                    unasked.push(format!("{} answers {client}'s request {}", id.node, reply.serial));
-                }
-            }
-        }
-        unasked
     }
 
     pub fn assert_safe(&self) {
