@@ -63,7 +63,7 @@ pub(crate) fn apply(
         if !is_choice && !is_common_param(name) && !usual.contains_key(name) {
             let known = match program::source(scenario) {
                 Some(_) => {
-                    // A scenario that was written by hand lists its program's parameters only once it is fitted.
+                    // A hand-written scenario does not list its program's parameters until `fit` has added them.
                     (entry.fit)(scenario);
                     known_to_program(scenario)
                 }
@@ -144,7 +144,7 @@ fn usual_params(entry: &ProtocolEntry) -> Map<String, Value> {
     }
 }
 
-/// The keys by which `--set` reaches a program's calls of `param`, such as `values.quorum`.
+/// The `--set` keys, such as `values.quorum`, of the parameters that a program declares by calling `param`.
 pub(crate) fn program_keys(scenario: &Scenario) -> Vec<String> {
     let params = scenario.params.get(program::USUAL).and_then(|usual| usual["params"].as_object());
     params.into_iter().flatten().map(|(name, _)| format!("{}.{name}", program::VALUES)).collect()

@@ -27,8 +27,8 @@ const PORTION: u64 = 1_024;
 /// The number of messages between memory checks, if every event sends one to every node.
 const MESSAGES: u64 = 65_536;
 
-/// Whether the address space has room for the vectors that may double within the next `events`. Nodes that all do the
-/// same double theirs together, which needs more than the usual headroom.
+/// Whether the address space has room for the vectors that may double in size within the next `events` events. If all
+/// nodes behave alike, their vectors double at the same time, which needs more than the usual headroom.
 fn can_grow(trace: &Trace, events: usize) -> bool {
     let growth = |spare: usize, bytes: usize| if spare < events { bytes as u64 } else { 0 };
     let lanes = trace.lanes().map(|(_, lane)| {
@@ -165,10 +165,11 @@ impl<'a> Simulation<'a> {
         Ok(if self.is_finished() { Code::Fine } else { Code::Unfinished })
     }
 
-    /// Names the stretched timers that the run lacks, and the time-outs that keep all calls from succeeding.
+    /// Warns about each `stretch.NAME` setting that matches no timer of the run, and about timeouts that keep all calls
+    /// from succeeding.
     fn warn_of_timers(&self, err: &mut dyn Write) -> io::Result<()> {
         let session = self.session.as_ref();
-        // The beginning of a run tells nothing about the rest.
+        // Skip a partial run: a timer may first be set, or a call succeed, in the part that was not computed.
         if self.until() < session.scenario().until {
             return Ok(());
         }

@@ -82,7 +82,7 @@ pub(crate) fn open<'a>(
     Ok(Source { document, entry, content, is_shortened })
 }
 
-/// Plays the moves of the file that `args` names with a program.
+/// Plays a file of moves on `base`, the scenario of a program. `args.scenario` is the name of that file.
 fn with_moves(
     base: &Scenario,
     entry: &ProtocolEntry,

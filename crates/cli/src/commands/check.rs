@@ -87,7 +87,8 @@ fn open(bytes: &[u8], args: &CheckArgs) -> Result<Source, String> {
     })
 }
 
-/// Reads what `lightcone history` prints for a sketch, so that both ways give the same verdict and evidence.
+/// Converts a sketch to the JSON lines that `lightcone history` prints, and parses those. Checking the sketch then
+/// gives the same verdict and evidence as checking its printed history.
 fn open_sketch(text: &str, notes: Vec<String>) -> Result<Source, String> {
     let sketch = Sketch::read(text).map_err(|bad| bad.to_string())?;
     let scenario = lightcone_sketch::scenario(text);
@@ -103,7 +104,7 @@ fn open_sketch(text: &str, notes: Vec<String>) -> Result<Source, String> {
     let mut printed = Vec::new();
     write::named_json_lines(&history, &mut printed).map_err(|error| error.to_string())?;
     let mut source = read::open(&printed, None).map_err(|bad| bad.to_string())?;
-    // These are not the lines of the sketch.
+    // The line numbers refer to the generated JSON, not to the user's sketch.
     source.file.lines.clear();
     source.notes.extend(notes.into_iter().chain(sketch.warnings.iter().map(ToString::to_string)));
     Ok(source)

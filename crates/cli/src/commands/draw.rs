@@ -115,7 +115,8 @@ pub(super) fn has_ending(path: &Path, ending: &str) -> bool {
 }
 
 fn moment(simulation: &Simulation<'_>, picture: &Picture) -> Key {
-    // The reader of a picture cannot step from a failure's first sign to the failure.
+    // A link to a failure opens at the failure's first sign. A picture cannot be stepped forward from there, so draw
+    // the moment at which the failure shows.
     let playhead = simulation.document.playhead;
     let symptom = simulation.evidence().filter(|it| Some(it.first_sign) == playhead).map(|it| it.symptom);
     picture.at.map(Key::end_of).or(symptom).or(playhead).unwrap_or(simulation.end())
@@ -192,7 +193,8 @@ fn advise(
     Ok(())
 }
 
-/// A story that nobody asked for yields to all messages if it does not fit the picture.
+/// Like `screen`, but shows all messages instead of the story if the story does not fit the picture legibly. A view
+/// that `--view` or the document has chosen is kept.
 fn legible_screen(simulation: &Simulation<'_>, picture: &Picture) -> Result<Screen, Failure> {
     let mut screen = screen(simulation, picture)?;
     let session = simulation.session.as_ref();

@@ -25,7 +25,8 @@ use crate::{settings, source};
 
 /// The number of states to expand between checks for Ctrl+C and low memory.
 const SLICE: u64 = 1 << 17;
-/// The number of events of a program's usual run in which a runaway must show.
+/// Before a program is explored, it is simulated for at most this many events to detect a runaway, such as messages
+/// that multiply.
 const TRIAL_EVENTS: u64 = 200_000;
 /// The default limit on states for a program whose messages multiply. Its search would never end.
 const FLOODED_STATES: u64 = 100_000;

@@ -105,9 +105,9 @@ fn save(scenario: &Scenario, path: &Path) -> io::Result<()> {
 
 /// Reports a failure before it is shrunk, so that a hunt that is killed meanwhile has not lost it.
 fn report_early(finding: &Finding, args: &HuntArgs, err: &mut dyn Write) -> io::Result<()> {
-    // A pipe would pass on both scenarios.
+    // Save early only to a regular file, which the shrunk scenario overwrites. A pipe's reader would get both.
     if let Some(path) = args.output.as_deref().filter(|path| path.is_file() || !path.exists()) {
-        // Saving the shrunk run reports any error.
+        // Ignore an error here: it is reported when the shrunk scenario is saved to the same path.
         let _ = save(&finding.scenario, path);
     }
 

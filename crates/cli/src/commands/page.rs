@@ -30,7 +30,8 @@ pub(super) fn run(folder: &Path, from: Option<&Path>, decks: &[PathBuf]) -> Resu
     };
 
     let unwritten = |error| Failure::bad(format!("cannot write the page to {}: {error}", folder.display()));
-    // A host would prefer the compressed copies of an earlier page.
+    // Remove the `.gz` files of an earlier page that will not be overwritten. A web server would serve them in place of
+    // the new files.
     for name in lightcone_site::list(folder).unwrap_or_default().iter().filter(|name| !is_wanted(name)) {
         if name.strip_suffix(".gz").is_some_and(|plain| folder.join(plain).is_file()) {
             fs::remove_file(folder.join(name)).or_else(unwritten)?;
@@ -43,7 +44,8 @@ pub(super) fn run(folder: &Path, from: Option<&Path>, decks: &[PathBuf]) -> Resu
     Ok(Code::Fine)
 }
 
-/// The ids of labs are ASCII, so dropping the zero bytes of UTF-16 is all the decoding that they need.
+/// Reads a deck in order to search it for lab ids. These are ASCII, so dropping zero bytes is enough to find them in
+/// UTF-16 too.
 fn text_of(deck: &Path) -> Result<String, Failure> {
     let bytes =
         fs::read(deck).or_else(|error| Failure::bad(format!("cannot read {}: {error}", deck.display())))?;

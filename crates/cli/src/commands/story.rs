@@ -115,7 +115,7 @@ fn broken_promise(run: &dyn Session, end: Key) -> Option<Line> {
     Some(Line { at, event: run.trace().last_event(at)?, kind: VIOLATION, text, why: None })
 }
 
-/// The sentence of the check that has made the link.
+/// Returns a line for the failure that a check has recorded in the link or file.
 fn verdict(run: &dyn Session, story: &Story, evidence: Evidence) -> Option<Line> {
     let at = evidence.symptom;
     let why = evidence.question().and_then(|question| question.answer(run, story, at));

@@ -12,7 +12,8 @@ use super::cycles::{Dependency, Graph, Level};
 use super::evidence;
 use super::transactions::is_checked_as_read_committed;
 
-/// A read of null precedes every write of its key. Limiting the edges per read keeps the graph's size linear.
+/// The maximum number of anti-dependency edges per read. A read of null precedes every write of its key, so without a
+/// limit the graph's size would not be linear.
 const WRITES_AFTER_NULL: usize = 64;
 
 /// A key and a value; `None` is the initial null.

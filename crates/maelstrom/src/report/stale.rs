@@ -68,8 +68,8 @@ pub(super) fn explain(
     })
 }
 
-/// Returns the stale replies to an operation's node during the operation, unless a later reply superseded them. For a
-/// final read, earlier replies count too.
+/// Takes the last reply for each key that the operation's node got during the operation, and returns the stale ones.
+/// For a final read, replies from before the operation count too.
 fn behind<'a>(
     record: &Record,
     calls: &Calls,

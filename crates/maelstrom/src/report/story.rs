@@ -76,7 +76,7 @@ impl Diagnosis {
         self.causes.push(sentence);
     }
 
-    /// Warns if an operation timed out and the runner's own lag reached a tenth of its wait.
+    /// Warns if the runner's lag was high, and its maximum reached a tenth of a timed-out operation's duration.
     fn add_lag(&mut self, record: &Record, calls: &Calls) {
         let is_doubtful = |&place: &usize| {
             let [call, end] = calls.entries(record, place);

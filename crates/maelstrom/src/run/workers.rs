@@ -242,7 +242,8 @@ impl Workers {
         self.succeeded += u64::from(outcome == OpStatus::Ok);
         self.write(Entry { outcome: Some(outcome), value, error, message, ..entry });
         if outcome == OpStatus::Unknown {
-            // The operation may still take effect, so its process can never invoke another.
+            // The operation may still take effect, so its Jepsen process must never invoke another. Give the worker a
+            // new process number.
             self.workers[index].process += self.workers.len() as u64;
             self.script.restart(index);
             if let Some(client) = self.workers[index].client.take_if(|_| !reuses_clients(self.workload)) {

@@ -67,7 +67,8 @@ pub(crate) fn read_homework(registry: &[ProtocolEntry], path: &Path) -> Result<H
     Ok(homework)
 }
 
-/// A folder without a task is no exercise: it may hold the hand-ins for one.
+/// Reads the files of an exercise's folder. Returns `None` if there is no `task.toml`, because a folder with an
+/// exercise's name may just hold the students' hand-ins.
 fn read_folder(folder: &Path) -> Result<Option<[String; 4]>, String> {
     let [task, rules, start, solution] = FILES.map(|file| folder.join(file));
     if !task.exists() {

@@ -18,7 +18,7 @@ use super::{COVER, bad, open, put};
 /// As wide as a typical column or slide, so that the text is readable without scaling.
 const SLIDE: Room = Room { width: 960.0, height: 540.0, flow: Flow::LeftToRight, text_px: 14.0 };
 
-/// The width of a lab's text on a phone, which holds its charts.
+/// The width of a chart on a phone, equal to that of the lab's text column.
 const COLUMN_PX: f64 = 360.0;
 
 pub(super) fn write(

@@ -148,7 +148,8 @@ fn grade_submissions(grader: &Grader, mut class: Class, err: &mut dyn Write) -> 
         class.grades.rows.push(Row { file: submission.paths.clone(), work: work.clone(), cells });
     }
 
-    // The warning about equal names compares neighbours. A group's members share one row.
+    // Sort by name, because the warning about equal names compares only adjacent rows. Then merge the identical rows of
+    // a group's members.
     class.grades.rows.sort_by_cached_key(|row| (row.work.name.to_lowercase(), row.file.clone()));
     class.grades.rows.dedup();
     class

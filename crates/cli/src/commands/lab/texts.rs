@@ -28,7 +28,8 @@ pub(super) fn write(registry: &[ProtocolEntry], folder: &Path) -> Result<Code, F
     Ok(Code::Fine)
 }
 
-/// The faces that hold ASCII, as the arguments of `FontFace`. The others are twice as large, and come with the program.
+/// Returns the font faces that cover ASCII, as JSON arguments for JavaScript's `FontFace`. The other faces are twice as
+/// large, and load with the WebAssembly program.
 pub(super) fn typeface() -> String {
     let basic = FACES.iter().filter(|face| face.range.starts_with("U+20-"));
     let faces = basic.map(|face| json!({ "family": NAME, "weight": face.weight, "unicodeRange": face.range, "woff2": face.woff2 }));

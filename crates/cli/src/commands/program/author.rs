@@ -57,7 +57,7 @@ pub(super) fn verify(
 ) -> Result<Code, Failure> {
     warn(problem, entry, streams.err)?;
 
-    // Each program, and the words of its failure; `None` if it must pass.
+    // Each program's name, its source, and a text that its failure message must contain (`None` if it must pass).
     let mut programs = vec![
         ("the solution", problem.solution.clone(), None),
         ("the start", problem.start.clone(), Some("In ")),

@@ -7,7 +7,7 @@ use lightcone_formats::link;
 use lightcone_sim::registry::ProtocolEntry;
 use serde_json::{Value as Json, json};
 
-/// The end of the address that opens a failure's run at its first sign, from `#` on.
+/// Returns the URL fragment, including `#`, that opens the failed run at the first sign of the failure.
 fn link_to(registry: &[ProtocolEntry], failed: &Failed) -> Option<String> {
     let (scenario, _) = failed.run.as_ref()?;
     let document = failed.document(registry, scenario);

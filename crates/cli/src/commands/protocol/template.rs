@@ -116,7 +116,8 @@ impl Protocol for MyProtocol {
     }
 }
 
-/// A handler reports each decision once. Move this part to a file beside the handlers when it grows.
+/// A decision of a handler, which reports it once with this type. Move the type and its `Fact` impl to a file beside
+/// the handlers when they grow.
 enum Decision<'a> {
     VotesFor(NodeId),
     Refuses(NodeId),
@@ -125,7 +126,8 @@ enum Decision<'a> {
 }
 
 impl Fact<MyProtocol> for Decision<'_> {
-    /// A sentence stands below the diagram. An outcome gets a column in the story, with the answers counted for its topic.
+    /// The sentence given to `decision` appears below the diagram. An `outcome` gets a column in the story, which also
+    /// shows the answers that `count` has reported for the same topic.
     fn tell(self, to: &mut Teller<'_, MyProtocol>) {
         let me = to.me();
         match self {

@@ -40,7 +40,7 @@ struct Consumer {
     positions: Offsets,
     /// The result of the poll whose offsets are being committed.
     uncommitted: Value,
-    /// The highest offsets that the final polls have yet to reach.
+    /// For each key, the offset that this client's final polls must still reach.
     missing: Offsets,
 }
 

@@ -43,7 +43,8 @@ pub(super) fn read(sheet: &Sheet, assignment: &str) -> Result<Roster, String> {
     })
 }
 
-/// The importer drops a column that sounds like a total, such as `Lab Final Score (900)`. It finds the assignment by its id.
+/// Renames a heading that looks like a total, such as `Lab Final Score (900)`, to `Assignment (900)`. Canvas's importer
+/// would drop the column otherwise. It finds the assignment by the id, so the title may change.
 fn import_heading(heading: &str) -> String {
     let has_total = |kind: &str| {
         ["Score", "Points", "Grade", "Status"].iter().any(|noun| heading.contains(&format!("{kind} {noun}")))

@@ -12,7 +12,8 @@ use lightcone_class::{Upload, tidy};
 use super::files::{StudentFile, last_name};
 use super::roster::{self, Claim, Student};
 
-/// One way to split a name. A group's name can end in a number, and a file's can begin with one, so there may be two.
+/// One way to split a file name into the owner's name, the user id and the attachment id. There may be two ways,
+/// because a group's name can end in a number, and the uploaded file's name can begin with one.
 struct Reading<'a> {
     name: String,
     id: u64,
@@ -110,8 +111,9 @@ impl Names<'_> {
         })
     }
 
-    /// Of three numbers in a row, one belongs to the group's or the file's name. Unless a name settles which, it must be
-    /// the smallest, and only one reading may fit the roster.
+    /// Chooses between the two readings of a name with three numbers in a row, such as `team_3_101_501_a.js`. One of
+    /// the numbers is part of the group's or the file's name. A confirmed reading wins. Otherwise a reading wins if
+    /// it alone matches the roster, and the number that it does not use as an id is the smallest of the three.
     fn choose<'r, 's>(&self, first: &'r Reading<'s>, second: &'r Reading<'s>) -> Option<&'r Reading<'s>> {
         let last = second.attachment.unwrap_or(u64::MAX);
         let by_size = match (first.student.is_ok(), second.student.is_ok()) {
@@ -158,7 +160,8 @@ fn reading_at<'a>(students: &'a [Student], words: &[&str], place: usize) -> Opti
     Some(Reading { name, id, attachment, is_late, student: roster::find(students, id) })
 }
 
-/// Nothing separates the name from the id, so both must fit. Canvas keeps only the name's ASCII letters here.
+/// Finds the student for the `lovelace_adaUSER` part of a quiz's file name. No separator marks where the id begins, so
+/// both name and id must match the roster. Canvas keeps only the name's ASCII letters here.
 fn quiz_reading<'a>(students: &'a [Student], owner: &str) -> Reading<'a> {
     let student = students.iter().find(|student| {
         let ascii = || student.name.replace(|c: char| !c.is_ascii(), "");
@@ -173,7 +176,7 @@ fn quiz_reading<'a>(students: &'a [Student], owner: &str) -> Reading<'a> {
     }
 }
 
-/// Sorted, because a gradebook may have the first name first.
+/// The letters and digits of a name, sorted so that "Ada Lovelace" in a gradebook matches `lovelaceada`.
 fn letters(name: &str) -> Vec<char> {
     let mut letters: Vec<char> = tidy(name).to_lowercase().chars().filter(|c| c.is_alphanumeric()).collect();
     letters.sort_unstable();

@@ -12,7 +12,8 @@ const PACKED: [&[u8]; 5] = [b"7z\xbc\xaf", b"Rar!", b"\x1f\x8b", b"BZh", b"\xfd7
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum Doubt {
     None,
-    /// The file may show a program, like a README or `raft.docx`. That matters only if the student lacks one.
+    /// The file may contain a program, as a README or `raft.docx` can. The student gets no mark only if an assigned
+    /// program is missing from their other files.
     Program,
     Work,
 }

@@ -21,7 +21,8 @@ use super::submission::Submission;
 use super::{Class, earned, put};
 use crate::failure::Failure;
 
-/// Keeps a file's name below 255 bytes, with its ids, in any script.
+/// The maximum number of characters of a student's name in a file name. This keeps the file name, including its ids,
+/// below 255 bytes even with multi-byte characters.
 const MAX_NAME_LETTERS: usize = 40;
 
 pub(super) struct Feedback<'a> {
@@ -216,7 +217,8 @@ fn join(lines: &[String]) -> String {
 /// Returns a safe name that is not taken. `taken` is in upper case, as some file systems ignore case.
 fn file_name(submission: &Submission, taken: &mut BTreeSet<String>) -> String {
     let name: String = submission.name.to_lowercase().chars().take(MAX_NAME_LETTERS).collect();
-    // The first word keeps a name from being empty, a device of Windows, or a number that Canvas would take for an id.
+    // The prefix `for` keeps the file name from being empty, a reserved name on Windows such as `con`, or a number that
+    // Canvas would take for an id.
     let mut words = vec!["for"];
     words.extend(name.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty()));
     let stem = words.join("-") + &submission.feedback_suffix;

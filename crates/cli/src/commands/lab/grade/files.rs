@@ -15,7 +15,7 @@ pub(super) struct StudentFile {
     pub upload: Upload,
     /// The path without the folders above the command's argument.
     pub short_path: String,
-    /// An error is worded to follow the path.
+    /// The work in the file, or an error message that reads as a sentence when printed after the file's path.
     pub work: Result<HandIn, String>,
     pub doubt: Doubt,
 }
@@ -74,7 +74,7 @@ pub(super) fn check_outputs(args: &GradeArgs) -> Result<(), Failure> {
     let resolve = |path: &PathBuf| path.canonicalize().or_else(|_| std::path::absolute(path)).ok();
     let rosters = args.canvas.iter().chain(&args.moodle);
     let mut taken: BTreeSet<PathBuf> = rosters.chain([&args.assignment]).filter_map(resolve).collect();
-    // A pattern such as `*` may match the table of an earlier run.
+    // Allow the `--csv` file among the inputs: a shell pattern such as `*` may match the one that an earlier run wrote.
     let table = args.csv.as_ref().and_then(resolve);
     taken.extend(args.files.iter().filter_map(resolve).filter(|file| table.as_ref() != Some(file)));
 
@@ -100,7 +100,7 @@ fn try_writing(path: &Path) -> io::Result<()> {
         return fs::remove_file(path);
     }
 
-    // Leave a pipe alone: closing it would end its reader.
+    // Do not test a named pipe: opening and closing it would send EOF to its reader.
     if path.is_file() || path.is_dir() {
         File::options().append(true).open(path)?;
     }

@@ -65,7 +65,7 @@ impl Columns {
         Ok(Columns { identifier, name, groups, grade, maximum, dates })
     }
 
-    /// Leaves out the comments, so that the import cannot change them.
+    /// Returns a row's cells for the import file. Omits the feedback comments, so that the import cannot change them.
     fn import_cells(&self, row: &Record) -> Vec<String> {
         let mut columns = vec![self.identifier];
         columns.extend(self.name);

@@ -70,8 +70,9 @@ fn cleaned(name: &str) -> String {
     tidy(&name.replace('_', " ").replace(|c| "&<>\"`|':\\/".contains(c), ""))
 }
 
-/// Whether a folder has all words of the student's name, in any order, or is anonymous. Where it could be a
-/// group's folder, its only other words may be those of the student's group.
+/// Whether a folder's name fits the student: it is anonymous, or has all words of the student's name in any order. If
+/// the assignment has groups, the folder could be a group's, so any further words must be from the name of the
+/// student's group.
 fn goes_by(student: &Student, folder: &str) -> bool {
     let found = words(folder);
     let name = words(&student.name);

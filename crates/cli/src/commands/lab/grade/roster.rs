@@ -52,7 +52,8 @@ impl fmt::Display for Student {
 
 /// The owner of a file, according to one name in its path.
 pub(super) struct Claim {
-    /// The id of a student, or those of a group's members. An error is worded to follow the path.
+    /// The id of a student, or those of a group's members. An error message reads as a sentence when printed after the
+    /// file's path.
     pub owners: Result<Vec<u64>, String>,
     pub is_late: bool,
     /// Lets the service route a feedback file to the owner.
@@ -182,7 +183,8 @@ impl Roster {
         class
     }
 
-    /// Adds a file to its owners' piles. Only the outermost claim can give it away: students choose the inner names.
+    /// Adds a file to its owners' piles. Only the outermost name in its path decides the owners, because students
+    /// choose the inner names.
     fn deal<'a>(
         file: &'a StudentFile,
         claims: Vec<Claim>,

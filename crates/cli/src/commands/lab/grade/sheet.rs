@@ -66,7 +66,7 @@ impl Sheet {
         let mut records = Vec::new();
         for record in reader.records() {
             let record = record.ok()?;
-            // A record's position is that of the empty lines before it.
+            // The `csv` crate's position points at any empty lines before the record, so add those to the line number.
             let start = record.position()?;
             let empty_lines =
                 text.bytes().skip(start.byte() as usize).take_while(|&byte| byte == b'\n').count();

@@ -7,7 +7,7 @@ use super::doubt::{Doubt, is_program};
 use super::files::StudentFile;
 use super::roster::Student;
 
-/// The most files of one student that are named as not graded.
+/// The maximum number of ungraded files to list for one student.
 const MAX_NAMED: usize = 8;
 
 pub(super) struct Submission {
@@ -103,7 +103,7 @@ fn join(
         return Err(format!("{first_file} and {other_file} are different hand-ins. Only one can count"));
     }
 
-    // A hand-in keeps its name, because its exercises depend on it.
+    // Keep the student's name as typed in a hand-in, because the student's exercises are generated from it.
     let mut joined = first.clone();
     if hand_ins.is_empty() {
         name.clone_into(&mut joined.name);
@@ -121,7 +121,8 @@ fn join(
     Ok(joined)
 }
 
-/// Finds the student's one text for an exercise. Neither the untouched start nor a helper script competes with it.
+/// Finds the student's source code for an exercise, and fails if two files differ in it. Ignores the unchanged starter
+/// code, and ignores helper scripts if there is a real program.
 fn choose_program<'a>(
     item: &Item,
     start: &str,
