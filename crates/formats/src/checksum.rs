@@ -133,7 +133,8 @@ impl Seal {
     }
 }
 
-/// The run's hashes, inverted from its first revised step on, so that they differ from those of an earlier release.
+/// The run's hashes at `moments`. From the first step that called `Ctx::mark_revised` on, their bits are inverted. An
+/// earlier release computed a wrong state or answer in that step, which the plain hash would not reveal.
 fn hashes(session: &dyn Session, moments: &[Key]) -> Vec<[u8; 32]> {
     let revised = session.trace().revised();
     let mut hashes = session.hashes(moments);

@@ -1,6 +1,7 @@
 //! A failure and its evidence, as the view option `failure` of a link or a file.
 //!
-//! A run alone does not tell every failure: only its exercise knows the answers that a named scenario expects.
+//! The failure is stored because it cannot always be derived from the run: only the exercise knows which answers a
+//! named scenario expects.
 
 use std::hash::Hasher;
 
@@ -25,7 +26,7 @@ pub struct Evidence {
     pub sentence: String,
     /// The moment at which the failure shows.
     pub symptom: Key,
-    /// The moment at which the run opens.
+    /// The first moment known to have gone wrong, which may be `symptom` itself. The run opens with its playhead here.
     pub first_sign: Key,
     /// A story keeps these events, and the messages between them.
     pub events: Set<EventId>,
@@ -73,7 +74,8 @@ impl Evidence {
         }
     }
 
-    /// False after an edit of the program or its run, which may have mended the failure.
+    /// Whether this evidence was collected for `scenario`. False after an edit of the program or the scenario, which
+    /// may have fixed the failure.
     pub fn is_of(&self, scenario: &Scenario) -> bool {
         self.fingerprint == fingerprint(scenario)
     }

@@ -48,7 +48,7 @@ use crate::text::excerpt;
 /// The version of links and saved files without moves.
 pub const VERSION: u32 = 1;
 
-/// The version of those with moves. A newer one is refused.
+/// The version of links and saved files with moves. Any higher version is rejected.
 const MOVES_VERSION: u32 = 2;
 
 fn version_of(document: &Document) -> u32 {
@@ -58,7 +58,8 @@ fn version_of(document: &Document) -> u32 {
 /// Links longer than this many bytes are hard to share, so offer a file instead.
 pub const MAX_LINK: usize = 8_000;
 
-/// The view option that puts logical clocks on the story. A link with `stamps` alone shows all messages.
+/// The view option that draws logical clocks in the story view. Without it, a link that sets `stamps` opens the diagram
+/// of all messages instead of the story.
 pub const STORY_STAMPS: &str = "story_stamps";
 
 /// The size limit for a saved file, in bytes. Large enough for the longest allowed script.

@@ -38,7 +38,7 @@ pub(crate) fn plot(plan: &Plan, readings: &[&Readings]) -> Plot {
         place_of(&mut kinds, (source.variant, source.group));
         place_of(&mut units, source.unit);
     }
-    // A server's line has the colour that a ring gives that server.
+    // A server's line gets the same colour as that server has in the picture of a hash ring.
     let server = |group: &str| group.parse::<NodeId>().ok().filter(|node| !node.is_client());
     let is_by_server = kinds.iter().all(|&(variant, group)| variant == 0 && server(group).is_some());
     for unit in units {

@@ -174,7 +174,7 @@ impl Recorder {
         Ok(self.readings())
     }
 
-    /// Whether `advance` has failed because a program ran away.
+    /// Whether `advance` has failed because a program produced messages or timers without bound.
     pub fn has_run_away(&self) -> bool {
         self.run.runaway().is_some()
     }

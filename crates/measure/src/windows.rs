@@ -20,7 +20,8 @@ pub struct Windows {
 }
 
 impl Windows {
-    /// One window: the span that these keys name, or the whole run. Rates then count from the workload's start.
+    /// Returns a single window: from `keys.from` to `keys.to`, by default the whole run. Without `keys.from`, rates
+    /// leave out the time before the workload starts.
     pub fn whole(keys: &Keys, scenario: &Scenario) -> Windows {
         let (from, to) = (keys.from.unwrap_or_default(), keys.to.unwrap_or(Ns::NEVER).min(scenario.until));
         let start = Some(scenario.workload.start).filter(|&start| start < to);

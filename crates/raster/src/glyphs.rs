@@ -29,7 +29,8 @@ pub(crate) fn load_fonts_for(fonts: &mut Database, mut letters: BTreeSet<char>) 
     letters.into_iter().collect()
 }
 
-/// The font with `letter` that is most like the first of the fonts `tried`. usvg would take any, also a bold one.
+/// Picks a fallback font that has `letter` and is closest in style and weight to the first font in `tried`. usvg's
+/// default would take any font with the letter, even a bold one.
 pub(crate) fn fallback(letter: char, tried: &[ID], fonts: &mut Arc<Database>) -> Option<ID> {
     let wanted = fonts.face(*tried.first()?)?;
     let mut faces: Vec<&FaceInfo> = fonts.faces().filter(|face| !tried.contains(&face.id)).collect();

@@ -6,7 +6,8 @@ use pulldown_cmark::{Event, HeadingLevel, Options, Parser, Tag, TagEnd};
 
 use crate::Target;
 
-/// Each example's protocol, title and situation. The page cannot ask the protocols without downloading them all.
+/// Each example's protocol, title and situation. They are listed in a file, because reading them from the protocols
+/// would make the page download every protocol's code.
 const SCENARIOS: &str = include_str!("scenarios.tsv");
 const PLAIN_WORDS: &str = include_str!("plain_words.txt");
 

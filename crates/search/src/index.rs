@@ -14,9 +14,11 @@ use crate::{Hit, Target};
 const K1: f32 = 4.0;
 /// BM25's penalty for length.
 const B: f32 = 0.5;
-/// Above BM25's 1, so that a long question's common words do not drown its rare one.
+/// The power to which the inverse document frequency is raised. Plain BM25 uses 1. A higher value keeps the common
+/// words of a long question from outweighing its one rare word.
 const RARITY_EXPONENT: f32 = 1.3;
-/// The share of its best sentence's score that a document gains. It rewards words that stand together.
+/// A document's score is raised by this fraction of its best sentence's score. This rewards query words that occur in
+/// the same sentence.
 const SENTENCE_WEIGHT: f32 = 0.15;
 /// Favours the labs of the short course, which introduce their subjects.
 const SHORT_COURSE_FACTOR: f32 = 1.12;
@@ -32,7 +34,7 @@ struct IndexedSentence {
 struct IndexedDocument {
     target: Target,
     sentences: Range<usize>,
-    /// In terms.
+    /// The number of terms in the document.
     length: usize,
 }
 
@@ -112,7 +114,8 @@ impl Index {
         places.into_iter().map(|place| self.hit(&self.documents[place], &query, &scores)).collect()
     }
 
-    /// Whether half of the words are unknown, and none of the others names a subject.
+    /// Whether at least half of the query's words (not counting fillers) are unknown, and none of the others occurs in
+    /// a title or keyword.
     fn is_off_topic(&self, query: &Query) -> bool {
         let is_name =
             |&place: &usize| matches!(self.sentences[place].source.field, Field::Title | Field::Keyword);
@@ -211,8 +214,8 @@ impl Index {
     }
 }
 
-/// BM25's inverse document frequency, from a phrase's count in each lab. A passing mention counts as part of a lab, so
-/// that the subject of a few labs stays rare although many refer to it.
+/// BM25's inverse document frequency, from a phrase's count in each lab. A lab with a count below 2 counts only
+/// fractionally. So a phrase that is the subject of a few labs stays rare, even if many others mention it in passing.
 fn rarity(counts: &[f32]) -> f32 {
     let labs: f32 = counts.iter().map(|count| (count / 2.0).min(1.0)).sum();
     let inverse_frequency = ((counts.len() as f32 + 3.0) / (labs + 2.0)).ln() + 0.5;

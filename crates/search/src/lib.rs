@@ -43,7 +43,8 @@ pub struct Hit<'a> {
     pub target: Target,
     /// The lab's step that has the sentence, counted from 0.
     pub step: Option<usize>,
-    /// The sentence that matches best. If the title matches, or only a keyword does, it introduces the target.
+    /// The sentence that matches best. If the title matches, or only a keyword does, this is the target's introductory
+    /// sentence instead.
     pub sentence: &'a str,
 }
 

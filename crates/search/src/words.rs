@@ -17,7 +17,8 @@ pub(crate) fn split(text: &str) -> Vec<String> {
     let mut words = Vec::new();
     for word in text.split(|sign: char| !sign.is_alphanumeric()).filter(|word| !word.is_empty()) {
         let mut word = word.to_lowercase();
-        // The stemmer knows only -ize. An earlier "is" belongs to the root, as in "promise".
+        // Respell -ise as -ize, the only form that the stemmer knows. An "is" that starts within the first five letters
+        // is part of the root, as in "promise", and stays.
         if let Some(at) = word.as_bytes().windows(2).rposition(|pair| pair == b"is")
             && at > 4
             && word[at + 2..].starts_with(['a', 'e', 'i'])
@@ -77,7 +78,8 @@ impl Vocabulary {
 
     /// The terms of the words that are one typo away.
     pub fn corrections(&self, typed: &str) -> Vec<Term> {
-        // Most short words are one letter away from an unrelated word, so they must keep all their letters.
+        // Most short words are one edit away from an unrelated word. So words of up to three letters are not corrected,
+        // and the correction of a four-letter word must contain all its letters.
         let is_plausible = |word: &str| match typed.len() {
             0..=3 => false,
             4 => word.len() >= 4 && typed.chars().all(|letter| word.contains(letter)),

@@ -1,4 +1,5 @@
-//! The project's own programs that a build of the page runs. They share the tests' build.
+//! The project's own binaries that are needed to build the page. They are compiled with the same features as the tests,
+//! so that cargo reuses the tests' libraries.
 
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};

@@ -21,15 +21,15 @@ const INDEX: &str = "index.html";
 /// The attribute that marks a tag to be replaced by a link to a built file.
 const MARK: &str = "data-trunk";
 
-/// The sandbox's links to its program, which web/start.js finds by their ids. No script stands in the page itself, so that its
-/// content security policy can forbid such scripts.
+/// The sandbox's links to its program, which web/start.js finds by their ids. The page has no inline scripts, so that
+/// its content security policy can forbid them.
 const SANDBOX_LINKS: &str = r#"<link id="page-script" rel="modulepreload" href="{js}"><link id="page-wasm" rel="preload" as="fetch" type="application/wasm" crossorigin href="{wasm}">"#;
 /// The labs do not preload the program, because their text comes first (web/labs/first.js). Besides, a preload of this size
 /// sometimes stalls in Chromium.
 const LABS_LINKS: &str = r#"<link id="page-script" rel="alternate" type="text/javascript" href="{js}"><link id="page-wasm" rel="alternate" type="application/wasm" href="{wasm}">"#;
 
-/// Writes the sandbox page into an empty dist/, and the labs page into dist/labs. Both share one program. The caller
-/// writes the page in one script.
+/// Writes the sandbox page into an empty dist/, and the labs page into dist/labs. Both share one program. Returns the
+/// single-script build of the page, for the caller to write.
 pub fn write(project: &Project, program: &Program) -> Result<OneScript, Failure> {
     let dist = &project.dist();
     fs::create_dir_all(dist).map_err(failed("create", dist))?;
@@ -45,8 +45,9 @@ pub fn write(project: &Project, program: &Program) -> Result<OneScript, Failure>
     let code = one::code(project, program, &sheet, &(sheets + &editor))?;
     let checksums: Vec<_> =
         program.files().map(|(part, bytes)| (part, bytes.len(), checksum(bytes))).collect();
-    // `code` holds the labs, and stays out of the name, so that a mended lab costs no download of the program. The page
-    // asks for that script with its build as the query.
+    // Leave `code` out of the hash: it contains the labs, and editing a lab should not make browsers download the
+    // program again. To get the current single-script build, web/early.js adds the build's version to its URL as a
+    // query.
     let name = format!("{}-{}", page::NAME, hash(&(&module, &editor, checksums)));
     for (part, bytes) in program.files() {
         write_file(dist, &part_name(&name, part), bytes)?;
@@ -60,7 +61,7 @@ pub fn write(project: &Project, program: &Program) -> Result<OneScript, Failure>
     Ok(OneScript { file_name: name + one::ENDING, code })
 }
 
-/// [`hash`] would take a second for a draft.
+/// A CRC-32, used because [`hash`] would take a second on a draft's WebAssembly.
 fn checksum(bytes: &[u8]) -> u32 {
     let mut crc = Crc::new();
     crc.update(bytes);

@@ -61,7 +61,8 @@ fn main() -> ExitCode {
 }
 
 fn run() -> Result<ExitCode, Failure> {
-    // The alias `cargo lightcone` passes on words that are not xtask's to parse.
+    // The alias `cargo lightcone` expands to `xtask lightcone ARGS`. Pass those arguments to the `lightcone` binary
+    // unparsed.
     if std::env::args_os().nth(1).is_some_and(|word| word == "lightcone") {
         return binary::run_command_line(&Project::find()?, std::env::args_os().skip(2));
     }

@@ -23,7 +23,7 @@ use crate::project::Project;
 pub const ENDING: &str = "-one.js";
 const HEAD: &str = include_str!("one.js");
 
-/// The script before the WebAssembly is packed into it, which takes seconds.
+/// The single-script build without its WebAssembly. `write` compresses and adds the WebAssembly, which takes seconds.
 #[must_use]
 pub struct OneScript {
     pub file_name: String,

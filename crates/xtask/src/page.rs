@@ -78,7 +78,8 @@ pub fn write_draft_of(project: &Project, program: &Program) -> Result<(), Failur
     begin_draft(project, program)?.write(&project.dist(), program, Quality::Draft.compression())
 }
 
-/// Writes all of a draft but the page in one script, which only saved files and sandboxed frames need.
+/// Writes a draft except for its single-script build, which is returned. Only saved files and sandboxed frames need
+/// that.
 pub fn begin_draft(project: &Project, program: &Program) -> Result<OneScript, Failure> {
     let one_script = write_pages(project, program)?;
     offline::write(project, Keep::Nothing)?;
@@ -101,7 +102,7 @@ pub fn compile(project: &Project, quality: Quality, more: &[Binary]) -> Result<(
     compile_with(project, quality, more, command::run)
 }
 
-/// Like `compile`, but `run` runs each compiler whose output is shown.
+/// Like `compile`, but passes the foreground cargo commands to `run`, which executes them and shows their output.
 pub fn compile_with(
     project: &Project,
     quality: Quality,

@@ -16,7 +16,7 @@ use crate::project::Project;
 const CHUNKS: &str = include_str!("chunks.js");
 /// Fetches a program file from the script's folder.
 const MODULE: &str = include_str!("module.js");
-/// Starts web workers, and answers the page in one.
+/// Starts web workers. When the script runs inside a worker, it answers the page's requests.
 const WORKER: &str = include_str!("worker.js");
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -140,9 +140,10 @@ fn follow_edits(project: &Project, served: &Served, address: &str, mut version: 
     });
 }
 
-/// Shows the draft after an edit, and adds the page in one script in the background.
+/// Serves a new draft after an edit, then writes its single-script build in the background.
 fn show_edit(project: &Project, served: &Served, version: &str) -> Result<(), Failure> {
-    // Ctrl+C may leave this draft incomplete, so the next start must not find it under its version.
+    // Ctrl+C may interrupt the background write and leave this draft incomplete. The suffix keeps the next `serve` from
+    // reusing it as the cached draft of `version`.
     let version = format!("{version}-edit");
     let mut rest = None;
     served.show_draft(&version, |folder| {

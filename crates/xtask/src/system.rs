@@ -254,7 +254,7 @@ pub fn install_libraries(folder: &Path, npm: &Path) -> Result<(), Failure> {
     );
     let mut install = Command::new(npm);
     install.args(["ci", "--ignore-scripts", "--no-audit", "--no-fund"]).current_dir(folder);
-    // An npm that builds our package hands its own options down.
+    // When npm runs this build for our package, `npm ci` inherits that npm's options. Override these two.
     command::run(install.args(["--global=false", "--dry-run=false"]))?;
     fs::write(&installed, wanted).map_err(|source| Failure::File { doing: "write", path: installed, source })
 }

@@ -62,8 +62,8 @@ impl WaitingPage {
         Ok(())
     }
 
-    /// Shows the last compiler's errors, and returns whether it had any. An edit cannot mend other failures, such as a
-    /// missing network.
+    /// Shows the errors of the last cargo run, and returns whether they were compile errors. Other failures, such as a
+    /// missing network, return `false`, because editing a source file cannot fix them.
     pub fn show_compile_errors(&self) -> bool {
         let signs = ["could not compile", "failed to run custom build command"];
         if !signs.iter().any(|sign| self.errors.contains(sign)) {

@@ -15,11 +15,12 @@ const SHARED: &str = "shared";
 const LARGE: usize = 60_000;
 /// This chunk uses the code of most others. It fetches their files, and is ignored when shared pieces are grouped.
 const GREEDY: &str = "explore";
-/// A first view needs these chunks. The pieces that they share get small files, so that it need not fetch `SHARED`.
-/// These small files save the welcome a quarter of the time to its first picture at 9 Mbit/s.
+/// The chunks that the first view needs. Their shared pieces get small files of their own, so that the first view need
+/// not fetch `SHARED`. At 9 Mbit/s, this cuts the welcome page's time to its first picture by a quarter.
 const EARLY: [&str; 2] = ["welcome", "rule_card"];
-/// The other small pieces are kept apart by whether the labs, a protocol or the audit of a run's calls use them. So neither
-/// a lab nor a first call fetches the pieces of the sandbox's panels. These are the beginnings of those chunks' names.
+/// Name prefixes of three families of chunks: the labs, the protocols, and the audit of a run's calls. The remaining
+/// small pieces go into one file per combination of families that use them. So opening a lab or making a first call
+/// does not fetch pieces that only the sandbox's panels need.
 const FAMILIES: [&str; 3] = ["labs", "run", "audit"];
 
 /// Writes the main module and the chunks into `folder`.

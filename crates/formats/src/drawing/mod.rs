@@ -20,7 +20,7 @@ pub struct Drawing {
     pub(crate) description: String,
     /// In painter's order.
     pub(crate) marks: Vec<Primitive>,
-    /// The scene's sentences for the author, which have no marks.
+    /// Warnings for the picture's author about texts and state pictures that did not fit. They are not drawn.
     pub(crate) remarks: Vec<String>,
 }
 
@@ -128,7 +128,8 @@ impl Drawing {
 }
 
 impl Primitive {
-    /// Returns `None` for the playhead, for the author's shapes and for invisible ones.
+    /// Returns `None` for the playhead, for invisible shapes, and for shapes that only carry a warning for the
+    /// picture's author.
     fn of(layer: &Layer, shape: &Shape, styles: &StyleSheet) -> Option<Primitive> {
         let (element, form) = match shape.geometry.clone() {
             Geometry::Text { x, y, anchor, rotate, size, content } => {

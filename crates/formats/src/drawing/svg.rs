@@ -24,7 +24,8 @@ impl Drawing {
         })
     }
 
-    /// An SVG for inside a page, which gives it its size and typeface. The page's `color` stands for the background.
+    /// An SVG to embed in HTML, from which it takes its size and typeface. The background colour is written as
+    /// `currentColor`, so the HTML sets it with the CSS property `color`.
     pub fn inline_svg(&self) -> String {
         let (width, height) = self.size;
         let marks: String = self.marks.iter().map(write).collect();

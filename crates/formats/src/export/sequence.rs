@@ -55,7 +55,8 @@ pub(super) fn rows(session: &dyn Session, until: Ns) -> Vec<Row> {
     rows
 }
 
-/// The script's notes and a sketch's frames and spans, sorted by the time after which each stands.
+/// Note rows for the script's notes and for a sketch's frames and spans. Each comes with the time after which to insert
+/// it, and they are sorted by that time.
 fn notes(session: &dyn Session) -> Vec<(Ns, Row)> {
     let mut notes = Vec::new();
     let mut add = |at, over, text: &str| notes.push((at, Row::Note { over, text: plain_lines(text) }));

@@ -6,7 +6,8 @@ use lightcone_sim::scenario::Scenario;
 use super::{BadLink, Document};
 use crate::text::push_encoded;
 
-/// Compiles a text of moves, and shows it as the page's menu shows its protocol.
+/// Compiles a text of moves into a document. The document opens in the story view, with the protocol's default view
+/// options (`Protocol::OPENS_WITH`).
 pub fn from_moves(text: &str, registry: &[ProtocolEntry]) -> Result<Document, BadLink> {
     let scenario = lightcone_moves::read(text, registry).map_err(|bad| BadLink::Damaged(bad.to_string()))?;
     let settings = entry_of(&scenario, registry)?.opens_with().iter();
@@ -27,7 +28,8 @@ pub fn moves_fragment(text: &str) -> String {
     fragment
 }
 
-/// Until the protocol's code is loaded, the scenario stays as it is.
+/// Converts a scenario to a run of moves in which no move has been made yet. Returns it unchanged if the protocol's
+/// code is not loaded yet.
 pub(super) fn tidy(scenario: Scenario, registry: &[ProtocolEntry]) -> Result<Scenario, BadLink> {
     let entry = entry_of(&scenario, registry)?;
     if !entry.carried(&scenario.params).is_loaded() {

@@ -112,7 +112,8 @@ pub(super) fn read(fragment: &str, names: &dyn Names) -> Result<Document, BadLin
     Ok(document)
 }
 
-/// Takes a link's text of moves, if it has one. The element sends any text inside it as a sketch's.
+/// Removes a link's text of moves from `pairs` and returns it, if there is one. A sketch link may hold moves too,
+/// because the custom element in `web/embed/lightcone.js` passes any text inside it as a sketch.
 fn take_moves(
     name: &str,
     pairs: &mut Vec<(String, String)>,

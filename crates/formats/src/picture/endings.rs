@@ -1,4 +1,5 @@
-//! The pictures that take the diagram's place, each with its sentence: both endings, and the order by the clocks.
+//! Two pictures that replace the diagram, each with an explanatory sentence. One compares a run's endings before and
+//! after an edit. The other shows whether the nodes' own clocks put events in their true order.
 
 use lightcone_diagram::{BothEndings, Flow, Layout, Scene, View, by_clocks};
 use lightcone_sim::ask::{Endings, Question};
@@ -25,7 +26,7 @@ impl Screen {
         }))
     }
 
-    /// `None` unless the screen asks for the order by the clocks.
+    /// `None` unless the screen's question is `Question::Clocks` and has an answer.
     pub(super) fn still_clocks(&self, session: &dyn Session, now: Key) -> Option<PictureLayout> {
         let question = self.question.filter(|&it| it == Question::Clocks)?;
         let answer = question.answer(session, &Story::of(session.trace()), now)?;
@@ -34,7 +35,8 @@ impl Screen {
         }))
     }
 
-    /// `draw` gives the scene, a layout of the run, and the texts without room.
+    /// Lays out a picture that replaces the diagram, and appends `sentence`. `draw` returns the scene, a layout of the
+    /// run, and the texts that did not fit.
     fn still_in_place(
         &self,
         session: &dyn Session,

@@ -1,4 +1,5 @@
-//! A run as one node sees it. News adds to the past that the node knows, so each moment needs a layout of its own.
+//! Draws a run "in fog": only the part that one node knows of. That part grows as the node receives messages, so each
+//! moment needs its own layout.
 
 use lightcone_sim::ask::{Knowledge, WholeRun};
 use lightcone_sim::order::Key;

@@ -138,7 +138,7 @@ impl Picture {
         self.lay_with(session, &Screen::from(self.clone()))
     }
 
-    /// The view, with the type, the direction and the lanes' distance that the size asks for.
+    /// Returns the view with its font size, direction of time and lane spacing adjusted to the picture's size.
     fn sized_view(&self) -> View {
         let mut view = self.view.clone();
         // Very large type spaces the lanes by itself.
@@ -225,7 +225,8 @@ impl PictureLayout {
         self.layout.columns()
     }
 
-    /// Draws no box for the rule at the moments at which none ran. Its room stays free, so that nothing moves.
+    /// Omits the pseudocode box at moments when no rule ran. Its space stays reserved, so that the rest of the picture
+    /// does not move.
     pub fn hide_empty_rule(&mut self) {
         self.extras.hides_empty_rule = true;
     }
@@ -262,7 +263,8 @@ impl PictureLayout {
         let width = Sheet::of(&scene, part, None).size.0;
 
         if let Some(length) = extras.rule_px {
-            // An episode may end with an answer, after the event that its heading is about.
+            // At the end of an episode, show the rule of the event that its heading describes. The last event may be
+            // only a later answer to a client.
             let outcome = self.columns().iter().find(|column| column.end == now).and_then(|it| it.event);
             let card = Card::at(
                 session,
@@ -297,7 +299,8 @@ impl PictureLayout {
 
     fn frame(&self, now: Key) -> Frame {
         let is_part = self.part != (0.0, self.layout.length()) && !self.layout.is_overview();
-        // Beside a slide's rule, the selection only chooses the rule. Its cones would crowd the narrow diagram.
+        // On a slide with pseudocode, the selection only decides which rule is shown. It is not drawn, because its
+        // causal cones would crowd the narrow diagram.
         let is_narrow = self.extras.rule_px.is_some() && self.layout.view().text_px >= slides::MIN_TEXT_PX;
         let selected = self.extras.selected.filter(|_| !is_narrow);
         Frame { window: is_part.then_some(self.part), selected, ..Frame::at(now) }
@@ -361,7 +364,8 @@ impl PictureLayout {
         self.layout.view().text_px / if self.extras.view.is_some() { 1.0 } else { self.scale() }
     }
 
-    /// A sentence, if a picture of a fixed size has type that is too small at `now`, or lacks a required text.
+    /// Returns a warning if a fixed-size picture has text that is too small at `now`, or has no room for a required
+    /// text.
     pub fn warning(&self, session: &dyn Session, now: Key) -> Option<String> {
         let unplaced = self.sheet.map(|_| self.unplaced(session, now))?;
         let lack =
@@ -372,7 +376,8 @@ impl PictureLayout {
         }
     }
 
-    /// The remarks for the author, which the picture itself leaves out. State that nobody asked for gets none.
+    /// Warnings for the author about texts and state pictures that did not fit. State pictures are reported only if the
+    /// view asks for some by name.
     pub fn remarks(&self, session: &dyn Session, now: Key) -> Vec<String> {
         let mut scene = self.scene(session, now).0;
         let is_named = self.layout.view().state.iter().flatten().any(|name| name != AUTO_STATE);
@@ -382,7 +387,7 @@ impl PictureLayout {
         scene.remarks()
     }
 
-    /// A sentence, if the smallest text is below 12 px, or below 14 pt on a slide.
+    /// Returns a warning if the smallest text is below 12 px, or below 14 pt on a slide.
     fn small_type(&self, session: &dyn Session, now: Key) -> Option<String> {
         let (scene, sheet) = self.shapes(session, now);
         let sizes = shapes(&scene).filter_map(|shape| match shape.geometry {

@@ -1,4 +1,5 @@
-//! Draws the rule that the last event followed, beyond the state at the lanes' ends.
+//! Draws a card with the pseudocode rule that an event followed. The card goes in the scene's tail, the area past the
+//! lanes' ends, after the nodes' state pictures.
 
 use std::rc::Rc;
 
@@ -113,7 +114,8 @@ fn rows(card: &Card) -> Vec<Row> {
 }
 
 impl Column {
-    /// Leaves out the `folded` least important rows, the last ones first, and counts them.
+    /// Writes the card without its `folded` least important rows. Among equally important rows, later ones are dropped
+    /// first. A final line says how many were dropped.
     fn write_card(&mut self, card: &Card, folded: usize) {
         self.write(&card.title, 0, Look::Bold("head-name"));
         let mut rows = rows(card);

@@ -20,11 +20,11 @@ use crate::slides;
 
 /// The size of a view other than the diagram, if none is asked for.
 const VIEW_PX: (f64, f64) = (960.0, 540.0);
-/// The room for the rule along the time axis.
+/// The space for the pseudocode card, measured along the time axis.
 const RULE_PX: f64 = 320.0;
-/// The same for the type of a slide.
+/// Replaces `RULE_PX` if the text is slide-sized and time runs left to right.
 const SLIDE_RULE_PX: f64 = 380.0;
-/// The most groups of messages that a slide of all messages shows.
+/// The maximum number of message groups on a slide that shows all messages. A broadcast or a phase is one group.
 const SLIDE_GROUPS: usize = 9;
 
 #[derive(Clone, Debug, PartialEq)]
@@ -53,9 +53,10 @@ pub struct Screen {
     pub before: Option<Value>,
     /// The failure that a single picture names, and whose evidence its story keeps.
     pub(crate) failure: Option<Evidence>,
-    /// Whether the natural size is the smaller one of TikZ.
+    /// Whether `Size::Natural` uses the smaller default dimensions meant for TikZ output.
     pub(crate) is_compact: bool,
-    /// The moment for whose answer a single picture makes room.
+    /// The playhead of a single picture, set by `still`. The layout reserves space for the answer to `question` at this
+    /// moment. `None` if the layout serves many moments.
     pub(crate) asked_at: Option<Key>,
 }
 
@@ -151,7 +152,8 @@ impl Screen {
         rules::sign(session).filter(|_| self.shows_sign)
     }
 
-    /// The failure of a single picture. A picture in fog has none.
+    /// The failure to show, if it belongs to this scenario. `None` unless this is a single picture of the whole run, as
+    /// opposed to one node's view of it.
     pub(super) fn failure(&self, session: &dyn Session) -> Option<&Evidence> {
         let is_single = self.asked_at.is_some() && session.trace().viewer().is_none();
         self.failure.as_ref().filter(|failure| is_single && failure.is_of(session.scenario()))
@@ -238,8 +240,8 @@ impl Screen {
         laid
     }
 
-    /// Computes the layout of a single picture. A slide has no playhead. Without a story, a focus or a time range, it shows
-    /// the span that fits.
+    /// Computes the layout of a single picture. A slide has no playhead. If a slide has no story, focus or time range,
+    /// `fitting_span` chooses the part of the run to show.
     pub fn still(&self, session: &dyn Session, now: Key) -> PictureLayout {
         if let Some(endings) = self.still_endings(session).or_else(|| self.still_clocks(session, now)) {
             return endings;
@@ -284,8 +286,9 @@ pub(super) fn answer(session: &dyn Session, question: Option<Question>, now: Key
     question?.answer(session, &Story::of(session.trace()), now)
 }
 
-/// All messages between as many consecutive stops as fit a slide. They lead up to `now`. At the end of a run, they
-/// surround its first violation, or else its first fault.
+/// Chooses a time span whose messages all fit on a slide, by extending it from one notable moment to the next. The span
+/// ends at `now`. If the run is over by then, the span surrounds the first violation instead, or else the first fault,
+/// if there is one.
 fn fitting_span(session: &dyn Session, now: Key) -> Focus {
     let trace = session.trace();
     let violation = trace.violations().first().and_then(|violation| Some(trace.event(violation.event)?.at()));

@@ -33,7 +33,8 @@ impl Sign {
     }
 }
 
-/// The sentence of the first violation in the picture's span, up to `now`. A slide's lanes only name the invariant.
+/// The description of the first violation in the picture's span, up to `now`. A slide needs it, because its diagram
+/// shows only the invariant's name.
 pub(super) fn violation(session: &dyn Session, picture: &Picture, now: Key) -> Option<String> {
     let (from, to) = picture.view.focus.as_ref().map_or((picture.from, picture.to), |it| (it.from, it.to));
     let end = to.map_or(now, |to| now.min(Key::end_of(to)));

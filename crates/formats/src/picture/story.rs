@@ -1,4 +1,4 @@
-//! A run's story as a picture: its room, and the episodes that a single slide shows.
+//! Lays out a run's story as a picture, and chooses the episodes that a single slide shows.
 
 use std::rc::Rc;
 
@@ -18,7 +18,7 @@ use super::{Picture, PictureLayout, Screen, Size, fit};
 
 /// The height of the line that says what a slide leaves out, in em.
 const FOOT: f64 = 1.8;
-/// A slide of a whole run ends within so many episodes of the one that it is about.
+/// The maximum number of episodes that `end_of_slide` considers, counted from the slide's main episode.
 const MAX_EPISODES: usize = 16;
 
 impl Screen {
@@ -32,12 +32,13 @@ impl Screen {
         )
     }
 
-    /// Computes one layout for all episodes of `page`. An earlier moment reveals a part of them.
+    /// Computes one layout for all episodes of `page`. Drawing it at an earlier moment shows only the part up to that
+    /// moment.
     pub fn lay_story(&self, session: &dyn Session, story: &Story, page: &Telling) -> PictureLayout {
         self.lay_by(session, |picture| picture.lay_story(session, story, &self.telling(*page), None))
     }
 
-    /// Divides the episodes of `whole` into pictures in which none folds.
+    /// Splits the episodes of `whole` into pages on which no column has to be narrowed or hidden.
     pub fn story_pages(&self, session: &dyn Session, story: &Story, whole: &Telling) -> Vec<Telling> {
         let layout = self.lay_story(session, story, whole).layout;
         Layout::story_pages(session, story, &self.telling(*whole), layout.view(), layout.space())
@@ -48,7 +49,8 @@ impl Screen {
         telling
     }
 
-    /// The story up to `now`. A slide of a whole run without moves may end sooner, and then says so.
+    /// Lays out the story up to `now`. A slide of a whole run without moves may stop earlier, with a footer that counts
+    /// the omitted episodes and faults.
     pub(super) fn still_story(&self, session: &dyn Session, story: &Story, now: Key) -> PictureLayout {
         let Picture { size, from, to, .. } = self.picture;
         let mut telling = Telling::at(to.map_or(now, |to| now.min(Key::end_of(to))));
@@ -75,8 +77,10 @@ impl Screen {
         self.lay_by(session, |picture| picture.lay_story(session, story, &self.telling(telling), foot))
     }
 
-    /// A slide ends at the first violation. Otherwise it reaches the last outcome that is no background, and goes on
-    /// while that keeps its heading, or in a run without faults, its arrows.
+    /// Chooses the moment at which a slide of a whole run ends. If there is a violation, that is the end of its
+    /// episode. Otherwise the slide shows a main episode: the last one ranked above `Background`, but none before the
+    /// first fault. Later episodes are added as long as the main episode's column keeps its heading or, in a run
+    /// without faults, its full size.
     fn end_of_slide(&self, session: &dyn Session, story: &Story, whole: Telling) -> Option<Key> {
         let episodes = story.episodes(whole.now);
         if let Some(broken) = episodes.iter().find(|episode| episode.rank() == Rank::Violation) {
@@ -87,7 +91,7 @@ impl Screen {
         let fault = faults.iter().map(|&(at, _)| at).find(|fault| fault.at > Ns::ZERO);
         let after = episodes.partition_point(|it| Some(it.end()) < fault).min(episodes.len().checked_sub(1)?);
         let last_news = episodes.iter().rposition(|it| it.rank() > Rank::Background);
-        // A workload without a script repeats itself, and its opening tells it best.
+        // Without a script the workload only repeats itself, so show the start of the run.
         let last_news = last_news.filter(|_| !session.scenario().script.is_empty());
         let rest = &episodes[last_news.unwrap_or(0).max(after)..];
 
@@ -106,7 +110,8 @@ impl Screen {
         let fitting: Vec<Key> = ends.take_while(keeps_first).collect();
         let latest = fitting.last().copied();
 
-        // An opening does not break off in the middle of a further call.
+        // In a run without faults, do not cut the slide off in the middle of a call: end it at the last episode that
+        // answers one.
         let answered = rest.iter().rfind(|it| fitting.contains(&it.end()) && it.calls().next().is_some());
         let trace = session.trace();
         let calls_until = |end: Key| {

@@ -105,8 +105,8 @@ impl Pen {
     }
 }
 
-/// The servers' logs, a row each, with as many of the last entries as fit. A row of two `lines` has each entry's epoch
-/// above its text, and the server's progress.
+/// Draws the servers' logs, one row each, with as many of the last entries as fit. If `lines` is 2, each entry's epoch
+/// goes above its text, and the server's commit progress goes below its name.
 fn log_scene(
     session: &dyn Session,
     view: &View,
@@ -188,8 +188,8 @@ fn log_scene(
     pen.scene("Logs", desc, (wide, room.1.max(top + footer)))
 }
 
-/// A command that fills most cells, at three indices or more, as "no-op" does in logs that were given as terms. Such
-/// cells show only their epoch.
+/// Finds a filler command: one that is in more than half of all cells, and at least three times in one log. An example
+/// is "no-op" in logs that were specified only by their terms. Cells with the filler show only their epoch.
 fn filler(rows: &[LogRow]) -> Option<String> {
     let all = || rows.iter().flat_map(|row| &row.entries).map(|entry| &entry.item.text);
     let fills = |&text: &&String| {

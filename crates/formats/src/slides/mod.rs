@@ -22,7 +22,7 @@ const GAP: f64 = 0.25;
 const LIST_GAP: f64 = 0.7;
 const INDENT: f64 = 1.0;
 const TITLE: Bounds = [32.0, 14.0, 1248.0, 84.0];
-/// The sign takes its room from the title, so that the figure stays as it is.
+/// The box for `Slide::sign`. Its space is taken from the title, so that the figure keeps its size and position.
 const SIGN: Bounds = [32.0, 5.0, 1248.0, 28.0];
 const TITLE_BELOW_SIGN: Bounds = [32.0, 28.0, 1248.0, 88.0];
 /// The room that the figure and the text below it share.
@@ -61,7 +61,8 @@ pub struct Slide {
     pub omitted: Vec<String>,
     /// The texts for which the figure has no room. The notes and [`Deck::warning`] say so.
     pub unplaced: Vec<String>,
-    /// Sentences on the evidence that an author's scene lacks, such as a subject's label.
+    /// Descriptions of what the figure should show but does not, such as the label of an emphasised message, or one
+    /// message of a broadcast.
     pub gaps: Vec<String>,
     /// The index of the lab's step whose question this slide asks.
     pub asked_step: Option<usize>,
@@ -184,7 +185,7 @@ pub(crate) fn points(px: f64) -> String {
     format!("{} pt", (px * 7.5).floor() / 10.0)
 }
 
-/// Quotes a single short text, and counts any others.
+/// Names `texts` in a warning: a single short text is quoted, and otherwise only their number is given.
 pub(crate) fn quoted(texts: &[String]) -> String {
     match texts {
         [only] if only.chars().count() <= 30 => format!("“{}”", only.replace('\n', " ")),
@@ -253,7 +254,8 @@ impl Slide {
         self.notes.iter().cloned().chain(small).chain(unplaced).chain(of_figure.cloned()).collect()
     }
 
-    /// The footer, followed by the parts of the run that are left out. The footer yields if the line cannot hold both.
+    /// The footer, followed by the parts of the run that are left out. If both do not fit on the line, the footer is
+    /// dropped.
     pub fn foot(&self) -> String {
         if self.omitted.is_empty() {
             return self.footer.clone();

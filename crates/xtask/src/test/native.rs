@@ -16,7 +16,7 @@ const HEAVY: &str = "::heavy_";
 const SWEEP: &str = "sweep_";
 const LONG_SWEEP: &str = "long_sweep_";
 
-/// The variable and value with which sweeps take all their items.
+/// The environment variable and value that make `sweep_…` tests go through all their cases instead of a sample.
 const WHOLE: (&str, &str) = ("LIGHTCONE_SWEEPS", "whole");
 
 /// The cargo profile of plain `cargo test`.

@@ -54,7 +54,8 @@ fn latex(letter: char) -> Option<String> {
     })
 }
 
-/// The letter if the engine or a package of the document knows it, or else a box.
+/// Returns LaTeX code that prints `letter` if the TeX engine or a loaded package supports it, and a boxed `?`
+/// otherwise.
 fn letter_or_box(letter: char) -> String {
     format!(
         r"\ifcsname\ifdefined\Umathchar relax\else\detokenize{{u8:{letter}}}\fi\endcsname {letter}\else{{\fboxsep=.05em\fbox{{?}}}}\fi{{}}"

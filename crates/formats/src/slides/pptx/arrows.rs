@@ -2,9 +2,11 @@
 
 use crate::drawing::{Form, Point, Primitive, Segment};
 
-/// The last message is drawn a second time, heavier. The tips of both arrows are at most this far apart, in px.
+/// The diagram draws the last message twice, the second time in a heavier line. Two arrows with the same start count as
+/// such a pair if their tips are at most this many px apart.
 const SAME_TIP_PX: f64 = 4.0;
-/// A line end of medium size is three times as long as its line is wide, and a large one five times.
+/// An arrowhead is written as large if its length exceeds this many line widths. In DrawingML, a medium head is three
+/// line widths long, and a large one five.
 const LARGE_FROM: f64 = 4.0;
 
 /// A mark, or an arrow's line up to its tip.

@@ -46,7 +46,8 @@ fn root(element: &str, content: &str) -> String {
 struct Package {
     /// Paths and contents.
     files: Vec<(String, String)>,
-    /// A part and its content type are added together, so that none is declared for an absent part.
+    /// The XML that declares each part's content type. `add` writes a part and its declaration together, so no absent
+    /// part is declared.
     types: String,
 }
 
