@@ -38,7 +38,7 @@ pub enum Gesture {
 #[non_exhaustive]
 pub struct Edit {
     pub scenario: Scenario,
-    /// The moment at which an added move waits, with its first messages under way.
+    /// For an added move: the moment at which its first messages are in flight, where the playhead should wait.
     pub opening: Option<Key>,
     /// Names a later move that does not apply, or is replaced. The scenario ends before it.
     pub obstacle: Option<String>,
@@ -77,7 +77,7 @@ impl<'a> Demo<'a> {
         Demo { scenario: bare(self.scenario), ..self }.play(0, 0)
     }
 
-    /// Plays the moves again from a time at which an entry that is no move has changed.
+    /// Plays the moves again from time `at`, where a script entry that belongs to no move has changed.
     pub fn replay_from(self, at: Ns) -> Result<Edit, String> {
         let unchanged = self.played.iter().take_while(|it| it.end < at).count();
         self.play(unchanged, 0)
@@ -101,7 +101,8 @@ impl<'a> Demo<'a> {
         })
     }
 
-    /// `None` if the gesture is no move here, or if nothing would come of waiting.
+    /// Applies a gesture made at `now`. Returns `None` if no move expresses it, or if it is a wait in which nothing new
+    /// would happen.
     pub fn apply(self, gesture: Gesture, now: Key) -> Result<Option<Edit>, String> {
         let deed = match gesture {
             Gesture::Call(op, node) if node.is_client() => {
@@ -130,7 +131,8 @@ impl<'a> Demo<'a> {
         self.add_after((overtaken, Fate::Late), deed, now).map(Some)
     }
 
-    /// The servers that a click can take out of a move's reach. Empty unless a move waits at its opening.
+    /// The servers that a click can take out of the current move's reach. Empty unless `now` is within a move, and no
+    /// later than its `Edit::opening`.
     pub fn reachable(&self, now: Key) -> Vec<NodeId> {
         let player = self.is_within_move(now).then(|| self.player_at(now.at).ok()).flatten();
         player.map(|player| reachable(&player, &self.played, now)).unwrap_or_default()
@@ -158,7 +160,8 @@ impl<'a> Demo<'a> {
             .map_err(|it| it.why)
     }
 
-    /// Plays all moves after the `unchanged` ones, as far as they apply. The first `required` must.
+    /// Plays the moves after the first `unchanged`, and stops before one that does not apply. Fails if that one is
+    /// among the first `required`.
     fn play(mut self, unchanged: usize, required: usize) -> Result<Edit, String> {
         let mut obstacle = None;
         loop {
@@ -179,7 +182,7 @@ impl<'a> Demo<'a> {
         }
     }
 
-    /// A move in the past begins another ending, and replaces the later moves.
+    /// Adds a move at `now`. It replaces any moves that begin later.
     fn add(mut self, deed: Deed, now: Key) -> Result<Edit, String> {
         let place = self.begun(now.at);
         let start = if self.is_within_move(now) { self.start_within(&deed, now)? } else { Start::Afterwards };
@@ -196,7 +199,8 @@ impl<'a> Demo<'a> {
         Ok(Edit { opening: Some(opening(&demo.player_of(place + 1)?, &demo.played)), obstacle, ..edit })
     }
 
-    /// The start of a move that is made before the last one has ended. A wait is cut short for it.
+    /// Chooses the `Start` of a move that is made before the previous move has ended. If the previous move is a wait,
+    /// shortens it to end at `now`.
     fn start_within(&mut self, deed: &Deed, now: Key) -> Result<Start, String> {
         let player = self.player_at(now.at)?;
         let place = self.begun(now.at) - 1;
@@ -218,7 +222,8 @@ impl<'a> Demo<'a> {
         })
     }
 
-    /// Within its move, a message's fate is an exception. Afterwards, a late message needs a move of its own.
+    /// Sets a message's fate, normally as an exception of the move that sent it. If that move is over and the message
+    /// is still late, adds a new move that delivers or loses it.
     fn set_fate(mut self, message: MsgId, fate: Fate, now: Key) -> Result<Option<Edit>, String> {
         let present = self.player_at(now.at)?;
         let late = late_messages(present.session(), now);
@@ -295,7 +300,8 @@ impl<'a> Demo<'a> {
         self.add_after((messages, Fate::Lost), Deed::Fault(Action::Crash { node }), now)
     }
 
-    /// A call or a timer in the middle of a move gets ahead of these messages, as a rival proposer does.
+    /// The messages in flight that become late when a call or a timer interrupts a move. The new move thus overtakes
+    /// them, as a rival proposer does.
     fn overtaken(&self, deed: &Deed, now: Key) -> Result<Vec<MsgId>, String> {
         if !matches!(deed, Deed::Call { .. } | Deed::Timer { .. })
             || !self.is_within_move(now)
@@ -352,7 +358,7 @@ impl<'a> Demo<'a> {
         }
     }
 
-    /// A move that has overlapped the removed one takes its start.
+    /// Removes a move. If the next move overlapped it, that move may inherit its `Start`.
     fn remove(&mut self, place: usize) {
         let removed = self.moves.remove(place);
         if let Some(next) = self.moves.get_mut(place)
@@ -363,7 +369,8 @@ impl<'a> Demo<'a> {
     }
 }
 
-/// The moment at which each open move has its first messages under way. For a call, those are its server's.
+/// The first moment by which every open move has sent its first messages. For a client's call at a server, the server's
+/// messages count, not the request.
 fn opening(player: &Player<'_>, played: &[PlayedMove]) -> Key {
     let of_move = |open: &OpenMove| match open.messages.first() {
         Some(&request) if request.node.is_client() && open.actor.is_some_and(|it| !it.is_client()) => {

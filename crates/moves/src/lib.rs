@@ -46,7 +46,8 @@ impl fmt::Display for BadMoves {
 
 impl std::error::Error for BadMoves {}
 
-/// Compiles a text. If its protocol's code is not loaded, the scenario says only which code it needs.
+/// Compiles a text of moves. If its protocol's code is not loaded, plays no moves: the returned scenario only tells the
+/// caller which protocol to load.
 pub fn read(text: &str, registry: &[ProtocolEntry]) -> Result<Scenario, BadMoves> {
     read_over(text, registry, None)
 }

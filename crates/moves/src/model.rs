@@ -33,9 +33,10 @@ pub(crate) enum Deed {
 pub(crate) enum Start {
     /// Once the messages of all earlier moves have ended.
     Afterwards,
-    /// With the move before. If that lets time pass, as soon as the time is over.
+    /// At the same time as the previous move or, if that move is a wait, as soon as the wait ends.
     Together,
-    /// Once so many messages in a row have arrived, counted from the last move that has started afterwards.
+    /// After this many rounds of messages, where a round is one hop. Rounds count from the last move that started
+    /// `Afterwards`.
     AfterRound(u32),
 }
 
@@ -55,7 +56,7 @@ pub(crate) struct Messages {
     pub to: Vec<NodeId>,
     /// The message's type, its label, or the label's first word. May be in the plural.
     pub kind: Option<String>,
-    /// Counts the messages of this description on each link, from 1.
+    /// Selects only the n-th matching message on each link, counted from 1.
     pub nth: Option<usize>,
 }
 
@@ -86,7 +87,7 @@ impl Move {
 }
 
 impl Deed {
-    /// The node that "its" stands for.
+    /// The acting node. In a text of moves, the word "its" refers to this node.
     pub fn node(&self) -> Option<NodeId> {
         match *self {
             Deed::Call { server, client, .. } => server.or(client),
@@ -108,7 +109,7 @@ impl Messages {
         Messages { nth: (all.len() > 1).then(|| all.iter().filter(|&&other| other <= id).count()), ..alike }
     }
 
-    /// `among` has the messages that `nth` counts.
+    /// Whether the message `id` matches this description. `nth` is counted within `among`.
     pub fn includes(&self, session: &dyn Session, id: MsgId, among: &[MsgId]) -> bool {
         let is_earlier = |&&other: &&MsgId| {
             other.node == id.node

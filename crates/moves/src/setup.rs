@@ -1,4 +1,5 @@
-//! The tidy run on which moves are played, and the first line of a text, which changes its settings.
+//! The "tidy" run on which moves are played: no faults, no workload and, by default, a constant latency. Also reads and
+//! writes the first line of a text, which changes these settings.
 
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::moves::MOVES;
@@ -11,9 +12,9 @@ use crate::model::letters;
 use crate::play::Player;
 use crate::text::{duration, exact, in_digits, quoted, split_head, split_outside_brackets};
 
-/// As within a data centre. A move then ends long before a timer is due.
+/// A latency as within a data centre, so that a move ends long before a timer is due.
 pub(crate) const LATENCY: Ns = Ns(100_000);
-/// Where timestamps are the lesson, those of two moves must differ by whole ms.
+/// The latency for scenarios with a wrong clock. They teach timestamps, so those of two moves must differ by whole ms.
 const STAMPED_LATENCY: Ns = Ns::ms(20);
 const RANDOM_DELAYS: Latency = Latency::Uniform { min: Ns(50_000), max: Ns(150_000) };
 
@@ -29,7 +30,7 @@ pub fn has_random_delays(scenario: &Scenario) -> Option<bool> {
     [Latency::Constant(LATENCY), RANDOM_DELAYS].contains(latency).then_some(*latency == RANDOM_DELAYS)
 }
 
-/// The moves remain to be replayed.
+/// Switches random delays on or off. The caller must then replay the moves.
 pub fn with_random_delays(mut scenario: Scenario, is_on: bool) -> Scenario {
     scenario.network.latency = if is_on { RANDOM_DELAYS } else { Latency::Constant(LATENCY) };
     scenario
@@ -44,7 +45,8 @@ pub(crate) fn bare(mut scenario: Scenario) -> Scenario {
     scenario
 }
 
-/// Where durations are the lesson, the protocol has a network or a time axis of its own, and keeps its latency.
+/// Sets a constant latency, unless the protocol has its own network settings or time axis. Such a protocol teaches
+/// something about durations, so it keeps its latency.
 fn with_tidy_network(mut scenario: Scenario, entry: &ProtocolEntry) -> Scenario {
     let has_own_axis = entry.opens_with().iter().any(|setting| setting.starts_with("view.scale="));
     if scenario.network == Network::default() && !has_own_axis {
@@ -52,7 +54,7 @@ fn with_tidy_network(mut scenario: Scenario, entry: &ProtocolEntry) -> Scenario 
             scenario.clocks.values().any(|clock| clock.offset.unsigned_abs() > STAMPED_LATENCY.0);
         scenario.network.latency = Latency::Constant(if has_wrong_clock { STAMPED_LATENCY } else { LATENCY });
     }
-    // A late message outlasts a partition.
+    // Check cuts only on arrival, so that a late message can still be delivered after a partition has healed.
     scenario.network.cut_rule = CutRule::AtArrival;
     scenario
 }

@@ -38,7 +38,7 @@ pub fn variant(scenario: &Scenario) -> &str {
     scenario.params.get(VARIANT).and_then(|name| name.as_str()).unwrap_or_default()
 }
 
-/// The sign on every picture of a run whose variant leaves out a rule.
+/// The notice `Rule off: …` that every picture shows if the run's variant leaves out a rule.
 pub fn sign(session: &dyn Session) -> Option<String> {
     session.missing_rule(variant(session.scenario())).map(|rule| format!("Rule off: “{rule}”"))
 }
@@ -164,7 +164,7 @@ impl Card {
     }
 }
 
-/// The field of the node's view that is the reason for a line behind `decision`.
+/// The field of the node's view that explains `decision`: the `?field` of a pseudocode line that ran for it.
 pub(crate) fn deciding_field<'a>(
     session: &'a dyn Session,
     event: EventId,
@@ -173,14 +173,15 @@ pub(crate) fn deciding_field<'a>(
     field_of(session, &marks_behind(session, event, decision))
 }
 
-/// The lines that `event` ran, without those of a fact that has another sentence than `decision`.
+/// The marks of the lines that `event` ran, except those reported by a fact whose sentence is not `decision`.
 fn marks_behind(session: &dyn Session, event: EventId, decision: &str) -> Vec<Mark> {
     let mut marks = session.marks(event);
     marks.retain(|mark| mark.decision.clone().is_none_or(|own| session.scenario().named(own) == decision));
     marks
 }
 
-/// The first purpose of a line behind `decision`. A purpose may rest on any other rule, so none holds while one is off.
+/// The first purpose (`> label: sentence`) among the lines that ran for `decision`. `None` if the variant leaves out a
+/// rule, because any purpose may depend on that rule.
 pub(crate) fn purpose<'a>(session: &'a dyn Session, event: EventId, decision: &str) -> Option<&'a str> {
     let text = session.pseudocode().filter(|_| sign(session).is_none())?;
     let marks = marks_behind(session, event, decision);

@@ -7,7 +7,7 @@ use crate::trace::Trace;
 
 const MS: i64 = 1_000_000;
 
-/// Smaller errors are those of any real clock.
+/// The largest offset in ns that does not count as a wrong clock: real clocks have such errors too.
 const MIN_OFFSET: u64 = 10_000_000;
 const MIN_DRIFT_PPM: u64 = 10_000;
 
@@ -95,7 +95,8 @@ pub fn reading(trace: &Trace, node: NodeId, now: Key) -> Option<LocalNs> {
 
 /// A clock's reading in whole ms: `1018 ms`.
 pub fn timestamp(reading: LocalNs) -> String {
-    // A log's import moves an event by a few ns, to put it after its cause.
+    // Importing a log may move an event a few ns later, to put it after its cause. Allow for that, or a negative
+    // reading would be truncated by a whole ms.
     let reading = if reading < 0 { reading.saturating_sub(100) } else { reading };
     format!("{}{} ms", if reading <= -MS { "−" } else { "" }, (reading / MS).unsigned_abs())
 }

@@ -1,5 +1,5 @@
-//! Records the effects that each call of [`after_effects`](crate::fact::Teller::after_effects) passes over, so that a
-//! test can hold a fact's number against its handler.
+//! Records the effects that each call of [`after_effects`](crate::fact::Teller::after_effects) skips, so that a test
+//! can check the call's `count` against the effects that the handler really has.
 
 use std::cell::RefCell;
 use std::collections::BTreeSet;
@@ -9,17 +9,18 @@ use std::panic::Location;
 use crate::protocol::Effect;
 use crate::protocol::any_ctx::AnyCtx;
 
-/// A call, and the places of the effects that it passes over.
+/// The source location of an `after_effects` call, and the indices of the effects that it skips.
 pub(crate) type Skip = (&'static Location<'static>, Range<u32>);
 
-/// Each call with the kinds of the effects that it has passed over. `nothing` stands for one that never came.
+/// Each call's source location, with the kinds of the effects that it skipped. The kind is `nothing` if the handler had
+/// no such effect.
 pub type Skipped = BTreeSet<(&'static Location<'static>, Vec<&'static str>)>;
 
 thread_local! {
     static RECORD: RefCell<Option<Skipped>> = const { RefCell::new(None) };
 }
 
-/// The calls in the runs that `play` computes.
+/// Runs `play`, and returns the `after_effects` calls made in the runs that it computes.
 pub fn during(play: impl FnOnce()) -> Skipped {
     RECORD.set(Some(Skipped::new()));
     play();

@@ -13,17 +13,17 @@ use super::Player;
 use crate::model::{Deed, Fate, Messages, Move, letters};
 use crate::text::{kind_of, quoted};
 
-/// The times within which "time passes" looks for an outcome, one after the other.
+/// The durations that the move "time passes" tries in turn, until one contains an outcome.
 const HORIZONS: [Ns; 3] = [Ns::ms(400), Ns::s(2), Ns::s(10)];
 
-/// The entries of a log in which to look for a change.
+/// The number of a server's log entries that `time_to_news` compares to detect a change of state.
 const MAX_ENTRIES: u64 = 512;
 
 /// An error lists at most this many names.
 const MAX_LISTED: usize = 12;
 
 impl Player<'_> {
-    /// Also completes the move for the record: with its timer's name, or its server.
+    /// Returns the script actions that begin a move. Also fills in the move's timer name or server, for the record.
     pub(super) fn actions(&mut self, one: &mut Move) -> Result<Vec<Action>, String> {
         one.reach.iter().flatten().try_for_each(|&node| self.condition(node).map(drop))?;
         if one.reach.is_some() && one.deed.node().is_none() && !matches!(one.deed, Deed::Call { .. }) {
@@ -194,7 +194,8 @@ impl Player<'_> {
         self.session.trace().held_spans().iter().any(|(from, to)| from.0 <= self.now && self.now < to.0)
     }
 
-    /// The whole ms from the next move's start to the next outcome, or else to the next step that is no routine.
+    /// The time from the next move's start to the next outcome, rounded up to whole ms. If no outcome comes, the time
+    /// to the next non-routine step, provided that some node's state changes.
     pub fn time_to_news(&mut self, earlier: &[Move]) -> Result<Option<Ns>, String> {
         let mut time = None;
         for horizon in HORIZONS {
@@ -204,7 +205,7 @@ impl Player<'_> {
             trial.begin(moves[earlier.len()].clone(), earlier)?;
             trial.finish()?;
 
-            // The story tells repeats from news by the record of the moves.
+            // Put the record of the moves into the scenario: the story needs it to tell new outcomes from repeats.
             trial.scenario = trial.scenario();
             trial.restart()?;
             trial.compute(trial.now)?;
@@ -232,13 +233,15 @@ impl Player<'_> {
     }
 }
 
-/// The deed that fires a timer. "Times out" stands only for a node's one time-out, and never for a heartbeat.
+/// The deed that fires a timer. It omits the timer's name, and so reads "times out", only if the timer is the node's
+/// only time-out. A heartbeat is not a time-out.
 pub(crate) fn timer_deed(session: &dyn Session, timer: TimerId, now: Key) -> Deed {
     let time_outs = timers(session, timer.node, now).into_iter().filter(|&id| is_time_out(session, id));
     Deed::Timer { node: timer.node, name: time_outs.ne([timer]).then(|| timer_words(session, timer)) }
 }
 
-/// Whether a timer waits for a message. A client's does so if it was set along with a request of a call.
+/// Whether a timer waits for a message. A client's timer also counts if the step that set it sent a request for an open
+/// call.
 pub(super) fn is_time_out(session: &dyn Session, id: TimerId) -> bool {
     let trace = session.trace();
     let is_set_with_request = |index| {

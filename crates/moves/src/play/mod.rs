@@ -23,9 +23,9 @@ use crate::model::{Deed, Fate, Move, Start};
 use crate::setup::LATENCY;
 use crate::text::Language;
 
-/// A token may circle for ever.
+/// The most rounds of messages that belong to one move. Some exchanges never end, such as a token's trip around a ring.
 const MAX_ROUNDS: u32 = 20;
-/// The events of all runs that compile one text.
+/// The total event budget of the runs that compile one text.
 const MAX_EVENTS: u64 = 1_000_000;
 
 pub(crate) struct Player<'a> {
@@ -34,7 +34,7 @@ pub(crate) struct Player<'a> {
     scenario: Scenario,
     session: Box<dyn Session>,
     played: Vec<PlayedMove>,
-    /// The last move that has started afterwards, and those that overlap it.
+    /// The last move with `Start::Afterwards`, and the later moves that overlap it.
     pub open: Vec<OpenMove>,
     /// The messages of the open moves.
     pub flights: Map<MsgId, Flight>,
@@ -49,7 +49,7 @@ pub(crate) struct OpenMove {
     pub place: usize,
     own: Move,
     start: Instant,
-    /// The last time at which an event without a message is the move's.
+    /// Up to this time, events that no message caused belong to this move. Later than `start` only for a wait.
     until: Ns,
     round: u32,
     pub actor: Option<NodeId>,
@@ -71,7 +71,8 @@ pub(crate) struct Stuck {
 }
 
 impl<'a> Player<'a> {
-    /// Plays `moves`. The scenario has the first `unchanged` of them already, and keeps the entries that are no moves.
+    /// Plays `moves`, of which the first `unchanged` are already compiled into `scenario`. Keeps the script entries
+    /// that belong to no move.
     pub fn play(
         entry: &'a ProtocolEntry,
         scenario: Scenario,
@@ -94,7 +95,8 @@ impl<'a> Player<'a> {
         Ok(player)
     }
 
-    /// Takes back the changed moves, and those that overlap them.
+    /// Creates a player that continues after the `unchanged` moves. Removes the script entries of all later moves, and
+    /// of those that overlap them.
     fn resume(
         entry: &'a ProtocolEntry,
         mut scenario: Scenario,
@@ -216,7 +218,8 @@ impl<'a> Player<'a> {
         Some(())
     }
 
-    /// Returns the number of rounds that are over.
+    /// Advances the run to the moment at which the next move starts. Returns the number of message rounds completed by
+    /// then.
     fn go_to_start(&mut self, start: Start) -> Result<u32, String> {
         let gap = self.scenario.network.latency.usual().clamp(Ns(10), LATENCY);
         match (start, self.open.last()) {
@@ -240,7 +243,7 @@ impl<'a> Player<'a> {
         }
     }
 
-    /// The rank after all that happens at this time.
+    /// The lowest rank that sorts after every event and open move at the current time.
     fn free_rank(&self) -> u32 {
         let trace = self.session.trace();
         let event =
@@ -249,7 +252,8 @@ impl<'a> Player<'a> {
         taken.filter(|&(at, _)| at == self.now).map(|(_, rank)| rank.saturating_add(1)).max().unwrap_or(0)
     }
 
-    /// Gives the next move the messages that it sets going again.
+    /// Assigns all messages in flight to the move that is about to open, because it releases them by ending a hold-all
+    /// period.
     fn adopt_released(&mut self, round: u32) -> Result<(), String> {
         self.compute(self.now)?;
         let flight = Flight { owner: Some(self.open.len()), round: round + 1 };
@@ -277,7 +281,7 @@ impl<'a> Player<'a> {
         }
     }
 
-    /// A lost or late message ends when it would have arrived.
+    /// The time at which a message ends. For a lost or late message, that is when it would have arrived.
     pub fn end_of(&self, id: MsgId) -> Ns {
         let Some(message) = self.session.trace().message(id) else { return Ns::ZERO };
         if message.fate.at.0 == Ns::NEVER { message.natural.0 } else { message.fate.at.0 }
@@ -306,7 +310,8 @@ impl<'a> Player<'a> {
         Ok(())
     }
 
-    /// A client retries only when a move fires its timer. In Figure 8, a retry would commit the deleted write again.
+    /// If the event is a client's time-out that no move asked for, returns its due time and timer, for the caller to
+    /// suppress. Otherwise, in Figure 8 of the Raft paper, the client's retry would commit the deleted write again.
     fn unasked_retry(&self, id: EventId, event: &EventRecord) -> Option<(Instant, TimerId)> {
         let Cause::Timer(seq) = event.cause else { return None };
         let timer = Some(TimerId { node: id.node, seq })
@@ -324,7 +329,7 @@ impl<'a> Player<'a> {
         let Some(cause) = self.cause_of(event).filter(|it| it.round < MAX_ROUNDS) else { return };
         let sends = self.session.trace().sends(id);
 
-        // A client that asks several servers runs the protocol itself.
+        // A client that sends to several servers runs the protocol itself, so the move's reach applies to its messages.
         if let (Some(owner), Cause::Op(_), 2..) = (cause.owner, event.cause, sends.len()) {
             self.open[owner].actor = Some(id.node);
         }
@@ -377,7 +382,8 @@ impl<'a> Player<'a> {
         Ok(())
     }
 
-    /// Overlapping moves are taken back together, so the last one may hold the entry.
+    /// Adds a script entry, and records it under the last move even if an overlapping move caused it. That is safe,
+    /// because overlapping moves are always undone together.
     fn add(&mut self, (at, rank): Instant, action: Action) {
         let id = self.scenario.next_entry();
         self.scenario.script.push(Entry { id, at, rank, action });

@@ -2,7 +2,7 @@
 
 use super::Language;
 
-/// The page's buttons have these verbs.
+/// The (written, spoken) patterns that apply to every protocol. The spoken verbs are those on the page's buttons.
 const USUAL: &[(&str, &str)] = &[
     ("put {} {}", "write {}={}"),
     ("get {}", "read {}"),
@@ -25,7 +25,7 @@ impl Language<'_> {
     }
 }
 
-/// Fills the gaps of `to` with the words that `text` has in the gaps of `from`.
+/// Matches `text` against the pattern `from`, and puts the word found at each `{}` into the pattern `to`.
 fn translate(text: &str, from: &str, to: &str) -> Option<String> {
     let mut pieces = from.split("{}").zip(to.split("{}"));
     let (start, result) = pieces.next()?;

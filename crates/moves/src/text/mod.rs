@@ -58,7 +58,8 @@ impl Language<'_> {
         played.iter().map(|it| Ok(language.moves(&it.line)?.remove(0))).collect()
     }
 
-    /// A move for the record, which outlasts a change of names.
+    /// Writes a move for the scenario's record. Uses the built-in node names, so that the record survives renaming a
+    /// node.
     pub fn record(self, one: &Move) -> String {
         Language { scenario: &self.unnamed(), ..self }.line(one)
     }
@@ -124,12 +125,13 @@ pub fn is_moves(name: &str, text: &str, registry: &[ProtocolEntry]) -> bool {
     let names_protocol = |head: &str| {
         let (words, _) = split_head(head);
         let entry = setup::protocol(&words, registry);
-        // A sketch's line `A -> B: d` has the letters of a protocol's name.
+        // Protocol names are matched without punctuation, so the sketch line `A -> B: d` would otherwise match `abd`.
         head.starts_with(char::is_alphanumeric)
             && !words.contains([':', '>'])
             && entry.is_some_and(|entry| ![recorded::SKETCH, recorded::NAME].contains(&entry.name))
     };
-    // A name alone is a link, and a document about a protocol may hold sequence diagrams.
+    // Other texts can begin with a protocol's name too: a name alone is a link, and a text with sequence diagrams may
+    // be a document about that protocol.
     let is_other = || {
         text.len() > MAX_BYTES
             || name.to_ascii_lowercase().ends_with(".sketch")

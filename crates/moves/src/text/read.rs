@@ -1,4 +1,5 @@
-//! Reads a line as moves. Functions that return `None` do not know their words, which may then be of another form.
+//! Parses a line as moves. A function returns `None` if the words do not have its form, so that the caller can try
+//! another form.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::Action;
@@ -19,7 +20,8 @@ impl Language<'_> {
         let lower = line.to_ascii_lowercase();
         let start = ["then ", "and ", "- "].iter().find(|it| lower.starts_with(*it)).map_or(0, |it| it.len());
 
-        // A call may contain commas, so the deed is the shortest beginning that makes sense.
+        // A call may itself contain commas, so try each clause end in turn, and take the shortest prefix that parses as
+        // a deed.
         let ends = clause_ends(&lower);
         let found = ends.iter().filter(|&&end| end > start).find_map(|&end| {
             let words = line[start..end].trim();
@@ -182,7 +184,8 @@ impl Language<'_> {
         }
     }
 
-    /// `get x`, `get x by c2`, `A proposes tea`. Where any text is a call, a misspelt move must not become one.
+    /// Parses a call without `at`: `get x`, `get x by c2`, `A proposes tea`. Returns `None` if the protocol accepts any
+    /// text as a call, because a misspelt move would then become a call.
     fn bare_call(self, words: &str) -> Option<Deed> {
         (self.entry.check_op)("any text").err()?;
         let with_subject = || {
@@ -229,7 +232,7 @@ impl Language<'_> {
                 self.node(word.trim_end_matches([' ', '=', ','])).is_some_and(|it| !it.is_client());
             if is_server { word.to_ascii_uppercase() } else { word.to_owned() }
         };
-        // The page's buttons and arrows have these names.
+        // Also accept the verbs that the page shows on its buttons and arrows.
         let usual_verb = match verb.as_str() {
             "write" => "put",
             "read" => "get",

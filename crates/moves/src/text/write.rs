@@ -28,7 +28,7 @@ impl Language<'_> {
         }
     }
 
-    /// The picture shows when a move starts, so its title does not say.
+    /// The title of a move's column. Omits the move's `Start`, because the picture shows it.
     pub fn title(self, one: &Move) -> String {
         let deed = match one.deed {
             Deed::Wait(Some(time)) if time > Ns::ms(1) => {
@@ -43,7 +43,7 @@ impl Language<'_> {
             _ => self.deed(&one.deed),
         };
 
-        // A label such as `written` would read as a word of the title.
+        // Quote message labels: otherwise one such as `written` would read as a word of the title.
         let mut one = one.clone();
         for kind in one.exceptions.iter_mut().filter_map(|(messages, _)| messages.kind.as_mut()) {
             *kind = format!("“{kind}”");

@@ -90,7 +90,8 @@ impl Machine {
         found.map_or(after, |&(_, factor)| Ns(after.0.saturating_mul(factor)))
     }
 
-    /// The protocol's effort so far. If it had none `before`, it never has, and the event loop saves the call.
+    /// The protocol's effort so far. `before` is an earlier result of `Protocol::effort`. If that was `None`, the
+    /// protocol never reports effort, so this returns 0 and spares the event loop the call.
     pub fn effort_after(&self, before: Option<u64>) -> u64 {
         before.and_then(|_| self.protocol.effort()).unwrap_or(0)
     }

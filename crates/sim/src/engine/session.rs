@@ -128,7 +128,8 @@ impl Session for Engine {
 
     fn marks(&self, event: EventId) -> Vec<Mark> {
         let mut marks = self.repeated(event).map_or_else(Vec::new, |ctx| ctx.marks);
-        // A slow write has begun at the stop, but a crash there prevents the line's effect.
+        // Keep a line at which the step stopped only if it stopped for a slow write, which has then begun. If it
+        // stopped for a crash, the line's effect never happened.
         marks.retain(|mark| !mark.is_at_stop || self.trace.begins_write(event));
         for (values, _) in marks.iter_mut().filter_map(|mark| mark.condition.as_mut()) {
             *values = self.scenario.named_of_all(std::mem::take(values));

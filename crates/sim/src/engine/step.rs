@@ -290,7 +290,8 @@ impl Engine {
         if self.machine.ctx.is_revised {
             self.trace.revised.get_or_insert(key);
         }
-        // A step on a slow disk declares its headlines again in each part, and they count in the last.
+        // On a slow disk, each part of a step reruns the handler and repeats its headlines. Record them only in the
+        // last part.
         for &Declared { headline, .. } in self.machine.ctx.headlines.iter().flatten().filter(|_| !writes) {
             self.trace.lanes[index].headlines.push(Headline { event, ..headline });
         }

@@ -82,11 +82,11 @@ pub(crate) struct AnyCtx {
     pub served: Option<Vec<Served>>,
     /// The lines of pseudocode that the handler has run. Empty unless notes are wanted.
     pub marks: Vec<Mark>,
-    /// The notes that stand after the others.
+    /// The bookkeeping notes, which are shown after the step's other notes.
     pub bookkeeping: Vec<String>,
     /// `None` if headlines are not being collected.
     pub headlines: Option<Vec<Declared>>,
-    /// Whether an inspected handler has read its wall clock. It reads through a shared reference.
+    /// Whether an inspected handler has read its wall clock. Atomic, because `read_clock` takes `&self`.
     pub has_read_clock: AtomicBool,
     /// Whether the handler has called `Ctx::mark_revised`.
     pub is_revised: bool,
@@ -287,7 +287,7 @@ impl AnyCtx {
         }
     }
 
-    /// Gives the fact's first sentence to its marks and headlines.
+    /// Attaches the first sentence that the fact reported to the fact's marks and headlines, as their explanation.
     pub fn end_fact(&mut self, start: FactStart) {
         let Some(Effect::Note(sentence)) = self.effects.get(start.effects) else { return };
         for mark in &mut self.marks[start.marks..] {

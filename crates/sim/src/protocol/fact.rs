@@ -14,11 +14,11 @@ use crate::ids::NodeId;
 
 /// Something that a handler has decided or found.
 pub trait Fact<P: Protocol> {
-    /// Gives the fact's lines of the card, its sentence, and any heading.
+    /// Describes the fact to `to`: the lines of pseudocode that ran, a sentence that explains it, and any heading.
     fn tell(self, to: &mut Teller<'_, P>);
 }
 
-/// Takes down what one fact means.
+/// Records the description of one fact: its lines of pseudocode, sentences and headlines.
 pub struct Teller<'a, P: Protocol> {
     any: &'a mut AnyCtx,
     disk: &'a P::Stable,
@@ -48,8 +48,9 @@ impl<'a, P: Protocol> Teller<'a, P> {
         self.disk
     }
 
-    /// Places the lines and outcomes that follow after the handler's next `count` effects: writes, sends, timers and
-    /// replies. If the node crashes before those are done, the lines stay dark and the outcomes untold.
+    /// Declares that the lines and outcomes reported after this call depend on the handler's next `count` effects:
+    /// writes, sends, timers and replies. If the node crashes before those are done, the lines are not lit and the
+    /// outcomes are not recorded.
     #[inline]
     #[cfg_attr(feature = "planted", track_caller)]
     pub fn after_effects(&mut self, count: u32) -> &mut Self {
@@ -100,9 +101,10 @@ impl<'a, P: Protocol> Teller<'a, P> {
         self.declare(Some(rank), Role::Plain, topic, heading);
     }
 
-    /// This step counts toward the node's later outcome of `topic`. Tell it when the node asks, and for each answer that
-    /// is not enough. `so_far` is the heading if the call or election stalls here: `A cannot commit x=1: it counts 2 of
-    /// 5`. The story replaces its reason if the [tally](crate::story::Tally) has a better one.
+    /// Reports progress toward the node's later outcome of `topic`. Call it when the node sends its requests, and for
+    /// each answer that is not yet enough. `so_far` is the heading if the call or election stalls here: `A cannot
+    /// commit x=1: it counts 2 of 5`. The story replaces its reason if the [tally](crate::story::Tally) has a better
+    /// one.
     #[inline(always)]
     pub fn count(
         &mut self,
@@ -126,8 +128,8 @@ impl<'a, P: Protocol> Teller<'a, P> {
         self.declare(None, Role::End, topic, || Phrase::new(me, "stops", "waiting"));
     }
 
-    /// This node refuses to be counted toward another node's `topic`. The reason must suit several refusers as well:
-    /// `A's log is behind`.
+    /// Reports that this node refuses another node the vote or acknowledgement that it counts for `topic`. Word the
+    /// reason so that it also fits several refusing nodes: `A's log is behind`.
     #[inline(always)]
     pub fn refusal(&mut self, topic: impl Hash, reason: impl FnOnce() -> String) {
         let me = self.me();
@@ -146,8 +148,8 @@ impl<'a, P: Protocol> Teller<'a, P> {
         self
     }
 
-    /// The next outcome or count takes `question` for open. If any node has settled it, the story leaves the outcome
-    /// out, and gives the count its [other words](Phrase::once_settled).
+    /// Declares that the next outcome or count assumes that `question` is still open. If any node has settled it, the
+    /// story omits the outcome, and uses the count's [alternative wording](Phrase::once_settled).
     pub fn awaiting(&mut self, question: impl Hash) -> &mut Self {
         self.question = Question { id: hash(question), is_awaited: true, ..self.question };
         self

@@ -152,8 +152,8 @@ pub fn server(name: &str, nodes: Nodes) -> Result<NodeId, String> {
     server.ok_or_else(|| expected(&format!("a server from A to {last}"), name))
 }
 
-/// An invariant that a given state breaks, although no ordinary monitor watches it. As a monitor, it reports itself
-/// when `server` starts.
+/// A violation of an invariant by the given state itself, which no ordinary monitor would detect. Acts as a monitor
+/// that reports the violation once, when `server` starts.
 #[derive(Clone, Debug)]
 pub struct Flaw {
     invariant: &'static str,

@@ -1,11 +1,11 @@
-//! What a traced run records of the outcomes and counts that [facts](super::fact) tell.
+//! Headlines: the trace's records of the outcomes and counts that [facts](super::fact) report.
 
 use std::hash::{BuildHasher, Hash, Hasher};
 
 use super::phrase::Phrase;
 use crate::ids::EventId;
 
-/// An outcome's importance. Where room is short, lower ranks fold first.
+/// An outcome's importance. When a picture lacks room, outcomes of lower rank are folded away first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub enum Rank {
@@ -45,13 +45,14 @@ pub(crate) enum Role {
     End,
 }
 
-/// A question that several nodes may speak of, and that one outcome settles for all.
+/// A question, such as who wins term 2, that headlines of several nodes may refer to. One outcome settles it for all
+/// nodes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Question {
     pub id: u64,
     /// Whether the headline settles it.
     pub is_settled: bool,
-    /// Whether the headline takes it for open.
+    /// Whether the headline assumes that the question is still open.
     pub is_awaited: bool,
 }
 

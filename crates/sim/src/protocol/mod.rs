@@ -73,13 +73,16 @@ pub trait Protocol: Sized + Send + Sync + 'static {
     const PARAMS: &'static [(&'static str, &'static str)] = &[];
     /// Whether the parameter with this name is a duration. By default, it is one if its help text has " in ns".
     const IS_DURATION: fn(&str) -> bool = |param| undeclared::is_duration(Self::PARAMS, param);
-    /// The rule that a value of the parameter `variant` leaves out, in a few plain words. A sound design has none.
+    /// Given a value of the parameter `variant`, describes the rule that this variant leaves out, in a few plain words.
+    /// `None` for a variant that is correct.
     const MISSING_RULE: fn(&str) -> Option<&'static str> = |_| None;
-    /// Parameters that are `true` or `false`, off by default, and no fields of [`Protocol::Params`]. A released protocol
-    /// can add one without breaking other crates' literals of that struct. See [`Protocol::switch_on`].
+    /// The names of boolean parameters that are off by default and are not fields of [`Protocol::Params`]. A released
+    /// protocol can add one without breaking other crates that build that struct with a literal. See
+    /// [`Protocol::switch_on`].
     const SWITCHES: &'static [&'static str] = &[];
-    /// The settings with which the page's menu opens the protocol, as the pairs of a link: `nodes=3`, `p.phases=true`.
-    /// A text of moves starts from them too. With `tidy` as the first, the menu opens a run of moves.
+    /// The settings with which the page's menu opens the protocol, written as in a link's query: `nodes=3`,
+    /// `p.phases=true`. A text of moves starts from them too. If the first setting is `tidy`, the menu opens a run of
+    /// moves.
     const OPENS_WITH: &'static [&'static str] = &[];
     /// The pictures of state that matter most, and their meanings.
     const LEGEND: Legend = Legend::EMPTY;

@@ -12,10 +12,10 @@ pub struct Phrase {
     /// In the singular. Empty if `subject` is the whole title.
     pub(crate) verb: String,
     pub(crate) object: String,
-    /// Whether the object suits only one subject, as `its vote` does.
+    /// Whether the object fits only a singular subject, as `its vote` does.
     pub(crate) is_singular: bool,
     pub(crate) detail: String,
-    /// The detail after several subjects; `None` if it suits only one.
+    /// The form of `detail` for a plural subject; `None` if it has none.
     pub(crate) plural_detail: Option<String>,
     pub(crate) joint: Joint,
     pub(crate) count: Option<Count>,
@@ -122,7 +122,8 @@ impl Phrase {
         Phrase { is_singular: true, ..self }
     }
 
-    /// Gives the words for the case that an earlier outcome has settled the question.
+    /// Sets the phrase to show instead if an earlier outcome has already settled the question that this one assumes to
+    /// be open.
     pub fn once_settled(self, other: Phrase) -> Phrase {
         Phrase { settled: Some(other.boxed()), ..self }
     }
@@ -140,7 +141,7 @@ impl Phrase {
         Phrase { count: Some(count), ..self }
     }
 
-    /// Is compiled once, and not at each report.
+    /// Never inlined, so that the allocation is compiled once instead of at every place that reports a fact.
     #[inline(never)]
     pub(crate) fn boxed(self) -> Box<Phrase> {
         Box::new(self)
@@ -163,7 +164,8 @@ impl Phrase {
             words.split([' ', ',', ';']).any(|word| matches!(word, "it" | "its" | "itself" | "and" | "but"))
         };
         let plural_detail = match detail.split(' ').collect::<Vec<_>>()[..] {
-            // Before these verbs "it" is the node. Before others it may be the title's object.
+            // Before these verbs, "it" means the node, so the plural is "each". Before other verbs, "it" may mean the
+            // title's object.
             ["it", "counts" | "hears" | "reaches" | "asks" | "sends" | "saw", ..] => {
                 Some(detail.replacen("it", "each", 1))
             }

@@ -12,7 +12,8 @@ pub struct Picture {
     pub form: Form,
     /// The epoch that sets the picture's colour; `None`: no colour.
     pub epoch: Option<u64>,
-    /// For a count that is over, its subject: `entry 2`. Such a count does not say whom the node can still reach.
+    /// For a finished count, what was counted: `entry 2`. Shown in place of the verdict, because a finished count does
+    /// not tell which nodes are still reachable.
     pub settled: Option<String>,
     /// For a count: the words in place of `too few` or `a majority`.
     pub verdict: Option<&'static str>,

@@ -1,4 +1,5 @@
-//! The names by which a scenario carries a protocol as source text. The crate `lightcone-own` runs it.
+//! The protocol name and parameter names of a scenario that holds a program's source text. The crate `lightcone-own`
+//! runs the program.
 
 use crate::registry::ProtocolEntry;
 use crate::scenario::Scenario;
@@ -13,8 +14,8 @@ pub const VALUES: &str = "values";
 pub const RULES: &str = "rules";
 /// The parameter that names the exercise which the program is written for.
 pub const EXERCISE: &str = "exercise";
-/// The parameter that holds the settings which the scenario has last followed. Its field `params` has the usual values of
-/// the program's own parameters.
+/// The parameter that remembers the settings of `protocol({…})` last applied to the scenario, so that only changed
+/// settings are applied again. Its field `params` has the defaults of the program's own parameters.
 pub const USUAL: &str = "usual";
 
 /// The program of a scenario; `None` for a compiled protocol.

@@ -110,7 +110,8 @@ impl ProtocolEntry {
         }
     }
 
-    /// Whether each scenario carries this protocol as source text. A placeholder knows that too.
+    /// Whether this is the protocol that runs a program, whose source text is in the scenario. Also works on a
+    /// placeholder entry.
     pub fn is_program(&self) -> bool {
         self.name == crate::program::NAME
     }
@@ -140,7 +141,8 @@ impl ProtocolEntry {
         self.factory().map_or(&[], |factory| factory.opens_with)
     }
 
-    /// The link that the page's menu opens: a quiet or a tidy run with [`Protocol::OPENS_WITH`].
+    /// The link that the page's menu opens. It has the settings [`Protocol::OPENS_WITH`], and also `quiet` unless they
+    /// include `tidy`.
     pub fn menu_link(&self) -> String {
         let settings = self.opens_with();
         let quiet: &[&str] = if settings.contains(&"tidy") { &[] } else { &["quiet"] };
@@ -152,8 +154,8 @@ impl ProtocolEntry {
         !(self.scenario)(None).protocol.is_empty()
     }
 
-    /// Reaches a compiled protocol through a run without events. A field for it would break other crates' literals of
-    /// this struct.
+    /// Gets a compiled protocol's factory by starting a run and computing no events. Storing it in a new field would
+    /// break other crates that build this struct with a literal.
     fn factory(&self) -> Option<&'static Factory> {
         if self.is_program() {
             return None;

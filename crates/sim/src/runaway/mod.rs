@@ -20,7 +20,8 @@ const WINDOW: Ns = Ns::ms(1);
 const MAX_IN_WINDOW: u64 = 50_000;
 const MAX_MESSAGES: usize = 50_000;
 const MAX_TIMERS: usize = 10_000;
-/// A timer that fires after this many events in one window is taken for the source of a flood of messages.
+/// A flood of messages is blamed on a timer loop if the last event is a timer and the current window has more events
+/// than this.
 const BUSY_WINDOW: u64 = 1_000;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -80,18 +81,20 @@ pub(crate) struct Guard {
     pub found: Option<Runaway>,
     /// The time and the event count at which the current window began.
     window: (Ns, u64),
-    /// The number of timers at which their causes are next examined. It grows, because that reads the whole trace.
+    /// The number of timers at which `check_forks` next examines the trace. It rises after each check, because a check
+    /// reads the whole trace.
     suspect_timers: usize,
 }
 
 impl Guard {
-    /// Compiled protocols are never checked: with a thousand nodes, a right one exceeds these limits.
+    /// Only programs are checked. A correct compiled protocol with a thousand nodes would exceed these limits.
     pub fn new(scenario: &Scenario) -> Guard {
         let due = if scenario.protocol == program::NAME { CHECK_EVERY } else { u64::MAX };
         Guard { due, found: None, window: (Ns::ZERO, 0), suspect_timers: onset::MANY_TIMERS }
     }
 
-    /// Returns whether the run must stop after the event `last`. `timers` counts those of the node that has most.
+    /// Returns whether the run must stop after the event `last`. `timers` is the highest number of timers at any one
+    /// node.
     pub fn check(&mut self, last: Key, events: u64, queue: impl Iterator<Item = Key>, timers: usize) -> bool {
         self.due = events + CHECK_EVERY;
         if last.at >= self.window.0 + WINDOW {
@@ -113,8 +116,8 @@ impl Guard {
         self.found.is_some()
     }
 
-    /// Returns whether the run must stop because its timers multiply. With a promise for each timer, a run would take
-    /// minutes to reach `MAX_TIMERS`.
+    /// Returns whether the run must stop because its timers multiply. If each timer has a pending JavaScript promise, a
+    /// run would take minutes to reach `MAX_TIMERS`.
     pub fn check_forks(&mut self, trace: &Trace, timers: usize) -> bool {
         if timers < self.suspect_timers {
             return false;

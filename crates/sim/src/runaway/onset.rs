@@ -11,11 +11,12 @@ use super::{Runaway, WINDOW};
 use crate::ids::{EventId, NodeId};
 use crate::trace::{EventKind, FateKind, Trace};
 
-/// The Strahler number from which a tree multiplies. Retries for each peer, value and batch reach 5.
+/// The lowest Strahler number that counts as multiplying work. Nested retries for each peer, value and batch reach only
+/// 5.
 const GENERATIONS: u8 = 6;
 
-/// The numbers of one node's pending timers and messages that must come from such trees. The first is low, because each
-/// waiting promise slows down every step.
+/// The number of one node's pending timers (or, below, messages) that must come from multiplying trees to make a
+/// runaway. The limit for timers is low, because each pending JavaScript promise slows down every step.
 pub(super) const MANY_TIMERS: usize = 250;
 const MANY_MESSAGES: usize = 2_000;
 
@@ -102,8 +103,8 @@ impl Tree {
     }
 }
 
-/// Takes the event of `node` that created each pending item. If `many` of the items come from trees that multiply,
-/// returns one of the first forks of those trees.
+/// `creators` holds, for each pending timer or message, the index of the event of `node` that created it. If at least
+/// `many` of these items come from trees that multiply, returns one of the first forks of those trees.
 fn early_fork(trace: &Trace, node: NodeId, creators: Vec<u32>, many: usize) -> Option<EventId> {
     if creators.len() < many {
         return None;

@@ -1,4 +1,4 @@
-//! Deserializes JSON that a person wrote. An error names its field, and no type of Rust.
+//! Deserializes JSON that a person wrote. Errors name the field, and avoid the names of Rust types.
 
 use serde::de::value::StringDeserializer;
 use serde::de::{DeserializeOwned, DeserializeSeed, Deserializer, Error as _, MapAccess, SeqAccess, Visitor};

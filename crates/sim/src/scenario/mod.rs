@@ -138,7 +138,8 @@ impl Scenario {
         }
         let is_end = |c: char| !c.is_ascii_alphanumeric();
         let (mut named, mut before) = (String::with_capacity(text.len() + 16), ' ');
-        // The node in a ballot such as `2.E` keeps its letter, which saved labs quote. A run of moves names it.
+        // Do not rename the node in a ballot such as `2.E`, because saved labs quote that form. Runs of moves are the
+        // exception.
         let mut follows_round = false;
         let mut pieces = text.split_inclusive(is_end).peekable();
         while let Some(piece) = pieces.next() {

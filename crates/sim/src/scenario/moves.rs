@@ -12,8 +12,9 @@ use crate::time::Ns;
 use crate::trace::Trace;
 use crate::validate::{BadScenario, MAX_UNTIL};
 
-/// The parameter that holds the record. Every protocol takes it, like `start`, because a further field of [`Scenario`]
-/// would break other crates' literals. A saved file has the record beside its scenario.
+/// The parameter that holds the record. Every protocol accepts it, like `start`. It is not a field of [`Scenario`],
+/// because a new field would break other crates that build that struct with a literal. A saved file stores the record
+/// beside its scenario.
 pub const MOVES: &str = "played-moves";
 
 pub const MAX_MOVES: usize = 300;
@@ -27,7 +28,7 @@ const MAX_SPOKEN_BYTES: usize = 120;
 pub struct PlayedMove {
     /// The move as text, with the built-in node names.
     pub line: String,
-    /// The words above its column. Empty for a message that is chosen while all are held.
+    /// The title of the move's column. Empty if the move picks late messages during a hold-all period.
     pub title: String,
     pub at: Ns,
     /// The time at which its messages have ended, and those of all moves that overlap it.
@@ -106,7 +107,8 @@ impl Trace {
         self.moves.as_deref().unwrap_or_default()
     }
 
-    /// A call as its protocol writes it, if a move has given it another name. Labs may quote either.
+    /// The protocol's own text for a call, if the move that made it has a different spoken form. Labs may quote either
+    /// form.
     pub fn written_call(&self, id: OpId) -> Option<&str> {
         let OpSource::Entry(entry) = id.source else { return None };
         Some(&self.moves().iter().find(|it| it.entries.first() == Some(&entry))?.call.as_ref()?[0])

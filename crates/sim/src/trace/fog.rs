@@ -1,7 +1,7 @@
 //! Cuts a trace down to one node's causal past.
 //!
 //! A cut link has an event on its receiver's lane, but the node does not notice it. Such events are left out, and the
-//! others are numbered anew, so that no gap tells of them.
+//! others are renumbered, so that no gap in the numbers reveals them.
 
 use super::{
     Cause, EventKind, Fate, FateKind, Lane, MARK_EVERY, Mark, MessageRecord, NEVER, OpRecord, TimerRecord,
@@ -26,7 +26,8 @@ impl Trace {
         self.fog.as_ref().map(|fog| fog.viewer)
     }
 
-    /// Whether the viewer has no news of a node as it is at `now`.
+    /// Whether the viewer cannot know `node`'s state at `now`, because the last event of that node in the viewer's past
+    /// is earlier.
     pub fn is_in_fog(&self, node: NodeId, now: Key) -> bool {
         self.viewer().is_some_and(|viewer| viewer != node)
             && self.lane(node).and_then(|lane| lane.events.last()).is_none_or(|last| last.key < now)
@@ -121,7 +122,8 @@ impl Trace {
             })
         };
 
-        // A step that a crash cuts short already has the status "down", but its messages do not tell of the crash.
+        // A step that a crash cuts short has the status "down". Drop that status, because the step's messages do not
+        // reveal the crash.
         let mut statuses = changes_within(&origins[place], &lane.statuses);
         if last.is_some_and(|last| last.kind.is_activation()) {
             statuses.pop_if(|(_, status)| status.is_none());
@@ -154,7 +156,8 @@ impl Trace {
     }
 }
 
-/// False for the faults of the network, which only stand on a node's lane.
+/// Whether a node notices an event of this kind. False for cuts and Byzantine periods, which are recorded on its lane
+/// but only affect messages.
 fn is_noticed(kind: EventKind) -> bool {
     !matches!(kind, EventKind::Cut | EventKind::Heal | EventKind::Byzantine | EventKind::Honest)
 }

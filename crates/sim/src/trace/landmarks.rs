@@ -75,7 +75,8 @@ impl Trace {
     /// role or epoch according to [`status`](crate::protocol::Protocol::status).
     /// Routine events such as heartbeats are left out.
     ///
-    /// These serve runs that have no [story](crate::story). Saved links into lectures count them, so the rule is fixed.
+    /// These highlights are for runs that have no [story](crate::story). Saved links into lectures refer to them by
+    /// number, so the selection must not change.
     pub fn notable(&self) -> Vec<Key> {
         let mut events: Vec<EventId> = self.violations().iter().map(|broken| broken.event).collect();
         for (node, lane) in self.lanes() {

@@ -17,7 +17,7 @@ use crate::trace::{EventKind, EventRecord};
 /// The most receivers that a caption names. More are counted.
 const MAX_RECEIVERS: usize = 4;
 
-/// The characters of two lines. A caption leaves out the sentences after its first that would exceed them.
+/// The length of a caption in characters: two lines. Sentences that would exceed it are left out, except the first.
 const CAPTION_CHARS: usize = 130;
 
 /// Describes the latest event at `now`: its moment and its decision, or else its trigger. `words` formats script entries.
@@ -45,7 +45,7 @@ pub fn caption(session: &dyn Session, now: Key, words: &dyn Words) -> String {
             };
             format!("{} crashes in the middle of a step. {done}.", words.node(step.node))
         }
-        // A log's own words stay whole.
+        // Do not abridge the text of a logged event.
         None if session.words(id).is_some() => {
             return format!("{}: {}", moment(trace, event.at()), step(session, id, event));
         }
@@ -54,7 +54,8 @@ pub fn caption(session: &dyn Session, now: Key, words: &dyn Words) -> String {
     dated(session, event.at(), &text)
 }
 
-/// A moment, and as many sentences of `text` as a caption holds. Moves take next to no time, and are not dated.
+/// Prefixes `text` with the time `at`, and abridges it to a caption. A run of moves gets no time, because moves take
+/// almost none.
 pub(crate) fn dated(session: &dyn Session, at: Ns, text: &str) -> String {
     let trace = session.trace();
     let opening = if trace.has_moves() { String::new() } else { format!("{}: ", moment(trace, at)) };
@@ -78,7 +79,8 @@ pub(crate) fn step(session: &dyn Session, id: EventId, event: &EventRecord) -> S
     let trigger = with_full_stop(&trigger(session, id, event, Style::Prose));
     let notes = session.explain(id).unwrap_or_default().notes;
 
-    // Only a handler decides. The notes of a log, and the engine's last note on a slow write, continue the trigger.
+    // Only a handler's note counts as a decision, which comes first. A log's notes and the engine's final note about a
+    // slow write follow the trigger instead.
     if event.kind.is_activation() && session.words(id).is_none() {
         let has_own_note = notes.len() > usize::from(session.trace().begins_write(id));
         let headline = || Some(Heading::of(session.headlines(id).first()?).to_string());
@@ -98,7 +100,8 @@ pub(crate) fn step(session: &dyn Session, id: EventId, event: &EventRecord) -> S
     }
 }
 
-/// Whether a decision needs no trigger. A note without a fact may not name its node, and a program's may say anything.
+/// Whether a decision is clear without the event's trigger. A fact's sentence always is. A plain note is only if its
+/// subject is the node and it does not come from a program, whose notes may say anything.
 fn stands_alone(session: &dyn Session, id: EventId, decision: &str) -> bool {
     let scenario = session.scenario();
     let is_of_fact = session.marks(id).iter().any(|mark| mark.decision.is_some());
@@ -135,7 +138,7 @@ pub fn outcome_caption(session: &dyn Session, heading: &Heading, at: Key, event:
     let event = event.filter(|_| heading.detail.is_empty());
     let notes = event.and_then(|id| session.explain(id)).unwrap_or_default().notes;
 
-    // A node's only note tells its only outcome in other words.
+    // If the step has one outcome and one note about its node, the note restates the outcome, so show only the note.
     let is_retold = |id: EventId| {
         let node = name(session.scenario(), id.node);
         matches!(&notes[..], [note] if undeclared::is_about(note, &node))
@@ -154,7 +157,7 @@ pub fn reasons(session: &dyn Session, id: EventId) -> Option<String> {
     Some(session.explain(id)?.notes.join(" ")).filter(|text| !text.is_empty())
 }
 
-/// The decision of the step that has sent a message, if that step declares a refusal. Only then does it cost a replay.
+/// The decision of the step that sent a message, if that step declares a refusal. Other steps are not replayed.
 pub fn refusal(session: &dyn Session, id: MsgId) -> Option<String> {
     let sender = session.trace().sender(id)?;
     headlines_at(session.trace(), sender).iter().find(|it| it.role == Role::Refusal)?;

@@ -31,8 +31,9 @@ pub fn tooltip(session: &dyn Session, id: EventId) -> String {
     format!("{node}:{}: {}", id.index, timed_trigger(session, id, event))
 }
 
-/// `4.973 s early`, if the script fires a program's timer before it is due. Built-in scenarios fire timers to set their
-/// scenes, and so does a reader who chooses each step or makes moves: none of that is a fault.
+/// Returns a text such as `4.973 s early` if the script fires a program's timer before it is due. `None` for compiled
+/// protocols, runs with a hold-all period and runs of moves: there, firing a timer early sets up a scene and is not a
+/// fault.
 pub fn earliness(session: &dyn Session, id: EventId) -> Option<String> {
     let trace = session.trace();
     let event = trace.event(id)?;

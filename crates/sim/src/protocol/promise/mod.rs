@@ -57,8 +57,8 @@ pub struct Promise {
 #[non_exhaustive]
 pub struct Promises {
     pub list: Vec<Promise>,
-    /// The operations behind a [given state](crate::given). A consistency model holds for the history that includes
-    /// them, as calls without an answer.
+    /// The operations that produced the [given state](crate::given). Consistency checks add them to the history as
+    /// unanswered calls, since clients would otherwise read values that nobody wrote.
     pub earlier_calls: Vec<String>,
     /// The number of faulty servers tolerated; more count as [`Hazard::ManyCrashes`] or [`Hazard::ManyLiars`]. `None`:
     /// a minority.
@@ -82,12 +82,13 @@ pub struct Promises {
     pub workloads: Vec<&'static [&'static str]>,
     /// Operations to call now and then, such as changes of membership. `{s}` stands for any server.
     pub rare_ops: &'static [&'static str],
-    /// Operations that scaled runs and runs without time draw besides the workload's.
+    /// Operations that a hunt may call besides the workload's, in its scaled runs and its random untimed runs.
     pub more_ops: Vec<String>,
-    /// Values that those runs write at most once, in place of a number that counts calls.
+    /// Unusual values that those runs may write in place of the number that a template makes from `{n}`. Each is
+    /// written at most once in a run.
     pub awkward_values: Vec<String>,
-    /// The operations of a reading. `{key}` stands for the first argument of an earlier call. If empty, the hunter takes
-    /// the workload's reads.
+    /// The read operations that a hunt calls at every server at the end of a scaled run. `{key}` stands for the first
+    /// argument of an earlier call. If empty, the hunt uses the workload's reads.
     pub reads: Vec<String>,
     /// The time after the last fault and write by which servers converge and answer reads. `None`: they have ten
     /// seconds to converge, and a single read may get no answer.
