@@ -40,8 +40,9 @@ pub fn history_of(session: &dyn Session, now: Key) -> RunHistory {
     history_after(&[], session, now)
 }
 
-/// Like [`history_of`], but begins with the calls behind the run's given state. Judge this history: without those calls,
-/// clients would read values that nobody wrote. Each has a process of its own, and no answer.
+/// Like [`history_of`], but begins with the calls that produced the run's given initial state. Judge this history:
+/// without those calls, clients would read values that nobody wrote. Each such call has a process of its own, and no
+/// answer.
 pub fn whole_history_of(session: &dyn Session, now: Key) -> RunHistory {
     let earlier = session.promises().map(|promises| promises.earlier_calls).unwrap_or_default();
     history_after(&earlier, session, now)
@@ -172,8 +173,8 @@ impl From<CallStatus> for OpStatus {
     }
 }
 
-/// Classifies the text of a response. `None` means that there was no response. This takes the value `failed` for a
-/// failure, so prefer [`Session::typed_call`].
+/// Classifies the text of a response. `None` means that there was no response. A read that returns the stored value
+/// `failed` is mistaken for a failure, so prefer [`Session::typed_call`].
 pub fn outcome(ret: Option<&str>) -> OpStatus {
     ret.map_or(CallStatus::Unknown, CallStatus::of_words).into()
 }

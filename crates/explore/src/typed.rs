@@ -108,7 +108,8 @@ impl AnyModel {
         self.model.single_out(node);
     }
 
-    /// Saves the calls of [`Explored::between`], for a protocol whose parameters leave it nothing to check.
+    /// Makes the search skip [`Explored::between`]. Use it if, with the protocol's parameters, that method has nothing
+    /// to check.
     pub fn skip_between(&mut self) {
         self.traits.looks_between = false;
     }

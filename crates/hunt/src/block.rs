@@ -31,11 +31,11 @@ pub const BLOCK: u64 = 2_000;
 /// bugs.
 const LAST_EVENT: usize = 1_200;
 
-/// The number of runs at the start of a block that have no fault storms, and no run without time beside them. Failures
-/// with few faults shrink better.
+/// The number of seeds at the start of a block that give only a timed run, without a fault storm. Failures with few
+/// faults shrink better.
 const CALM_RUNS: u64 = 200;
 
-/// After the calm runs, one seed in so many also gives a scaled run.
+/// After the first `CALM_RUNS` seeds, every `SCALED_EVERY`-th seed also gives a scaled run (see `scaled.rs`).
 const SCALED_EVERY: u64 = 4;
 
 /// The percentage of runs that are repeated with a permanent fault.
@@ -48,7 +48,8 @@ const SYSTEMS: usize = 4;
 /// reach the situation.
 const LATER: Ns = Ns::ms(30);
 
-/// A hunt gives up once this many runs of a program were endless, if they are most of its runs.
+/// A hunt gives up once this many runs of a program count as endless (see `count_endless`), provided that they are more
+/// than half of the block's runs.
 const MAX_ENDLESS: u64 = 5;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -63,7 +64,8 @@ pub struct Tally {
     pub effort: u64,
     /// The number of runs that could not be fully judged, by reason.
     pub unjudged: BTreeMap<String, u64>,
-    /// The number of unjudged runs in which a program only had too much to do, such as retries through a long fault.
+    /// The number of unjudged runs that hit a limit only because the program had much to do, such as retrying
+    /// throughout a long fault.
     pub overloaded_runs: u64,
     /// Whether more runs are pointless, because most runs of the program were stopped at a limit.
     pub is_given_up: bool,
@@ -242,7 +244,8 @@ impl Block {
         finding
     }
 
-    /// A run that reached a limit counts against the program only if it ran away, or if a calm run is endless too.
+    /// Classifies a run that hit a limit. It counts as endless only if the program ran away, or if the scenario also
+    /// hits a limit without faults. Otherwise it counts as overloaded.
     fn count_endless(&mut self, trial: &Trial) {
         let hunt = &self.hunt;
         let try_calm = || {
@@ -252,7 +255,7 @@ impl Block {
             Trial::as_written(hunt, calm, hunt.scope).is_ok_and(|(calm, _)| calm.is_endless)
         };
 
-        // Messages to a paused server pile up in a right program too.
+        // Messages to a paused server pile up even if the program is correct.
         let has_pause = trial.promises.hazards(&trial.scenario).has(Hazard::Pause);
         if trial.session.runaway().is_some() && !has_pause
             || Onset::find(trial.session.trace()).is_some()

@@ -25,8 +25,9 @@ pub(crate) fn field(guarantee: Guarantee) -> Option<&'static str> {
     }
 }
 
-/// Returns evidence if two servers still differ in `field` at the end of a run, after the protocol's deadline or
-/// [`GRACE`] without faults or writes. Servers that promise to fall quiet always get [`GRACE`] for that.
+/// Returns evidence if two servers still differ in `field` at the end of a run, although faults and writes have been
+/// over for the protocol's deadline or for [`GRACE`]. If the servers promise to stop sending once they agree, traffic
+/// is a violation too, but only after [`GRACE`].
 pub(crate) fn violation(
     session: &dyn Session,
     scenario: &Scenario,

@@ -12,10 +12,12 @@ use lightcone_sim::trace::OpRecord;
 use crate::trial::Evidence;
 use crate::{script, service};
 
-/// A server that has had one of these faults cannot keep a time, even after the fault.
+/// The deadline does not apply to a run with one of these faults: an affected server cannot be expected to meet it,
+/// even after the fault.
 const EXCUSES: [Hazard; 3] = [Hazard::Jump, Hazard::Drift, Hazard::SlowDisk];
 
-/// A call is judged only if at most one write begins within this time.
+/// A call is held to the deadline only if at most one write, counting the call itself, begins within this time of its
+/// start.
 const ALONE: Ns = Ns::s(1);
 
 /// Whether a call has the verb of one of `reads`.

@@ -36,7 +36,8 @@ impl Dice {
         Ns::ms(self.between(least, most))
     }
 
-    /// Draws evenly in the logarithm. Whole numbers keep the result the same on every machine.
+    /// Draws from `least..=most` with a log-uniform distribution. Integer arithmetic keeps the result the same on every
+    /// machine.
     pub fn scale(&mut self, least: u64, most: u64) -> u64 {
         let most = most.max(least);
         loop {
@@ -48,7 +49,7 @@ impl Dice {
         }
     }
 
-    /// Draws whole milliseconds, evenly in their logarithm. `least` must be at least one.
+    /// Draws whole milliseconds with a log-uniform distribution. `least` must be at least 1 ms.
     pub fn time_scale(&mut self, least: Ns, most: Ns) -> Ns {
         Ns::ms(self.scale(least.0 / Ns::ms(1).0, most.0 / Ns::ms(1).0))
     }

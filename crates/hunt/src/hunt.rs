@@ -58,7 +58,7 @@ pub enum Strategy {
     Timed,
     /// Any order of messages and timers. See [`Hunt::can_ignore_time`].
     Untimed,
-    /// Timed runs with faults of any length and bursts of calls, which end with a reading at every server.
+    /// Timed runs with faults of any length and bursts of calls. At the end, clients read at every running server.
     Scaled,
     /// Short runs without time, in which a few leaders make random moves. Without leaders, the same as `Untimed`.
     Moves,
@@ -125,7 +125,8 @@ impl Hunt {
             fixed.params.push(START.to_owned());
         }
         if program::source(&scenario).is_some() {
-            // The parameters are the program itself. Its calls stay, but the hunter may choose how many clients make them.
+            // A program's source is in its parameters, so they are fixed. The workload's operations stay too, but the
+            // hunter may choose how many clients call them.
             fixed.params.extend(scenario.params.keys().cloned());
             (fixed.nodes, fixed.workload) = (true, scenario.script.iter().any(script::is_call));
         }

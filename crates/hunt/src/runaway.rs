@@ -1,4 +1,4 @@
-//! Describes a program's runaway as a failure.
+//! Turns a *runaway*, in which a program's messages or timers multiply or loop without end, into a failure.
 
 use lightcone_sim::ids::TimerId;
 use lightcone_sim::promise::{Guarantee, Hazards};

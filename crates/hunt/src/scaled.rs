@@ -1,5 +1,6 @@
-//! Plays scaled runs. Each ends with a reading: the writes stop, the deadline passes, and clients read at every server
-//! that is up. So no later write can cover a damage.
+//! Plays scaled runs, which `draw/scales.rs` builds. Each ends with a *reading*: the writes stop, the protocol's
+//! deadline passes, and clients read at every server that is up. So no later write can hide the damage that a fault
+//! did.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::promise::{Guarantee, Hazards, Promises};
@@ -17,7 +18,7 @@ use crate::{convergence, coverage, deadline, script};
 /// A run is cut short after this work, and judged as far as it got.
 const MAX_WORK: u64 = 25_000;
 
-/// A draft gets another cluster of faults while its runs so far had fewer events than this.
+/// A draft may be rerun with another cluster of faults as long as its runs total fewer events than this.
 const DRAFT_EVENTS: usize = 800;
 
 /// The time before a reading, if the protocol names no deadline.
@@ -63,7 +64,7 @@ impl Scaled {
     }
 }
 
-/// Returns `None` if the protocol refuses the scenario, as one may that has room for few clients.
+/// Returns `None` if the protocol rejects the scenario, for example because it has too many clients.
 fn play(hunt: &Hunt, mut draft: Draft, dice: &mut Dice, tally: &mut Tally) -> Option<(Trial, Judgement)> {
     let (scenario, reading) = Reading::after(draft.clone(), dice);
     let (trial, judgement) = Trial::until(hunt, scenario, |trial, now| {
@@ -72,7 +73,8 @@ fn play(hunt: &Hunt, mut draft: Draft, dice: &mut Dice, tally: &mut Tally) -> Op
     .ok()?;
     tally.add_work(&*trial.session);
 
-    // Random losses never end, so nothing is ever due. If that hides something, let them end with the other faults.
+    // Random network faults never end, so service and convergence are never judged. If the run has not settled, turn
+    // those faults into script entries that end with the other faults, and rerun.
     let is_lossy =
         |scenario: &Scenario| trial.promises.hazards_of_network(&scenario.network) != Hazards::NONE;
     if judgement.failure.is_none()
@@ -105,7 +107,8 @@ impl Reading {
         let clients: Vec<NodeId> = (first..draft.scenario.workload.clients).map(NodeId::client).collect();
 
         if let Some(&client) = clients.first().filter(|_| promises_service(&draft.promises)) {
-            // A system can answer reads, and yet be stuck for writes. But after a write, convergence would not be due.
+            // Add a write, since a system can answer reads and yet be stuck for writes. Skip it if convergence is
+            // promised, which is judged only once writes have been over for a while.
             if draft.promises.list.iter().all(|promise| convergence::field(promise.guarantee).is_none()) {
                 sent = sent + LAST_WRITE;
                 draft.write(sent, dice);

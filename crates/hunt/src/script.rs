@@ -105,7 +105,7 @@ pub(crate) fn end_of(action: &mut Action) -> Option<&mut Option<Ns>> {
     }
 }
 
-/// The end that an entry names, or else its own time.
+/// Returns an entry's `until` time if it has one, and otherwise the entry's own time.
 pub(crate) fn last_time(entry: &Entry) -> Ns {
     match entry.action {
         Action::Cut { until, .. } | Action::Partition { until, .. } | Action::Byzantine { until, .. } => {

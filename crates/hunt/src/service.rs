@@ -35,7 +35,8 @@ pub(crate) fn violation(session: &dyn Session, scenario: &Scenario, promises: &P
         return unserved(session, scenario, from, "all servers are up and all links work", |_| true);
     }
 
-    // A client may have spent its time on the servers that are down.
+    // Some servers are down, so judge only clients that have tried every running server. Others may have spent the
+    // whole time waiting for a dead one.
     let has_asked = |client, server| {
         let sent = trace.lane(client).map_or(&[][..], |lane| &lane.messages);
         sent.iter()
@@ -110,8 +111,9 @@ fn unserved(
     Some((scenario.named_of_all(text), until, None))
 }
 
-/// Whether a call that was open at `from` has only just succeeded. Then the system is still working through a queue, as
-/// after a burst of conflicting transactions. A client that would starve for good is missed in such a run.
+/// Whether a call that was open at `from` succeeded only shortly before `until`. The system is then still working
+/// through a backlog, as after a burst of conflicting transactions. No client counts as unserved in such a run, even
+/// one that would starve forever.
 fn is_draining(session: &dyn Session, from: Ns, until: Ns) -> bool {
     let trace = session.trace();
     clients(trace).flat_map(|client| calls(trace, client)).any(|(call, began, ended)| {

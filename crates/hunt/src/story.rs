@@ -122,7 +122,8 @@ pub fn story(session: &dyn Session, failure: &Failure) -> Vec<Line> {
     lines
 }
 
-/// Quotes the outcomes that a program's servers declare before the failure, without a server's repeats.
+/// Quotes the outcomes that a program's servers declare before the failure. Skips one that repeats its server's
+/// previous headline.
 fn headlines(session: &dyn Session, failure: &Failure) -> Vec<Line> {
     let trace = session.trace();
     let mut latest = BTreeMap::new();
@@ -133,7 +134,7 @@ fn headlines(session: &dyn Session, failure: &Failure) -> Vec<Line> {
         let first = lane.headlines.partition_point(|headline| headline.event < id.index);
         let declared = lane.headlines[first..].iter().take_while(|headline| headline.event == id.index);
 
-        // The texts cost a replay of the step.
+        // Fetching the headlines' texts replays the step, so do it only if one of them is an outcome.
         if !id.node.is_client() && declared.clone().any(|headline| headline.rank.is_some()) {
             for (headline, text) in declared.zip(session.headlines(id)) {
                 let is_repeat = latest.insert(id.node, text.clone()).as_ref() == Some(&text);
@@ -155,7 +156,7 @@ fn deciding_events(session: &dyn Session, failure: &Failure) -> Vec<Line> {
     let violation = trace.violations().iter().find(|violation| Some(violation.event) == failure.event);
     let evidence = violation.into_iter().flat_map(|violation| violation.evidence.iter().rev().take(EVIDENCE));
     let mut events: Vec<EventId> = evidence.copied().chain(failure.event).collect();
-    // A client only receives an answer, which its sender has decided.
+    // If the failure shows at a client, also quote the event that sent the answer: the decision was made there.
     events.extend(failure.event.filter(|id| id.node.is_client()).and_then(|id| trace.cause(id)));
     let mut sentences = Vec::new();
     for &id in trace.order() {

@@ -115,8 +115,8 @@ pub(crate) fn judge_in(session: &dyn Session, scope: Scope) -> Judgement {
     Case { session, scenario, promises: &promises, hazards: promises.hazards(scenario) }.judge(scope)
 }
 
-/// Finds the earliest failure up to `until` that is not an invariant's, whether the protocol promises its absence or
-/// not. Checks `models` besides the protocol's own.
+/// Finds the earliest failure up to `until`, ignoring invariants. Includes guarantees that are not promised under the
+/// run's faults, and checks `models` in addition to the protocol's own.
 pub fn judge_history(session: &dyn Session, until: Ns, models: &[Model]) -> Judgement {
     let Some(promises) = session.promises() else { return Judgement::default() };
     let promises = models.iter().fold(promises, |promises, model| promises.model(model.name(), None));

@@ -10,7 +10,8 @@ use lightcone_sim::validate;
 use crate::from_run::setup;
 use crate::{Query, RunQuestion};
 
-/// Without appends the logs stay as given. With them, any server could catch up and then win.
+/// Delivers only election messages, so that the logs stay as given. If appends arrived too, any server could catch up
+/// and then win.
 const ONLY_VOTES: Narrowed<Raft> = Narrowed {
     words: "one server calls elections, and only requests for votes and their answers arrive",
     fires: |_, _, _, timer| *timer == Timer::Election,

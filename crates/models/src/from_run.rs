@@ -145,7 +145,7 @@ pub fn few(scenario: &Scenario) -> Scenario {
         until: scenario.until,
         ..Scenario::new(&scenario.protocol, scenario.nodes.min(FEW))
     };
-    // A part of a given state would have other majorities.
+    // Drop the given initial state: with fewer servers, its majorities would be different.
     if few.nodes < scenario.nodes && Given::of(scenario).is_some() {
         Given::default().write_to(&mut few);
     }
@@ -281,7 +281,8 @@ fn calls(scenario: &Scenario, client: NodeId, question: &RunQuestion) -> Vec<Str
     scripted.sort_by_key(|&(at, _)| at);
     let workload = &scenario.workload;
     let drawn = (0..question.calls).filter_map(|n| {
-        // A program's clients begin with different calls, so that one call each can show a read beside a write.
+        // In a program, each client starts at a different operation of the workload, so that a read and a write can
+        // overlap even with one call per client.
         let first = program::source(scenario).map_or(0, |_| client.number());
         let op = workload.ops.get((usize::from(first) + usize::from(n)) % workload.ops.len().max(1))?;
         Some(fill_op(&op.op, Chance::new(scenario.seed), client, u32::from(n) + 1))

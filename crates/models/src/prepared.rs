@@ -35,7 +35,7 @@ impl PreparedState {
             scenario.params.insert(name.to_owned(), is_on.into());
         }
         if let Some(node) = self.down {
-            // Rank 1 comes after the first boot.
+            // Rank 1 makes the crash happen after the node's first boot, which is also at time 0.
             let id = scenario.next_entry();
             scenario.script.push(Entry { id, at: Ns::ZERO, rank: 1, action: Action::Crash { node } });
         }

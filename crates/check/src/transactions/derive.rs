@@ -153,7 +153,7 @@ impl Orders<'_> {
     /// Returns a cycle to report when both orders of two writers fail. `one` and `other` are the closing arcs of the
     /// two orders.
     fn either(&self, one: Arc, other: Arc) -> Vec<Arc> {
-        // If one order contradicts the known order of the two writers, the other is certain.
+        // If one of the two orders contradicts a known write-write dependency, the other order is certain.
         let is_known = |arc: &Arc| matches!(arc.why, Reason::Key { relation: Relation::WriteWrite, .. });
         let certain = |mut arc: Arc| {
             if let Reason::Key { certainty, .. } = &mut arc.why {

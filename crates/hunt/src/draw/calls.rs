@@ -1,4 +1,5 @@
-//! Draws the calls that a run scripts one by one: ordinary ones, those with an awkward value, and reads.
+//! Draws the individual calls of a run: ordinary ones, writes of an *awkward* value (an edge case such as 0, from
+//! `Promises::awkward_values`), and reads.
 
 use std::collections::BTreeSet;
 
@@ -14,7 +15,7 @@ use crate::dice::Dice;
 /// The most calls of a burst.
 pub(crate) const LARGEST_BURST: u64 = 32;
 
-/// The most calls of a reading, at each server.
+/// The maximum number of reads per server in a *reading*: a round in which clients read at every running server.
 const MAX_READS: usize = 3;
 
 #[derive(Clone)]
@@ -24,9 +25,9 @@ pub(crate) struct Calls {
     reads: Vec<String>,
     /// The awkward values that this run has yet to write.
     awkward: Vec<String>,
-    /// The client's number and the call's number of each call so far, written as `{c}{n}` writes them.
+    /// The expansions of `{c}{n}` (client number, then call number) used so far, kept to make each one unique.
     numbers: BTreeSet<String>,
-    /// The first argument of each call so far that is no read.
+    /// The key (first argument) of each call so far, except reads.
     keys: Vec<String>,
     seed: u64,
     servers: u16,
@@ -69,7 +70,7 @@ impl Calls {
     pub fn read(&self, dice: &mut Dice) -> Option<String> {
         let read = match dice.pick(&self.reads) {
             Some(read) if read.contains("{key}") => {
-                // The latest calls are nearest to the last fault.
+                // Half of the time, pick among the last three keys written: those writes are nearest to the last fault.
                 let among = dice.one_of([3, usize::MAX]);
                 dice.pick(&self.keys[self.keys.len().saturating_sub(among)..])
                     .map(|key| read.replace("{key}", key))
@@ -94,7 +95,8 @@ impl Calls {
     pub fn fill(&mut self, template: &str, client: NodeId, dice: &mut Dice) -> String {
         let template = self.with_awkward_value(template, dice).unwrap_or_else(|| template.to_owned());
 
-        // Among many clients, `{c}{n}` would give c1's 11th call the value of c11's first.
+        // Skip call numbers that would repeat a value: `{c}{n}` expands to 111 both for c1's 11th call and for c11's
+        // first.
         let number =
             (1..u32::MAX).find(|number| self.numbers.insert(format!("{}{number}", client.number() + 1)));
         let mut op = fill_op(&template, Chance::new(self.seed), client, number.unwrap_or_default());
@@ -106,7 +108,8 @@ impl Calls {
         op
     }
 
-    /// Sometimes replaces a last word such as `{c}00{n}`.
+    /// Sometimes replaces a template's last word with an unused awkward value, if that word is a number pattern such as
+    /// `{c}00{n}`.
     fn with_awkward_value(&mut self, template: &str, dice: &mut Dice) -> Option<String> {
         let (start, value) = template.rsplit_once(' ').filter(|(_, value)| value.contains("{n}"))?;
         let is_number = value.replace("{n}", "").replace("{c}", "").bytes().all(|byte| byte.is_ascii_digit());
@@ -115,7 +118,7 @@ impl Calls {
     }
 }
 
-/// Returns the gets among some templates, or else those without a value of their own, which are usually reads.
+/// Returns the templates that are gets. If there are none, returns those without `{n}`, which are usually reads.
 fn reads(templates: &[String]) -> Vec<String> {
     let is_get = |op: &String| matches!(Request::of_words(op), Request::Get { .. });
     let has_gets = templates.iter().any(is_get);

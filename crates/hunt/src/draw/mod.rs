@@ -66,7 +66,7 @@ pub(crate) struct Mix {
     /// Script entries with smaller ids belong to the original scenario, and are never removed.
     first_entry: u32,
     sets_client_clocks: bool,
-    /// Whether each fault strikes the server of its moment, and at once.
+    /// Whether each fault starts right after the chosen moment, and targets the server at which that moment occurred.
     is_clustered: bool,
 }
 

@@ -1,6 +1,8 @@
-//! Scripts a run that has scales of its own: the length of its faults, the size of its bursts, and its pace.
+//! Builds the script of a *scaled run*: one that draws its own scale for the length of faults, the size of bursts of
+//! calls, and the time between actions.
 //!
-//! Programs have thresholds, such as 20 retries or batches of 8. No fixed scale crosses them all.
+//! Programs have thresholds, such as 20 retries or batches of 8. No single scale would exceed them all, so each run
+//! draws its own.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::promise::{Hazard, Promises};
@@ -20,10 +22,10 @@ use crate::trial::Trial;
 
 const LONGEST_FAULT: Ns = Ns::s(60);
 
-/// The longest fault after the run has waited for one to end.
+/// The maximum length of the faults that follow a `Stimulus::Wait`.
 const LATER_FAULT: Ns = Ns::ms(1_500);
 
-/// The time between the first calls of a reading at two servers.
+/// In a reading (see `Draft::read`), the delay between the reads at one server and those at the next.
 const READ_GAP: Ns = Ns::ms(50);
 
 #[derive(Clone, Copy)]
@@ -43,7 +45,7 @@ enum Stimulus {
     Jump,
 }
 
-/// Each step, and the percentage of runs that can take it.
+/// Each kind of stimulus, with the percentage of runs that may draw it.
 const STEPS: [(Stimulus, u64); 11] = [
     (Stimulus::Call, 100),
     (Stimulus::Race, 50),
@@ -58,13 +60,13 @@ const STEPS: [(Stimulus, u64); 11] = [
     (Stimulus::Jump, 12),
 ];
 
-/// The faults of a cluster. A kind that is listed twice is twice as likely.
+/// The kinds of faults that `Draft::add_cluster` draws from. A kind that is listed twice is twice as likely.
 const CLUSTER: [Kind; 10] = {
     use Kind::{Crash, CrashInside, Delay, Fire, Lose, Partition, Repeat};
     [Fire, Crash, Crash, CrashInside, Delay, Delay, Repeat, Repeat, Lose, Partition]
 };
 
-/// A scaled run without its last reading.
+/// A scaled run before its final reads are added.
 #[derive(Clone)]
 pub(crate) struct Draft {
     pub scenario: Scenario,
@@ -74,7 +76,7 @@ pub(crate) struct Draft {
     /// The clients that make single calls. Bursts and readings add others.
     callers: u16,
     longest_fault: Ns,
-    /// The calls that bursts may still make.
+    /// The number of calls in the next burst.
     burst: u64,
 }
 
@@ -132,7 +134,8 @@ impl Draft {
                 |hazard| if self.mix.hazards.has(hazard) { dice.between(10, 40) as u32 * 10_000 } else { 0 };
             network.loss_ppm = rate(Hazard::Loss);
             network.duplicate_ppm = rate(Hazard::Duplicate);
-            // A burst would have hundreds of faults, and no short story.
+            // Keep bursts small: random faults would hit hundreds of a large burst's messages, so a failure would have
+            // no short story.
             if network.loss_ppm + network.duplicate_ppm > 0 {
                 self.burst = 2;
             }
@@ -318,13 +321,14 @@ impl Draft {
             };
             let client = NodeId::client(if is_series { 0 } else { number as u16 });
             let node = if is_spread { self.server(dice) } else { node };
-            // The later calls of a series go where the client has learned to go.
+            // In a series, only the first call names a server. For the later calls, the client chooses.
             let node = (number == 0 || !is_series).then_some(node);
             self.push_call(at + Ns::ms(number), client, &template, node, dice);
         }
     }
 
-    /// Reads at every server that is up, with a client for each from number `first` on. Returns the time after that.
+    /// Adds a *reading*: the same few reads at every server that is up. Each server gets its own client, numbered from
+    /// `first` on. Returns the time at which the script can continue.
     pub fn read(&mut self, mut at: Ns, first: u16, dice: &mut Dice) -> Ns {
         let reads = if self.has_calls() { self.calls.reading(dice) } else { Vec::new() };
         let mut servers = self.running(at);
@@ -371,7 +375,7 @@ impl Draft {
 
         forget_after(&mut self.scenario, moment.0, self.mix.first_entry);
         if self.has_calls() && dice.percent(50) {
-            // Later writes could cover the damage.
+            // Drop the later faults and calls, since later writes could hide the damage.
             forget_after(&mut self.scenario, moment.0, 0);
             self.scenario.script.retain(|entry| entry.at <= moment.0 || !script::is_call(entry));
             self.mix.first_entry = self.mix.first_entry.min(self.scenario.next_entry().0);
@@ -381,7 +385,7 @@ impl Draft {
         self.mix.kinds = if is_torn { vec![Kind::CrashInside] } else { kinds.collect() };
         self.mix.is_clustered = true;
         for _ in 0..if is_torn { 1 } else { dice.between(1, 3) } {
-            // A fault lasts up to two spans.
+            // A drawn fault lasts up to twice `mix.span`, so halve the length.
             self.mix.span = Ns(self.length(dice).0 / 2).max(Ns::ms(4));
             add_fault(&mut self.scenario, Aim { parent, moments, moment, mix: &self.mix, dice });
         }

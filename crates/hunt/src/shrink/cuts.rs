@@ -60,7 +60,8 @@ impl Border {
         leads(from, to) || !self.one_way && leads(to, from)
     }
 
-    /// Returns the edit that cuts this border in place of the outages. A one-way cut names only their nodes.
+    /// Returns the edit that replaces `outages` with one cut along this border. A one-way cut includes only the nodes
+    /// that the outages affect.
     fn replacing(&self, outages: &[&Outage]) -> Edit {
         let links = || outages.iter().flat_map(|outage| &outage.links);
         let is_needed = |node: &NodeId| !self.one_way || links().any(|(from, to)| node == from || node == to);
@@ -77,7 +78,8 @@ impl Border {
     }
 }
 
-/// The borders across each link with an outage, and around one or two servers.
+/// Returns the candidate borders: between the two ends of each link with an outage, and between any one or two servers
+/// and the other servers.
 fn borders(servers: u16, outages: &[Outage]) -> BTreeSet<Border> {
     let links = outages.iter().flat_map(|outage| &outage.links).filter(|(from, to)| from != to);
     let mut sides: Vec<_> = links.map(|&(from, to)| [vec![from], vec![to]]).collect();
@@ -111,14 +113,16 @@ pub(super) fn edits(trial: &Trial) -> Vec<Edit> {
             continue;
         }
 
-        // The failure may need a message that crosses between two outages, so also try the stretches without one.
+        // The failure may need a message that crosses the border between two outages. So also try merging only those
+        // consecutive outages between which no message crosses.
         let crossings: BTreeSet<Ns> = trace
             .messages()
             .filter(|(id, it)| it.fate.kind == FateKind::Delivered && border.cuts((id.node, it.to)))
             .map(|(_, message)| message.fate.at.0)
             .collect();
         let stretches = covered.chunk_by(|one, next| crossings.range(one.from..next.from).next().is_none());
-        // It may also need a late message, which has a second entry for its arrival.
+        // The failure may also need a delayed message to arrive, so also try leaving delays unmerged. A delay is
+        // recognized by its second entry, the delivery.
         let of_losses =
             stretches.clone().flat_map(|stretch| stretch.split(|outage| outage.entries.len() > 1));
         for outages in stretches.chain(of_losses).chain([&covered[..]]).filter(|outages| outages.len() > 1) {

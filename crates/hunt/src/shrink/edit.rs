@@ -27,7 +27,8 @@ pub(super) enum Edit {
     RemoveParam(String),
     RemoveLink(usize),
     RemoveClients(Vec<NodeId>),
-    /// Also names the server of each call, because a renamed client may choose another.
+    /// Removes these clients, which renumbers the later ones. Their scripted calls are first pinned to the servers that
+    /// they used, because a renumbered client may choose another.
     RemoveIdleClients(Vec<NodeId>),
     /// Applies only while the run has `among` servers.
     RemoveServers {
@@ -41,7 +42,7 @@ pub(super) enum Edit {
         gap: usize,
         percent: u64,
     },
-    /// Removes all scripted faults, and takes this seed.
+    /// Removes all scripted faults, and sets the scenario's seed to this value.
     Calm(u64),
     /// Drops a message instead of delaying it.
     Lose(EntryId),
@@ -64,7 +65,8 @@ const SIMPLER: [fn(&mut Scenario); 10] = [
     gaps::speed_up,
 ];
 
-/// A kind of edits. Its edits are listed when its turn comes, so that they fit the run of that moment.
+/// A group of edits of one kind. They are generated only when the pass begins, so that they fit the run as shrunk so
+/// far.
 #[derive(Clone, Copy)]
 pub(super) enum Pass {
     Future,
@@ -78,12 +80,14 @@ pub(super) enum Pass {
     Params,
     Clients,
     Servers,
-    /// Makes the edits after which other seeds seldom fail.
+    /// Replaces the workload with scripted calls, and delays with losses. After these edits, other seeds seldom
+    /// reproduce the failure.
     Pins,
 }
 
 impl Pass {
-    /// Long gaps go early, because they make every later attempt slow. Many faults are merged before each is tried alone.
+    /// The order of passes in one round. Long gaps are shortened early, because they make every later attempt slow. If
+    /// there are many faults, they are merged into cuts before `Pass::Faults` tries to remove them.
     pub const ROUND: [Pass; 12] = [
         Pass::Future,
         Pass::Gaps(Ns::s(3)),
@@ -209,7 +213,8 @@ impl Edit {
     }
 }
 
-/// Names the server that each scripted call has asked first, for the clients after `lowest`.
+/// Pins each scripted call to the server that it contacted first in `trial`. Applies only to clients numbered above
+/// `lowest`.
 fn pin_servers(scenario: &mut Scenario, trial: &Trial, lowest: NodeId) {
     let trace = trial.session.trace();
     let first_server = |entry: EntryId| {

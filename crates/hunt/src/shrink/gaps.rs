@@ -9,14 +9,16 @@ use super::edit::Edit;
 use super::size::ORDINARY_LATENCY;
 use crate::script;
 
-/// The length of a closed gap.
+/// The length that remains of a gap that is shortened to 0 percent.
 const CLOSED: Ns = Ns::ms(20);
 
-/// Other gaps shrink by multiples of this time, so that faults keep their place between usual heartbeats.
+/// Gaps that are not closed entirely shrink by multiples of this time, so that later faults keep their timing relative
+/// to typical heartbeats.
 const UNIT: Ns = Ns::ms(100);
 
-/// The percentages of a gap that are kept in turn. Each is about the root of the one before, so they make a binary
-/// search in the logarithm of the length. Short runs are cheap, and come first.
+/// The percentages of a gap's length to try keeping, in order. From 6% on, each fraction is about the square root of
+/// the one before, which makes a binary search on a logarithmic scale. The shortest come first, because short runs are
+/// cheap.
 const SHARES: [u64; 7] = [0, 6, 25, 50, 71, 84, 92];
 
 #[derive(Clone, Copy)]
@@ -25,7 +27,8 @@ struct Gap {
     length: Ns,
 }
 
-/// The gaps that end by the time `fails`, in their order. A run that is judged at its end has one before that end.
+/// Returns the gaps that end by the time `fails`, in time order. If the run fails at its very end, that includes the
+/// gap between the script's last time and that end.
 fn gaps(scenario: &Scenario, fails: Ns) -> Vec<Gap> {
     let times = scenario.script.iter().flat_map(|entry| [entry.at, script::last_time(entry)]);
     let mut times: Vec<Ns> = times.chain([Ns::ZERO, scenario.until]).filter(|&at| at <= fails).collect();
@@ -33,7 +36,8 @@ fn gaps(scenario: &Scenario, fails: Ns) -> Vec<Gap> {
     times.windows(2).map(|pair| Gap { end: pair[1], length: pair[1] - pair[0] }).collect()
 }
 
-/// Returns edits of the gaps that exceed `least`: first of all at once, then of each, from the longest.
+/// Returns edits for the gaps longer than `least`: first one that shortens them all, then edits for each gap, longest
+/// first.
 pub(super) fn edits(scenario: &Scenario, fails: Ns, least: Ns) -> Vec<Edit> {
     let mut long: Vec<_> =
         gaps(scenario, fails).into_iter().enumerate().filter(|(_, gap)| gap.length > least).collect();
@@ -63,7 +67,7 @@ fn take_from(scenario: &mut Scenario, gap: Gap, time: Ns, unit: Ns) {
     shift(scenario, gap.end, |at| at.since(Ns(time.0 / unit.0 * unit.0)));
 }
 
-/// Makes a slow latency ordinary, and the script faster by the same factor.
+/// If the latency exceeds `ORDINARY_LATENCY`, lowers it to that, and scales the script's times down by the same factor.
 pub(super) fn speed_up(scenario: &mut Scenario) {
     let mean = match scenario.network.latency {
         Latency::Constant(latency) => latency,
@@ -75,7 +79,7 @@ pub(super) fn speed_up(scenario: &mut Scenario) {
         let faster = |at: Ns| (u128::from(at.0) * u128::from(ORDINARY_LATENCY.0)).div_ceil(mean.0.into());
         shift(scenario, Ns::ZERO, |at| Ns(faster(at) as u64));
         scenario.network.latency = Latency::Constant(ORDINARY_LATENCY);
-        // Timeouts take as long as before.
+        // Keep the run's length, because the protocol's timeouts are not scaled.
         scenario.until = until;
     }
 }

@@ -1,4 +1,5 @@
-//! Shrinks a failing run. A run without time first loses steps, and then goes on as a timed run with faults.
+//! Shrinks a failing run. If it is a run without time (see `untimed`), the shrinker first removes steps, then converts
+//! it to a timed run with faults and shrinks that.
 //!
 //! | part | job |
 //! |---|---|
@@ -24,10 +25,10 @@ use crate::script;
 use crate::trial::Finding;
 use crate::untimed::StepShrinker;
 
-/// The usual budget, in events and their equivalent.
+/// The default budget, in events. A slow step counts as several events.
 const WORK: u64 = 6_000_000;
 
-/// The most work of each stage without time.
+/// The maximum work for each of the stages `Steps` and `FewestServers`.
 const UNTIMED_WORK: u64 = 400_000;
 
 /// Shrinks a failing run, one attempt at a time.
@@ -49,7 +50,8 @@ struct Limits {
 
 enum Stage {
     Steps(Box<StepShrinker>),
-    /// The steps need all their servers, so a second hunt looks for other steps among the fewest.
+    /// Removing steps left more servers than the smallest allowed number, so a second hunt looks for the same failure
+    /// with that number. Holds the finding to fall back on, and the second hunt's block.
     FewestServers(Box<Finding>, Box<Block>),
     Faults(Box<FaultShrinker>),
 }

@@ -58,7 +58,7 @@ fn less_chance(network: &mut Network, dice: &mut Dice) {
     }
 }
 
-/// Removes up to `count` faults: neighbours, or any.
+/// Removes up to `count` faults: either consecutive ones, or each picked at random.
 fn remove_faults(scenario: &mut Scenario, count: usize, dice: &mut Dice) {
     let mut faults: Vec<_> = script::faults(scenario).iter().map(script::ids).collect();
     let first = dice.place(faults.len());

@@ -30,7 +30,8 @@ pub(super) struct Size {
 pub(super) struct Weight {
     /// Kinds of faults that the guarantee does not tolerate.
     broken_assumptions: usize,
-    /// Readers doubt a failure that needs a timer to fire early, so no edit may bring in the first such timer.
+    /// Whether the script fires a timer early. Readers doubt a failure that needs this, so no edit may add an early
+    /// timer to a run that has none.
     pub has_early_timer: bool,
     /// Scripted faults, plus messages hit by random network faults.
     pub faults: usize,

@@ -27,22 +27,24 @@ use crate::{convergence, script, service};
 /// Random edits of faults end after this much work, even under a large budget.
 const RANDOM_WORK: u64 = 2_000_000;
 
-/// The random edits that may fail in a row, for each fault after the first and for an early timer.
+/// The number of random edits that may fail in a row, per unwanted item, counting at most four items. Each fault after
+/// the first is one item, and so is having an early timer.
 const PATIENCE: usize = 240;
 
 /// If plain edits leave more faults than this, the shrinker hunts for a simpler failing run.
 const MANY_FAULTS: usize = 25;
 
-/// With so few faults, one less is not worth a much longer story.
+/// With at most this many faults, a random edit of faults is rejected if it makes the run much longer, even if it saves
+/// a fault.
 const FEW_FAULTS: usize = 4;
 
 /// An edited run is simulated this long past the present run's failure, in case the edit delays the failure.
 pub(super) const SLACK: Ns = Ns::ms(400);
 
-/// The most runs of one edit. Each aims the faults at the messages and timers of the run before.
+/// The maximum number of runs per edit. Each retry retargets the faults at the messages and timers of the previous run.
 const MAX_AIMS: usize = 4;
 
-/// A run with more events than these also gets random edits that take out time.
+/// A run with more events than this before its failure also gets random edits that shorten its gaps.
 const LONG_STORY: usize = 60;
 
 const MAX_SEEDS: u64 = 150;
@@ -58,7 +60,8 @@ struct FailingRun {
 enum Phase {
     Start,
     SecondHunt(Box<Block>),
-    /// Tries the seeds up to this one without faults. Faults often only line up timers, which luck can do as well.
+    /// Reruns without scripted faults, counting down through the seeds from this one to 1. Faults often only make
+    /// timers coincide, which a lucky seed can do as well.
     Seeds(u64),
     /// Random edits while the network has random faults. Those become script entries only afterwards, because another
     /// seed invalidates entries that name messages.
@@ -72,7 +75,8 @@ pub(super) struct FaultShrinker {
     hunt: Hunt,
     original: Finding,
     smallest: Option<Rc<FailingRun>>,
-    /// The run that is edited. Random edits may lead it away from the smallest, at the same weight.
+    /// The run that the next edit starts from. Random edits may make it larger than `smallest`, but do not raise its
+    /// `Weight`.
     present: Option<Rc<FailingRun>>,
     phase: Phase,
     passes: VecDeque<Pass>,
@@ -81,7 +85,7 @@ pub(super) struct FaultShrinker {
     has_shrunk: bool,
     /// Random edits that have failed in a row.
     misses: usize,
-    /// All events and slow steps, those of the second hunt too.
+    /// The number of events simulated so far, including those of the second hunt. A slow step counts as several.
     pub work: u64,
     dice: Dice,
 }
@@ -284,7 +288,8 @@ impl FaultShrinker {
 
     fn play(&mut self, scenario: Scenario) -> Option<(Trial, Option<Failure>)> {
         let played = if is_service(self.original.failure.guarantee) {
-            // Clients are idle before a reading, and the run must not end there.
+            // Run past the last scripted call. Otherwise the run would end while the clients are idle before a scaled
+            // run's final reads.
             let calls = scenario.script.iter().filter(|entry| script::is_call(entry));
             let until = calls.map(|call| call.at + service::RECENT).max().unwrap_or_default();
             Trial::until_served_in(&self.hunt, Scenario { until, ..scenario }, self.hunt.scope)

@@ -58,7 +58,8 @@ pub fn unserved(session: &dyn Session, until: Ns, entry: &ProtocolEntry) -> Opti
     let end = (until.min(first_call + SPAN) + Ns(latency.0.saturating_mul(DELAYS))).min(MAX_UNTIL);
     let calm = Experiment { entry, scenario: &without_faults(&scenario), end };
     let control = calm.run(&[], 1)?;
-    // On a usual network, a run that merely ends early needs no explanation.
+    // If calls succeed without the faults, the time-outs are not to blame. A success after `until` counts too, unless
+    // the network is slow: the run then merely ended early.
     if successes(&*control).any(|at| at <= until || !is_slow) {
         return None;
     }
@@ -88,7 +89,7 @@ pub fn unserved(session: &dyn Session, until: Ns, entry: &ProtocolEntry) -> Opti
     Some(Unserved { reason, settings, remedy })
 }
 
-/// The times at which users' calls succeeded. An abort is no success, and an operator's command is no user's call.
+/// The times at which users' calls succeeded. Excludes aborted calls and operator commands.
 fn successes(session: &dyn Session) -> impl Iterator<Item = Ns> {
     let commands =
         LazyCell::new(move || Measured::of(session).map(|run| run.operator_ops()).unwrap_or_default());
@@ -169,7 +170,8 @@ impl Experiment<'_> {
         is_telling.then_some(session)
     }
 
-    /// All parameters that are durations, and the timers of `control` that do not grow with them.
+    /// Returns the waits that can be lengthened: all parameters that are durations, and those timers of the run
+    /// `control` that do not grow when the parameters do.
     fn waits(&self, control: &dyn Session) -> Vec<Wait> {
         let mut waits = Wait::params(self.scenario, self.entry);
         let grown = self.run(&waits, 4).map(|run| stretch::timers(&*run)).unwrap_or_default();
@@ -204,7 +206,8 @@ impl Experiment<'_> {
             best = longer;
         }
 
-        // Two passes, because a protocol may refuse to shorten one wait before another.
+        // Try to undo each change twice, once in each order, because a protocol may reject shortening one wait while
+        // another is still long.
         let mut best = best?;
         for wait in waits.iter().rev().chain(waits) {
             let others: Vec<Wait> = best.waits.iter().filter(|&other| other != wait).cloned().collect();
@@ -212,7 +215,7 @@ impl Experiment<'_> {
                 && let Some(smaller) = self.attempt(others, best.factor)
                 && !best.is_clearly_better(&smaller)
             {
-                // Keep the higher count, so that small losses cannot add up.
+                // Keep the higher `served` count as the baseline, so that several small drops in service cannot add up.
                 best = Cure { served: best.served.max(smaller.served), ..smaller };
             }
         }

@@ -1,4 +1,5 @@
-//! Makes moves of many steps. A move aims at roles and events, so it fits any timing of a protocol.
+//! Performs *moves*, such as an election, each of which takes many steps. A move waits for roles and events instead of
+//! times, so it works whatever a protocol's timeouts are.
 
 use std::collections::VecDeque;
 
@@ -14,13 +15,13 @@ const MAX_DELIVERIES: usize = 16;
 /// The chances of small faults at each delivery, in percent.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Noise {
-    /// Another message than the oldest is taken.
+    /// A random message is delivered instead of the oldest.
     pub reorder: u64,
-    /// The message is set aside.
+    /// The message is set aside: it is not delivered now, but may arrive late.
     pub set_aside: u64,
     /// The message arrives twice.
     pub copy: u64,
-    /// An old message follows.
+    /// An old message (see `Director::old_messages`) is delivered right after this one.
     pub old: u64,
     /// The receiver restarts, within its step or after it.
     pub restart: u64,
@@ -75,7 +76,7 @@ impl Director {
         self.sort_messages();
     }
 
-    /// Puts the latest messages in flight, and sets aside those that leave the group.
+    /// Adds newly sent messages to `in_flight`, and sets aside those from or to a server outside the group.
     fn sort_messages(&mut self) {
         self.in_flight.extend(self.schedule.messages[self.sorted..].iter().map(|message| message.name));
         self.sorted = self.schedule.messages.len();
@@ -106,7 +107,7 @@ impl Director {
         self.deliver_since(first, node);
     }
 
-    /// Delivers the messages to `node`, among those from the place `first` on.
+    /// Delivers the messages addressed to `node` among `schedule.messages[first..]`.
     fn deliver_since(&mut self, first: usize, node: NodeId) {
         for place in first..self.sorted {
             let name = self.schedule.messages[place].name;
@@ -139,7 +140,7 @@ impl Director {
         }
     }
 
-    /// Takes the next message in flight, with the noise. Returns false if there is none.
+    /// Delivers the next message in flight, subject to the random faults of `noise`. Returns false if there is none.
     pub fn deliver_next(&mut self) -> bool {
         let Noise { reorder, set_aside, copy, old, restart, time_out, cluster } = self.noise;
         let place = if self.dice.percent(reorder) { self.dice.place(self.in_flight.len()) } else { 0 };
@@ -192,7 +193,7 @@ impl Director {
         }
     }
 
-    /// Takes as many messages as are in flight, so that their answers are in flight next.
+    /// Delivers one round: as many messages as are now in flight, so that their replies are in flight next.
     pub fn hop(&mut self) {
         for _ in 0..self.in_flight.len().min(self.most_deliveries()) {
             self.deliver_next();
@@ -217,8 +218,8 @@ impl Director {
         self.deliver_until(|_| false);
     }
 
-    /// Lets `node` work until it sends a client something, with up to `timeouts` of its own. The client gets that message,
-    /// and all others stay in flight.
+    /// Delivers messages until `node` sends one to a client, and lets `node` time out up to `timeouts` times to get
+    /// there. Then delivers its messages to clients, and leaves all others in flight.
     pub fn serve(&mut self, node: NodeId, timeouts: u64) {
         let answer = |director: &Director| {
             director.in_flight.iter().copied().find(|name| name.from == node && name.to.is_client())
@@ -247,7 +248,8 @@ impl Director {
         };
 
         for attempt in 0..attempts {
-            // An old leader must hear of a later term. And some voters back a candidate only after their own timeout.
+            // Let the peers time out too, for two reasons: if `node` still leads, it must hear of a later term; and
+            // some voters back a candidate only after their own timeout.
             if attempt == 1 && self.leads(node) || attempt == 2 {
                 let first = self.sorted;
                 for &(peer, _) in before.iter().filter(|&&(peer, _)| peer != node) {
@@ -257,7 +259,7 @@ impl Director {
                 self.in_flight.clear();
             }
 
-            // A long timeout also ends the requests that wait, and late answers to those are worth trying.
+            // Retries use a long timeout, which also expires pending requests. Late replies to those are worth testing.
             self.time_out(node, attempt > 0);
             if self.deliver_until(|director| winner(director).is_some()) {
                 break;

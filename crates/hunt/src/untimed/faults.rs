@@ -1,5 +1,5 @@
-//! Writes a run without time as a timed run with faults. Such a scenario names only what is unusual, and goes on by
-//! itself after its failure, or after an edit.
+//! Converts a run without time into a timed run with faults. The new script lists only the departures from normal
+//! delivery and timers, so the run continues by itself after its failure, or after an edit.
 
 use lightcone_sim::ids::{EventId, TimerId};
 use lightcone_sim::scenario::{Action, Scenario};
@@ -28,7 +28,8 @@ pub(super) fn as_faults(run: &dyn Session, may_lose: bool) -> Scenario {
         if message.is_copy() {
             writer.repeat(message.original(), sent, arrives);
         } else if record.is_held() && sent < end {
-            // Halfway, the mark of a loss would lie on the lane between sender and receiver.
+            // Lose the message at 2/5 of its way. At 1/2, the diagram could draw the loss on a lane that lies between
+            // sender and receiver.
             let at = sent + Ns(TICK.0 * 2 / 5);
             writer.push(at, if may_lose { Action::Drop { message } } else { Action::Hold { message } });
         } else if !record.is_held() && arrives != sent + TICK {

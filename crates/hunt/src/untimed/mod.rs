@@ -1,4 +1,4 @@
-//! Hunts without time.
+//! Hunts with *runs without time*, in which the hunter chooses the order of messages and timers, whatever their delays.
 //!
 //! If a promise tolerates any delay of messages and timers, every order of them is a legal run. A timed run spends most
 //! of its events on heartbeats. Here everything is held, and the hunter chooses each step.

@@ -15,7 +15,7 @@ use crate::dice::Dice;
 use crate::hunt::Hunt;
 use crate::trial::Finding;
 
-/// The most timeouts of a server that is to win an election, or to answer.
+/// The maximum number of times that a move lets a server time out in order to win an election or to answer a call.
 const PATIENCE: u64 = 6;
 
 /// A line of a scenario without time, such as `elect A`.
@@ -100,7 +100,8 @@ impl Move {
     }
 }
 
-/// Lets each server lead and answer a call. The first does so twice, so that any two answers also come in reverse order.
+/// Elects each server in turn, and has it answer `op`. The first server is asked again at the end, so that its answer
+/// comes both before and after each of the others.
 fn survey(director: &mut Director, client: NodeId, op: &str) {
     let servers: Vec<NodeId> = coverage::servers(director.schedule.trace()).collect();
     director.connect(servers.clone());
@@ -150,7 +151,7 @@ impl Hunt {
                     )));
                 }
             }
-            // Starting the scenario checks these calls.
+            // Add the call to the script only so that starting the scenario validates it.
             if let Verb::Call(op) | Verb::Survey(op) = verb {
                 scenario.push(
                     Ns::ZERO,

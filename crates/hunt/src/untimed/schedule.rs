@@ -12,7 +12,8 @@ use lightcone_sim::validate::{MAX_ENTRIES, MAX_UNTIL};
 /// The time between two steps. Without it, a checker could not tell which calls overlap.
 pub(super) const TICK: Ns = Ns::ms(5);
 
-/// The most timers of one timeout. A protocol may count the ticks of a short timer before it acts.
+/// The maximum number of timers that one `Step::Timeout` fires. A protocol may count the ticks of a short timer before
+/// it acts.
 const MAX_TIMERS: u64 = 100;
 
 /// The most events of a run, with slow steps counted as several.
@@ -66,7 +67,7 @@ pub(super) struct Schedule {
     steps: Steps,
     /// All messages so far, in the order of their sending.
     pub messages: Vec<Message>,
-    /// The number of events whose messages are listed.
+    /// The number of events whose sent messages have been added to `messages`.
     listed: usize,
 }
 
@@ -166,7 +167,8 @@ impl Schedule {
 
         for fired in 0..MAX_TIMERS {
             let Some((due, timer)) = self.run.timers(node).min().filter(in_reach) else { return };
-            // A node that is silent for so long has nothing to say.
+            // Give up on a node that has sent nothing after three timers, if its next is due over 1.2 s after the
+            // timeout began.
             let is_silent = fired >= 3 && due > began + Ns::ms(1_200);
             if (sent(&self.run) > sent_before || is_silent) && due > pause_ends || self.is_full() {
                 return;

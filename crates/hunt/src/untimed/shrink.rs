@@ -24,7 +24,8 @@ pub(crate) struct StepShrinker {
     substitutes: bool,
     /// The passes in a row, the present one included, that have removed nothing.
     idle_passes: u32,
-    /// The number of sets of servers that the run could not do without.
+    /// The number of sets from `spare_servers` whose removal made the failure disappear, and so the index of the next
+    /// set to try.
     needed_sets: usize,
     pub work: u64,
 }
@@ -62,7 +63,8 @@ impl StepShrinker {
         let sets = nodes::spare_servers(self.best.session().scenario().nodes, sizes);
         let Some(gone) = sets.get(self.needed_sets) else { return false };
         self.needed_sets += 1;
-        // A smaller quorum is complete sooner, so other steps send the next messages.
+        // With fewer servers, a quorum is complete sooner, so different steps send the next messages, and their `Name`s
+        // change.
         self.substitutes = true;
         if self.remove_nodes(gone) {
             self.needed_sets = 0;

@@ -23,7 +23,8 @@ use crate::draw::{self, Calls, LARGEST_BURST};
 use crate::hunt::{Hunt, Strategy};
 use crate::{coverage, quorum};
 
-/// A client whose server is cut off waits, so a run needs more clients than a timed one.
+/// A run without time needs more clients than a timed one, because a client whose server is cut off keeps waiting and
+/// makes no more calls.
 const CLIENTS: u16 = 8;
 
 struct Draw {
@@ -36,7 +37,7 @@ struct Draw {
     /// The scenario's own calls that have not been made yet.
     scripted: VecDeque<Action>,
     calls: Calls,
-    /// The calls of the run's one burst, until it has been made.
+    /// The number of calls in the run's only burst. 0 if there is none, or once it has been made.
     burst: u64,
     /// The most calls of a client.
     most_calls: u32,
@@ -64,7 +65,8 @@ pub(super) fn run(untimed: &Untimed, hunt: &Hunt, seed: u64, mut dice: Dice) -> 
     }
     draw::clocks(&mut scenario, &promises, hazards, &mut dice);
 
-    // An option can put the protocol on connections, which is another protocol to the engine.
+    // Other parameters may make the protocol run over connections, which the engine treats as a different protocol. So
+    // `untimed.sample` can serve as the template only if the parameters are unchanged.
     let other = (scenario.params != hunt.scenario.params).then(|| (hunt.entry.start)(scenario.clone()));
     let other = other.transpose().ok()?;
     let schedule = Schedule::start(other.as_deref().unwrap_or(&*untimed.sample), scenario.clone())?;

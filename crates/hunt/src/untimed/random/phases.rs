@@ -11,7 +11,7 @@ const MAX_PHASES: u64 = 4;
 
 impl Draw {
     pub(super) fn take_phases(&mut self) {
-        // Without a group, only the messages that a phase picks arrive.
+        // With an empty group, all servers' messages are set aside, so only those that a phase picks arrive.
         self.director.connect(Vec::new());
         let restart = self.dice().one_of([0, 50, 100]);
         let resume = self.dice().one_of([0, 20, 40]);
@@ -82,7 +82,8 @@ impl Draw {
             let quorum = self.fill_up(own, self.servers.clone(), size);
             quorum.iter().for_each(|&server| self.director.deliver_latest(actor, server));
 
-            // The answers are listed first, because a server's next request to itself looks like one.
+            // Collect all replies before delivering any: a reply may make `actor` send its next request to itself,
+            // which would be mistaken for a reply.
             let answers: Vec<_> =
                 quorum.iter().filter_map(|&server| self.director.latest(server, actor)).collect();
             let has_stragglers = self.dice().percent(60);

@@ -1,5 +1,6 @@
-//! Draws a short run of a few reigns, for a protocol with leaders. In a turn, a leader takes its calls while nothing is
-//! under way. Here they come at any stage of a round of its messages, so an answer can be older than the leader's state.
+//! Draws a short run of a few *reigns*, each an election followed by the new leader's work. In `turns`, a leader gets
+//! its calls while no messages are under way. Here calls arrive at any stage of a round of the leader's messages, so a
+//! reply can be older than the leader's state.
 
 use lightcone_sim::ids::NodeId;
 
@@ -8,13 +9,13 @@ use crate::draw::Calls;
 
 impl Draw {
     pub(super) fn take_reigns(&mut self) {
-        // Logs diverge only if an election leaves out the last leader.
+        // Make `regroup` avoid the previous leader: logs diverge only if an election leaves it out.
         self.habits.is_brief = true;
 
         for reign in 0..self.dice().one_of([2, 2, 2, 3, 4]) {
             let Some(leader) = self.change_leader() else { continue };
 
-            // What a leader does without a quorum matters only to later leaders.
+            // Mostly the first leader lacks a quorum, because work done without one matters only to later leaders.
             let lacks_quorum = self.dice().percent(if reign == 0 { 70 } else { 20 });
             self.regroup(leader, self.quorum - usize::from(lacks_quorum));
             self.lead(leader);
@@ -33,7 +34,8 @@ impl Draw {
         self.director.group.clone().into_iter().find_map(|candidate| self.director.elect(candidate, 3))
     }
 
-    /// Lets a leader begin a round of messages, take calls after some hops of it, and work for a while.
+    /// Lets a leader start a round of messages, gives it writes after up to two hops of that round, and then delivers
+    /// some more messages.
     fn lead(&mut self, leader: NodeId) {
         if self.director.is_quiet() {
             self.director.time_out(leader, false);

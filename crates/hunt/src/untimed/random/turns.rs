@@ -6,7 +6,7 @@ use super::Draw;
 use crate::draw::Calls;
 use crate::untimed::director::Noise;
 
-/// The chances of a run's turns, in percent.
+/// The probability, in percent, of each thing that can happen in a turn. Drawn once per run.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Habits {
     /// The turn begins with a restart.
@@ -32,7 +32,7 @@ impl Draw {
     pub(super) fn regroup(&mut self, actor: NodeId, size: usize) {
         let favoured = if self.dice().percent(60) { self.outsiders() } else { Vec::new() };
         let group = self.fill_up(vec![actor], favoured, size);
-        // The first of the present group has had the last turn.
+        // The first member of the current group acted in the last turn. With `is_brief`, avoid picking it.
         let last = self.director.group.first().filter(|_| self.habits.is_brief);
         let others = self.servers.iter().filter(|&server| Some(server) != last).copied().collect();
         let group = self.fill_up(group, others, size);
@@ -79,7 +79,7 @@ impl Draw {
             is_brief: dice.percent(if self.burst > 0 { 60 } else { 25 }),
         };
         if self.habits.is_brief && dice.percent(60) {
-            // A failure that takes four exact turns has little chance among other faults.
+            // Turn off the other faults: they would almost always disturb a failure that needs four specific turns.
             self.director.noise = Noise::default();
             self.habits = Habits { is_brief: true, interrupt: 50, ..Habits::default() };
         }
@@ -122,7 +122,8 @@ impl Draw {
         self.director.noise = usual;
     }
 
-    /// Reads at each leader that is cut off. Its oldest late messages then arrive, and may seem to confirm it.
+    /// Sends a read to each leader that is cut off, and then delivers the oldest messages that it has missed. It may
+    /// mistake those for proof that it still leads.
     pub(super) fn read_at_deposed_leaders(&mut self) {
         let group = self.director.group.clone();
         for leader in self.leaders().into_iter().filter(|leader| !group.contains(leader)) {
@@ -219,7 +220,7 @@ impl Draw {
         }
     }
 
-    /// Delivers a server's last request that each member of the group has missed.
+    /// Delivers to each member of the group the latest message from `actor` that it has missed.
     fn resume(&mut self, actor: NodeId) {
         for peer in self.director.group.clone() {
             self.director.deliver_latest(actor, peer);
@@ -235,7 +236,7 @@ impl Draw {
 
         let group = self.director.group.clone();
         if self.dice().percent(30) {
-            // Even the messages to the server itself are late.
+            // Set aside all servers' messages in flight, even those that `actor` sent to itself.
             self.director.connect(Vec::new());
         }
         let size = self.dice().between(1, group.len() as u64 - 1) as usize;
