@@ -143,7 +143,8 @@ impl Exercise {
         self.picture_in(self.narrow_room(), is_solved, theme)
     }
 
-    /// The picture for a screen, and the least width in px at which its type has `least_px`. It grows taller for that.
+    /// The picture for a screen, and the smallest width in px at which its text is `least_px` high. The picture is made
+    /// taller if that allows larger text.
     pub fn screen_picture(&self, is_solved: bool, is_narrow: bool, least_px: f64) -> (String, f64) {
         let usual = if is_narrow { self.narrow_room() } else { ROOM };
         let mut room = Room { text_px: usual.text_px.max(least_px), ..usual };
@@ -226,7 +227,7 @@ impl Dice {
         &items[self.below(items.len())]
     }
 
-    /// `rand`'s own shuffle may change with its version.
+    /// Shuffles without `rand`'s own function, whose results may change with its version.
     pub fn shuffle<T>(&mut self, items: &mut [T]) {
         for last in 1..items.len() {
             items.swap(last, self.below(last + 1));

@@ -142,7 +142,8 @@ impl<'a> Archive<'a> {
         Ok(Archive { path, zip: ZipArchive::from_slice(bytes).map_err(damaged)?, depth })
     }
 
-    /// Gives each share equal room, so that no student can crowd out another. Those that need more divide what is left.
+    /// Unpacks each share with an equal part of `room`, so that no student can crowd out another. The shares that did
+    /// not fit are then unpacked again, and divide the room that is left.
     fn unpack(&self, room: Room) -> Result<Unpacked, String> {
         let shares = self.shares()?;
         if shares.is_empty() {

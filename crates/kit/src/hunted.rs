@@ -31,7 +31,7 @@ pub const REGISTERS: &[&str] = &["put x {c}00{n}", "get x", "get x", "put y {c}0
 /// Reads, writes and appends. An append reveals a command that is executed twice.
 pub const STORE: &[&str] = &["put x {c}.{n}", "append x {c}.{n}", "get x", "get x", "put y {c}.{n}", "get y"];
 
-/// The values have no dot, so that nobody takes them for ballots.
+/// Proposals for consensus. The values have no dot, so that nobody takes them for ballots such as `1.A`.
 pub const PROPOSALS: &[&str] = &["propose v{c}_{n}"];
 
 /// Transactions to commit, some of them with a vote against.

@@ -89,7 +89,8 @@ pub(crate) struct Api<'a, 'c> {
     lists: [Option<Value>; 2],
     reported_lines: BTreeSet<u32>,
     conditions: usize,
-    /// Headlines wait for the write of the changes before them, which a crash may prevent.
+    /// The headlines that are held back until the disk changes before them are written, since a crash may prevent that
+    /// write.
     headlines: Vec<Headline>,
     has_called_toward: bool,
 }
@@ -355,10 +356,12 @@ impl<'a, 'c> Api<'a, 'c> {
         Ok(Value::Number(self.ctx("pick")?.map_or(0, |ctx| ctx.pick(bound as u64)) as f64))
     }
 
-    /// Draws a quarter, and a place in it. The explorer tries each `pick`, but only the middle of a `sample`.
+    /// `Math.random`. Picks a quarter of the range from 0 to 1, then samples a number within it. The explorer tries
+    /// every `pick` but only the middle of a `sample`, so it tries four values.
     fn random(&mut self, heap: &Heap) -> Result<f64> {
         const PLACES: u64 = 1 << 50;
-        // Even a trial needs different values, or a loop that draws until two differ would never end.
+        // Even a step whose effects are dropped needs varying values, or a loop that draws until two differ would never
+        // end.
         let Some(ctx) = self.ctx("Math.random")? else {
             return Ok((Value::count(heap.burnt).summary().hash % PLACES) as f64 / PLACES as f64);
         };
@@ -367,7 +370,8 @@ impl<'a, 'c> Api<'a, 'c> {
         Ok((quarter * PLACES + place) as f64 / (4 * PLACES) as f64)
     }
 
-    /// The number from which an empty disk counts the server's starts. After amnesia, it must not repeat an earlier one.
+    /// The initial value of the server's count of its starts, which is part of each request's id. It is random after
+    /// the disk is lost, so that ids from before are not repeated.
     fn first_start_number(&mut self) -> Result<f64> {
         let ctx = self.ctx("rpc")?.filter(|ctx| !ctx.is_first_step() && ctx.stable().stored.disks == 0);
         Ok(ctx.map_or(0, |ctx| ctx.sample(&Latency::Uniform { min: Ns(1 << 20), max: Ns(1 << 40) }).0) as f64)

@@ -14,7 +14,7 @@ use crate::server::Script;
 
 /// The number of a server's events that are searched.
 const SEARCHED_EVENTS: u32 = 5_000;
-/// The bytes of a value's text that are compared, and of all texts in one search.
+/// The most bytes of one value's text that are compared. `MAX_COMPARED` limits the total for one search.
 const COMPARED: usize = 200_000;
 const MAX_COMPARED: usize = 50_000_000;
 

@@ -68,8 +68,8 @@ pub(crate) enum Purpose {
     Applied,
 }
 
-/// A function that the program has handed to the API. The function itself is kept after the program's variables, in the
-/// same order, because it may have variables of its own.
+/// A function that the program has handed to the API. The function's value is stored in `Server::values`, after the
+/// program's variables and in the order of declaration, because it may have captured variables.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct Declared {
     pub purpose: Purpose,
@@ -98,7 +98,7 @@ pub(crate) struct Settings {
     pub routine: Vec<String>,
     /// A call that all servers must answer alike in the end.
     pub converges: Option<String>,
-    /// The settings that only the hunter reads. The list of promises is not used.
+    /// The settings that only the hunter reads. The list of promises inside this value is not used.
     pub hunted: Promises,
     /// Each parameter's usual value.
     pub params: serde_json::Map<String, serde_json::Value>,

@@ -37,7 +37,7 @@ impl Headline {
             _ => return wrong("\"turn\", \"step\" or nothing as its third argument", rank),
         };
 
-        // A traced run hashes the whole topic.
+        // A traced run hashes the whole topic, so its length costs fuel.
         let topic = heap.text_of(topic)?;
         heap.burn((topic.len() + text.len()) / 64)?;
         Ok(Headline { rank, topic, text })

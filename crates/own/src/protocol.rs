@@ -86,7 +86,7 @@ pub(crate) struct World {
 
 impl World {
     pub fn new(nodes: Nodes, values: Map<String, Json>) -> World {
-        // An answer that is only tried goes to the first client, even if there is none.
+        // Count at least one client: a trial call, whose effects are dropped, addresses its answer to the first client.
         World {
             servers: nodes.servers,
             clients: nodes.clients.max(1),
@@ -328,7 +328,7 @@ impl Protocol for Own {
 
     fn typed_answer(&self, ret: &Ret) -> Option<Answer> {
         match ret {
-            // A program replies "failed" to a `cas`, so its text has to be read.
+            // A reply may be "failed", as for a `cas`. With `None`, the engine reads the status from the reply's text.
             Ret::Reply(_) => None,
             Ret::NoValue => Some(CallStatus::Ok.into()),
             Ret::Refused => Some(CallStatus::Refused.into()),

@@ -15,7 +15,8 @@ use lightcone_sim::sorted::Map;
 use crate::js::{Heap, Program, Value};
 use crate::protocol::Own;
 
-/// The open calls of `quorum`, by the id of their request. They never affect a step, so they tell no two states apart.
+/// The open calls of `quorum`, by the id of their request. They never affect a step, so comparing and hashing states
+/// ignores them.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Quorums(Map<EcoString, Arc<Quorum>>);
 
@@ -93,7 +94,7 @@ impl Quorums {
         }
     }
 
-    /// Outdates the count of each quorum that is reached, or has timed out.
+    /// Tells the story to stop waiting for each quorum that was reached or timed out in this step.
     pub fn tell_ends(&self, before: &Quorums, ctx: &mut Ctx<'_, Own>) {
         for id in before.0.keys().filter(|&id| !self.0.contains_key(id)) {
             ctx.stop_waiting((ctx.me(), id));

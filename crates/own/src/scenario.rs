@@ -35,9 +35,9 @@ pub(crate) fn examples() -> Vec<(&'static str, Scenario)> {
     programs.into_iter().map(|(title, source)| (title, scenario(source))).collect()
 }
 
-/// Applies the settings that have changed since the last call, so that a reader's own changes of the others stay. A
-/// scenario that was written by hand keeps its servers, and its calls if it has any. One that is marked as `new`
-/// gets everything.
+/// Copies to the scenario those settings of `protocol({…})` that have changed since the last call, so that the reader's
+/// own edits of the other settings stay. A hand-written scenario keeps its servers, and its calls if it has any. A
+/// scenario that is marked as `new` gets all settings.
 pub(crate) fn fit(scenario: &mut Scenario) {
     if scenario.params.get(USUAL).is_some_and(|usual| usual["new"] == true) {
         (scenario.nodes, scenario.until, scenario.workload.start) = (3, Ns::s(3), Ns::ms(20));
@@ -78,7 +78,8 @@ pub(crate) fn fit(scenario: &mut Scenario) {
         workload.count = *count;
     }
     if let Some(Json::Object(values)) = scenario.params.get_mut(VALUES) {
-        // A value that the reader chose for an earlier text of the parameter would hide the text's new value.
+        // If the program has changed a parameter's default, drop the value that the reader chose, which would hide the
+        // new default.
         let old = |name: &String| before.as_ref()?.get("params")?.get(name);
         values.retain(|name, _| old(name).is_none_or(|old| Some(old) == own.params.get(name)));
     }

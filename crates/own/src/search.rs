@@ -33,7 +33,7 @@ pub fn capabilities(scenario: &Scenario) -> (&'static [&'static str], bool) {
         .chain(own.agreements())
         .chain(own.watched(Purpose::Invariant).map(lasting));
     let (settings, mut verbs) = (&own.rules().settings, own.script.sample.all(Purpose::Call));
-    // The explorer's check knows no refusals.
+    // Offer linearizability only if clients never end a call as refused: the explorer's check cannot handle refusals.
     let is_store = verbs.all(|verb| ["get", "put", "cas"].contains(&verb.name.as_str()))
         && (settings.retries || !own.script.program.uses_builtin("refuse"));
     (lasting_list(names.collect()), is_store && settings.promises.contains(&LINEARIZABLE))
@@ -100,7 +100,8 @@ impl Explored for Own {
 
     fn milestones(&self, _: NodeId, local: &Local<Own>) -> Vec<Milestone> {
         let Some(server) = local.state.as_ref().and_then(State::server) else { return Vec::new() };
-        // A mistake in the function becomes two milestones that contradict each other.
+        // Report an error in a property's own function as two milestones that contradict each other, so that the search
+        // finds a violation.
         let conflict = |property, text: String| {
             let milestone = |is, text: &str| Milestone {
                 property,

@@ -187,7 +187,7 @@ impl Script {
         let (graph, unkept) = heap.freeze_memory(&mut values, &before.values, &self.program);
         let spent = std::mem::take(&mut heap.burnt);
 
-        // A working disk that shares nothing is its own copy.
+        // If the graph holds only the disk, as trees, it can be stored as it is, without freezing a separate copy.
         let is_plain = graph.is_plain();
         let unwritten = if is_plain && unkept.is_none() && !graph.has_function() {
             api.persist(&graph);
@@ -227,7 +227,8 @@ impl Script {
         let has_changed_shared = server.shared.as_ref().is_some_and(|graph| heap.has_changed_shared(graph));
         let after = self.finish(world, &mut api, (&mut heap, values), server.clone(), problem);
         if has_changed_shared {
-            // Release c14cffc changed only one copy of such an object.
+            // The step changed an object with several owners. Release c14cffc changed only one owner's copy, so its
+            // runs may differ.
             ctx.mark_revised();
         }
         *server = self.with_role(world, after, &ctx.stable().stored);

@@ -89,7 +89,8 @@ pub(crate) fn view(own: &Own, state: &State, disk: &Disk) -> View {
         fields.push(("await", waiting.join("; "), false));
     }
 
-    // The hunter compares all fields of a converging name, so such a field replaces a variable of that name.
+    // The hunter compares all fields that are named like a converging value. So drop a variable's field of that name,
+    // and show only the converging value.
     fields.retain(|field| !own.watched(Purpose::Converge).any(|name| name == field.0));
     view.fields.extend(fields.into_iter().map(|(name, value, durable)| Field { name, value, durable }));
     for name in own.watched(Purpose::Converge) {
@@ -149,7 +150,8 @@ fn picture(
         let value = machine.call_slot(slot, &[])?;
         let reads_disk = machine.heap.has_read_disk();
 
-        // The numbers alone do not tell who votes: among three servers, 2 is both a majority and all peers.
+        // Take all servers as the voters only if the function mentions `majority`. The needed count alone does not
+        // tell: among three servers, 2 is both a majority and all peers.
         let voters = machine.slot_mentions(slot, "majority")?.then_some(usize::from(own.world.servers));
         Ok((picture_of(&mut machine.heap, lasting(name), &value, voters)?, reads_disk))
     })
@@ -174,7 +176,8 @@ fn brief(heap: &mut Heap, value: &Value, limit: usize) -> Result<String> {
     ))
 }
 
-/// The value's shape selects the picture. `voters` stands in for a count's missing `of`.
+/// Builds the picture that fits the value's shape. `voters` is the default for the field `of` in a count such as
+/// `{ have, need }`.
 fn picture_of(
     heap: &mut Heap,
     name: &'static str,

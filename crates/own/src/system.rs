@@ -1,6 +1,7 @@
 //! Runs the functions that belong to no server: invariants, judges, drawings and labels.
 //!
-//! They run in the sample's memory. Its variables are hidden from them, except for those that all servers agree on.
+//! They run in the memory of `Script::sample`, which is server A after its first start. They see only those of its
+//! variables that are never assigned, are no disk, and are equal at all running servers.
 
 use lightcone_sim::ids::NodeId;
 

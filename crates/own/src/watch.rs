@@ -241,7 +241,8 @@ impl Monitor<Own> for Invariant {
 struct Judge {
     name: &'static str,
     calls: Vec<SeenCall>,
-    /// Each server's latest state while it was up, which tells the program's constants from its state.
+    /// Each server's latest state while it was up. Comparing them shows which variables are constants, which the judge
+    /// may read.
     servers: BTreeMap<NodeId, Snapshot>,
     is_reported: bool,
 }

@@ -53,7 +53,8 @@ pub fn warnings(scenario: &Scenario, entry: &ProtocolEntry) -> Vec<String> {
     times.warnings
 }
 
-/// A file without `network` gets the general default. Released files rely on that, so the run stays as it is.
+/// Warns if the scenario has the general default network, as a file without `network` does, but the protocol is set up
+/// for another. It is only a warning, because released files rely on that default.
 fn general_network(scenario: &Scenario, own: &Network) -> Option<String> {
     let general = Network::default();
     if scenario.network.latency != general.latency || scenario.network.timing != general.timing {

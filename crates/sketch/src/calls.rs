@@ -14,7 +14,8 @@ pub(crate) fn as_scripted(request: &str) -> String {
 }
 
 impl Sketch {
-    /// Whether `text` is a value in the result of `read`: some call stores it under the same key.
+    /// Whether `text`, as the result of `read`, is a value and not a status. It is one if some call stores it under the
+    /// same key.
     pub(crate) fn may_return(&self, read: &Request, text: &str) -> bool {
         match read {
             // A sketch's read always names its value, so `ok` is no acknowledgement there.

@@ -42,7 +42,8 @@ impl Grader {
         })
     }
 
-    /// The exercise that a program's mark names, or else its file's name, or else the only one.
+    /// Finds the exercise that a program is for: the one named in its line `// Lightcone exercise: …`, or else in its
+    /// file's name, or else the only one assigned.
     fn exercise_of(&self, stem: &str, source: &str) -> Result<&str, String> {
         let assigned: Vec<&str> = self.problems.keys().map(String::as_str).collect();
         if let Some(marked) = Problem::name_in_file(source) {
@@ -84,7 +85,8 @@ fn words(name: &str) -> String {
     format!(" {} ", name.to_lowercase().replace(|c: char| !c.is_alphanumeric(), " "))
 }
 
-/// Names a row: after Moodle's folder, or else after the last piece of the path that is not the exercise's name.
+/// The student's name for a row of the table: from the name of Moodle's folder, or else the last piece of the path that
+/// is not the exercise's name.
 fn student(path: &str, exercise: &str) -> String {
     let mut pieces = path.rsplit(['/', '\\']);
     let of_moodle =

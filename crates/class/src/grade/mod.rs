@@ -320,7 +320,8 @@ impl Grader {
             });
         }
         let judge = Judge::new(&*session, &given.script);
-        // Hand-ins may reach the goal by holding every message for ever, so the run also counts as it stands.
+        // A hand-in may reach the goal by holding every message for ever. `feedback` would judge such a run as it goes
+        // on, so first judge it exactly as it was handed in.
         if judge.holds(&task.when, end(&*session)) && !judge.rests_on_deletion(task, &self.registry) {
             return Ok(Mark::Right);
         }

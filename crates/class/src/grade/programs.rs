@@ -1,4 +1,4 @@
-//! Checks the students' programs, each text once: at a stretch, on several threads, or run by run.
+//! Checks the students' programs, each distinct text once: in one blocking call, on several threads, or run by run.
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -38,7 +38,8 @@ impl Job<'_> {
     }
 }
 
-/// The result of a check. Marks and runs get passed on, so it has only the name and the result of a hidden case.
+/// The result of a check. It reveals only the name and the result of each hidden case, because marks and runs get
+/// passed on.
 pub(super) struct Checked {
     pub(super) cell: Cell,
     /// Without runs, since each would hold a copy of the program and of the exercise.
@@ -89,7 +90,7 @@ impl Grader {
     pub fn source<'a>(&self, item: &Item, work: &'a HandIn) -> Option<&'a str> {
         let problem = self.problem(item)?;
         let source = work.answers.get(&item.id)?.first()?;
-        // A start may pass some parts, and that is not the student's work.
+        // The exercise's starter program may pass some parts, but that is not the student's work.
         let is_untouched = self.version > 1 && is_same_program(source, &problem.start);
         (!source.is_empty() && !is_untouched).then_some(source)
     }
@@ -164,7 +165,8 @@ impl Grader {
         jobs.filter(|job| !self.checked.borrow().contains_key(&job.key()))
     }
 
-    /// Stores a result. Its cell has the first failure and that run, or else the program's usual run.
+    /// Caches the result of a check. Its cell shows the first public failure with the run that failed. If only hidden
+    /// cases fail, or none, the cell gets the program's run in the exercise's default scenario.
     fn keep(&self, job: Job<'_>, report: &Report) -> Rc<Checked> {
         let usual_run = || Some(Rc::new(job.problem.scenario(job.entry, job.source)));
         let mut report = report.for_students();

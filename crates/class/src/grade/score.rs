@@ -4,7 +4,7 @@ use super::{Grader, Item, Mark};
 use crate::program::{PartReport, Report, Verdict};
 use crate::{Grades, HandIn, Points};
 
-/// A student's points for an item. It has only the name and the result of a hidden case.
+/// A student's points for an item. It reveals only the name and the result of each hidden case.
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
 pub struct Score {
@@ -20,7 +20,7 @@ pub struct Score {
 pub struct PartScore {
     pub earned: Points,
     pub possible: Points,
-    /// Its failures have no runs. [`Grader::mark`] has that of the first.
+    /// The failures in this report lack their runs. [`Grader::mark`] returns the run of the first public failure.
     pub report: PartReport,
 }
 

@@ -63,12 +63,13 @@ pub(super) fn read(text: &str, folder: Folders<'_>) -> Result<Homework, BadLine>
     Ok(homework)
 }
 
-/// A comment may be a line of a solution that the lecturer has switched off, so students get none.
+/// The text for students. Comments are removed, because one may be a line of a solution that the lecturer has commented
+/// out.
 fn without_comments_and_files(text: &str) -> String {
     let mut public = String::new();
     for (_, keyword, rest) in lines(text).filter(|(_, keyword, _)| !blocks::owns(keyword)) {
         let rest = if keyword == "title" || keyword == "note" { rest.to_owned() } else { bare(rest) };
-        // A colon after the keyword is skipped, so one that begins the text needs another before it.
+        // The reader skips one colon after the keyword. If the text itself begins with a colon, write an extra one.
         let separator = if rest.starts_with(':') { " : " } else { " " };
         public += &format!("{keyword}{separator}{rest}\n");
     }

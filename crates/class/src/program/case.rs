@@ -31,10 +31,11 @@ pub(super) struct Case {
     /// Changes of the exercise's scenario, as in a lab.
     #[serde(default)]
     scenario: toml::Table,
-    /// Replace a script, in a scenario without time.
+    /// The moves of a case without time. Such a case has no script.
     #[serde(default)]
     pub moves: Vec<String>,
-    /// For each call of the script, in its order: the allowed answers with `|` between them, `*` for any, or nothing.
+    /// The expected answer of each call, in the script's order: alternatives with `|` between them, `*` for any answer,
+    /// or an empty text if the call needs none.
     #[serde(default)]
     answers: Vec<String>,
     /// One of these servers must report the role "leader".
@@ -77,7 +78,8 @@ impl Case {
         lightcone_labs::changed_scenario(&base, &self.scenario, entry)
     }
 
-    /// Says so if the case has an answer that nothing is compared with, in a run of the program in `base`.
+    /// Returns a warning if one of `answers` would never be compared with a call's answer, in a run of the program in
+    /// `base`.
     pub fn unused_answer(&self, base: &Scenario, entry: &ProtocolEntry) -> Option<String> {
         let scenario = self.scenario(base, entry).ok().filter(|_| !self.answers.is_empty())?;
         let calls: Vec<_> =
@@ -99,7 +101,7 @@ impl Case {
         Some(format!("“{}” ends before its call of {} is made. Raise `scenario.until`.", self.name, call.at))
     }
 
-    /// Says so if the script has a time without a unit, or calls a server that does not exist.
+    /// Returns a warning if the script has a time without a unit, or calls a server that does not exist.
     pub fn odd_entry(&self, base: &Scenario, entry: &ProtocolEntry) -> Option<String> {
         let scenario = self.scenario(base, entry).ok()?;
         let why = scenario.script.iter().find_map(|it| match it.action {
@@ -141,7 +143,8 @@ impl Case {
     }
 }
 
-/// Describes a run that was stopped at a limit. The time is early: the first events show the cause, and open quickly.
+/// Describes a run that was stopped at a limit. Returns a time early in the run, because the first events show the
+/// cause, and a short run opens quickly.
 fn too_much_work(session: &dyn Session) -> (Ns, String) {
     let trace = session.trace();
     let cause = match session.runaway() {

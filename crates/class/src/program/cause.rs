@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 
 use super::WATCH;
 
-/// The most work of replaying a run, and again of reading its pictures.
+/// The limit on the work of replaying a run. Reading the run's pictures may take as much again.
 pub(super) const WORK: u64 = 100_000;
 
 /// The first event that is known to be wrong. The mistake in the program may have acted earlier still.
@@ -47,7 +47,8 @@ pub fn find_cause(entry: &ProtocolEntry, failing: Scenario, at: Ns) -> (Scenario
     }
 }
 
-/// The two sessions have the same events, but `watched` may have more violations.
+/// Finds the earliest sign of the failure at `at`. The two sessions have the same events, but `watched` may have more
+/// violations.
 fn first_sign(judged: &dyn Session, watched: &dyn Session, at: Ns) -> Option<Cause> {
     let key = |event| judged.trace().event(event).map(|event| event.key);
     let shown = symptom(judged, at);
@@ -80,7 +81,8 @@ pub(super) fn symptom(session: &dyn Session, at: Ns) -> Option<EventId> {
     ends.next().filter(|_| ends.next().is_none())
 }
 
-/// The first violation at a server. A property that has an error, or is false from the start, locates nothing.
+/// The first violation at a server. Ignores a property whose code has an error, or that is false from the start, since
+/// it does not locate the mistake.
 fn violation(session: &dyn Session) -> Option<Sign> {
     let violations = session.trace().violations();
     let is_sound = |monitor| {
@@ -153,7 +155,8 @@ impl PicturedLog {
             return None;
         }
 
-        // The text alone may show a server's own bookkeeping, and Paxos may choose one value in two ballots.
+        // Entries conflict only if both epoch and text differ. The text may include a server's own bookkeeping, and
+        // Paxos may choose one value in two ballots.
         let differ = |one: &LogItem, other: &LogItem| one.epoch != other.epoch && one.text != other.text;
         for item in items.iter().filter(|item| item.committed) {
             let (owner, first) = self.first.entry(item.index).or_insert_with(|| (server, item.clone()));

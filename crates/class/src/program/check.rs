@@ -51,7 +51,7 @@ pub struct Check {
     setup: Setup,
     budget: u64,
     report: Report,
-    /// The index of the first case without a verdict. The hunt follows the last.
+    /// The index of the first case without a verdict. The hunt comes after the last named scenario.
     present: usize,
     /// Whether the program has run away in a named scenario.
     has_run_away: bool,
@@ -77,7 +77,8 @@ impl Setup {
     /// The named scenarios come first, and then the rounds.
     fn piece(&self, number: usize) -> Piece {
         let kind = match self.cases.get(number) {
-            // One mark for a whole program rests on what clients saw. Only points for an election need its roles.
+            // With a single mark for the whole program, only what clients saw counts, so skip the cases that require a
+            // reported leader. They count only if parts, such as the election, earn points of their own.
             Some(case) if self.is_for_mark && !self.tries_all && !case.leader.is_empty() => Kind::Skipped,
             Some(case) => Kind::Case(Box::new(case.clone())),
             None => Kind::Round { number: (number - self.cases.len()) as u64, sizes: self.sizes.clone() },
@@ -108,8 +109,8 @@ impl Check {
         }
     }
 
-    /// A check for a mark. It ignores the entries that the program reports as applied, leaves a random run that
-    /// runs away unjudged, and passes an undecided program.
+    /// A check for grading. It is more lenient than *Check*: it ignores the entries that the program reports as
+    /// applied, does not judge a random run that is a runaway, and passes a program on which the hunt is undecided.
     pub(crate) fn for_grading(problem: &Problem, source: &str, entry: &ProtocolEntry, seed: u64) -> Check {
         let mut check = Check::new(problem, source, entry, seed, GRADING_WORK);
         check.setup.base = Scenario { seed, ..problem.graded_scenario(entry, source) };
@@ -254,7 +255,7 @@ impl Check {
 
     fn count_rounds(&mut self) -> Option<Verdict> {
         if self.has_run_away {
-            // Each random run could take seconds.
+            // Skip the hunt: with a runaway program, each random run could take seconds.
             return Some(failed_hunt(
                 "Not tried, because the program runs away in a named scenario.".to_owned(),
             ));
@@ -312,7 +313,7 @@ impl Check {
         }
     }
 
-    /// `scenarios` stands before the number of runs.
+    /// The sentence for a check that has passed. `scenarios` is inserted before the number of random runs.
     fn nothing_failed(&self, scenarios: &str) -> String {
         let tally = self.rounds.tally();
         let others = match tally.unjudged.values().sum::<u64>() {

@@ -21,7 +21,7 @@ use super::cause::{WORK, symptom};
 use super::slice::{Slicer, beginning};
 use super::{Cause, Failed};
 
-/// The number of events that fill a slide. Only those that the verdict names may exceed it.
+/// The most events to draw, which fill a slide. Only the events that the verdict names may exceed this limit.
 const MAX_EVENTS: usize = 40;
 
 /// The most changes that are drawn only to explain other changes.
@@ -33,7 +33,7 @@ const MAX_CALLS: usize = 5;
 /// If a run has more clients than these, only those with evidence get a lane.
 const MAX_CLIENTS: u16 = 6;
 
-/// The number of steps that stand for a long call.
+/// The number of steps that are drawn of a long call.
 const MAX_STEPS: usize = 12;
 
 /// An open call that is younger than this is merely under way.
@@ -92,7 +92,8 @@ pub fn find_evidence(session: &dyn Session, sentence: &str, at: Ns, cause: Optio
             .events
             .extend(evidence.last_handler.into_iter().chain(change).flat_map(|step| slicer.way_to(step)));
     } else {
-        // Only a model lists its calls. Any other verdict on the clients may rest on each earlier call.
+        // Only a failure against a consistency model lists the calls at fault. Any other failure at a client may depend
+        // on any earlier call, so the other calls are candidates too.
         let is_of_state = shown.is_some_and(|event| !event.node.is_client());
         let compared = if of_model.is_empty() && !is_of_state { others } else { Vec::new() };
         add_causes(&mut evidence.events, &slicer, &wrong, &compared);
@@ -121,7 +122,7 @@ fn add_causes(kept: &mut Set<EventId>, slicer: &Slicer<'_>, wrong: &[EventId], c
     let mut direct = ways_to_changes(wrong);
     direct.retain(|way| add(way));
 
-    // A value may also be wrong for a change that never came.
+    // A value may also be wrong because the message that would have changed it was lost.
     let first = wrong.iter().find(|step| !step.node.is_client());
     for sending in first.into_iter().flat_map(|&step| slicer.losses_before(step)) {
         add(&slicer.way_to(sending));
@@ -155,7 +156,7 @@ fn wrong_steps(slicer: &Slicer<'_>, cause: Option<&Cause>, named: &[OpRecord]) -
     steps.into_iter().flat_map(|step| slicer.way_to(step)).collect()
 }
 
-/// A call's steps. Of a long call, such as one with many retries, only the first.
+/// The steps to draw for a call. A long call, such as one with many retries, is cut to its first `MAX_STEPS`.
 fn outline(slicer: &Slicer<'_>, call: &OpRecord) -> Vec<EventId> {
     let mut steps = slicer.steps_of(call);
     if steps.len() > 2 * MAX_STEPS {

@@ -66,14 +66,14 @@ pub struct Problem {
     pub task: Vec<String>,
     #[serde(default)]
     pub hints: Vec<String>,
-    /// The numbers of servers that the task promises. If empty, that of the rules.
+    /// The numbers of servers with which the hunt tests a program. If empty, it uses the number that `rules.js` sets.
     #[serde(default)]
     sizes: Vec<u16>,
     #[serde(default, rename = "part")]
     parts: Vec<Part>,
     #[serde(rename = "case")]
     cases: Vec<Case>,
-    /// In a students' copy: the part of each hidden case.
+    /// In a students' copy: for each hidden case that was left out, the name of its part.
     #[serde(default)]
     withheld: Vec<String>,
     #[serde(default, rename = "mistake")]

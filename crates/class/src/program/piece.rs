@@ -11,7 +11,8 @@ use super::{Case, Failed, Verdict, find_cause, rounds};
 
 const SHRINKING_WORK: u64 = 400_000;
 
-/// A runaway gets less, because work takes several times as long while hundreds of promises wait.
+/// The smaller budget for shrinking a runaway. A unit of work takes several times as long while hundreds of JavaScript
+/// promises are pending.
 const RUNAWAY_SHRINKING_WORK: u64 = 80_000;
 
 /// A named scenario or a round of random runs, with the program. It is serialised for a worker of the same build, and
@@ -38,7 +39,8 @@ pub(super) enum Kind {
 /// All that is known of a piece so far.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct PieceState {
-    /// A round's totals at its start, and after each run. Only the check knows after which run its budget ends.
+    /// A round's totals at its start, and after each run. All are kept, because only the `Check` knows after which run
+    /// its budget ends.
     pub(super) tallies: Vec<Tally>,
     pub(super) stage: Stage,
     /// Whether the program has run away in a named scenario.

@@ -10,13 +10,14 @@ const ROUND_WORK: u64 = 100_000;
 /// The work of starting and judging a run, beside its events.
 const RUN_WORK: u64 = 100;
 
-/// Runs without time find the deeper mistakes of quorums. Only the others judge service and convergence.
+/// The rounds cycle through these strategies. Untimed runs find the deeper mistakes in quorum logic, but only the other
+/// runs are judged on service and convergence.
 const STRATEGIES: [Strategy; 6] = {
     use Strategy::{Scaled, Timed, Untimed};
     [Timed, Untimed, Scaled, Untimed, Scaled, Untimed]
 };
 
-/// One round in so many has short runs of moves instead of the usual runs without time.
+/// Every n-th round, if it is untimed, uses short runs of moves instead.
 const MOVES_EVERY: u64 = 8;
 
 pub(super) fn work(tally: &Tally) -> u64 {
@@ -82,7 +83,8 @@ impl Rounds {
         budget.saturating_sub(work(&self.earlier)).div_ceil(ROUND_WORK).max(1)
     }
 
-    /// Whether too few runs were judged. One endless run uses up a round, so the totals alone would hide it.
+    /// Whether too few runs were judged. Also counts the mostly unjudged rounds: one endless run uses up a whole round,
+    /// but is only one run in the totals.
     pub fn is_undecided(&self) -> bool {
         self.unjudged_rounds > 1 || is_mostly_unjudged(&self.tally())
     }

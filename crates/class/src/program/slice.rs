@@ -19,7 +19,7 @@ const MAX_HOPS: usize = 8;
 /// The number of a run's last events in which changes are searched. Each costs a replay.
 const SEARCHED_EVENTS: usize = 3_000;
 
-/// A step that names more variables than these is explained by only the last change of each.
+/// If a step's lines name more changed variables than this, only the last change of each is used to explain the step.
 const FEW_VARIABLES: usize = 2;
 
 /// A run up to the moment `end`.
@@ -66,7 +66,8 @@ impl<'a> Slicer<'a> {
             .filter(|&end| self.key_of(end).is_some())
     }
 
-    /// The step that has set off `step`. A timer counts only if a call's handler has set it, since others tick for ever.
+    /// The step that caused `step`. For a timer, only if it was set while handling a client's message, since other
+    /// timers tick for ever.
     fn trigger(&self, step: EventId) -> Option<EventId> {
         let trace = self.session.trace();
         let cause = trace.cause(step)?;
@@ -125,7 +126,8 @@ impl<'a> Slicer<'a> {
         named.into_iter().map(|(change, _)| change).collect()
     }
 
-    /// For each other server: the last step before `step` whose news was lost on its way to the server of `step`.
+    /// For each other server: its last step that sent a message, other than a routine one, which was lost on its way to
+    /// the server of `step` before `step`.
     pub fn losses_before(&self, step: EventId) -> Vec<EventId> {
         let trace = self.session.trace();
         let now = self.key_of(step).unwrap_or(self.end).instant();

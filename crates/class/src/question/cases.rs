@@ -25,7 +25,7 @@ static TABLES: LazyLock<Result<Vec<Table>, toml::de::Error>> = LazyLock::new(|| 
 pub(super) struct Table {
     pub convention: String,
     values: Vec<String>,
-    /// The number of first servers that keep their names, such as a coordinator.
+    /// The number of servers, from A on, whose names are not shuffled, such as a coordinator.
     fixed: usize,
     openings: BTreeMap<String, String>,
     topic: Vec<Cases>,
@@ -38,7 +38,8 @@ pub(super) struct Cases {
     name: String,
     servers: Vec<u16>,
     asks: Vec<String>,
-    /// The rule of a judgement. `None` for reactions.
+    /// For a topic that asks about the run's last state (a judgement), the text of its rule. `None` for a topic that
+    /// asks what a node does (a reaction).
     pub judges: Option<String>,
     /// Whether an answer depends on more of an entry than its term.
     #[serde(default)]
@@ -60,7 +61,7 @@ pub(super) struct Case {
     asks: Option<Vec<String>>,
     pub rule: String,
     variant: Option<String>,
-    /// The further moves that lead to damage in that variant.
+    /// The further moves that break an invariant in the broken `variant`.
     sequel: String,
 }
 
@@ -74,14 +75,14 @@ impl Table {
 }
 
 impl Cases {
-    /// Every case, and then those with a weight again.
+    /// Lists each case as often as its weight says: first every case once, then the repeats.
     pub fn weighted(&self) -> Vec<&Case> {
         let repeats = self.case.iter().flat_map(|case| repeat_n(case, case.weight.unwrap_or(1)).skip(1));
         self.case.iter().chain(repeats).collect()
     }
 
-    /// Each block of seeds goes through the cases in an order of its own, so that a sheet's number gives no answer away.
-    /// Seed 1 has the first case.
+    /// The case for a seed. Consecutive seeds form blocks as long as the weighted list. Each block shuffles that list
+    /// anew, so that a sheet's number gives no answer away. Seed 1 has the first case.
     pub fn of_seed(&self, seed: u64) -> &Case {
         let mut cases = self.weighted();
         let count = cases.len() as u64;

@@ -1,4 +1,4 @@
-//! Where a wrong answer leads, if it is what a broken variant does.
+//! Shows the consequence of a student's wrong answer, if a broken variant of the protocol acts the same way.
 
 use std::fmt;
 
@@ -30,8 +30,8 @@ impl fmt::Debug for Damage {
 }
 
 impl Question {
-    /// `None` unless the broken variant meets the same question, goes wrong first as `answers` do, and then breaks an
-    /// invariant.
+    /// Plays the case in its broken variant. Returns `None` unless that run reaches the same question, `answers` has
+    /// the variant's first wrong answer, and an invariant then breaks.
     pub fn damage(&self, answers: &[String], registry: &[ProtocolEntry]) -> Option<Damage> {
         let played = Played::new(&self.draw.broken_text()?, registry).ok()?;
         let trace = played.session.trace();

@@ -26,7 +26,8 @@ use self::observe::{Played, Situation};
 pub use self::part::Part;
 use crate::exercise::Dice;
 
-/// A draw can miss its case, for instance if the names order two ballots the other way.
+/// The most attempts to draw a question. Random moves can miss the situation that their case is about, for instance if
+/// the shuffled names reverse the order of two ballots.
 const MAX_DRAWS: usize = 40;
 
 #[derive(Clone, Debug, PartialEq)]
@@ -77,7 +78,8 @@ impl Row {
     }
 }
 
-/// The names of a topic's cases, in which a frequent case repeats. From seed 1 on, each block of so many seeds has them all.
+/// The names of a topic's cases, each as often as its weight says. From seed 1 on, each block of as many seeds as this
+/// list has names covers the whole list.
 pub fn cases(topic: Topic) -> Vec<&'static str> {
     let table = Table::of(topic).map(|(_, cases)| cases.weighted()).unwrap_or_default();
     table.into_iter().map(|case| case.name.as_str()).collect()

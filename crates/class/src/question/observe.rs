@@ -28,7 +28,8 @@ pub(super) trait Practised: Protocol {
 
     fn timeout(timer: &Self::Timer) -> &'static str;
 
-    /// All parts that can be asked. Answers come from `step.after` and `step.sent`, and choices must not.
+    /// All parts that can be asked about a step. The right answers come from `step.after` and `step.sent`. The choices
+    /// that are offered must not depend on those two.
     fn reaction(step: &ObservedStep<Self>) -> Option<Vec<Part>>;
 
     /// The rows of a judgement.

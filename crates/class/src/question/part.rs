@@ -19,7 +19,7 @@ pub struct Part {
     pub answer: String,
     /// A judgement's sentences.
     pub reasons: Vec<String>,
-    /// Whether a judgement's rule leaves something open. Such a part is never asked.
+    /// Whether the judgement's rule cannot decide the answer. Such a part is never asked.
     pub is_open: bool,
 }
 

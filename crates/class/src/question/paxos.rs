@@ -56,7 +56,8 @@ impl Practised for Paxos {
         let own = before.disk.accepted.as_ref();
         let promise = |accepted| format!("promise, reporting {}", report(accepted));
 
-        // After a prepare, some students move their accepted value into its ballot.
+        // `other` is a further proposal to offer as a choice. After a prepare, some students wrongly give their
+        // accepted value the prepare's ballot.
         let (ballot, other, replies) = match message {
             Some(Msg::Promise { accepted, .. }) => return Some(vec![proposal(step, accepted.as_ref())?]),
             Some(Msg::Prepare { ballot }) => (
@@ -155,8 +156,9 @@ fn names<'a>(votes: impl IntoIterator<Item = &'a Vote<'a>>) -> String {
     votes.into_iter().map(|vote| vote.0).sorted().join(", ")
 }
 
-/// Once a value is chosen, every higher ballot has that value (P2b, §2.2). So the majority with the highest ballots all
-/// have it. If they agree but their ballots differ, a later ballot may have replaced a majority's votes: that is left open.
+/// Asks whether a value is chosen. Once one is, every higher ballot has that value (P2b, §2.2), so the majority of
+/// acceptors with the highest ballots all have it. If those agree on the value but not on the ballot, a later ballot
+/// may have overwritten an earlier majority, so the answer is left open.
 fn chosen(votes: &[Vote<'_>]) -> Part {
     let need = majority(votes.len());
     let mut ballots = votes.chunk_by(|one, next| one.1 == next.1).filter(|same| same.len() >= need);
@@ -187,9 +189,10 @@ fn chosen(votes: &[Vote<'_>]) -> Part {
     }
 }
 
-/// The next ballot can have a value if and only if some majority reports it as the highest (P2c, §2.2). Later ballots add
-/// none: a majority either is as it is here, or has its highest proposal from one of those next ballots. A delayed
-/// accept adds none either: the majority that would report it as the highest has only lower ballots here.
+/// Asks which values can be chosen in the end. The next ballot can propose a value if and only if some majority reports
+/// it as its highest proposal (P2c, §2.2). Later ballots make no further value possible: a majority either reports what
+/// it has now, or has its highest proposal from one of those next ballots. Nor does a delayed accept: a majority that
+/// would report its proposal as the highest has only lower ballots now.
 fn possible(votes: &[Vote<'_>]) -> Part {
     let value = |vote: &Vote<'_>| vote.1.map(|it| it.value.to_string());
     let mut choices = Vec::new();

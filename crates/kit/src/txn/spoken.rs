@@ -27,7 +27,8 @@ fn transfer(steps: &[Step]) -> Option<String> {
     }
 }
 
-/// The steps of a spoken transaction, as they are written after `txn`. `None` if no step is spoken.
+/// Translates steps such as `read x` into the transaction language, as written after `txn`. `None` if no step has such
+/// a spoken form.
 pub(super) fn written(text: &str) -> Option<String> {
     let of_step = |step: &str| match step.replace('=', " ").split_whitespace().collect_vec()[..] {
         ["transfer", sum, "from", from, "to", to] => {

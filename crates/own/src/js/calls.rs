@@ -6,7 +6,7 @@ use super::stop::{Result, refuse, type_error};
 use super::syntax::{ExprId, ExprKind};
 use super::value::{Kind, Value};
 
-/// The depth that a built-in function takes, whose frames on the stack are larger.
+/// The nesting depth that a call of a built-in function counts as. Its stack frames are larger than others.
 const BUILTIN_DEPTH: u32 = 8;
 
 /// The part of a call before its arguments.

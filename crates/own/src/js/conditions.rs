@@ -39,7 +39,7 @@ impl Machine<'_> {
         matches!(self.heap.kind(value), Some(Kind::Promise(_)))
     }
 
-    /// The function must just have returned a promise.
+    /// Whether every call of `function` returns a promise. Ask only right after a call of it has returned one.
     fn always_returns_promise(&self, function: &Value) -> bool {
         let Some(index) = self.function_index(function) else { return false };
         let function = &self.program.functions[index];

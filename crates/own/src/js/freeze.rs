@@ -18,7 +18,7 @@ use super::value::{Body, Frozen, Kind, Shape, Summary, Value};
 /// A freezer's findings about an object.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Visit {
-    /// The last freezer that has reached the object.
+    /// The value of `Heap::pass` for the last freezer that reached the object.
     pass: u32,
     is_shared: bool,
     number: Option<u32>,
@@ -68,7 +68,8 @@ impl Heap {
                     let global = program.globals().nth(place);
                     stop.line =
                         global.map_or_else(|| program.line_of(freezer.heap, variable), |global| global.line);
-                    // An earlier reference would point into the wrong table.
+                    // The old value cannot be restored if it holds a reference, which would point into the previous
+                    // table.
                     *variable =
                         before.get(place).filter(|old| !old.is_linked()).cloned().unwrap_or(Value::Hole);
                     unkept.get_or_insert(stop);
@@ -143,7 +144,8 @@ impl<'a> Freezer<'a> {
         self.heap.burnt += work / 2;
     }
 
-    /// Counts one way to an object. Returns whether its parts have yet to be searched.
+    /// Records that the search has reached an object, which may make it shared. Returns whether its parts have yet to
+    /// be searched.
     fn reach(&mut self, object: usize) -> bool {
         let slot = &mut self.heap.slots[object];
         if slot.mark.pass != self.heap.pass {
@@ -153,7 +155,8 @@ impl<'a> Freezer<'a> {
                 Content::Frozen(frozen) => (frozen.body.kind, frozen.summary.has_reference),
                 Content::Own(body) => (body.kind, true),
             };
-            // As a tree, a long chain of `then` would be nested too deeply.
+            // A pending promise always goes into the table: as a tree, a long chain of `then` would be nested too
+            // deeply.
             slot.mark.is_shared = matches!(kind, Kind::Promise(None));
             return has_links;
         }
@@ -174,7 +177,8 @@ impl<'a> Freezer<'a> {
         }
     }
 
-    /// A built-in list stays itself in the memory. A copy of it is an ordinary array.
+    /// The name of the built-in list, such as `peers`, that the object is. Only the memory keeps that name: on the disk
+    /// or in a copy, the list becomes an ordinary array.
     fn fixed_name(&self, object: usize) -> Option<&'static str> {
         self.heap.slots[object].fixed.filter(|_| self.target == Target::Memory)
     }
@@ -301,7 +305,8 @@ impl<'a> Freezer<'a> {
         self.seal(body, None).map(Some)
     }
 
-    /// Freezing closes the holes of a Map or a Set, so an iterator over it moves back by those that it has passed.
+    /// Freezes an object's items. Freezing removes the holes that deleted keys leave in a Map or a Set, so an
+    /// iterator's position is reduced by the number of holes before it.
     fn items<'l>(
         &mut self,
         kind: Kind,

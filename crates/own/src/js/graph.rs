@@ -31,8 +31,8 @@ impl Graph {
 }
 
 impl Heap {
-    /// Whether `ours` has the same contents as each of `theirs`, which are frozen and come with the base of their table.
-    /// If so, their shared objects become ours, so that `===` holds between them.
+    /// Whether `ours` has the same contents as each of `theirs`. Each of those is a frozen value, with the base of its
+    /// references. If so, their shared objects are replaced by those of `ours`, so that `===` holds between them.
     pub fn unify<'a>(
         &mut self,
         ours: &mut Value,

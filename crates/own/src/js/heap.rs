@@ -35,19 +35,19 @@ pub(crate) struct Heap {
     /// The built-in lists in use.
     fixed: Vec<usize>,
     pub burnt: usize,
-    /// Whether the disk may have changed since the owner last reset this.
+    /// Whether the disk may have changed since `Api::write_disk` last cleared this flag.
     pub has_unwritten: bool,
-    /// Counts the freezers.
+    /// The number of freezers so far. Each marks the objects that it reaches with its own number.
     pub(super) pass: u32,
 }
 
 pub(super) struct Slot {
     pub content: Content,
-    /// The tree that an own body was copied from, until the object or a part of it changes.
+    /// The frozen tree from which a `Content::Own` body was copied. Cleared when the object or a part of it changes.
     original: Option<Arc<Frozen>>,
     /// The object whose tree this was a part of.
     pub owner: Option<usize>,
-    /// The place in `Heap::table` from which the references in the body count.
+    /// The offset into `Heap::table` that is added to the number of each reference in the body.
     pub base: usize,
     /// Whether the object has been a part of the written disk in this step.
     pub is_on_disk: bool,
@@ -107,7 +107,7 @@ impl Heap {
         if number < self.old_disks {
             return self.thaw(Value::Shared(number));
         }
-        // The disk is written later, when an error would have no line.
+        // Check now that the value can be stored. The disk is written later, when an error would have no line.
         self.freeze_data(first, "the disk")?;
         self.new_disks.push(first.clone());
         self.has_unwritten = true;
@@ -221,7 +221,8 @@ impl Heap {
         Ok(Value::Live(self.fixed_slot(name, items.into())))
     }
 
-    /// The one object for a built-in list. An invariant can meet the `peers` of several servers.
+    /// Returns the heap's one object for a built-in list. Lists are matched by their items, not by name, because an
+    /// invariant can meet the `peers` of several servers.
     fn fixed_slot(&mut self, name: &'static str, items: List) -> usize {
         if let Some(&array) = self.fixed.iter().find(|&&array| self.body(array).items.iter().eq(items.iter()))
         {
@@ -381,7 +382,8 @@ impl Heap {
     ) -> Result<Value> {
         let is_reference = matches!(part, Value::Shared(_));
         let live = self.thaw_at(part, self.slots[owner].base)?;
-        // The table remembers a shared object. Any other is remembered by its owner.
+        // A second read must give the same live object. `table` records it for a shared object. For any other, store it
+        // in its owner.
         if let Value::Live(object) = live
             && !is_reference
         {

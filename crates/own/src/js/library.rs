@@ -1,7 +1,8 @@
 //! The built-in functions that are written in JavaScript, in the folder `programs/library`.
 //!
-//! A program gets only the files that it uses. They share a scope that the program cannot see, and their variables follow
-//! the program's own. Their code has line 0, so it is never lit, and its errors name the line that called it.
+//! A program gets only the files that it uses. The files share a scope that the program cannot see, and their variables
+//! follow the program's own. Their code has line 0, so the page never highlights it, and its errors name the line that
+//! called it.
 
 use super::machine::Machine;
 use super::stop::{Result, refuse};
@@ -43,7 +44,8 @@ impl Program {
         files.into_iter().filter_map(|(is_needed, text)| is_needed.then_some(text)).collect()
     }
 
-    /// The library's value for a name that is used in a line without a declaration.
+    /// Resolves a name that has no declaration to a function of the library. A program's own lines see only the public
+    /// functions. The library's code, whose `line` is 0, sees all.
     pub(super) fn library_value(&self, name: &str, line: u32) -> Option<Value> {
         if line > 0 && !names().any(|known| known == name) {
             return None;

@@ -226,7 +226,8 @@ impl<'a> Machine<'a> {
         self.ascend(result, expr.line)
     }
 
-    /// Evaluates an expression that follows another, whose value is `earlier`.
+    /// Evaluates an expression that follows another, whose value is `earlier`. If an `await` suspends the call,
+    /// `earlier` is held until it resumes.
     fn eval_after(&mut self, earlier: &Value, id: ExprId) -> Result<Value> {
         let result = self.eval(id);
         if let Err(stop) = &result {

@@ -96,7 +96,8 @@ impl Machine<'_> {
         self.subscribe(promise, reaction)
     }
 
-    /// Calls a function with a promise's `resolve` and `reject`. They share a ticket, which the first call uses up.
+    /// Calls `executor` with a promise's `resolve` and `reject`. The two share `ticket`, so that only the first call of
+    /// either takes effect.
     pub(super) fn execute(&mut self, promise: usize, executor: &Value, this: &Value) -> Result<()> {
         let ticket = self.heap.array(vec![Value::Live(promise)])?;
         let mut bound = |name| self.heap.bound(&Value::Builtin(name), &[Value::Undefined, ticket.clone()]);

@@ -17,7 +17,8 @@ enum Flow {
 }
 
 impl Flow {
-    /// The end of a loop whose body ended like this; `None` if the loop goes on.
+    /// Takes the flow with which a loop's body ended, and returns the flow with which the whole loop ends; `None` if
+    /// the loop goes on.
     fn of_loop(self, label: Label) -> Option<Flow> {
         match self {
             Flow::Next => None,
@@ -366,7 +367,8 @@ impl<'a> Machine<'a> {
         }
     }
 
-    /// `ending` is the end of the `try` or its `catch`. It takes effect unless the block ends otherwise.
+    /// Runs a `finally` block. `ending` is the result of the `try` or its `catch`. It takes effect unless the block
+    /// itself throws, returns or jumps.
     fn run_finally(&mut self, block: &'a Statement, ending: Result<Flow>) -> Result<Flow> {
         let ending = if self.is_resuming() { self.take_held_ending() } else { ending };
         match self.run(block) {

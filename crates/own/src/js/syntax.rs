@@ -13,7 +13,7 @@ use super::value::{Kind, Value};
 pub(super) type ExprId = usize;
 pub(super) type ScopeId = usize;
 pub(super) type ClassId = u16;
-/// Identifies a loop or a `switch` for `break` and `continue`, by the number of those around it.
+/// Identifies a loop or a `switch` for `break` and `continue`, by the number of loops and switches that enclose it.
 pub(super) type Label = usize;
 
 #[derive(Default, PartialEq)]
@@ -54,7 +54,7 @@ impl PartialEq for Expr {
 }
 
 #[derive(PartialEq)]
-// A tag of its own is quicker to read than one that hides in a field.
+// An explicit tag is quicker to read than one that the compiler packs into a field's niche.
 #[repr(u8)]
 pub(super) enum ExprKind {
     Constant(Value),

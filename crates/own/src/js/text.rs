@@ -127,7 +127,8 @@ impl Heap {
         value.as_text().map_or_else(|| self.show(value, limit), |text| shorten(text, limit))
     }
 
-    /// The value comes with the base of its references. `outer` has the objects around it.
+    /// Appends a value's description to `out`. `base` is the base of the value's references, and `outer` holds the
+    /// objects that enclose it.
     fn write<'a>(
         &'a self,
         out: &mut String,

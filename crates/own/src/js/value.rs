@@ -11,8 +11,8 @@ use super::list::List;
 use super::syntax::ClassId;
 
 #[derive(Clone, Default)]
-// With a tag of one byte, `Bool` would lie right behind it. Each copy of a value would then move seven odd bytes, which
-// stalls the processor.
+// An 8-byte tag keeps all payloads aligned. With a 1-byte tag, `Bool` would lie right behind it, and each copy of a
+// value would move seven unaligned bytes, which stalls the processor.
 #[repr(u64)]
 pub(crate) enum Value {
     #[default]
@@ -68,7 +68,7 @@ pub(crate) enum Outcome {
     Rejected,
 }
 
-/// The properties of an object that a message does not carry.
+/// An object's class and lock. Both are lost when the object is copied into a message.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct Shape {
     pub class: Option<ClassId>,

@@ -56,7 +56,8 @@ impl Machine<'_> {
         stop(Cause::Waits { at, promise })
     }
 
-    /// Ends a stretch of the current async call, whose own promise is `own`.
+    /// Handles the `result` of running an async function's body. At an `await`, saves the call's frame until the
+    /// awaited promise settles. Otherwise settles `own`, the promise that the call returns.
     pub(super) fn leave_async(&mut self, own: usize, result: Result<Value>) -> Result<()> {
         let Err(&Cause::Waits { at, promise }) = result.as_ref().map_err(|stop| &stop.cause) else {
             return self.resolve(own, result);
@@ -96,8 +97,9 @@ impl Machine<'_> {
 }
 
 impl Program {
-    /// Finds the stretch in which each variable of an async function is needed. A waiting call keeps no others, because
-    /// the explorer would tell states apart by them. `uses` holds (expression, function, binding).
+    /// Finds the range of expressions in which each variable of an async function is live. A waiting call keeps only
+    /// its live variables, because the explorer would tell states apart by dead ones. `uses` holds (expression,
+    /// function, binding).
     pub(super) fn find_lives(&mut self, uses: &[(ExprId, usize, usize)]) {
         let mut ends = vec![0; self.bindings.len()];
         for &(id, _, binding) in uses.iter().filter(|(_, function, _)| self.functions[*function].is_async) {
@@ -121,7 +123,8 @@ impl Program {
             for &index in scope.bindings.iter().filter(|_| function.is_async) {
                 let binding = &mut self.bindings[index];
                 let (Place::Local(slot) | Place::Cell(slot)) = binding.place else { continue };
-                // Even a constant may get its value in a later step than a closure captures it.
+                // Treat every captured variable as assigned: even a constant may get its value in a later step than the
+                // one in which a closure captures it.
                 binding.is_assigned |= binding.place == Place::Cell(slot);
                 let end = if binding.is_assigned { scope.expressions.end } else { ends[index] };
                 function.lives.push((slot, scope.expressions.start..end));

@@ -22,7 +22,7 @@ const GIVEN_BY: [(&str, &[&str]); 4] = [
 ];
 /// The functions that send, each with the function that declares its handlers.
 const SENDERS: [(&str, &str); 3] = [("send", "on"), ("rpc", "onRequest"), ("quorum", "onRequest")];
-/// Later warnings suggest no name, because each suggestion compares all names.
+/// After this many warnings, further ones suggest no similar name, because each suggestion compares all names.
 const MAX_HINTS: usize = 50;
 const LONGEST_NAME: usize = 40;
 
@@ -86,7 +86,8 @@ impl Program {
         let words: BTreeSet<&str> = texts.flat_map(str::split_whitespace).collect();
         let tables = self.tables();
 
-        // The evaluator explains a missing method itself, and a table can have any key.
+        // Do not warn of method calls, since the evaluator explains a missing method itself. Nor of reads from an
+        // object that is written with computed keys, since it can have any key.
         let mut excused = BTreeSet::new();
         for (_, kind) in self.own_expressions() {
             match *kind {

@@ -71,7 +71,7 @@ fn mathematics<'a>(dialect: Dialect, text: &'a str, warnings: &mut Vec<String>) 
             enclosed(text, "<latex>", "</latex>").or_else(|| enclosed(text, "<math>", "</math>"))?
         }
     };
-    // `<math>` holds AsciiMath, in which `2^32` raises both digits.
+    // `<math>` holds AsciiMath, which must not be read as LaTeX: there, the exponent of `2^32` is 32, not 3.
     let is_latex = !text[1..].starts_with(['m', 'M']);
     let shown = formula::plain(source).filter(|_| is_latex).unwrap_or_else(|| {
         warnings.push(format!(

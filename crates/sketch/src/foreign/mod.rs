@@ -194,7 +194,8 @@ impl Sequence {
             return Ok(());
         }
 
-        // A note comes after the previous message has arrived, also at its sender. That message may be in another branch.
+        // Place the note after the previous message has arrived, even if the note is on the sender's lane. That message
+        // may be in another branch.
         let time = self.sketch.place_for_note(lane).time.max(self.sketch.end()).max(self.frame_edge);
         self.sketch.push(self.line, Item::Note(Point { time, lane }, text))
     }

@@ -16,7 +16,8 @@ pub(super) fn words(request: &str, has_result: bool) -> Vec<&str> {
         _ => None,
     };
 
-    // A sign can also be a value, or part of a key such as `user:1`. The number of words tells.
+    // A sign such as `:` can separate key and value, be a value itself, or be part of a key such as `user:1`. The
+    // number of words that the verb expects decides which.
     if words.len() > count.unwrap_or(3) && words[2].chars().all(|c| c == '-' || SIGNS.contains(&c)) {
         words.remove(2);
     } else if count == Some(words.len() + 1)

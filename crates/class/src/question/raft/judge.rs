@@ -104,7 +104,8 @@ pub(super) fn safe_entries(servers: &[Server<Raft>]) -> Part {
     part
 }
 
-/// A correct run proves a yes, and two logs that contradict each other prove a no.
+/// Asks whether these logs can occur together. The answer is yes if they come from a correct run, and no if two of them
+/// contradict each other.
 pub(super) fn occurs(servers: &[Server<Raft>], is_correct_run: bool) -> Part {
     let flaw = servers.iter().tuple_combinations().find_map(|(one, other)| contradiction(one, other));
     let part = Part::one(
@@ -121,7 +122,8 @@ pub(super) fn occurs(servers: &[Server<Raft>], is_correct_run: bool) -> Part {
     }
 }
 
-/// A log up to an entry is a part of the log of that term's only leader (§5.2, §5.3).
+/// Explains why two logs cannot occur together, if they differ at or before entries of the same term. Up to such an
+/// entry, each log must be a prefix of the log of that term's only leader (§5.2, §5.3).
 fn contradiction(one: &Server<Raft>, other: &Server<Raft>) -> Option<String> {
     let [ours, theirs] = [one, other].map(|server| entries(&server.disk.log));
     let common = ours.iter().zip(&theirs).position(|(own, their)| own != their)?;

@@ -74,7 +74,8 @@ impl Practised for Raft {
     ) -> Option<Vec<Part>> {
         let own = before.disk.current_term;
         let other = message.as_ref().map_or(Some(own), Msg::term)?;
-        // The window shifts with the log's length, so that the answer has no fixed place in it.
+        // The range of terms that is offered shifts with the log's length, so that the right answer has no fixed place
+        // in it.
         let highest = own.max(other).0 + u64::from(message.is_none()) + before.disk.log.last_index().0 % 3;
         let current_terms = own.min(other).0.min(highest.saturating_sub(2))..=highest;
         let candidates = [None].into_iter().chain((0..*servers).map(NodeId::server).map(Some));

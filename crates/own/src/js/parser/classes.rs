@@ -48,7 +48,7 @@ impl Parser<'_> {
             self.parent(&mut class)?;
         }
 
-        // A program of 64 kB has fewer classes than an index can count.
+        // The cast cannot overflow: a program of 64 kB has too few classes for that.
         let index = self.program.classes.len() as ClassId;
         self.class = Some(OpenClass {
             index,

@@ -217,7 +217,8 @@ impl Parser<'_> {
         self.advance();
         let inner = self.expression()?;
         self.expect(")")?;
-        // A chain changes no value. It records the parentheses, which allow `??` beside `||`.
+        // Wrapping in `Chain` changes no value. It records the parentheses, without which `??` may not be mixed with
+        // `||`.
         let is_logical = matches!(self.program.expressions[inner].kind, ExprKind::Logical(..));
         Ok(if is_logical { self.add(start, ExprKind::Chain(inner)) } else { inner })
     }
