@@ -48,7 +48,8 @@ impl Dot {
         Some(Dot { event, centre: (bounds.x, bounds.y), radius: wide.min(high) })
     }
 
-    /// A shaft begins in the dot of its sending, and ends before that of its receipt. So it passes neither.
+    /// Whether `shaft` runs through this dot. A shaft that begins or ends at the dot, as at its own send or receive
+    /// event, does not count.
     fn is_passed_by(&self, shaft: Line) -> bool {
         let line = Area::along(shaft);
         let reach = self.radius + HALF_SHAFT;

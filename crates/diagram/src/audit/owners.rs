@@ -97,7 +97,8 @@ impl<'a> Body<'a> {
         report
     }
 
-    /// The last message is drawn much heavier than all others. For a label that lies along it, they are background.
+    /// Whether `written` is the last message's label and lies along its arrow. That arrow is drawn much heavier than
+    /// the others, so they count as background for this label.
     fn lies_along_last_arrow(&self, written: &Written<'_>) -> bool {
         let area = written.area();
         let is_along = |arrow: &AuditedShape<'_>| {

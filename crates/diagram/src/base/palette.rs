@@ -27,8 +27,9 @@ pub fn hue(epoch: u64) -> u8 {
     (epoch % EPOCHS) as u8
 }
 
-/// The number that gives an epoch its [`hue`]. Ballots leave gaps, so two in a row could look alike. A run of moves
-/// therefore counts them in the order in which they begin.
+/// The number that gives an epoch its [`hue`], usually the epoch itself. Ballot numbers have gaps, so two consecutive
+/// ballots could get similar hues. A run with moves therefore numbers its ballots 1, 2, … in the order in which they
+/// begin.
 pub fn ordinal(session: &dyn Session, epoch: Option<u64>) -> Option<u64> {
     const STATUSES: usize = 64;
     let trace = session.trace();

@@ -81,7 +81,8 @@ pub const AUTO_STATE: &str = "auto";
 const ANSWER_STATE: &str = "?";
 
 impl View {
-    /// This view with the marks of `answer`, and with room for its words in place of the state. See `Layout::draw_answer`.
+    /// Prepares this view for `answer`: unfolds its events and messages, and reserves the lanes' ends for its text in
+    /// place of the state pictures. See `Layout::draw_answer`.
     #[must_use]
     pub fn asking(mut self, answer: &Answer, trace: &Trace) -> View {
         if !answer.lanes.is_empty() {

@@ -49,7 +49,8 @@ pub(crate) fn after_outcome(
         .map_or(episode.end(), |id| key_of(trace, id))
 }
 
-/// The first moment after `after` that a further move's column follows. The first move takes in a silent start.
+/// The first moment after `after` that comes just before a move's column, or `NEVER`. If no message is sent before the
+/// first move, the start of the run belongs to that move's column.
 pub(crate) fn end_of_move(trace: &Trace, after: Key) -> Key {
     let ends = trace.move_columns().map(|moves| Key::end_of(moves[0].at.since(Ns(1))));
     let is_silent = |end| events_between(trace, Key::START, end).iter().all(|&id| trace.sends(id).is_empty());

@@ -17,14 +17,14 @@ use crate::content::rivals::is_split_vote;
 use crate::content::state;
 use crate::content::waits::Wait;
 
-/// An episode brings at most this many messages, and this many outcomes: the latest.
+/// The maximum numbers of messages and of outcomes that an episode adds to a column. The latest are kept.
 pub(crate) const MESSAGES: usize = 64;
 const OUTCOMES: usize = 16;
 
-/// A column has at most this many kept marks: the latest.
+/// The maximum number of marks with `Reason::Kept` in a column. The latest stay.
 const KEPT: usize = 48;
 
-/// The number of further events that a cast takes on either side of the playhead, and the number that it searches.
+/// On each side of the playhead, a cast adds up to `EXTRAS` non-routine events, out of the nearest `SEARCHED` events.
 const EXTRAS: usize = 32;
 const SEARCHED: usize = 300;
 
@@ -41,7 +41,7 @@ pub(crate) enum Reason {
     Kept,
 }
 
-/// The marks of the time after one moment, up to another.
+/// The events and messages to draw for the time span that begins after `after` and ends at `end`.
 #[derive(Clone, Debug)]
 pub(crate) struct Cast {
     after: Key,
@@ -57,7 +57,7 @@ pub(crate) struct Thread {
     strong: Vec<MsgId>,
     /// The rest of each broadcast, which the quorum did not need.
     faint: Vec<MsgId>,
-    /// The nodes of a phase in which all tell all. Empty if the episode has none.
+    /// The nodes that take part in an all-to-all phase. Empty if the episode has none.
     pub mesh: Vec<NodeId>,
 }
 
@@ -66,8 +66,8 @@ impl Thread {
         let trace = session.trace();
         let mut strong: Vec<MsgId> =
             episode.messages().skip(episode.messages().count().saturating_sub(MESSAGES)).collect();
-        // An outcome's own messages are strong where they give a node another role, as the decision of 2PC does.
-        // So is a refusal.
+        // A message that the outcome's event sends is strong if it is a refusal, or if it changes its receiver's role,
+        // as the decision of 2PC does.
         let refuses = |id| session.message(id).is_some_and(|it| session.legend().is_refusal(&it.label));
         strong.extend(sent(trace, episode.event()).take(MESSAGES).filter(|&id| {
             episode.rank() != Rank::Setup
@@ -99,8 +99,9 @@ impl Thread {
         self.strong.extend(requests.filter(|&id| session.message(id).is_some_and(|it| !it.routine)));
     }
 
-    /// Of a phase in which all tell all, keeps strong only the messages to the heading's node. Rivals who ask for
-    /// votes each time out on their own, and make no such phase.
+    /// Makes the messages of all-to-all phases faint, except edited ones and those to `node`, the heading's node. Only
+    /// messages sent in reaction to a message count, so the vote requests of rivals that each timed out are no such
+    /// phase.
     fn thin_meshes(&mut self, session: &dyn Session, node: NodeId) {
         let trace = session.trace();
         let is_relayed =
@@ -118,8 +119,8 @@ impl Thread {
 }
 
 impl Cast {
-    /// The faults, and the reader's calls, notes and edits. The `unfolded` events bring the messages between them,
-    /// and those that they sent in vain.
+    /// A cast of the faults, and of the reader's calls, notes and edits. Also adds the `unfolded` events, the messages
+    /// between them, and the messages that they sent and no node handled.
     pub fn kept(session: &dyn Session, story: &Story, unfolded: &Set<EventId>, after: Key, end: Key) -> Cast {
         let trace = session.trace();
         let mut cast = Cast { after, end, events: Map::new(), strong: Set::new() };
@@ -133,7 +134,7 @@ impl Cast {
         }
         for entry in &session.scenario().script {
             match entry.action.target() {
-                // A move's reach also loses the heartbeats that follow it.
+                // A move that limits whom a node reaches also drops later heartbeats. Do not draw those as edits.
                 Target::Message(id)
                     if trace.has_moves() && session.message(id).is_some_and(|it| it.routine) => {}
                 Target::Timer(id) if trace.has_moves() => {
@@ -164,7 +165,8 @@ impl Cast {
         cast
     }
 
-    /// Adds an author's subjects. A partition has an event on every lane, and is kept once as a fault.
+    /// Adds the events that an author has chosen, as kept marks. Skips cut and heal events: a partition has one on
+    /// every lane, and is already kept once as a fault.
     pub fn keep(&mut self, trace: &Trace, events: impl Iterator<Item = EventId>) {
         let has_dot = |&id: &EventId| {
             trace.event(id).is_some_and(|it| !matches!(it.kind, EventKind::Cut | EventKind::Heal))
@@ -188,8 +190,8 @@ impl Cast {
 
     /// Adds the events around `now` that are no routine. Returns the first moment that it has not looked at.
     ///
-    /// `rank` is that of the column's episode. A further kind of message is strong, except in the set-up and in the
-    /// workload's calls.
+    /// Also makes a non-routine message strong if no strong message has its kind yet. `rank` is that of the column's
+    /// episode. For a set-up or background episode, only the messages of the script's own calls can become strong.
     pub fn add_extras(&mut self, session: &dyn Session, story: &Story, now: Key, rank: Option<Rank>) -> Key {
         let trace = session.trace();
         let is_extra = |&id: &EventId| {
@@ -207,7 +209,8 @@ impl Cast {
         let mut extras: Vec<EventId> =
             past.filter(is_extra).take(EXTRAS).chain(ahead.by_ref().take(EXTRAS)).collect();
         let unseen = ahead.next().or(future.get(SEARCHED).copied());
-        // A routine step of this column may send what turns out to be news in the next.
+        // Also look past the column's end: a routine step in this column may send a message whose receipt in the next
+        // column is not routine.
         extras.extend(events_between(trace, self.end, NEVER).iter().take(EXTRAS).copied().filter(is_extra));
 
         for id in extras {

@@ -15,10 +15,12 @@ use crate::content::cast::{key_of, sent};
 /// The rivals' distances from their epoch's hue. They avoid the hues of the previous and the next epoch.
 const OFFSETS: [u64; 5] = [2, 3, 5, 6, 4];
 
-/// A voter keeps its candidate's hue for at most so many events, since each mark looks for that end.
+/// The maximum number of events for which a voter keeps its candidate's hue. This bounds the search in
+/// `end_of_support`, which runs for each mark.
 const MAX_SUPPORT: u32 = 32;
 
-/// A dashed lane alone is no candidacy: prepared participants and replicas in a view change work together.
+/// The epoch in which a node is a candidate. Tests the role, not whether the lane is dashed: prepared participants and
+/// replicas in a view change have dashed lanes too, but do not compete.
 fn stands_for(status: Status) -> Option<u64> {
     status.epoch.filter(|_| status.role == "candidate")
 }
@@ -101,7 +103,8 @@ fn candidate_hue(trace: &Trace, event: EventId) -> Option<u8> {
 pub(crate) fn campaign_hue(trace: &Trace, id: MsgId, epoch: u64) -> Option<u8> {
     let sending = trace.sender(id)?;
     let asking = match trace.event(sending)?.cause {
-        // After a pre-vote, a message begins the candidacy.
+        // The sending event may itself begin the candidacy. After a pre-vote a message causes that event, but what it
+        // sends is a request, not an answer.
         _ if candidacy(trace, sending) == Some((sending, epoch)) => sending,
         Cause::Message(request) if request.node == trace.message(id)?.to => trace.sender(request)?,
         _ => sending,

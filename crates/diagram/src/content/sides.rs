@@ -78,7 +78,8 @@ pub(crate) fn partitions_until(session: &dyn Session, now: Ns) -> Vec<Sides> {
     known.rev().take(LATEST_PARTITIONS).collect()
 }
 
-/// The first lanes of a story. If no order suits all `partitions`, the first ones win.
+/// The value of `View::order` for a story. If no order keeps the sides of all `partitions` together, drops partitions
+/// from the end of the list until one does.
 pub(crate) fn lane_order_for(trace: &Trace, view: &View, partitions: &[Sides]) -> Vec<NodeId> {
     if !view.order.is_empty() || !view.groups.is_empty() {
         return view.order.clone();
@@ -151,11 +152,11 @@ struct Class {
     nodes: Vec<NodeId>,
 }
 
-/// The first lanes of a view that sets no order.
+/// The nodes whose lanes come first, for a view that sets no order. `None` keeps the default order.
 fn by_side(session: &dyn Session, view: &View) -> Option<Vec<NodeId>> {
     let partitions = partitions(session, view);
     if partitions.is_empty() && view.focus.is_some() {
-        // Without a partition, a scene's sides are the network's places.
+        // With a focus but no partition, group the lanes by their place in the network.
         return Some(
             session.scenario().network.places.iter().flat_map(|place| place.nodes.clone()).collect(),
         );

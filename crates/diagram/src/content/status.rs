@@ -90,7 +90,7 @@ pub(crate) enum Condition {
     NotStarted,
     Down,
     DiskLost,
-    /// Of the nodes that share a lane.
+    /// At least one of the nodes that share a lane is down.
     SomeDown,
     Paused,
     Byzantine,

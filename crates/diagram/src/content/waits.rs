@@ -25,7 +25,8 @@ pub(crate) struct Wait {
     pub wordings: Vec<String>,
 }
 
-/// The deciding timer comes first. Empty unless a clock is wrong, or the timer ends a lease or a commit wait.
+/// The timers to draw for an episode: the one that decides it, then the one that it has beaten, if any. Empty unless a
+/// clock is wrong, or the deciding timer ends a lease or a commit wait.
 pub(crate) fn waits(session: &dyn Session, episode: Episode<'_>) -> Vec<Wait> {
     let Some(own) = deciding(session, episode) else { return Vec::new() };
     let beaten = beaten_countdown(session, &own).or_else(|| beaten_timer(session, &own));
@@ -65,7 +66,8 @@ fn deciding(session: &dyn Session, episode: Episode<'_>) -> Option<Wait> {
     Some(Wait { set, end, wordings })
 }
 
-/// The server whose message has set a timer. A follower that has just started waits for the leader.
+/// The server that a timer waits for: the one whose message was handled at `set`, the event that set the timer. For a
+/// timer set at the node's first event, the leader.
 fn awaited(session: &dyn Session, set: EventId) -> Option<NodeId> {
     let trace = session.trace();
     let leads = |&node: &NodeId| {
@@ -97,7 +99,8 @@ fn beaten_timer(session: &dyn Session, wait: &Wait) -> Option<Wait> {
     })
 }
 
-/// The lease of the node whose request has set the timer, if it has not run out on that node's clock.
+/// A countdown, such as a lease, on the node whose message set the wait's timer. `None` unless it is still running on
+/// that node's clock when the wait ends.
 fn beaten_countdown(session: &dyn Session, &Wait { set, end, .. }: &Wait) -> Option<Wait> {
     const SEARCHED: usize = 64;
     let trace = session.trace();

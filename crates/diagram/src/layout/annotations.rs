@@ -101,7 +101,8 @@ impl Layout {
         Some(PlacedAnnotation::unnamed("sketch-span", from, (begin, end)))
     }
 
-    /// A clock's ticks at whole times, as many as stay apart. The logical scale has no place for them.
+    /// A clock's ticks at whole units of a sketch's time. Skips a tick within one em of the previous one. Empty on the
+    /// logical scale.
     pub(crate) fn clock_ticks(&self, node: NodeId, window: (f64, f64)) -> Vec<PlacedAnnotation> {
         let across = self.lanes.across(node).filter(|_| self.view.scale != TimeScale::Logical);
         let Some(across) = across else { return Vec::new() };

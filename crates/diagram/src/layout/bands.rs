@@ -34,7 +34,8 @@ pub(crate) struct Band {
     /// The tinted areas of a partition's sides, as (hue, extent). Empty if walls part them.
     pub islands: Vec<(usize, Strip)>,
     pub gates: Vec<Gate>,
-    /// Whether the band begins and ends at the first position of an instant. A story stretches the present instant.
+    /// Whether to place the band's ends with `Axis::first_x_of`. Set in a story, where the present instant covers a
+    /// range of positions.
     pub is_early: bool,
 }
 
@@ -186,7 +187,8 @@ fn parted(
         near: border(place) - half,
         far: border(place) + half,
     };
-    // The whole partition's traffic tells the side of a client that is still silent in the focus.
+    // Prefer walls that no message of the whole partition crosses: a client that is silent in the focus may show its
+    // side later. Fall back to the messages in the focus.
     if let Some(walls) = (0..2).find_map(|place| walls(trace, lanes, &runs, spans.map(|it| it[place]))) {
         return (walls.into_iter().map(wall).collect(), Vec::new());
     }

@@ -65,7 +65,7 @@ pub(crate) fn bars(
         // The last lane has room only as far as the time axis.
         let room = lanes.gap_of(node).min(lanes.to - across);
         let (first, near) = (bars.len(), across + below);
-        // A call whose end lies in the fog may wait no longer.
+        // In a run seen from one node, skip other nodes' calls with no known return: they may have returned unseen.
         let is_in_sight = trace.viewer().is_none_or(|viewer| viewer == node);
         for op in line.ops.iter().filter(|op| is_in_sight || op.returned.is_some()) {
             let at = |index| trace.event(EventId { node, index }).map(|event| event.key.instant());

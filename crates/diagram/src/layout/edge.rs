@@ -33,7 +33,7 @@ pub(crate) fn clear_edge(layout: &Layout, x: f64) -> f64 {
     cut.unwrap_or(x).max(0.0)
 }
 
-/// The label of an axis break. Its verb tells it from the times beside it.
+/// The label of an axis break. The word "skips" distinguishes it from the tick labels beside it.
 pub(crate) fn left_out(gap: &Break) -> String {
     format!("skips {}", idle(gap.span))
 }

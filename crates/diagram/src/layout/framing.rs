@@ -72,7 +72,8 @@ impl Layout {
         best
     }
 
-    /// The total cost of the required texts' places, and a claim for each that is hard to read or has no place.
+    /// The total placement cost of the required texts, and a claim for room on the axis for each one that is hard to
+    /// read or was not placed.
     fn strain(&self, session: &dyn Session) -> (usize, Vec<Slot>) {
         let mut sum = 0;
         let mut claims = Vec::new();
@@ -127,7 +128,8 @@ impl Layout {
         self.event_layout.window
     }
 
-    /// Whether the lanes have their clocks' ticks. A scene needs them only to measure time, or to compare clocks.
+    /// Whether to draw clock ticks on the lanes. A story has none. A focus has them only on the true scale, where they
+    /// measure time, or if a clock is wrong, to compare the clocks.
     pub(crate) fn has_ticks(&self, trace: &Trace) -> bool {
         let mut segments = trace.lanes().flat_map(|(_, lane)| lane.clock.segments());
         match self.view.focus {
@@ -227,7 +229,8 @@ impl<'a> Framing<'a> {
         for x in self.focus.events.iter().filter_map(|&id| x(id)) {
             reach = (reach.0.min(x), reach.1.max(x));
         }
-        // A claim at the end of the focus has no later mark to push away.
+        // A claim makes room by pushing later marks away. At the end of the focus there are none, so extend the focus
+        // to cover the claim.
         for claim in &self.claims {
             reach.1 = reach.1.max(axis.x_of(claim.at) + claim.room - 2.0 * self.view.text_px);
         }

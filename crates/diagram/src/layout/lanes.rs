@@ -147,8 +147,8 @@ impl Lanes {
         self
     }
 
-    /// Shares the same room out for a story: more where a wall parts two lanes, and less at the edges. Keeps the lanes
-    /// as they are if a call's bar would have no room.
+    /// Respaces a story's lanes within the same total size: wider gaps where a partition's wall runs, and smaller
+    /// margins. Keeps the lanes as they are if a call's bar would have no room.
     pub fn with_walls(mut self, view: &View, partitions: &[Sides]) -> Lanes {
         let after = |place: usize| match (self.shown[place], self.shown.get(place + 1)) {
             (own, Some(next))

@@ -11,7 +11,8 @@ use crate::layout::placer::Caption;
 use crate::layout::placer::costs::FLAW;
 use crate::layout::scale::Gaps;
 
-/// The last event's texts stay within this many em before it, since its message's sending may be out of sight.
+/// The distance before the last event within which its texts should stand, in em. Its message may have been sent
+/// outside the viewport.
 const SIGHT: f64 = 18.0;
 
 /// Widens the gaps of a live view until a label fits along each arrow. Zooming out gives that room up first.
@@ -29,7 +30,7 @@ pub(super) fn spread(gaps: Gaps, view: &View, zoom: f64) -> Gaps {
 }
 
 impl Layout {
-    /// Places the texts of the last event. A role that stands whole on its page keeps that place.
+    /// Places the texts of the last event. A role label that the page already shows unshortened stays where it is.
     pub(crate) fn captions_of_last(&self, session: &dyn Session, event: EventId) -> Vec<Caption> {
         let Some((x, y)) = self.event_at(event) else { return Vec::new() };
         let em = self.view.text_px;
@@ -61,7 +62,7 @@ impl Layout {
     /// The event that a live view draws strongest. A sketch has none, and a selection takes the emphasis for itself.
     pub(crate) fn last_event(&self, session: &dyn Session, frame: &Frame) -> Option<EventId> {
         let trace = session.trace();
-        // A move ends on a chance acknowledgement.
+        // The event at which a move ends is incidental, such as an acknowledgement, so do not emphasize it.
         let ends_move = trace.moves().iter().any(|it| it.at < it.end && Key::end_of(it.end) == frame.now);
         let applies = !ends_move
             && self.view.is_live()

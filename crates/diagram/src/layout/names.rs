@@ -13,7 +13,7 @@ use crate::layout::lanes::Lanes;
 
 /// The font size of a name, in em.
 pub(crate) const LARGE: f64 = 1.25;
-/// A wider name beside a sketch's lane takes two lines, in em.
+/// The width in em above which a name beside a sketch's lane wraps into two lines.
 const WIDE: f64 = 10.0;
 
 /// The name of a node's lane, which it may share with a group.
@@ -24,7 +24,8 @@ pub(crate) fn name_at(session: &dyn Session, lanes: &Lanes, node: NodeId) -> Str
     }
 }
 
-/// Only the hosts of a log may have names that are too long for any gutter.
+/// Whether the lanes' names are shown unshortened. False only for a log without a focus, since host names may be too
+/// long for any gutter.
 pub(crate) fn are_whole(session: &dyn Session, view: &View) -> bool {
     !is_recorded(session.scenario()) || session.trace().is_sketch() || view.focus.is_some()
 }

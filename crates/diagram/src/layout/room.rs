@@ -23,7 +23,7 @@ use crate::layout::{SQUEEZE, bars};
 const AROUND: f64 = 1.8;
 /// Horizontal lanes move apart rather than let a text get wider than this, in em.
 const COLUMN: f64 = 16.0;
-/// A text up to this wide is not wrapped to save time, in em.
+/// The width in em up to which a text stays on one line, even if wrapping would save room on the time axis.
 const SHORT: f64 = 7.0;
 /// Vertical lanes move apart rather than let a text have more lines than this.
 const LINES: usize = 5;

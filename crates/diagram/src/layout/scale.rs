@@ -142,7 +142,7 @@ impl Axis {
         self.front.x(at)
     }
 
-    /// Like `x_of`, but where time stands still at an instant, the position at which it stops.
+    /// Like `x_of`, but if an instant covers a range of positions, returns the start of that range.
     pub fn first_x_of(&self, at: Instant) -> f64 {
         let next = self.front.points.get(self.front.points.partition_point(|&(point, _)| point < at));
         next.filter(|&&(point, _)| point == at).map_or_else(|| self.x_of(at), |&(_, x)| x)

@@ -42,7 +42,8 @@ impl Shaft {
         zones.find(|&(before, after)| 0.0 < before && before < part && part < after)
     }
 
-    /// Holds the fraction `part` back before a lane until it is well past it. The result never falls as `part` grows.
+    /// If the fraction `part` lies within a lane's clearance, moves it back to where the segment enters that clearance.
+    /// The result never decreases as `part` grows.
     pub fn short_of_lanes(self, part: f64, lanes: &Lanes) -> f64 {
         self.lane_around(part, lanes).map_or(part, |(before, _)| before)
     }

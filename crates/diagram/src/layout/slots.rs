@@ -27,7 +27,7 @@ pub(super) fn axis(
         trace.lanes().map(|(_, lane)| vec![f64::NAN; lane.events.len()]).collect();
     let gaps = match view.scale {
         TimeScale::True if !trace.is_sketch() => return (Axis::straight(LEAD, space.px_per_s), events),
-        // A sketch's times have no unit, so even its true scale gives way to words.
+        // A sketch's times have no unit, so even its true scale may be stretched to make room for texts.
         TimeScale::True => {
             let line = if view.stamps == Stamps::None { 0.0 } else { view.text_px * 2.5 };
             Gaps { neighbours: 0.0, line, slant: view.text_px * 0.6, idle: f64::INFINITY, ..gaps }

@@ -106,8 +106,8 @@ impl<'a> PresentLine<'a> {
         last.iter().any(takes_its_place) || self.hides_waiting_messages(caption)
     }
 
-    /// While the reader chooses the next message, the waiting ones stand after the line. A role would cover them, and
-    /// the lane's head tells it too.
+    /// Whether `caption` is a role label that would cover the waiting messages, which stand after the playhead's line
+    /// while the reader chooses the next one. The label can go, since the lane's head shows the role too.
     fn hides_waiting_messages(&self, caption: &Caption) -> bool {
         let now = self.moment.now.instant();
         caption.text.topic == Topic::Role

@@ -222,7 +222,7 @@ pub(crate) fn pill(layout: &Layout, moment: &Moment<'_>, along: f64) -> (Area, S
         Some((_, to)) if along > to => (to, layout.event_layout.length),
         window => window.unwrap_or((0.0, layout.event_layout.length)),
     };
-    // Where time runs down, a story's last heading has the same margin.
+    // When time runs down, a story's headings share the margin with this label, so keep the label below the last one.
     let heading =
         story::revealed(layout, moment.now).last().filter(|_| layout.view.flow == Flow::TopToBottom);
     let least = heading

@@ -162,7 +162,8 @@ impl Panel<'_> {
         reading(trace, id.node, key_of(trace, id)).unwrap_or_default()
     }
 
-    /// A third of the width goes by time, and the rest in equal steps.
+    /// Positions the events' dots. Each position is a weighted mean: one third from the event's time, and two thirds
+    /// from its rank in time order.
     fn dots(&self, lanes: &Map<NodeId, f64>, left: f64) -> Map<EventId, Place> {
         let time = |id| {
             if self.is_slid { self.reading(id) } else { key_of(self.session.trace(), id).at.0 as LocalNs }
@@ -180,7 +181,7 @@ impl Panel<'_> {
         events.iter().enumerate().filter_map(dot).collect()
     }
 
-    /// Returns an arrow that points back in time.
+    /// Draws the answer's messages. Returns the first arrow that points back in time, if any.
     fn arrows(&mut self, dots: &Map<EventId, Place>) -> Option<Shaft> {
         let trace = self.session.trace();
         let unit = self.em / 12.0;

@@ -51,7 +51,8 @@ fn timers(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
         let class = if skew.is_some_and(Skew::drifts) { "timer-bar wrong-clock" } else { "timer-bar" };
         pen.rect(key.clone(), class, one, other, 0.3 * em).title(bar.wait.wordings[0].clone());
 
-        // The line above the columns' times is free unless a call's bar reaches into it.
+        // The "to scale" note goes in the bottom row. If the recap has that row, use the line above it, unless the last
+        // lane is so close that a call's bar could reach into it.
         let y = layout.lanes.size - 2.0 * em;
         let last =
             layout.lanes.shown().last().and_then(|&node| layout.lanes.across(node)).unwrap_or_default();

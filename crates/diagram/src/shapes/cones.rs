@@ -59,7 +59,7 @@ fn spans(layout: &Layout, trace: &Trace, related: &Related, lane: usize, now: Ke
     let count = trace.node_count_until(node, until);
     let x = |index| layout.along_of(trace, EventId { node, index }).unwrap_or_default();
 
-    // A band's edge after the event `last` keeps clear of the dots on both sides.
+    // Clamps `wanted`, the position of a band's edge after the event `last`, so that it clears the dots on both sides.
     let edge = |last: u32, wanted: f64| {
         let is_drawn = |index: &u32| layout.is_overview() || !layout.folds.is_quiet(lane, *index);
         let before = (1..=last).rfind(is_drawn).map_or(-reach, x);

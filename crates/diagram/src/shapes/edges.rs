@@ -78,7 +78,7 @@ impl Shape {
     }
 }
 
-/// The weight comes from the style sheet, and not from what the layout assumed.
+/// Whether the style sheet makes the shape bold, whatever weight the layout assumed.
 fn is_bold(shape: &Shape) -> bool {
     static WEIGHTS: LazyLock<Weights> = LazyLock::new(|| Weights::of(rules()));
     WEIGHTS.is_bold(shape)

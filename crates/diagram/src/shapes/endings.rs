@@ -105,7 +105,7 @@ impl Scene {
             .filter(|layer| layer.name != "current")
             .for_each(|layer| self.append(layer, along(board.gutter)));
         for mut heads in board.names().iter().cloned() {
-            // The board's name has the corner of this count.
+            // Drop the count of texts that were left out, since the board's name stands in the same corner.
             Rc::make_mut(&mut heads.shapes).retain(|shape| !shape.class.ends_with("left-out"));
             self.append(&heads, (0.0, 0.0));
         }

@@ -43,7 +43,7 @@ pub(crate) fn hidden_lanes(pen: &mut Pen, layout: &Layout, session: &dyn Session
     let view = &layout.view;
     let hidden = layout.nodes.iter().filter(|node| view.focus.is_some() && view.hidden_nodes.contains(node));
     let names: Vec<String> = hidden.map(|node| name_of(session.scenario(), node)).collect();
-    // The names of a vector's entries take that corner, and list all nodes.
+    // With vector timestamps, that corner shows the order of the vector's entries, which already names all nodes.
     if names.is_empty() || view.stamps == Stamps::Vector {
         return;
     }
@@ -71,7 +71,7 @@ pub(crate) fn left_out(pen: &mut Pen, layout: &Layout, texts: &[String]) {
     let top = match (pen.flow, &layout.told) {
         (Flow::LeftToRight, _) => em,
         (Flow::TopToBottom, None) => layout.gutter - em * 1.8,
-        // A story counts its folded messages in the upper corner.
+        // Stay below a story's count of folded messages, which takes the top of this corner.
         (Flow::TopToBottom, Some(_)) => layout.gutter - em * 1.3,
     };
     for (row, line) in [count.as_str(), "left out"].into_iter().enumerate() {
@@ -274,7 +274,8 @@ fn above(
     let role_room = layout.lanes.gap * turns as f64 - text * APART;
     let is_whole = turns > 1 && width(&summary.role, text) <= role_room;
     let (role, epoch) = if is_whole { (summary.role.as_str(), "") } else { parts(&summary.role) };
-    // A long role of the first lane reaches into a story's corner, whose top belongs to the page's button.
+    // In a story, stagger the roles from the second line on. A long role of the first lane reaches into the corner, and
+    // the web page has a button at the top of that corner.
     let turn = (place + usize::from(layout.told.is_some())) % turns;
     let [role_y, last_y] = [turn, turns].map(|line| text * (2.8 + LINE * (line + rows - 1) as f64));
     let stale = format!("{epoch} {}", summary.condition.words()).trim_start().to_owned();

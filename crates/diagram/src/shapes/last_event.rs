@@ -10,7 +10,8 @@ use crate::shapes::arrows::{head, refusal};
 use crate::shapes::moment::Moment;
 use crate::shapes::pen::Pen;
 
-/// A scene rings its last step too. All its messages keep their weight, since its author has chosen them.
+/// Draws the ring around the last event in a view with a focus. Does not make its message heavier, since the author has
+/// chosen which messages to emphasize.
 pub(crate) fn in_scene(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
     let trace = moment.trace;
     if layout.view.focus.is_some()

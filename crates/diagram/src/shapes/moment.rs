@@ -80,7 +80,8 @@ impl Moment<'_> {
     /// Whether a message is in flight: sent, but neither arrived nor lost.
     pub fn is_under_way(&self, arrow: &Arrow) -> bool {
         let now = self.now.instant();
-        // A story stretches the present instant, and a message that is lost in it has its cross at once.
+        // In a story, the present instant covers a range of the axis, so a message lost at this instant already shows
+        // its cross.
         let is_lost =
             arrow.over == now && matches!(arrow.fate, FateKind::Cut | FateKind::Dropped) && self.is_story();
         if arrow.sent > now || arrow.over < now || is_lost || arrow.is_in_fog {
@@ -107,7 +108,8 @@ impl Moment<'_> {
     pub fn dim_arrow(&self, arrow: &Arrow) -> &'static str {
         if let Some(focus) = self.focus {
             return match (focus.messages.contains(&arrow.id), focus.is_story) {
-                // The weight of a message in flight must not tell whether it will count.
+                // Draw all messages in flight alike, so that their weight does not reveal which will lead to an
+                // outcome.
                 (_, true) if self.is_under_way(arrow) && !focus.is_authored => {
                     " dim aside in-story on-its-way"
                 }

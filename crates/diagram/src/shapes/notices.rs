@@ -75,7 +75,8 @@ impl Notices {
         let room = self.width;
         let mut all = view.focus.as_ref().map(|focus| remarks(session, focus)).unwrap_or_default();
 
-        // A headline may begin with its node's name, which stands before it anyway. An author's text stays whole.
+        // Strip the node's name from the start of a headline, since the list already puts it before each text. Leave an
+        // author's own remarks unchanged.
         let is_typed = |text: &str| {
             view.focus.iter().flat_map(|focus| &focus.on).any(|subject| split_remark(subject).1 == Some(text))
         };
@@ -101,8 +102,8 @@ impl Notices {
         }
     }
 
-    /// Adds the partitions and cuts that stand, and then `of_nodes`, which is `None` if no node ever has a fault to
-    /// list. As many as fit share a line.
+    /// Adds the partitions and cuts active at `now`, then the node faults in `of_nodes`, as many per line as fit.
+    /// `of_nodes` is `None` if no node has a fault to list at any time of the run.
     pub(crate) fn add_faults(&mut self, session: &dyn Session, now: Key, of_nodes: Option<Vec<String>>) {
         let (scenario, cuts) = (session.scenario(), session.trace().cuts());
         let reserved = self.lines + usize::from(of_nodes.is_some() || !cuts.is_empty());

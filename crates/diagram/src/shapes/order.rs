@@ -52,7 +52,7 @@ impl Layout {
         cones(&mut pen, self, session.trace(), &related, now);
         bands.shapes = Rc::new(std::mem::take(&mut pen.shapes));
 
-        // The legend takes the row of a story's times.
+        // Remove the times below a story's columns, since the legend takes their row.
         for headings in layers.iter_mut().filter(|layer| layer.name == "headings") {
             Rc::make_mut(&mut headings.shapes).retain(|shape| shape.class != "axis-number");
         }

@@ -26,7 +26,7 @@ pub(crate) fn revealed(layout: &Layout, now: Key) -> &[Column] {
 /// Draws everything that lies below the lanes. Without `has_events`, the picture shows states in their place.
 pub(crate) fn ground(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, has_events: bool) {
     let columns = revealed(layout, moment.now);
-    // A tint would single nothing out while a focus has only one column.
+    // In the story of a focus, never tint the first column: while it is the only one, a tint would highlight nothing.
     let takes_tint = |column: &&Column| !layout.is_board() || 0.0 < column.from && column.from < column.to;
     let is_named = |column: &&Column| !layout.is_board() || !column.lines.is_empty();
     if let Some(last) = columns.iter().rfind(takes_tint).filter(is_named) {
@@ -70,7 +70,7 @@ fn tint(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, column: &Column, on
     }
 }
 
-/// A band over the lanes of a phase in which all tell all.
+/// Draws a band over the lanes of an all-to-all phase.
 fn band(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, column: &Column, (near, far): (f64, f64)) {
     let margin = INSET * layout.view.text_px;
     let one = at(column.from + margin / 2.0, near - margin);
@@ -114,12 +114,13 @@ pub(crate) fn headings(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
         let y = layout.lanes.size - 0.7 * em;
         let time =
             PlacedText { x, y, anchor: Anchor::End, ..PlacedText::unplaced(clock(column.end.at), em, false) };
-        // The legend of a selection's bands takes this row.
+        // While the selection's past and future are shown, their legend takes the row of the times.
         let has_legend =
             moment.related.is_some_and(|it| Some(it.selected) != layout.view.marked.map(Selected::Event));
         let fits = !has_legend && pen.flow == Flow::LeftToRight && x - time.width() > column.from;
         if fits && x < pill.x && !Area::of(&time).padded(em / 2.0, 0.0).overlaps(&pill) {
-            // An author's subjects may follow the outcome in its column, so the time stands below its own moment.
+            // In the story of a focus, the author's subjects may extend a column beyond its outcome. Put the time below
+            // the moment that it names, rather than at the column's edge.
             let below =
                 (layout.x_of(column.end.instant()) + time.width() / 2.0).max(column.from + time.width());
             let x = if layout.is_board() { x.min(below) } else { x };
@@ -128,7 +129,7 @@ pub(crate) fn headings(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
     }
 }
 
-/// Recalls the latest outcomes that have slid off, in place of the columns' times.
+/// Lists the latest outcomes whose columns have slid off the board, in the row that otherwise shows the columns' times.
 fn recap(pen: &mut Pen, layout: &Layout, strip: &Column, pill: &Area) {
     let em = layout.view.text_px;
     let x = strip.from + INSET * em;

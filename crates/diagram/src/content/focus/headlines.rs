@@ -6,14 +6,16 @@ use lightcone_sim::story::Heading;
 
 use crate::content::focus::search::Search;
 
-/// A subject writes at most this many headings: the first. Each is required, and a picture has room for few.
+/// The maximum number of headings that one subject adds to a picture. The earliest are kept. Each is a required text,
+/// and a picture has room for few.
 const MAX_HEADINGS: usize = 6;
 
 /// An error lists at most this many other headings.
 const MAX_HINTS: usize = 12;
 
-/// Words of released headings, which saved subjects may quote, and the words that stand in their place. `#` is a
-/// digit, and `@` a server that the heading no longer names. Of two rows that overlap, the first applies.
+/// Phrases from the headings of earlier releases, which saved subjects may still quote, each with its current wording.
+/// `#` matches a digit, and `@` the name of a server that the current heading omits. If two rows match overlapping
+/// text, the first applies.
 const REWORDED: &[(&[&str], &str)] = &[
     (&["not committed", "no follower confirms"], "cannot commit"),
     (&["is not decided", "is undecided"], "has not decided"),
@@ -65,8 +67,8 @@ const REWORDED: &[(&[&str], &str)] = &[
     (&["only # servers answer"], "answers"),
 ];
 
-/// The texts that a heading must contain if it had `words` in a release: its present words, and the same nodes, values
-/// and counts. `None` if `words` quotes nothing reworded.
+/// Translates `words`, quoted from a heading of an earlier release, into the substrings that the current heading must
+/// contain: the new phrases, and the same nodes, values and counts. `None` if `words` has no phrase of `REWORDED`.
 fn reworded_parts(words: &str) -> Option<Vec<String>> {
     let mut parts = Vec::new();
     let mut rest = words.to_owned();
@@ -94,7 +96,8 @@ fn reworded_parts(words: &str) -> Option<Vec<String>> {
     Some(parts)
 }
 
-/// Released headings of three-phase commit call `t1` `A1`, and `t1.B` `B1`.
+/// Translates the transaction names that three-phase commit used in earlier releases: `A1` becomes `t1`, and `B1`
+/// becomes `t1.B`.
 fn with_transaction_names(words: &str) -> String {
     let renamed = |piece: &str| {
         let word = piece.trim_end_matches([' ', ':', ',']);
@@ -107,8 +110,8 @@ fn with_transaction_names(words: &str) -> String {
 }
 
 impl Search<'_> {
-    /// Adds the events whose heading contains `words`, and writes each heading once a node. With words, progress toward
-    /// an outcome counts too.
+    /// Adds the events whose heading contains `words`, and shows each distinct heading once per node. If `words` is
+    /// empty, only outcomes match. Otherwise headlines that report progress toward an outcome match too.
     pub fn add_headlines(&mut self, node: Option<NodeId>, words: &str) -> Result<(), String> {
         let declaring =
             self.events(|id, _| node.is_none_or(|node| node == id.node) && !self.declared(id).is_empty());

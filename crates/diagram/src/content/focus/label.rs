@@ -14,7 +14,8 @@ pub fn label_contains(scenario: &Scenario, label: &str, part: &str) -> bool {
         || without_accepted_ballot(label).or_else(|| as_sum(label)).is_some_and(|old| has_part(&old))
 }
 
-/// The released label of Raft's batches: `append no-op +3` for `append x=1 & no-op & 2 more`.
+/// Converts the label of a Raft batch to its form in earlier releases: `append x=1 & no-op & 2 more` becomes `append
+/// no-op +3`.
 fn as_sum(label: &str) -> Option<String> {
     let mut parts: Vec<&str> = label.strip_prefix("append ")?.split(" & ").collect();
     let more = parts.last()?.strip_suffix(" more").and_then(|count| count.parse::<usize>().ok());

@@ -50,7 +50,7 @@ pub struct Marks {
     pub(crate) stays: Vec<Stay>,
     /// Whether these are the marks of a story, which draws little else.
     pub(crate) is_story: bool,
-    /// Whether an author has chosen a story's strong marks. Otherwise their outcomes have.
+    /// Whether an author chose the story's strong marks. If false, they follow from the story's outcomes.
     pub(crate) is_authored: bool,
     /// The events of a story's narrow columns, whose marks are smaller.
     pub(crate) narrow: Set<EventId>,

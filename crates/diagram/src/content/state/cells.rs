@@ -238,8 +238,8 @@ fn colour(session: &dyn Session, (node, now): (NodeId, Key), epoch: Option<u64>)
     rival.map(u64::from).or_else(|| ordinal(session, epoch))
 }
 
-/// Shows progress towards a quorum as dots and a verdict, such as `too few` or `a majority`.
-/// A count that is over names its subject instead.
+/// Shows progress towards a quorum as dots and a verdict, such as `too few` or `a majority`. A settled count shows what
+/// was counted in place of the verdict: `of entry 2`.
 fn count(have: u32, need: u32, of: u32, picture: &Picture) -> [Sign; 2] {
     let verdict = match need {
         _ if have < need => "too few",
@@ -298,7 +298,7 @@ pub(crate) fn lost_entries(
 ) -> Option<Vec<String>> {
     const LAST_ENTRIES: u64 = 16;
 
-    // Each log costs a replay, so only a node that has declared a turn is asked.
+    // Reading a log costs a replay, so read it only if the node has a headline of rank `Turn` in this time span.
     let trace = session.trace();
     let [first, last] = [before, now].map(|moment| trace.node_count_until(node, moment));
     let headlines = &trace.lane(node)?.headlines;

@@ -66,8 +66,8 @@ fn conflict(one: &Piece, other: &Piece) -> bool {
     own.text != theirs.text || one.hue != other.hue && !are_committed
 }
 
-/// A cell holds only the end of its log. If a log departs from the longest one before that, adds the entry at the
-/// fork to all cells.
+/// Adds the entry at which a log first conflicts with the longest log to all cells, if that entry is too old to be in
+/// them. A cell otherwise holds only the last entries of its log.
 fn read_old_forks(session: &dyn Session, now: Key, cells: &mut [(NodeId, &mut Cell)]) {
     let read = |node: NodeId, before: u64| {
         let item = session.log(node, now, before, 1)?.items.pop()?;

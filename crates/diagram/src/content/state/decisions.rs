@@ -94,7 +94,8 @@ pub(crate) fn counts_of_candidates(
     counts
 }
 
-/// The counts of the trace's viewer among `events`. A node's view has no stall that would show them.
+/// The quorum counts at those of `events` that belong to the trace's viewer. A story shows unfinished counts at a
+/// stall, but a run seen from one node has no stalls.
 pub(crate) fn counts_of_viewer(
     session: &dyn Session,
     events: impl Iterator<Item = EventId>,

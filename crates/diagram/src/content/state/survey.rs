@@ -128,7 +128,8 @@ impl Survey {
         self
     }
 
-    /// A client without pictures has its call in their place.
+    /// Whether the node's row can show its clock's reading. A client without pictures shows its call in that row
+    /// instead.
     fn has_reading(&self, node: NodeId) -> bool {
         !node.is_client() || !self.blank.contains(&node)
     }

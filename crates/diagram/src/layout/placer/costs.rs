@@ -14,7 +14,8 @@ pub const WRAPPED: usize = 6;
 pub const OVER_LANE: usize = 6;
 /// The last message's label does not lie along its arrow.
 pub const UPRIGHT_LAST: usize = 6;
-/// An arrow crosses an event's name or timestamp. The audit reports that, but the two must stay in one column.
+/// An arrow crosses the name or the timestamp of an event that has both. The audit reports that, but the cost is low
+/// because the two texts must stay aligned.
 pub const ARROW_THROUGH_PAIR: usize = 7;
 /// The text needs a leader line. Its length comes on top.
 pub const TIED: usize = 10;
@@ -22,7 +23,8 @@ pub const OVER_OWN_ARROW: usize = 11;
 /// The text lies along a lane. A node's own text pays twice for covering another node's lane.
 pub const ON_LANE: usize = 13;
 pub const LEADER_THROUGH_TEXT: usize = 14;
-/// A count stands in another column than its event, or a label beyond a lane that its arrow does not reach.
+/// A quorum count stands outside its event's story column, or a message's label stands beyond a lane that its arrow
+/// does not reach.
 pub const ASTRAY: usize = 18;
 pub const TOO_MUCH_IF_WANTED: usize = 21;
 /// An arrow crosses a text in its own bar. The audit reports that, but a very long leader line would be worse.

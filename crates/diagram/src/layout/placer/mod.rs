@@ -29,15 +29,17 @@ const AIR: (f64, f64) = (0.4, 0.2);
 
 /// After this many texts without a good place, a page counts as full, and long searches are not worth their time.
 pub(crate) const FULL: usize = 8;
-/// The longest leader lines, in em: usually, and on a full page or at each step.
+/// The maximum length of a leader line, in em. `NEAR` replaces `FAR` on a full page, and for the last event's texts,
+/// which are placed again at each step.
 const FAR: i32 = 50;
 const NEAR: i32 = 10;
 
 /// The number of wordings to try, and the cost that a place must stay under.
 type Effort = (usize, usize);
 
-/// Each round gives some of the remaining texts their turn. A text that needs a leader line can stand anywhere, so it
-/// waits for those that can stand right at their marks. Sentences need the largest gaps, and cannot wait for long.
+/// The rounds of placement. Each returns the effort to spend on a text that is still unplaced, or `None` to skip it.
+/// Texts that fit right at their marks go before those that need a leader line, which can stand anywhere. Sentences go
+/// early even so, because they need the largest gaps.
 const ROUNDS: [fn(&Text) -> Option<Effort>; 5] = [
     |text| (text.class == "violation-text").then_some((1, 3 * TIED)),
     |text| text.is_required().then_some((1, TIED)),
@@ -91,7 +93,7 @@ pub(crate) fn place(
         obstacles::enter(&mut placer.occupancy, layout, session, span);
     }
 
-    // A label with few arrows has few spots to choose from.
+    // Among equals, place the labels with the fewest arrows first, since they have the fewest spots to choose from.
     let choice = |text: &Text| match &text.owner {
         Owner::Arrows(places) if text.is_required() => places.len(),
         _ => 0,

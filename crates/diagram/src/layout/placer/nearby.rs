@@ -12,7 +12,7 @@ const GAP: f64 = 0.25;
 const STEP: f64 = 0.7;
 const STEP_COST: usize = 4;
 
-/// The wishes for a place.
+/// The parameters of a search for a place near `mark`.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Near {
     pub mark: Area,
@@ -93,7 +93,7 @@ impl Occupancy {
             (Area::upright(x, y, half.0, half.1), step * STEP_COST + (turn * 1.5 + corner) as usize)
         };
 
-        // Sixteen points of a square.
+        // The sixteen directions to try, as points on the outline of a square.
         let ways = [0.0, 0.5, -0.5, 1.0].map(|n| [(n, 1.0), (1.0, -n), (-1.0, n), (-n, -1.0)]);
         let ways = ways.as_flattened();
         let mut spots = (0..near.steps * ways.len()).map(|n| spot(n / ways.len(), ways[n % ways.len()]));

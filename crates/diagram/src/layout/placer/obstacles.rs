@@ -179,7 +179,8 @@ impl Survey<'_> {
             }
         }
         rules.extend(layout.told.as_ref().map(|_| (layout.event_layout.end, 1.0)));
-        // The page offers the waiting messages after the playhead.
+        // When the reader chooses each message, the web page shows the waiting ones after the playhead. Keep texts out
+        // of that area.
         if layout.told.as_ref().is_some_and(|told| holds_all(self.session.trace(), told.now)) {
             self.rectangle(
                 Kind::Mark,

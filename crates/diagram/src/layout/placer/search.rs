@@ -19,7 +19,7 @@ use crate::layout::texts::{About, Owner, Text, Topic};
 const MAX_LINES: usize = 10;
 /// A sentence is wrapped rather than get wider than this, in em. It must be in sight together with its mark.
 const COLUMN: f64 = 20.0;
-/// A count may begin so far before its event, in em. That is room for five dots, but not for words.
+/// The maximum distance by which a quorum count may begin before its event, in em. That fits five dots, but no words.
 const COUNT_LEAD: f64 = 6.5;
 /// The number of a group's arrows at which its label is tried.
 const MAX_ARROWS: usize = 24;
@@ -97,7 +97,8 @@ impl Search<'_> {
         }
     }
 
-    /// A wording in at most `count` lines. `wider` forms come before it.
+    /// Wraps a wording into at most `count` lines. `wider` is the number of wider forms that are preferred to this one,
+    /// each of which adds to its cost.
     fn form(&self, wording: usize, count: usize, wider: usize) -> Option<Form> {
         let half = self.text.size * self.em() / 2.0;
         if let Some((wide, _)) = self.text.figures.get(wording) {
@@ -121,7 +122,8 @@ impl Search<'_> {
         Some(Form { lines, size, cost: wider * self.per_line() + excess + thinness })
     }
 
-    /// Up to `most` of the arrows, each with the pieces of its path that lie on the page.
+    /// Samples at most `most` of the arrows in `places`, evenly. Returns each one's index and its line segments,
+    /// clipped to the page.
     fn paths(&self, places: &[u32], most: usize) -> Vec<(u32, Vec<Line>)> {
         let flow = self.layout.view.flow;
         let (from, to) = self.occupancy.bounds.corners(flow);
@@ -167,7 +169,7 @@ impl Search<'_> {
                     if form.cost >= self.limit {
                         return;
                     }
-                    // A bow's label prefers the top.
+                    // Start with the middle segment, so that the label of a curved arrow prefers the apex.
                     path.iter()
                         .cycle()
                         .skip(path.len() / 2)
@@ -181,7 +183,7 @@ impl Search<'_> {
         }
     }
 
-    /// Takes the spots out of their list, and keeps the best so far.
+    /// Drains `spots`, computes the cost of each, and keeps the cheapest placement so far.
     fn try_all(&mut self, form: &Form, spots: &mut Spots<'_>, mark: &[Area], arrow: Option<u32>) {
         for spot in spots.list.drain(..) {
             let Some(cost) = self.cost(&spot, form.cost) else { continue };
@@ -276,7 +278,8 @@ impl Search<'_> {
             && (is_early || column(spot.foot) != column((spot.area.x, spot.area.y)))
     }
 
-    /// Whether a text of a scene or a story stands outside its time. Among all messages, the lanes must stay clear.
+    /// Whether the spot's middle lies outside `Text::during`. Applies only to a focus or a story. In a diagram of all
+    /// messages, keeping the lanes clear matters more.
     fn is_mistimed(&self, spot: &Spot) -> bool {
         let (from, to) = self.text.during;
         self.layout.window().is_some()
@@ -331,7 +334,7 @@ impl Search<'_> {
             (Kind::Arrow, Owner::Arrows(_), _) | (Kind::Bar, Owner::Bars(_), _) => !self.is_own(obstacle),
             (Kind::Dot, &Owner::Dot(dot) | &Owner::Tick(dot), About::Event(..)) => dot != middle,
             (Kind::Dot, Owner::Lane { from, .. }, About::Event(..)) => {
-                // A role at an earlier event would tell of the change too soon.
+                // A role label next to an earlier event of its own lane would suggest that the role changed there.
                 from.across != middle.across
                     || self.text.topic == Topic::Role && middle.along < from.along - 1.0
             }

@@ -162,8 +162,8 @@ impl Spots<'_> {
         let air = self.em() * 0.3;
         let [long, wide] = [to.along - from.along, to.across - from.across].map(f64::abs);
 
-        // The text moves off the line in one direction, or touches it with a corner. The side on which `room` claims
-        // space comes first.
+        // Offset the text from the line either along one axis, or diagonally so that its corner faces the line. Try
+        // first the side on which the module `room` claims space.
         let clear = half.along * wide + half.across * long + long.hypot(wide) * air;
         let straight =
             if wide > long * 0.4 { at(clear / wide, 0.0) } else { at(0.0, -clear / long.max(1e-9)) };
@@ -210,7 +210,8 @@ impl Spots<'_> {
         }
     }
 
-    /// At an arrow's tip, a label may be taken for the event's name. A stub has no better spot.
+    /// Spots around an arrow's tip. They cost more, since a label there may be taken for the event's name, but a very
+    /// short arrow has no better spot.
     pub fn at_tip(&mut self, (x, y): (f64, f64)) {
         let first = self.list.len();
         self.around(self.size, self.flow().place(x, y), 1.0, &[(0.0, 9), (1.0, 9), (-1.0, 9)]);

@@ -81,7 +81,7 @@ pub(crate) fn needs(subject: &Subject, height: f64) -> (f64, f64) {
         let piece = widest(cell.pieces.iter().map(wide)).min(LONG * 0.7);
         match &cell.order {
             Order::Figure(shorter) => length(&shorter[0]).min(LONG),
-            // An entry may stand between two counts.
+            // A single entry may need a count of folded entries on each side.
             &Order::Log(_, entries @ 3..) => piece + 2.0 * fold_width(entries),
             _ if cell.pieces.len() > 1 => piece + MORE,
             _ => piece,

@@ -20,7 +20,8 @@ pub(crate) struct Column {
     wanted: f64,
 }
 
-/// Gives each subject a column. If they do not fit, leaves out the last ones, and counts only after all others.
+/// Gives each subject a column. If they do not fit, drops columns from the end, but quorum counts only after all other
+/// pictures. The first column always stays.
 pub(crate) fn divide(survey: &Survey, view: &View, (room, height): (f64, f64)) -> Vec<Column> {
     let measure = |(place, subject): (usize, &Subject)| {
         let (least, whole) = needs(subject, height);
@@ -77,7 +78,7 @@ pub(super) struct Inset {
 /// A protocol with a legend arranges its rows itself.
 pub(super) fn inset(survey: &Survey, columns: &[Column], (room, height): (f64, f64)) -> Option<Inset> {
     let ([_], [first, second]) = (columns, &survey.subjects[..]) else { return None };
-    // A log needs a column's indices.
+    // A log cannot be an inset: it needs the indices in a column's heading.
     if survey.is_declared || second.within.iter().any(|cell| cell.log_length() > 0) {
         return None;
     }

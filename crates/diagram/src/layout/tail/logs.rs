@@ -38,7 +38,8 @@ pub(super) fn slots(cells: &[&Cell], room: f64) -> Slots {
         *widest = wide(piece).max(*widest);
     }
 
-    // A conflict is read from its start. Otherwise the newest entries matter most.
+    // Among conflicting entries, the oldest matter most, since they show where the conflict begins. Among other
+    // entries, the newest do.
     let importance = |(&index, &(rank, _)): (&u64, &(Rank, f64))| {
         (rank, if rank.contrast >= Contrast::Conflicts { u64::MAX - index } else { index }, index)
     };

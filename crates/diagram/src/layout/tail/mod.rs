@@ -68,7 +68,8 @@ pub(crate) struct Tail {
     /// The offset of a node's progress within its row: below the columns, or after them if the row is too low.
     pub progress: (f64, f64),
     pub hides_progress: bool,
-    /// A story's slide leaves out counts and further columns of empty sets, which would compete with its title.
+    /// Whether the tail is on a story's slide. A slide omits quorum counts, and columns after the first that hold only
+    /// empty sets, since they would compete with its title.
     pub is_on_slide: bool,
     /// The index of a subject that has no column, and stands in each row after its name.
     pub inset: Option<usize>,
@@ -81,7 +82,7 @@ pub(crate) struct Tail {
     pub blocks: Vec<f64>,
     /// The width of the node name before each row. 0 if the rows are at their lanes' ends.
     pub name: f64,
-    /// The nodes beyond those of `rows`. They compete with those for a row at each moment.
+    /// The nodes that did not fit into `rows`. At each moment, one of them may take over another node's row.
     pub more: Vec<NodeId>,
     /// Changes since this time are highlighted. `None` highlights the changes of the last event.
     since: Option<Ns>,
@@ -161,7 +162,8 @@ impl Layout {
         self
     }
 
-    /// In px. Below vertical lanes, an answer has a line for each lane and for its title, and two to spare.
+    /// The length of the tail when it shows an answer, in px. Below vertical lanes, that is a line for each lane, one
+    /// for the title, and two to spare.
     fn room_for_answer(&self) -> f64 {
         let wanted = match self.view.flow {
             Flow::LeftToRight => ANSWER_WIDTH,
@@ -190,7 +192,8 @@ impl Layout {
         px / self.view.text_px
     }
 
-    /// The px by which the last rows or a note take the tail beyond the largest share. No author can help that.
+    /// The px by which the last rows or a note make the tail exceed its largest share of the viewport. An author cannot
+    /// avoid this excess, so the audit allows for it.
     pub(crate) fn tail_excess(&self) -> f64 {
         (self.tail.size - self.space.along_px * SHARE.1).max(0.0)
     }

@@ -67,7 +67,8 @@ impl Collector<'_> {
         }
     }
 
-    /// A scene or a story names the `end` of a band, unless another cut holds there.
+    /// In a focus or a story, writes "healed" at `end`, the position where a band ends, unless another cut is still
+    /// active then.
     fn healing(&mut self, band: &Band, strip: &Strip, end: f64) {
         let layout = self.layout;
         let is_still_cut = layout
@@ -96,7 +97,8 @@ impl Collector<'_> {
         });
     }
 
-    /// A band's name. A wall shows its sides, so in focus or among many nodes it does not list them.
+    /// A band's label. Just "partition", without the list of sides, if that list is too long, or if a wall in a focus
+    /// already shows the sides.
     fn name_of<'b>(&self, band: &'b Band) -> &'b str {
         let is_wall =
             band.strips.iter().any(|strip| strip.lanes.0 != strip.lanes.1) && !band.name.contains('→');

@@ -33,7 +33,7 @@ impl Collector<'_> {
                 ..Text::new(key.clone(), class, Topic::Duration, String::new(), Owner::Bars(vec![corners]))
             });
 
-            // Where time runs down, the columns have no foot that could say this.
+            // When time runs down, the columns have no bottom row for the "to scale" note, so place it at the bar.
             if let Some((_, time)) = bar.scale.filter(|_| self.layout.view.flow == Flow::TopToBottom) {
                 let words = format!("{}, to scale", brief(time));
                 self.texts.push(Text {

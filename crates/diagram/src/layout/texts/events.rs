@@ -124,11 +124,13 @@ impl Collector<'_> {
 
     /// A page has one sentence for each invariant and event. The rings' tooltips have the rest.
     ///
-    /// In type for an audience, a sentence would cover the lanes of a scene or a story. These only name the invariant.
+    /// At the presenter's font size, a sentence would cover the lanes of a focus or a story, so these show only the
+    /// invariant's name.
     pub fn violations(&mut self) {
         let named = self.layout.folds.focus.as_ref().map(|focus| &focus.violations);
         let all = self.session.trace().violations().iter().enumerate();
-        // A failure's own sentence stands below its story, and leaves the room to the evidence.
+        // Skip the violation that a failure's story is about. Its sentence stands below the story, which leaves the
+        // room on the lanes to the evidence.
         let failing = self.layout.failing_event(self.session.trace());
         let all = all.filter(|(_, violation)| Some(violation.event) != failing);
         let (first, rest): (Vec<_>, Vec<_>) =
@@ -197,7 +199,8 @@ impl Collector<'_> {
                 }
             };
             let text = self.at_event(id, class, Topic::Fault, &word);
-            // A story names every timer that it draws, and no author has asked for that.
+            // A story labels every timer that it draws. No author has asked for these labels, so they need not be
+            // required.
             let is_extra =
                 self.layout.told.is_some() && !self.layout.is_board() && event.kind == EventKind::Timer;
             let need = if is_extra && early.is_none() { Need::Wanted } else { Need::Required };
@@ -425,7 +428,8 @@ impl Collector<'_> {
             return None;
         }
 
-        // A line of a log ends before the second following event or, failing that, before the next.
+        // Offer two wordings of a log line: one that ends before the event after next, and one that ends before the
+        // next event.
         let along = layout.event_layout.event(lane, id.index)?;
         let last = layout.folds.bunch(lane, id.index).map_or(id.index, |bunch| bunch.last);
         let room = |later: u32| match layout.view.flow {

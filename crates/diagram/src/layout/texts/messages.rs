@@ -136,7 +136,7 @@ impl Collector<'_> {
         let message = trace.message(self.arrow(place).id).filter(|it| it.by_hand)?;
         let change = match message.fate.at.0.min(message.arrived).cmp(&message.natural.0) {
             _ if message.fate.kind == FateKind::Dropped => "dropped",
-            // Where the reader chooses each message, none has a usual time.
+            // In a run where the reader chooses each delivery, no message has a usual arrival time to compare with.
             _ if !trace.held_spans().is_empty() => return None,
             _ if message.is_held() => "held",
             Ordering::Greater => "delayed",
@@ -184,7 +184,8 @@ impl Collector<'_> {
             Need::Required
         };
 
-        // An author who loses or delays one of several messages speaks of that one.
+        // If an author has dropped or delayed only some messages of the group, those matter most, so give them their
+        // own label.
         let mut edited = places.clone();
         edited.retain(|&place| self.arrow(place).by_hand && self.layout.is_known(self.arrow(place).over));
         if self.layout.told.is_none() && (1..places.len()).contains(&edited.len()) {

@@ -38,7 +38,7 @@ pub(crate) struct Text {
     /// The instant from which the text applies.
     pub from: Instant,
     pub about: About,
-    /// The range of the axis in which the text is true. Its middle stands there, if at all possible.
+    /// The range of the axis over which the text is true. The placer keeps the text's middle within it if it can.
     pub during: (f64, f64),
     /// Texts of one series say nearly the same. An optional one keeps this many em away from the others.
     pub series: Option<(String, f64)>,

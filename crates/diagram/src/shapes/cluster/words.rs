@@ -82,7 +82,7 @@ impl Painter<'_> {
         }
     }
 
-    /// Routine messages come last.
+    /// Labels the messages. Routine messages are placed last, so the others get the best places.
     pub(super) fn labels(&mut self, pen: &mut Pen, flights: &[Flight]) {
         let text = self.view.text_px;
         for routine in [false, true] {

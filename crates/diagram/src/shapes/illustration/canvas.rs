@@ -27,7 +27,8 @@ pub(super) struct Canvas<'a> {
     pub height: f64,
     /// The font size in px.
     pub em: f64,
-    /// Whether a picture that is too tall scrolls. With the type of a hall, it shrinks.
+    /// Whether a picture that is too tall may scroll. False at the presenter's font size, where the picture is drawn
+    /// more tightly instead.
     pub scrolls: bool,
     /// The texts so far, and the marks that `free` has placed.
     pub occupancy: Occupancy,
@@ -50,7 +51,8 @@ pub(super) fn distance(from: Place, to: Place) -> f64 {
 }
 
 impl<'a> Canvas<'a> {
-    /// The type grows from `least_px`, as long as the room stays `height_em` high.
+    /// Chooses a font size from `least_px` up to 1.5 times that, as large as leaves the canvas `height_em` high and 50
+    /// em wide.
     pub fn new(
         session: &'a dyn Session,
         now: Key,

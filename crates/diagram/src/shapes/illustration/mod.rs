@@ -165,7 +165,8 @@ fn notices(canvas: &Canvas<'_>, view: &View, form: &Form) -> Notices {
         |node: NodeId| if is_tiers && node.is_client() { "clients".to_owned() } else { canvas.name(node) };
     notices.add_remarks(session, view, now, &name);
 
-    // Tiers write all faults at their boxes. A tree and a grid write "down".
+    // List only the faults that the picture does not show. Tiers show all faults at their boxes, and a tree or a grid
+    // shows only "down".
     let has_box = |node| match form {
         Form::Tree(vertices) => vertices.iter().any(|vertex| vertex.node == Some(node)),
         Form::Grid(grid) => grid.nodes.contains(&node),

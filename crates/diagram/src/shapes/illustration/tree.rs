@@ -26,7 +26,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, vertices: &[Vertex]) {
         let note = if vertex.node.is_some_and(|node| canvas.is_down(node)) { "down" } else { &vertex.note };
         let note = canvas.shortened(note, spots[index].1);
         let class = format!("name halo {}", tone_class(vertex.tone));
-        // No edge crosses the room below a leaf.
+        // Put a leaf's note below it, where no edge runs.
         let side = if vertex.children.is_empty() && vertex.level > 0 { 1.0 } else { -1.0 };
         canvas.text(&class, place(index, side * 1.8 * em), Anchor::Middle, &note);
     }

@@ -13,7 +13,7 @@ use crate::shapes::overview::marks::{self, APART, changes};
 use crate::shapes::overview::viewport::Viewport;
 use crate::shapes::pen::Pen;
 
-/// With more bands in sight, the rest are only counted.
+/// The maximum number of visible bands that get a label. Further bands are only counted.
 const MAX_BANDS: usize = 12;
 
 pub(super) struct Words<'a> {

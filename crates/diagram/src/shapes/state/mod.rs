@@ -137,7 +137,7 @@ impl Layout {
         signs.begin("folded".to_owned());
         if let Some((note, place)) = &tail.note {
             let shape = signs.folded(*place, note, &tail.folded()).for_author();
-            // Beside horizontal lanes, a tail without columns is one line wide.
+            // Beside horizontal lanes, a tail without columns is only as wide as one line is high, so rotate the note.
             if tail.columns.is_empty()
                 && self.view.flow == Flow::LeftToRight
                 && let Geometry::Text { x, y, rotate, .. } = &mut shape.geometry
@@ -213,7 +213,7 @@ impl Layout {
         let Some((name, cell)) = lost.as_ref().map(|lost| (DELETED, lost)).or(last) else { return };
         self.named_line(signs, row, self.tail.progress, name, cell);
 
-        // The node's latest fact tells of its count.
+        // Link the cell to the event of the node's latest headline, which explains the count.
         let count = session.trace().node_count_until(row.node, now);
         let facts = session.trace().lane(row.node).map_or(&[][..], |lane| &lane.headlines);
         let index =

@@ -42,7 +42,8 @@ impl Signs {
         self.highlight_count = 0;
     }
 
-    /// Highlights come and go with each step. They are numbered apart, so that the page keeps a cell's other elements.
+    /// The next shape's key. Highlights come and go with each step, so they have their own counter. The other shapes
+    /// then keep their keys, and the page can reuse their elements.
     fn key(&mut self, class: &str) -> String {
         let (series, count) = match class {
             CHANGED | CHANGED_DOT => ("highlight", &mut self.highlight_count),
