@@ -130,7 +130,7 @@ pub fn home() -> String {
     }
 }
 
-/// Returns the relative path from this page to the labs. Theirs is the only page in a folder.
+/// Returns the relative path from this page to the labs page, which is the only page outside the site's root.
 pub fn labs() -> &'static str {
     if path_to_root().is_empty() { "labs/" } else { "" }
 }

@@ -146,7 +146,8 @@ pub fn Lazy(props: &LazyProps) -> Html {
     // Changing this counter triggers a retry.
     let tries = use_state_eq(|| 0_u32);
     let drawn = use_force_update();
-    // Another `Lazy` may bring the part between this render and its effect.
+    // Check now rather than in the effect: if another `Lazy` loads the chunk in between, the effect must still trigger
+    // a render.
     let is_here = part.is_here();
     use_effect_with((part.address(), *tries), {
         let (part, came) = (part.clone(), came.setter());

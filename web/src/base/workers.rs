@@ -38,7 +38,7 @@ const START_LIMIT_MS: u32 = 10_000;
 pub trait Plan {
     type Run: Piece;
 
-    /// The numbers of the pieces that may still count. It is empty once the result is known.
+    /// The numbers of the pieces that may still affect the result. The range is empty once the result is known.
     fn open(&self) -> Range<usize>;
     fn input(&self, number: usize) -> <Self::Run as Piece>::Input;
     fn record(&mut self, number: usize, state: <Self::Run as Piece>::State);
@@ -54,7 +54,7 @@ pub trait Piece: Sized + 'static {
     type Input: Serialize + DeserializeOwned;
     type State: Serialize + DeserializeOwned;
 
-    /// The chunk with which a worker begins such a piece: [`start`] for this type.
+    /// The chunk that a worker loads to run this kind of piece. Its entry point is [`start`] for this type.
     const CHUNK: Chunk;
 
     /// Fetches the protocol's code, and begins. `None` if the code cannot be had.

@@ -51,7 +51,7 @@ impl Player<Beats> {
         &self.beats()[self.index()]
     }
 
-    /// Carries out an order in a presentation.
+    /// Executes a command during a presentation.
     pub fn execute(&self, command: PlayerCommand) {
         let is_on_detour = self.is_on_detour();
         match command {

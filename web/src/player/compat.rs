@@ -1,7 +1,8 @@
 //! The numbered steps of an embedded run: a first moment, and each event or each stop of the story after it. They
 //! follow the reader's edits.
 //!
-//! Other people's slides name these steps by number, so both ways of counting are fixed, and neither counts beats.
+//! Other people's slides refer to these steps by number, so the numbering must not change, whether it goes by events or
+//! by the story's stops. Neither numbering counts beats.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -55,7 +56,8 @@ impl Moments {
         let next = |&now: &Key| session.trace().step(now).filter(|next| next.at <= end);
         let keys: Vec<Key> = if by_episodes {
             let mut stops = doc.run.story().stops();
-            // Deliveries by hand continue from the last event, which need not be an outcome.
+            // If the network holds all messages, add the last event as a stop even if it is no outcome, because the
+            // reader's manual deliveries continue from there.
             let last = session.trace().last_event(Key::end_of(end)).and_then(|id| session.trace().event(id));
             let held = last
                 .map(|last| last.key)

@@ -78,7 +78,8 @@ impl Actions {
         self.scenes.set(Scenes { detour, ..(*self.scenes.get()).clone() });
     }
 
-    /// The same stores, on the terms of a sandbox that no author has arranged.
+    /// Returns actions with the same stores, but with the `Config` of a plain sandbox instead of the lab's or
+    /// lecture's.
     #[must_use]
     pub fn for_detour(&self) -> Actions {
         let player = Callback::from(|(actions, command): (Actions, PlayerCommand)| match command {
@@ -94,7 +95,8 @@ impl Actions {
         Actions { config: Rc::new(config), ..self.clone() }
     }
 
-    /// Replaces the author's picture with the sandbox's, whose headings, rule and reasons may answer an open question.
+    /// Replaces the author's view with the sandbox's default one. Also closes any open question, because that view's
+    /// headings, pseudocode and explanations may give the answer away.
     pub(crate) fn explain_detour(&self) {
         self.set_detour(self.detour().map(|detour| Detour { question: None, ..detour }));
         self.doc.dispatch(DocumentAction::Reveal);

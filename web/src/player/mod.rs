@@ -38,7 +38,7 @@ pub fn presenter() -> Callback<StageProps, Html> {
     Callback::from(|props| html! { <Lazy key="stage" part={STAGE.with(props)} /> })
 }
 
-/// Carries out an order on the run that is on the screen.
+/// Executes a command on the run that is on the screen.
 fn execute(actions: &Actions, command: PlayerCommand) {
     let (lecture, doc) = (*actions.lecture.get(), &actions.doc);
 

@@ -35,7 +35,7 @@ fn Stage(props: &StageProps) -> Html {
     let (actions, lecture) = (&use_actions(), *lecture);
     let execute = use_callback(actions.clone(), |command, actions| actions.command(command));
     let detour = use_store(&actions.scenes).detour.clone();
-    // On a detour, the lecture keeps the presenter window.
+    // During a detour, the lecture's own component stays connected to the presenter window, so do not connect here.
     let window = lecture.window.filter(|_| detour.is_none());
     use_channel(window, window.map(|_| presenter_state(doc, lecture)), execute);
     let trouble = use_trouble(doc, lecture.on);
@@ -52,7 +52,7 @@ fn Stage(props: &StageProps) -> Html {
         Button::new(Sign::Cross, "End the lecture", actions.on_command(PlayerCommand::Present)).class("quiet")
     };
 
-    // The sentence of the beat's own last event could answer its question.
+    // At the beat itself, show the open question as the caption, because the last event's caption could answer it.
     let question = detour.as_ref().and_then(|detour| detour.question.clone());
     let is_at_beat = detour.as_ref().is_some_and(|it| it.from == doc.now) && !actions.is_scene_edited();
     let caption = question

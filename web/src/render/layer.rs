@@ -19,14 +19,15 @@ use crate::render::target;
 
 pub(crate) const SVG: &str = "http://www.w3.org/2000/svg";
 
-/// The visible span of a scrolled diagram's time axis, in px. Layers within this context leave out the texts that its
-/// ends would cut.
+/// The visible span of a scrolled diagram's time axis, in px. Layers within this context omit any text that would be
+/// clipped at either end of the span.
 pub type Edges = Store<Option<(Flow, (f64, f64))>>;
 
 /// The layers of the diagram and of the cluster that show the nodes' state.
 const STATE_LAYERS: [&str; 4] = ["heads", "tail", "nodes", "state"];
 
-/// Keeps the nodes' state as it is drawn, while a message travels to its receiver.
+/// Freezes or unfreezes the layers that show the nodes' state. They are frozen while a message's animation travels to
+/// its receiver.
 pub fn hold_state(is_held: bool) {
     IS_HELD.with(|it| it.set(is_held));
 }

@@ -1,4 +1,5 @@
-//! Lists pending messages and timers for an audience to choose from, where they cannot stand at the lanes.
+//! Lists pending messages and timers for an audience to choose from, in views that cannot show them as buttons at the
+//! lanes.
 
 use gloo::utils::document;
 use lightcone_sim::scenario::Action;

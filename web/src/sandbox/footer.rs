@@ -72,7 +72,8 @@ pub fn Footer(
     };
     let keys = use_html((doc.playing, doc.is_story()), || keys(&actions, &doc));
     let speeds = use_html(speed, || speeds(&actions, speed));
-    // A story that opens with a script is somebody's prepared run. A phone gives its picture the room of the verbs.
+    // A story that opens with a script is a prepared run. On a phone, fold its buttons for calls and faults into one
+    // *What if…* button, to leave more room for the picture.
     let is_prepared = *use_memo(doc.number, |_| !doc.scenario.script.is_empty());
     let folds_verbs = *is_narrow && is_prepared && doc.is_story() && !chrome.is_slim && !chrome.has_tools;
     let buttons = use_html(
@@ -95,7 +96,7 @@ pub fn Footer(
         return html! { <><AnswerLine offers={false} />{ transport.clone() }<Overlay /></> };
     }
 
-    // An exercise expects answers of which no invariant knows.
+    // An exercise expects particular answers, which no invariant checks.
     let is_exercise = doc.scenario.params.get(EXERCISE).is_some_and(|exercise| exercise != "");
     let has_claims = actions.config.arranges_views || lesson.is_some() || is_exercise;
     let shown = Transport {

@@ -176,8 +176,8 @@ fn Layout(&LayoutProps { ref embedding, narrow, spare_columns, hall_px }: &Layou
         && !chrome.has_inboxes;
     let has_own_charts =
         embedding.map_or(is_hosted || view_state.lesson.is_some(), |embedding| embedding.has_own_charts);
-    // The pseudocode shares a column with a few panels, but gives way to all of them.
-    // In a presentation's large type, it also gives way to waiting messages and to a lab's text.
+    // The pseudocode can share a column with a few panels, but needs another column when all panels are shown. In a
+    // presentation's large type, waiting messages and a lab's text also take priority over it.
     let has_room = spare_columns > u8::from(if is_bare { chrome.has_inboxes } else { chrome.only.is_none() });
     let is_cramped = narrow || (is_bare && !has_room);
     let has_editor = chrome.has_editor == Some(true) && !is_bare && doc.branches.shown().is_none();

@@ -118,7 +118,7 @@ pub enum ImportTarget {
 }
 
 impl Actions {
-    /// Passes an order to the route's player.
+    /// Passes a command to the route's player.
     pub fn command(&self, command: PlayerCommand) {
         self.config.player.emit((self.clone(), command));
     }

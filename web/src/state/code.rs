@@ -43,7 +43,7 @@ pub async fn fetch(text: &str) -> Result<(), NotFetched> {
     topics(text).await
 }
 
-/// Fetches the code of the protocols whose topics of practice a text names.
+/// Fetches the protocol's code for each practice topic that `text` names.
 pub async fn topics(text: &str) -> Result<(), NotFetched> {
     let text = text.to_ascii_lowercase();
     for topic in Topic::ALL.iter().filter(|topic| text.contains(topic.name())) {

@@ -1,4 +1,4 @@
-//! The terms on which a route mounts the sandbox.
+//! The configuration with which a route mounts the sandbox.
 
 use yew::{Callback, Html, Properties};
 

@@ -10,7 +10,7 @@ use std::cmp::Reverse;
 use crate::base::dom;
 use crate::state::{keep, persistence};
 
-/// The number of lost lines from which an undo or a replacement leaves a copy behind.
+/// An undo or a replacement must lose at least this many lines for a copy of the old text to be kept.
 const MANY_LINES: usize = 3;
 
 thread_local! {
@@ -114,7 +114,8 @@ pub struct Keeper {
     own: Option<Kept>,
     /// The text before the current series of undos and redos.
     typed: String,
-    /// Whether the editor has left the stored text without storing that change. The next edit then replaces it.
+    /// Whether the editor shows another text than the stored one, because a change was deliberately not stored. If the
+    /// next edit loses any stored line, the stored text is kept as a copy.
     pub is_apart: bool,
     /// Whether the storage has refused the last change.
     pub has_failed: bool,
@@ -134,7 +135,7 @@ impl Keeper {
         self.own.as_ref().is_some_and(|own| own.text == text && own.is_current())
     }
 
-    /// Stores a typed change. If it replaces most of the stored text, that stays too.
+    /// Stores a typed change. If it replaces most of the stored text, also keeps a copy of the old text.
     pub fn edit(&mut self, text: &str) {
         let is_replaced = |old: &String| {
             let lost = lost_lines(old, text);
@@ -146,7 +147,8 @@ impl Keeper {
         text.clone_into(&mut self.typed);
     }
 
-    /// Stores the result of an undo or a redo. While much is undone, the typed text stays too.
+    /// Stores the result of an undo or a redo. If that loses `MANY_LINES` or more of the typed text, also keeps a copy
+    /// of the typed text, until a redo restores it.
     pub fn follow(&mut self, text: &str) {
         if self.own.as_ref().is_none_or(|own| own.text == text) {
             return;

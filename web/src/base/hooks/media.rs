@@ -29,7 +29,8 @@ pub fn hall_px((width, height): (f64, f64), is_hosted: bool) -> f64 {
     (PRESENTER_TEXT_PX * scale.max(1.0)).round()
 }
 
-/// The smallest size that a picture without room may give text of this size. Text for a hall stays large enough for one.
+/// The size in px down to which a picture that does not fit may shrink text of size `text_px`. Text that is sized for a
+/// presentation never shrinks below `PRESENTER_TEXT_PX`.
 pub fn least_px(text_px: f64) -> f64 {
     if text_px < PRESENTER_TEXT_PX { MIN_TEXT_PX } else { PRESENTER_TEXT_PX }
 }

@@ -179,7 +179,7 @@ fn caption_of(
             let (heading, text) = lesson.captions[step].clone();
             (heading, text.into())
         }
-        // The latest event may lie in the fog.
+        // No caption while the run is shown as one node sees it, because that node may not know of the latest event.
         _ if view_state.viewer().is_some() => Default::default(),
         _ => (String::new(), what_if::caption(doc)),
     }
@@ -234,7 +234,8 @@ fn execute(ask: Ask, player: &Player<dyn Stops>) {
         Ask::Next | Ask::Previous if !is_what_if(player) => player.advance(ask == Ask::Next),
         Ask::Undo if is_what_if(player) => {
             what_if::execute(&ask, actions);
-            // The clicker has left the author's picture.
+            // The last edit is undone. If stepping through the what-if has cleared the author's focus, show the step
+            // afresh to restore it.
             if !is_what_if(player) && actions.view_state.get().view.focus.is_none() {
                 player.go(player.index());
             }

@@ -36,7 +36,7 @@ pub fn execute(ask: &Ask, actions: &Actions) {
 
 fn follow(actions: &Actions, is_forward: bool) {
     close_menus(actions);
-    // The author's picture ends with its step.
+    // The author's focus covers only its own step, so switch to the sandbox's default view before moving.
     if actions.view_state.get().view.focus.is_some() {
         actions.explain_detour();
         actions.view_state.set(ViewState { bare: true, ..(*actions.view_state.get()).clone() });
@@ -54,7 +54,8 @@ pub fn caption(doc: &OpenDocument) -> AttrValue {
     doc.notice.clone().unwrap_or_else(|| doc.sentence_at(doc.now).into())
 }
 
-/// Tells the host when a what-if begins or ends, so that a deck can lend its keys.
+/// Tells the host page when a what-if begins or ends, so that a slide deck can forward its navigation keys to the frame
+/// meanwhile.
 #[hook]
 pub fn use_notice(host: &HostChannel, on: bool) {
     use_effect_with(on.then(|| host.clone()), |host| {

@@ -79,7 +79,8 @@ pub fn solution(lab: &Lab, step: usize) -> Document {
     at_beat(lab, step, Beat::Solution)
 }
 
-/// Finds the outcome of the reader's run, as it goes on by itself, and builds the document that plays to it.
+/// Finds the outcome of the reader's run, `made`, and builds the document that plays up to it. If the reader has left
+/// *Choose the next message* on, the run continues with it off.
 pub fn attempt(lab: &Lab, step: usize, made: &Scenario) -> Option<(Attempt, Document)> {
     let scenario = continued(made, &lab.scenario_of(step).script).unwrap_or_else(|| made.clone());
     let attempt = Scenes::new(lab, &code::loaded()).attempt(step, &scenario).ok()?;

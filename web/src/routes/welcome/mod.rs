@@ -1,4 +1,5 @@
-//! The front door: what Lightcone is, beside a live run. The bare address shows it. The page itself is a chunk.
+//! The welcome page: an introduction to Lightcone, beside a live run. It is shown for a URL without a fragment, and its
+//! content is a chunk.
 
 mod demo;
 mod page;

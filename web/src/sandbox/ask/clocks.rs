@@ -1,4 +1,5 @@
-//! As the clocks tell it: the button, and the picture that takes the diagram's place.
+//! *By the clocks*: the button, and the picture that replaces the diagram and shifts each lane to its own clock's
+//! readings.
 
 use lightcone_diagram::by_clocks;
 use lightcone_sim::ask::Question;
@@ -15,7 +16,8 @@ use crate::state::doc::OpenDocument;
 
 const MIN_TEXT_PX: f64 = 14.0;
 
-/// Whether a clock has been wrong. A log's clocks are wrong only where its messages prove it, however little.
+/// Whether any node's clock has been wrong. In an imported log, a clock has an offset only if the messages prove it
+/// wrong, so even the smallest offset counts.
 pub(super) fn has_subject(doc: &OpenDocument) -> bool {
     let session = doc.run.session();
     let trace = session.trace();

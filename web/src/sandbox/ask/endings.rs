@@ -1,4 +1,4 @@
-//! What if? Both endings of a change, in place of the diagram.
+//! Replaces the diagram with “both endings” of a change: how the run ends with the change, and how it ends without.
 
 use std::rc::Rc;
 
@@ -68,7 +68,8 @@ impl Actions {
     }
 }
 
-/// None before the first edit, in a quiz, which must not show how the run ends, and with too many nodes for a story.
+/// The changes whose endings can be compared. Empty before the first edit (except in a run of moves), in a quiz, which
+/// must not show how the run ends, and if the run is recorded or has too many nodes for a story.
 fn changes(doc: &OpenDocument) -> Vec<(String, Value)> {
     let is_edited = doc.history().past.iter().any(|it| !is_same_run(&it.scenario, &doc.scenario));
     let has_story = !is_recorded(&doc.scenario) && doc.run.nodes().len() <= MAX_NODES;
@@ -76,7 +77,8 @@ fn changes(doc: &OpenDocument) -> Vec<(String, Value)> {
 }
 
 pub(super) fn offer(actions: &Actions) -> Option<Html> {
-    // Listing the changes of moves would replay them at every step.
+    // In a run of moves with a fault, offer the button without calling `changes`, which would replay the moves at every
+    // step.
     let doc = actions.doc.get();
     let is_fault = |entry: &Entry| {
         !matches!(
@@ -178,7 +180,7 @@ fn Verdict() -> Html {
         }
     };
 
-    // A link brings the edit without its history.
+    // A document opened from a link has no undo history, so *Undo it* may have to apply the earlier scenario instead.
     let before = endings.before.scenario();
     let is_before = |last| patch_between(last, before).as_object().is_some_and(|patch| patch.is_empty());
     let undo = if actions.doc.get().before_last_edit().is_some_and(is_before) {

@@ -33,7 +33,8 @@ impl Actions {
         self.view_state.dispatch(ViewAction::Ask(Some(question)));
     }
 
-    /// Keeps a failure's evidence in sight. At a call that lacks its answer, also asks why.
+    /// Keeps a failure's evidence in sight. If the failure is an unanswered call and the playhead is at it, also asks
+    /// why the call has no answer.
     pub(super) fn show_evidence(&self, evidence: Rc<Evidence>) {
         let doc = self.doc.get();
         let is_at_failure = doc.now == evidence.symptom && evidence.is_of(&doc.scenario);
@@ -48,13 +49,14 @@ impl Actions {
         Callback::from(move |_| actions.ask(question))
     }
 
-    /// Whether a lab waits for the reader's answer, which no question to the run may give away. A presenter may ask.
+    /// Whether a lab is waiting for the reader's answer. Questions such as *Why?* are then disabled, since they could
+    /// give it away. A quiz does not count during a presentation.
     pub fn has_open_question(&self) -> bool {
         self.doc.get().quiz && self.config.arranges_views && !self.lecture.get().on
             || self.onpoint.get().is_some()
     }
 
-    /// A log or a sketch has no reasons.
+    /// False for a log or a sketch, which records no reasons for its events, and while a lab waits for an answer.
     pub fn can_ask_why(&self) -> bool {
         !is_recorded(&self.doc.get().scenario) && !self.has_open_question()
     }
@@ -89,8 +91,8 @@ impl Actions {
         event.inspect(|&id| self.ask(Question::Why(Subject::Event(id)))).is_some()
     }
 
-    /// Closes an answer about marks after an edit, which may give their ids to others. A step closes it too, except in
-    /// an author's scene.
+    /// Closes the answer to *Why?* or *Which came first?* after an edit, because the ids in the question may then refer
+    /// to other events. Moving the playhead closes it too, except in an author's scene.
     pub(super) fn track_question(&self) -> Subscription {
         let actions = self.clone();
         let before = RefCell::new(self.doc.get());
@@ -125,12 +127,12 @@ pub fn use_answer(doc: &OpenDocument, view_state: &ViewState) -> Rc<Option<Answe
 
 #[derive(Properties, PartialEq)]
 pub struct AnswerLineProps {
-    /// Whether the buttons that ask stand there while no answer does.
+    /// Whether to show the question buttons, such as *Why?*, while no answer is shown.
     #[prop_or(true)]
     pub offers: bool,
 }
 
-/// Stands before a caption. An answer hides the caption and the rule.
+/// The question buttons or the current answer. Place it before a caption: an answer hides the caption and the rule.
 #[component]
 pub fn AnswerLine(props: &AnswerLineProps) -> Html {
     let actions = use_actions();

@@ -41,7 +41,8 @@ impl Actions {
         }
     }
 
-    /// Takes a click that chooses a second event: with Shift, or while a pair is open. Returns whether it has.
+    /// Handles a click that chooses the second event to compare: a Shift+click, or any click while a comparison is
+    /// open. Returns whether it has handled the click.
     pub fn ask_order_at(&self, layout: &Layout, pane: &NodeRef, click: &Click, event: &MouseEvent) -> bool {
         let open = self.view_state.get().pair().map(|(first, _)| first);
         let first = open.or(self.selected_event().filter(|_| event.shift_key()));
@@ -66,7 +67,7 @@ pub(super) fn offer(actions: &Actions) -> Option<Html> {
     let onclick = Callback::from(move |_| {
         actions.ask_order();
 
-        // The button vanishes, and the arrow keys choose the second event.
+        // Focus the diagram, because this button is about to vanish and the arrow keys must choose the second event.
         let pane = actions.root.cast::<Element>().and_then(|root| root.query_selector(".scroll").ok()?);
         if let Some(pane) = pane {
             let _ = pane.unchecked_into::<HtmlElement>().focus();

@@ -112,7 +112,8 @@ pub fn Call(CallProps { run, verb }: &CallProps) -> Html {
         let onclick = Callback::from(move |_| op.set(toggled.clone()));
         Some(Button::new(Sign::Cross, format!("{name} votes no"), onclick).worded().pressed(is_chosen).html())
     };
-    // Where clients are the subject, as a processor's cores are, a move may name the caller.
+    // In a run of moves whose workload has several clients, such as a processor's cores, the reader may also choose
+    // which client calls.
     let is_caller = |(node, _): &(NodeId, String)| {
         node.is_client() && scenario.has_moves() && run.doc.origin.workload.clients > 1
     };
@@ -142,7 +143,8 @@ pub fn crash(run: &RunProps) -> Html {
         let word = if matches!(action(node), Action::Recover { .. }) { "Recover" } else { "Crash" };
         (node, format!("{word} {name}"))
     };
-    // A client may hold a lock, or be in the middle of a write.
+    // In a run of moves, also offer clients with a call in progress: they may hold a lock, or be in the middle of a
+    // write.
     let has_open_call = |(node, _): &(NodeId, String)| {
         let session = run.doc.run.session();
         let count = session.trace().node_count_until(*node, run.doc.now);
@@ -167,7 +169,8 @@ pub fn Skew(run: &RunProps) -> Html {
     let RunProps { actions, doc, lanes } = run;
     let has_only_timers = !*use_memo((), |()| doc.reads_wall_clocks());
 
-    // The likeliest clock to matter is that of a lease's holder, of a leader that stamps, or of a follower that waits.
+    // Preselect the node whose clock is likeliest to matter: a lease holder or a leader that assigns timestamps, or, if
+    // the protocol uses only timers, a follower that waits for a timeout.
     let chosen = use_state_eq(|| {
         let session = doc.run.session();
         let weight = |node| session.trace().status(node, doc.now).map(|it| it.weight);

@@ -123,7 +123,8 @@ impl Columns {
         }
     }
 
-    /// If not, a strip between columns holds the episodes that a failure's story leaves out.
+    /// Whether the reader has slid the board back to an earlier episode. If not, a strip between columns stands for the
+    /// episodes that a failure's story leaves out.
     fn has_slid_back(&self) -> bool {
         self.telling.is_some_and(|telling| telling.unfolded.is_some())
     }
@@ -168,13 +169,14 @@ pub fn is_on_folded_count(event: &MouseEvent) -> bool {
     event.target_dyn_into::<Element>().is_some_and(|mark| mark.matches(".folded-count") == Ok(true))
 }
 
-/// Shows all messages while the reader inspects a folded mark, a consistency verdict or an edit's light cone. A
-/// selected mark that folds later changes nothing.
+/// Switches from the story to all messages while the reader inspects a folded mark, a consistency verdict or an edit's
+/// light cone. A mark that is folded only after it was selected does not cause the switch.
 #[hook]
 pub fn use_inspection(props: &PaneProps, plan: Option<Plan>, is_clicked: bool) {
     let store = use_actions().view_state;
     let run = props.doc.run.clone();
-    // A band or a bar stands for events that have no mark of their own.
+    // Count a clicked or latest event as visible even without a mark of its own, because a band or a bar may stand for
+    // it.
     let is_in_sight = is_clicked || props.pick == props.doc.last_event().map(Pick::Event);
     let has_overlay = props.marks.is_some() || props.doc.changed() == Some(true);
     let applies = !props.fixed && plan.is_some() && props.view_state.story == Some(true);
@@ -188,7 +190,7 @@ pub fn use_inspection(props: &PaneProps, plan: Option<Plan>, is_clicked: bool) {
     });
 }
 
-/// Lets the eye follow when columns narrow or slide, or lanes change places.
+/// Animates the change when columns narrow or slide, or lanes change places.
 #[hook]
 pub fn use_column_motion(node: &NodeRef, plan: Option<Plan>, doc: &OpenDocument) {
     let before = use_mut_ref(|| None::<Plan>);
@@ -207,7 +209,7 @@ pub fn use_column_motion(node: &NodeRef, plan: Option<Plan>, doc: &OpenDocument)
     });
 }
 
-/// Lets the columns that both layouts have start from their old places.
+/// Animates the columns that are in both layouts, from their old positions to their new ones.
 fn move_columns(pane: &Element, old: &Layout, new: &Layout) -> Option<()> {
     let is_drawn = |column: &&Column| column.fold != Fold::Strip && column.episodes > 0;
     let mut pairs = new.columns().iter().filter(is_drawn).filter_map(|column| {

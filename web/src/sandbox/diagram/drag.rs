@@ -160,7 +160,8 @@ pub fn use_drag(node: &NodeRef, ground: DragContext) -> Drag {
                 let (fine, in_heads) = (event.pointer_type() != "touch", target::is_in_heads(event.target()));
                 handle(target, from, &plan.0, &*session, (fine, in_heads))
             };
-            // A name is easily dragged by accident, as in an attempt at a partition.
+            // Dragging a clock needs Shift, because its handle, the lane's name, is easily grabbed by accident, as when
+            // drawing a partition.
             if let Some(handle) = held.filter(|it| event.shift_key() || !matches!(it, Handle::Clock(_))) {
                 pull.set(Some(Pull { handle, from, to: from }));
             }

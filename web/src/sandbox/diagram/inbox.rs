@@ -196,8 +196,9 @@ fn stacks<'a>(
     stacks
 }
 
-/// Moves each stack as high as it can stand while touching its lane. Its neighbours may push it further down, since each
-/// button names its receiver. If one is pushed beyond `end`, returns the stack that must fold a message.
+/// Places each stack as high as possible while it still touches its lane. The stacks above may push it further down,
+/// which is acceptable because each button names its receiver. If a stack is pushed beyond `end`, returns the index of
+/// the stack that must fold a message.
 fn pack(stacks: &mut [Stack<'_>], end: f64) -> Option<usize> {
     // The stacks from `first` on push each other.
     let (mut free, mut first) = (HEADER + stacks.first()?.row, 0);
@@ -256,7 +257,7 @@ fn Inboxes(InboxesProps { doc, plan: Plan(layout) }: &InboxesProps) -> Html {
         .filter(|message| pointed.contains(&message.id))
         .filter_map(|message| way(layout, doc, message))
         .collect();
-    // The diagram lies beneath, and must not take these for its own.
+    // Keep clicks and presses on these buttons from reaching the diagram beneath.
     let onclick = Callback::from(|event: MouseEvent| event.stop_propagation());
     let onpointerdown = Callback::from(|event: PointerEvent| event.stop_propagation());
     let style = format!(
@@ -318,7 +319,8 @@ fn buttons(
     fold.into_iter().chain(shown.iter().map(|message| card(actions, doc, message, onpoint))).collect()
 }
 
-/// The ways to set something off at a server: the first kind of call, and its first timer.
+/// The buttons that start activity at a server: one makes the first offered call, and one fires the server's first
+/// timer.
 fn starters(actions: &Actions, doc: &OpenDocument, node: NodeId, flow: Flow) -> Html {
     let session = doc.run.session();
     let name = words::name(&doc.scenario, node);

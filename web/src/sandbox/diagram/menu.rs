@@ -100,7 +100,8 @@ pub fn LaneMenu(props: &LaneMenuProps) -> Html {
                 { timer_buttons(&actions, &*props.run.session(), node, now, when) }
             </div>
             { sees }
-            // A lab's text may name any of these. An embed has neither that text nor the room.
+            // Start expanded in a lab, whose text may mention any of these buttons. An embed has neither that text nor
+            // the room.
             <details class="menu-rest" open={actions.config.arranges_views && !actions.config.fills_window}>
                 <summary>{ "More" }</summary>
                 <div class="menu-life">
@@ -245,7 +246,7 @@ pub fn clock_form(
         (900, "+900 %"),
     ];
     let button = |(word, action): (&'static str, Action)| {
-        // The strip covers *Next*, so a choice closes it.
+        // The clock-skew sheet covers the *Next* button, so close the sheet after a choice.
         let onclick = if *actions.pop.get() == Some(Pop::Skew) {
             actions.at_and_close(when, action)
         } else {

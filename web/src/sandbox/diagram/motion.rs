@@ -68,7 +68,8 @@ pub fn use_travellers(actions: &Actions) {
     });
 }
 
-/// Holds the state before a step is drawn. Any further move of the playhead ends the motion.
+/// Prepares a step's animation before the step is drawn, and freezes the nodes' displayed state. Any further move of
+/// the playhead ends the animation.
 fn track_steps(actions: &Actions, slot: Slot) -> Subscription {
     let (store, root) = (actions.doc.clone(), actions.root.clone());
     let before = RefCell::new(store.get());

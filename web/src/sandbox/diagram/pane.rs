@@ -127,7 +127,8 @@ pub fn Pane(props: &PaneProps) -> Html {
     let answer = answer.as_ref().as_ref().filter(|_| !props.fixed && !overview);
     let view = answer.iter().fold(view, |view, answer| view.asking(answer, doc.run.session().trace()));
     let is_choosing = use_context::<HasInboxes>() == Some(HasInboxes(true)) && !props.fixed;
-    // The reasons take the room of the waiting messages, so that the board keeps its own.
+    // Hide the waiting messages while *Why?* is answered, so that the answer gets their space and the board need not
+    // shrink.
     let has_inboxes = is_choosing && !matches!(props.view_state.question, Some(Question::Why(_)));
 
     let picture = Picture::of(doc, &props.view_state);

@@ -78,9 +78,9 @@ pub fn use_board_plan(
     (*plan).clone()
 }
 
-/// Lays out the story up to the playhead. Steps and edits go on from the board that the reader has seen. If the pane
-/// `is_steady`, a step back does not, so that each step has one picture. The board from before a question
-/// about its marks comes back afterwards.
+/// Lays out the story up to the playhead. Each layout builds on the previous one, which the reader has seen. If the
+/// pane `is_steady`, a step back starts afresh instead, so that a step always looks the same. Layouts for *Why?* and
+/// *Which came first?* are not built on, so the earlier board returns when the answer closes.
 #[hook]
 pub fn use_story_plan(
     doc: &OpenDocument,

@@ -60,7 +60,8 @@ pub struct Anchor {
     pub offset: f64,
     /// The visible length of the time axis at that time, in px.
     pub room: f64,
-    /// Whether the reader has moved a live view. It then stays, unless the playhead walks out of it.
+    /// Whether the reader has scrolled or zoomed a live view. The view then stops following the playhead, until, for
+    /// example, the playhead moves out of it.
     pub is_panned: bool,
     pub was_playing: bool,
     /// Whether the playhead decided `offset`, rather than the reader or a link.
@@ -441,7 +442,7 @@ fn follow(element: &Element, flow: Flow, plan: &Plan, x: f64, playing: Playing) 
     }
 }
 
-/// The fraction of the viewport before which the playhead makes a live view scroll back.
+/// A live view scrolls back when the playhead is less than this fraction of the viewport from its start.
 fn least_past(plan: &Plan, playing: Playing) -> f64 {
     if !plan.0.view().is_live() || playing.opens.0.is_some() || playing.steady {
         return f64::NEG_INFINITY;

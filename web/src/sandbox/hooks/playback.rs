@@ -45,7 +45,7 @@ pub fn use_playback(doc: &Handle<OpenDocument>, speed: f64, shown: Shown) -> Rc<
     let latest = use_latest((doc.now, notable.clone()));
     let dispatcher = doc.store();
     let from = doc.now;
-    // Moves take next to no time, so they go by their steps in every view.
+    // A run of moves takes almost no simulated time, so in every view it plays step by step, like a story.
     let story_stops = (doc.is_story() || doc.scenario.has_moves()).then(|| notable.clone());
     use_effect_with(
         (doc.playing, speed, doc.stop, story_stops),

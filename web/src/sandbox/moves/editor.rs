@@ -35,7 +35,7 @@ const EXAMPLES: &[(&str, &str)] = &[
     ("time passes", "or 2 s pass"),
 ];
 
-/// The reader's own wording. It stays for as long as the run's text is `of`.
+/// The text as the reader typed it. The editor shows it for as long as the run's own text equals `of`.
 #[derive(Clone, PartialEq)]
 struct Draft {
     text: String,

@@ -23,8 +23,8 @@ pub fn cause(session: &dyn Session, id: EventId) -> Option<EventId> {
     }
 }
 
-/// The causes of an event with their words, latest first. A timeout leads to the fault that kept a message away, and
-/// the chain ends there. The flag says whether it does.
+/// An event's causes with their descriptions, latest first, and whether the chain ends at a fault. It does when it
+/// reaches a timeout that fired because a fault kept a message from arriving.
 fn causes(session: &dyn Session, mut id: EventId) -> (Vec<(EventId, String)>, bool) {
     let mut causes = Vec::new();
     while causes.len() <= LONGEST {

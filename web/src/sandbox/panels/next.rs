@@ -87,7 +87,7 @@ pub fn Next(props: &NextProps) -> Html {
     };
     let count = pending.len();
     let waits = gesture::holds_all(&*session, props.now);
-    // Every row changes at every step, so a long list gets the rows below its edge when it is first scrolled.
+    // Every row is re-rendered at every step, so a long list renders only its top rows until it is first scrolled.
     let is_whole = *is_scrolled || waits || props.narrow || count <= 3 * IN_SIGHT;
     let rows = if is_whole { SHOWN } else { IN_SIGHT + 2 };
     let counted = if count <= if waits { 2 * IN_SIGHT } else { IN_SIGHT } {

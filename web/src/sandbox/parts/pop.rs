@@ -21,7 +21,7 @@ pub struct SheetProps {
     /// Whether the sheet asks for a click on a node. It is then a strip below the diagram.
     #[prop_or_default]
     pub aims: bool,
-    /// Whether a click on a lane leaves a sheet open that is no strip.
+    /// Whether a click on a lane leaves the sheet open. Unlike `aims`, this does not turn the sheet into a strip.
     #[prop_or_default]
     pub takes_lanes: bool,
     pub children: Html,
@@ -84,7 +84,8 @@ pub fn Sheet(props: &SheetProps) -> Html {
     }
 }
 
-/// Whether the target toggles a sheet itself, or answers one that `aims`. Its click needs the sheet still open.
+/// Whether a press on `target` must leave the sheet open for the click that follows: the target either toggles a sheet
+/// itself, or chooses a node for a sheet that `aims`.
 fn keeps_open(target: Option<&Node>, aims: bool) -> bool {
     let selector = if aims { "[data-pops], .scroll, [data-target]" } else { "[data-pops]" };
     let element = target.and_then(|node| node.dyn_ref::<Element>());

@@ -81,7 +81,7 @@ pub fn CheckList(CheckListProps { report, open, onopen }: &CheckListProps) -> Ht
     }
 }
 
-/// A part has the greatest state of its cases.
+/// Ordered so that a part's state is the maximum of its cases' states.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum State {
     Passed,

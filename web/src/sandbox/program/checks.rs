@@ -280,7 +280,8 @@ fn new_hunt(scenario: &Scenario) -> Result<HuntSetup, String> {
     let entry = protocol(program::NAME).ok_or("This page runs no programs.")?;
     let source = program::source(scenario).ok_or("This is no program.")?;
 
-    // An earlier failure's run has few calls. Hunt the program's usual ones instead, on the reader's servers.
+    // The scenario on the screen may be an earlier failure's run, which has few calls. So hunt with the program's
+    // default scenario, and keep only the reader's parameters and number of servers.
     let usual = program::scenario(entry, source);
     let mut scenario = scenario.clone();
     if !usual.workload.ops.is_empty() {

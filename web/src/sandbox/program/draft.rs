@@ -23,7 +23,8 @@ pub struct Draft {
     pub text: Rc<str>,
     /// The reason why the text does not run.
     pub error: Option<Rc<str>>,
-    /// Shows the text that a hand-in takes, if that is another: from another tab, or because a link was opened.
+    /// Opens the exercise's stored text, which a hand-in would submit. `Some` only if that differs from the editor's
+    /// text, as after an edit in another tab or after opening a link.
     pub onother: Option<Callback<MouseEvent>>,
     /// Whether the storage has refused the text or its exercise.
     pub is_unsaved: bool,
@@ -54,7 +55,8 @@ struct State {
 }
 
 impl State {
-    /// Takes the text of another document, or of an undo. The text's own run changes nothing: typing may have gone on.
+    /// Updates the editor's text when another document opens or the run's program changes, as on an undo. Ignores a
+    /// change that came from the editor itself, since the reader may have typed more by now.
     fn follow(&mut self, actions: &Actions, doc: &OpenDocument, problem: Option<&Problem>) {
         let source = program::source(&doc.scenario).unwrap_or_default();
         let has_storage = actions.config.has_storage;
@@ -71,7 +73,8 @@ impl State {
             self.lacks_problem = is_stored && problem.is_some_and(|problem| keep_problem(problem).is_none());
         } else if applied.as_deref() != Some(source) {
             self.text = source.into();
-            // One undo too many must not put an exercise's start into the hand-in.
+            // If an undo goes back to the exercise's starter code, do not store that: it would replace the reader's
+            // work in the hand-in.
             if let Some(keeper) = &mut self.keeper {
                 keeper.is_apart = unbegun.is_some();
                 if !keeper.is_apart {
@@ -107,7 +110,8 @@ fn apply(actions: &Actions, text: &str, before: impl FnOnce()) -> Result<(), Str
     Ok(())
 }
 
-/// Opens a document for a kept text. If the text does not run, the document runs the program to start from.
+/// Opens a document for a stored text. If the text does not run, the document runs the exercise's starter code or the
+/// default program instead.
 fn open(actions: &Actions, kept: &Kept) {
     let Some(entry) = protocol(program::NAME) else { return };
     let [own, start] = match problem_of(kept) {

@@ -48,7 +48,8 @@ pub fn Editor(props: &EditorProps) -> Html {
         let session = run.session();
         let event = (*event)?;
 
-        // No line runs when an answer fails to come, so the call's last handler stands in.
+        // An unanswered call fails without any line running, so highlight the last handler that a server ran for that
+        // call.
         let failure =
             view_state.failure_of(&doc).filter(|it| session.trace().last_event(it.symptom) == Some(event));
         lines_of(&*session, failure.and_then(|it| it.last_handler).unwrap_or(event))

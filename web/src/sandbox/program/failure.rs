@@ -23,7 +23,7 @@ pub struct Failure {
     place: Option<String>,
     sentence: String,
     run: Option<(Scenario, Rc<Evidence>)>,
-    /// Only if it comes before the failure shows.
+    /// The first event that is known to be wrong. `None` unless it comes before the moment at which the failure shows.
     cause: Option<Cause>,
     /// The run's faults, in words.
     faults: Vec<String>,

@@ -32,7 +32,8 @@ pub fn family(problem: Option<&Problem>) -> String {
     format!("{PROGRAMS}{}", problem.map_or("", |problem| &problem.name))
 }
 
-/// Makes this the exercise in which the texts of its name open. Returns `None` if the storage refuses.
+/// Stores an exercise, so that the programs stored under its name open in it. For one of the course's own exercises,
+/// removes any stored one of that name instead. Returns `None` if the storage refuses.
 pub fn keep_problem(problem: &Problem) -> Option<()> {
     let storage = keep::browser()?;
     let key = format!("{PROBLEMS}{}", problem.name);
@@ -109,14 +110,16 @@ pub fn opening(file_name: &str, text: &str) -> Opening {
     let Some(entry) = protocol(program::NAME) else {
         return Opening::Unreadable("this page runs no programs".to_owned());
     };
-    // Without `protocol({…})` no client calls, so a file such as `counter (1).js` makes sense only in its exercise.
+    // A program without `protocol({…})` gets no calls from clients, so it is useful only in an exercise. Find that
+    // exercise by the file's name, as in `counter (1).js`.
     let by_name = || {
         let problem = problem_named(file_name.split(['.', ' ', '(']).next()?)?;
         (!text.contains("protocol(")).then_some((problem, text))
     };
 
     let scenario = match problem_of_file(text).or_else(by_name) {
-        // The editor would replace the bare start by the kept text.
+        // The editor replaces unchanged starter code with the reader's stored text. To show the file instead, keep the
+        // line that names the exercise.
         Some((problem, source))
             if source == problem.start
                 && saved_exercise(&problem.name).is_some_and(|saved| saved != source) =>

@@ -32,7 +32,8 @@ fn card(actions: &Actions, card: &Card) -> Html {
         shown.extend(variant.or(card.sections.first()).cloned());
     }
     let others = card.sections.iter().filter(|section| !shown.contains(section));
-    // The strip takes the card's place wherever it is usual.
+    // Where the strip is shown by default, hiding the card returns to that default (`None`). Elsewhere it hides the
+    // pseudocode altogether.
     let closed = (!is_usual(&actions.config, &actions.doc.get(), &actions.view_state.get())).then_some(false);
     let hide = Button::new(Sign::Cross, "Hide the rule", actions.on_view_action(ViewAction::Rule(closed)));
     html! {
@@ -117,17 +118,18 @@ fn switches<'a>(lines: impl Iterator<Item = &'a Line>) -> Vec<&'a Switch> {
 #[derive(Properties, PartialEq)]
 struct StrikeProps {
     switch: Switch,
-    /// Whether the rule's words stand in for its folded lines.
+    /// Whether to show the rule's name beside the button, because its lines are folded away.
     #[prop_or_default]
     is_named: bool,
 }
 
-/// The button that strikes a rule out, or puts it back. A view that hides the sign has none.
+/// The button that switches a rule off, or back on. It is omitted if the view hides the sign that names a switched-off
+/// rule.
 #[component]
 fn Strike(StrikeProps { switch, is_named }: &StrikeProps) -> Html {
     let actions = use_actions();
     let has_sign = use_store_by(&actions.view_state, |view_state| view_state.sign).sign;
-    // A lab may not have come to the rules of a folded section yet.
+    // In a lab, do not offer to strike a rule of a folded section, because the lab may not have introduced it yet.
     if !has_sign || (*is_named && !switch.is_off && actions.config.arranges_views) {
         return Html::default();
     }

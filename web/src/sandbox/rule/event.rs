@@ -9,7 +9,8 @@ use crate::state::actions::Actions;
 use crate::state::doc::OpenDocument;
 use crate::state::pick::Pick;
 
-/// A move's outcome or the last event, except during playback, when events pass too quickly to read. In a node's view, that node's last.
+/// The event to explain when nothing is selected: the last event of `viewer` if there is one, or else the current
+/// move's outcome, or else the last event. `None` during playback, when events pass too quickly to read.
 fn resting_event(doc: &OpenDocument, viewer: Option<NodeId>) -> Option<EventId> {
     let own =
         viewer.map(|node| EventId { node, index: doc.run.session().trace().node_count_until(node, doc.now) });

@@ -41,7 +41,8 @@ pub fn is_wanted(doc: &OpenDocument, view_state: &ViewState, is_cramped: bool, b
         && doc.run.session().pseudocode().is_some()
 }
 
-/// Whether the run is improvised in the sandbox. The author of a prepared scene has chosen what stands beside it.
+/// Whether the strip of pseudocode is shown by default: in the diagram of a single run that nobody has prepared. In a
+/// prepared scene, the author has chosen what is shown.
 pub fn is_usual(config: &Config, doc: &OpenDocument, view_state: &ViewState) -> bool {
     let is_prepared = config.is_hosted || view_state.panels.is_some() || view_state.lesson.is_some();
     !is_prepared && Picture::of(doc, view_state).is_diagram() && doc.branches.shown().is_none()

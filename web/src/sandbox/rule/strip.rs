@@ -54,8 +54,8 @@ fn strip(actions: &Actions, card: &Card) -> Html {
     }
 }
 
-/// The lines that ran in the largest block that fits, of those around the event's most specific branch. That branch is
-/// the most deeply nested one, where a verdict counts as one level.
+/// The lines for the strip. Finds the most deeply nested branch that the event took, counting a verdict as one more
+/// level. Returns the executed lines of the largest block around that branch that fits the strip.
 fn deciding_lines(sections: &[Section]) -> Vec<Line> {
     let rules = sections.iter().flat_map(|section| &section.rules);
     let rules: Vec<Vec<&Line>> = rules.map(|rule| rule.iter().filter(|line| line.is_lit).collect()).collect();

@@ -200,7 +200,8 @@ fn breaks(scenario: &Scenario, guarantee: &str, text: &str) -> String {
     format!("breaks “{guarantee}”. {}", scenario.named(text.to_owned()))
 }
 
-/// Keeps only the variant. The reader's own calls and parameters may never need the rule.
+/// Builds a hunt from the protocol's default scenario and the variant of `own`. The reader's own calls and parameters
+/// are left out, because with them the missing rule may never matter.
 fn search(own: &Scenario) -> Option<Search> {
     let entry = protocol(&own.protocol)?;
     let mut scenario = (entry.scenario)(None);

@@ -98,7 +98,7 @@ pub fn Scenarios(Props { origin }: &Props) -> Html {
     }
 }
 
-/// A protocol's labs, without the steps whose title names no run, or is an example's too.
+/// A protocol's labs, without the steps that list differences from the paper or that share their title with an example.
 fn offered(name: &str) -> Vec<LabRuns> {
     let examples = protocol(name).map(|entry| (entry.examples)()).unwrap_or_default();
     let mut labs = labs_of(name);

@@ -115,7 +115,8 @@ fn examine(Subject { actions, run, until, models }: &Subject) -> Audit {
     let judgement = judge_history(session, *until, models);
     let flaw = judgement.failure.map(|failure| {
         let event = failure.event.and_then(|event| session.trace().event(event));
-        // A failure without an event is judged at the end, where the playhead stops at the last event.
+        // A failure without an event is judged at the end of the run. Place it at the last event, where the playhead
+        // stops.
         let last = || session.trace().event(session.trace().last_event(Key::end_of(failure.at))?);
         Flaw {
             label: label(&failure),

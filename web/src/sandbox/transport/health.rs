@@ -69,7 +69,7 @@ impl Health {
     }
 }
 
-/// A program without properties has none: only its exceptions are watched.
+/// The number of invariants. A program that declares no properties has 0: its only monitor watches for exceptions.
 fn invariants(session: &dyn Session) -> usize {
     match session.monitors().len() {
         1 if is_program(session.scenario()) => 0,

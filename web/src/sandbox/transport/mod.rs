@@ -162,7 +162,7 @@ pub fn speeds(actions: &Actions, speed: f64) -> Html {
     html! { <PickList label="Speed" labelled={false} {choices} value={speed.to_string()} {onpick} name="speed" /> }
 }
 
-/// Moves take next to no time, so their slider goes from beat to beat.
+/// The slider for a run of moves. Such a run takes almost no simulated time, so the slider goes from beat to beat.
 fn beat_scrubber(actions: &Actions) -> Html {
     let doc = actions.doc.get();
     let beats = [vec![Key::end_of(Ns::ZERO)], doc.beats()].concat();

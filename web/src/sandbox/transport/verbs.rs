@@ -71,7 +71,8 @@ pub fn verbs(actions: &Actions, doc: &OpenDocument, pop: &Option<Pop>) -> Html {
 
     let switches = html! {
         <>
-            // Moves seldom need this, and leave it to the menus.
+            // A run of moves seldom needs this switch, so there it appears only while it is on, or in the *What if…*
+            // menu.
             if !doc.scenario.has_moves() || is_holding || *pop == Some(Pop::WhatIf) {
                 { switch("Choose the next message", "Nothing arrives, no timer fires and no client calls until you say so (C)", is_holding, onhold) }
             }
@@ -153,7 +154,7 @@ fn row(actions: &Actions, doc: &OpenDocument, pop: &Option<Pop>, rest: Html) -> 
     }
 }
 
-/// A presentation has no room for the text, and so ends.
+/// The button that toggles the text of the moves. A click also ends a presentation, which has no room for the text.
 fn text_button(actions: &Actions) -> Option<Html> {
     let actions = Some(actions.clone()).filter(|it| !it.config.is_hosted)?;
     let onclick = Callback::from(move |_| {

@@ -27,7 +27,8 @@ use crate::routes::embed::view::{Ask, NOT_RESTORED, Props, error};
 use crate::routes::embed::what_if;
 use crate::state::actions::Actions;
 
-/// A narrower frame has this height, and scrolls its figure sideways. deck.css has the same width.
+/// The width below which a frame gets the phone layout, where the figure scrolls sideways. Such a frame also asks for
+/// this many px of height. Keep it equal to the breakpoint in deck.css.
 const PHONE_PX: f64 = 560.0;
 
 lazy::chunk! {

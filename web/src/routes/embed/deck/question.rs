@@ -47,7 +47,7 @@ pub fn Question(Props { beat }: &Props) -> Html {
     }
 }
 
-/// A focused control would keep the clicker's keys.
+/// Blurs the event's target, because a focused control would consume the clicker's key presses.
 fn release_keys(event: &Event) {
     let _ = event.target_unchecked_into::<HtmlElement>().blur();
 }
@@ -63,7 +63,7 @@ fn choices(question: &Prediction, answer: &UseStateHandle<Option<Answer>>) -> Ht
         let set = answer.setter();
         let onclick = move |event: MouseEvent| {
             set.set((!is_chosen).then_some(Answer::Choice(place)));
-            // A click from the keyboard has no count.
+            // `detail` is 0 for a click made with the keyboard, which must keep the focus.
             if event.detail() > 0 {
                 release_keys(&event);
             }

@@ -13,7 +13,8 @@ pub fn html(slide: &Slide, content: &Content) -> Html {
         }
         Content::Run(_) => None,
     };
-    // A listed choice is one of the slide's last paragraphs.
+    // The slide's text ends with one paragraph for each listed choice. Leave those out, since the choices become
+    // buttons.
     let listed =
         asked.and_then(|beat| beat.source().prediction.as_ref()).filter(|it| it.instruction().is_none());
     let paragraphs = slide.text.len().saturating_sub(listed.map_or(0, |question| question.choices.len()));

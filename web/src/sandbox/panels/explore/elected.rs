@@ -37,7 +37,8 @@ pub fn Elected(ElectedProps { scenario }: &ElectedProps) -> Html {
     };
     use_request(&actions.requests, Request::FindElectable, Some(ask.clone()));
 
-    // Showing a run changes script and network. The answers hold until the first state changes.
+    // The answers stay valid while the parameters and nodes, which decide the initial state, are unchanged. Ignore the
+    // script and the network, because showing a found run changes them.
     let current =
         (*searched).clone().filter(|old| old.params == scenario.params && old.nodes == scenario.nodes);
     let answers = current.map(|scenario| {

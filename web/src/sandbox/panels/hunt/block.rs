@@ -30,7 +30,7 @@ pub struct HuntSetup {
 }
 
 impl HuntSetup {
-    /// The error is a sentence.
+    /// Builds the hunt, or returns an error message for the reader.
     pub fn hunt(&self) -> Result<Hunt, String> {
         let name = &self.scenario.protocol;
         let entry = protocol(name).ok_or_else(|| unknown_protocol(name))?;
@@ -108,7 +108,7 @@ pub struct BlockRun {
     stage: Stage,
 }
 
-/// Whether a block that has found nothing has had its `runs`, or gives up.
+/// Whether a block without a failure is finished: it has tried `runs` runs, or has given up.
 pub fn is_spent(tally: &Tally, runs: u64) -> bool {
     tally.runs >= runs || tally.is_given_up
 }

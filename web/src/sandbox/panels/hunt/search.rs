@@ -1,4 +1,5 @@
-//! Runs a hunt in workers. Its blocks count in their order, so it finds the same failure as the command.
+//! Runs a hunt in workers, in numbered blocks of runs. The lowest-numbered failing block wins, so the page finds the
+//! same failure as the command line.
 
 use std::ops::Range;
 use std::rc::Rc;
@@ -97,7 +98,8 @@ impl Search {
         self.limit.saturating_sub(number as u64 * BLOCK).min(BLOCK)
     }
 
-    /// The number of blocks that count: none does after one that has failed or given up.
+    /// The number of blocks that matter for the result: those up to and including the first that has failed or given
+    /// up.
     fn end(&self) -> usize {
         let last = self.blocks.iter().find(|(_, block)| block.stage.has_failure() || block.tally.is_given_up);
         last.map_or(self.limit.div_ceil(BLOCK) as usize, |(number, _)| number + 1)
@@ -120,7 +122,8 @@ impl Search {
         Some((last, &self.blocks.get(&last)?.stage)).filter(|(_, stage)| stage.has_failure())
     }
 
-    /// A later block's failure shows only when the blocks before it have found nothing, or the reader will not wait.
+    /// The stage of the whole hunt. A block's failure is reported only once all earlier blocks have found nothing, or
+    /// the reader has cancelled.
     fn stage(&self) -> Stage {
         let open = self.open();
         match self.failing() {
@@ -151,7 +154,8 @@ impl Plan for Search {
     fn record(&mut self, number: usize, block: Status) {
         let is_ahead = |known: &Status| match known.stage {
             Stage::Found(_) => true,
-            // The shrinker was lost with its worker, and the reader will not wait for the failure to be found again.
+            // The worker died while shrinking, and the reader cancelled before the restarted block found the failure
+            // again. Accept the empty result.
             Stage::Shrinking(_) if block.stage == (Stage::Nothing { is_cancelled: true }) => false,
             _ => known.tally.runs > block.tally.runs,
         };

@@ -11,7 +11,7 @@ use crate::state::run::{Run, is_same_run};
 
 #[derive(Clone, PartialEq)]
 pub struct Draft {
-    /// The rest of the scenario. Its own given state does not count.
+    /// The rest of the scenario. Any initial state in it is overridden by `given`.
     pub base: Scenario,
     pub given: Given,
 }

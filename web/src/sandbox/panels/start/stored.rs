@@ -13,7 +13,8 @@ use crate::state::run::is_same_run;
 
 #[derive(Serialize, Deserialize)]
 struct StoredDraft {
-    /// The document's number, if its run has a given state. A later visit to that run must show its own state.
+    /// The document's number, if its run specifies an initial state. Opening that run again gives another number, so
+    /// the editor then shows the run's own state instead of this draft.
     document: Option<u32>,
     original: Scenario,
     edited: Scenario,

@@ -16,7 +16,7 @@ use super::exercise::with_code;
 use crate::base::style;
 use crate::state::actions::use_actions;
 
-/// The pause in typing after which the text is reviewed. A half-typed name is no slip.
+/// The pause in typing after which the text is checked for mistakes, so that a half-typed name gets no warning.
 const REVIEW_MS: u32 = 600;
 
 #[derive(Clone, Properties, PartialEq)]
@@ -42,7 +42,7 @@ impl CodeProps {
     }
 }
 
-/// The slips in a text. While the author types, that text is behind the field's.
+/// The error and the warnings found in `text`. While the reader types, `text` lags behind the field's content.
 #[derive(Default, PartialEq)]
 struct Review {
     text: Rc<str>,

@@ -190,7 +190,7 @@ pub fn Code(props: &CodeProps) -> Html {
         }
         _ => None,
     };
-    // Only a story is sure to have few slides.
+    // Default to a deck except for a plain run, which unlike a story may have very many slides.
     let is_deck = use_state_eq(|| !matches!(props.shown, Shown::Run(_)));
     let shown = if *is_deck { props.shown.clone().into_deck() } else { props.shown.clone() };
     let chosen = CodeProps { shown, ..props.clone() };

@@ -27,7 +27,8 @@ pub fn Link(props: &ShareProps) -> Html {
     let mut document = link::document(&props.doc, &props.view_state);
     document.quiz = *quiz;
     if *quiz {
-        // Both endings and the order of two events may tell of the future.
+        // Leave out the comparison of both endings and *Which came first?*, since they may reveal the quiz's hidden
+        // future.
         document
             .view
             .retain(|name, _| name != "before" && (name != "ask" || props.view_state.pair().is_none()));

@@ -68,7 +68,7 @@ const SIZES: [(Size, &str, &str); 4] = [
     (Size::Column, "column", "A column of a paper"),
     (Size::Page, "page", "A page"),
 ];
-/// Each with whether its background is transparent.
+/// ((theme, whether the background is transparent), name, label)
 const THEMES: [((Theme, bool), &str, &str); 5] = [
     ((Theme::Light, false), "light", "Light"),
     ((Theme::Dark, false), "dark", "Dark"),
