@@ -94,7 +94,7 @@ fn runs_of(lab: &Summary, text: &str) -> Vec<Run> {
     changes.iter().enumerate().filter(is_first).filter_map(run).collect()
 }
 
-/// The labs that run each protocol. Those named after it come first, then those that begin with it.
+/// The labs that run each protocol. Labs whose id names the protocol come first, then those whose front matter sets it.
 fn labs_by_protocol<'a>(
     course: &'a [Summary],
     runs: &'a BTreeMap<String, Vec<Run>>,

@@ -111,8 +111,8 @@ impl Answers {
         self.inputs.iter().position(|inputs| inputs.iter().any(matches))
     }
 
-    /// Finds a value that the reader has named as the diagram does, “get x → 2”, or with words of the question: “block
-    /// C2”, if it asks for a block.
+    /// Finds the choice for a value typed within a phrase: either in the diagram's notation (“get x → 2”), or with
+    /// words from the question (“block C2”, if it asks for a block).
     fn find_in_phrase(&self, input: &str, question: &str) -> Option<usize> {
         if self.kind != AnswerKind::Value {
             return None;
@@ -208,8 +208,8 @@ impl Prediction {
         self.outcome.answers.expected_form(input).map_or(Ok(()), Err)
     }
 
-    /// The expected answer that `input` misspells, or has among other words. Right and wrong ones are treated alike, so
-    /// that asking back gives nothing away.
+    /// The expected answer that `input` misspells, or contains among other words. Wrong answers are suggested just like
+    /// the right one, so that the suggestion gives nothing away.
     pub fn respelled(&self, input: &str) -> Option<String> {
         if self.kind() != AnswerKind::Value || self.choice_of(input).is_some() {
             return None;

@@ -32,7 +32,8 @@ pub struct Attempt {
     pub summary: Option<String>,
     /// The moment at which the reader can add to their changes.
     pub resumes_at: Key,
-    /// Whether the changes begin as the solution does, and its next change precedes the outcome.
+    /// Whether the reader's changes are only a part of the solution, and the first missing change is due before the
+    /// outcome.
     pub is_unfinished: bool,
 }
 
@@ -58,7 +59,7 @@ impl Scenes<'_> {
         let start = Key::end_of(first.since(Ns(1)));
         let decisive = judge.last_decision(&facts, start, is_solved);
 
-        // No single event decides a rate, so go where the author shows it.
+        // No single event decides a measure such as a rate, so use the author's view of the solution.
         if decisive.is_none() && facts.iter().any(|fact| matches!(fact.predicate, Predicate::Measured(_))) {
             let authors = AnswerView { focus: without_remarks(&task.outcome.focus), ..task.outcome.clone() };
             return Ok(judge.attempt(task, self.outcome_in(step, made, &task.when, &authors)?, None));
@@ -87,7 +88,8 @@ impl Scenes<'_> {
         let mut on: Vec<String> = judge.added().flat_map(changes::subject).collect();
         on.extend(evidence(&*run, &facts, span));
         let openings = opening.view.focus.iter().filter(|_| !is_board).flat_map(|focus| focus.on.clone());
-        // The author has chosen the opening's headlines for the unedited run.
+        // The author chose the opening scene's headlines for the unedited run. Drop those whose node has a later
+        // outcome in this run.
         let openings = openings.filter(|subject| {
             !subject.starts_with("headline")
                 || find(&*run, &within(vec![subject.clone()], span))
@@ -140,7 +142,8 @@ impl Judge<'_> {
         facts.filter(|fact| !restates_edit(fact)).collect()
     }
 
-    /// The moment at which the facts' messages that are sent at `now` arrive or get lost. `now` without any.
+    /// The latest moment at which a message that `facts` match, and that is sent at `now`, arrives or is lost. Returns
+    /// `now` if there is no such message.
     fn arrival(&self, facts: &[Fact<'_>], now: Key) -> Key {
         let ids = facts.iter().flat_map(|fact| match fact.predicate {
             Predicate::Sent(sent) => self.messages(sent, now),

@@ -18,7 +18,8 @@ impl Lab {
         filter.directions
     }
 
-    /// A warning for exports that names the sentences which format 1 takes for directions. `None` if there are none.
+    /// A warning for exports that lists the sentences left out because they look like directions. Only a lab of format
+    /// 1 has such guesses. `None` if there are none.
     pub fn export_warning(&self) -> Option<String> {
         let mut filter = Filter::default();
         filter.lab(self.clone());

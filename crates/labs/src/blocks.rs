@@ -23,7 +23,7 @@ fn with_plain_spaces(source: &str) -> String {
     let mut plain = String::with_capacity(source.len());
     let mut rest = source;
 
-    // Such a space hides the quotation mark after it from the lexer, so each search starts afresh.
+    // A no-break space hides the quotation mark after it from the lexer, so restart the lexer after each such space.
     while let Some((start, space)) = first_odd_space(rest) {
         plain += &rest[..start];
         plain += &" ".repeat(space.len());

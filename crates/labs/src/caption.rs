@@ -29,8 +29,9 @@ impl Sentence {
 }
 
 impl Step {
-    /// The caption of the picture that stops at `now`, from the part of the text that ends at `pause`. It has the first
-    /// sentence that links into the run, and ends before one that links to a later moment or turns to the step's table.
+    /// The caption for the picture at `now`, taken from the part of the text that ends at `pause`. The caption includes
+    /// the first sentence that links into the run. It ends before any sentence that links to a later moment or
+    /// introduces the step's table.
     pub fn caption(&self, pause: Option<usize>, now: Ns) -> String {
         let earlier = pause.unwrap_or(self.pauses().len()).checked_sub(1);
         let first = earlier.map_or(0, |pause| self.prose_until(Some(pause)).len());

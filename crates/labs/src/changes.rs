@@ -22,7 +22,8 @@ pub(crate) fn count<'a>(entries: impl Iterator<Item = &'a Entry>) -> usize {
     changes
 }
 
-/// The time of the first entry of a solution that the reader has yet to make. `None` if they use other means.
+/// The time of the solution's first entry that the reader has not made yet. `None` if none is left, or if one of the
+/// reader's entries (`own`) has no counterpart of its kind in the solution.
 pub(crate) fn next_of(solution: &[Entry], own: &[&Entry]) -> Option<Ns> {
     let means = |entry: &Entry| match entry.action.target() {
         Target::Message(_) => None,

@@ -1,7 +1,8 @@
 //! Tells a reader's changes from mere steps in *Choose the next message*.
 //!
-//! The mode writes a script entry for each switch, delivery and timer. Those that keep the order of the run change
-//! nothing. If the lab itself holds all messages, there is no such order, and every entry is a change.
+//! The mode writes a script entry whenever the reader switches it on or off, delivers a message or fires a timer.
+//! Entries that keep the run's original order of events do not count as changes. If the lab itself holds all messages,
+//! there is no such order, and every entry is a change.
 
 use std::collections::BTreeSet;
 
@@ -40,7 +41,7 @@ fn is_switch(entry: &Entry) -> bool {
 }
 
 impl Judge<'_> {
-    /// The periods that the reader both began and ended.
+    /// The periods of *Choose the next message* that the reader both began and ended.
     fn choosing_periods(&self) -> impl Iterator<Item = (Instant, Instant)> {
         let is_own = |at: Instant| self.added().any(|entry| is_switch(entry) && instant(entry) == at);
         self.session

@@ -11,7 +11,8 @@ impl Judge<'_> {
     /// Whether the reader's deletions reach the goal by themselves, and their other changes do not.
     pub fn rests_on_deletion(&self, task: &Task, registry: &[ProtocolEntry]) -> bool {
         let made = self.session.scenario();
-        // A reader may move an entry within the run. A gesture on a message replaces the entries about it.
+        // An entry does not count as deleted if the reader has moved it to another time within the run, or has replaced
+        // it with another entry about the same message.
         let replaces = |own: &Entry, given: &Entry| match given.action.target() {
             message @ Target::Message(_) => own.action.target() == message,
             _ => own.action == given.action && own.at < made.until,

@@ -76,7 +76,8 @@ impl Judge<'_> {
         (key(id).at > Ns::ZERO || trace.cause(id).is_some()).then(|| (id, key(id)))
     }
 
-    /// Like `since`, but for a fact that fails, finds the event that brought the run's own value, role or answer.
+    /// Like `since`, but if the fact is false, finds the event that produced the value, role or answer that the run has
+    /// instead.
     pub(crate) fn came_about(&self, fact: Fact<'_>) -> Option<(EventId, Key)> {
         match self.instead(fact) {
             Some(actual) => self.since(Fact { predicate: &actual, holds: true, ..fact }),
@@ -84,7 +85,7 @@ impl Judge<'_> {
         }
     }
 
-    /// The predicate that holds in the place of a fact that fails.
+    /// For a false fact, a predicate that describes the run's actual value, role or answer.
     fn instead(&self, fact: Fact<'_>) -> Option<Predicate> {
         Some(match fact.predicate {
             _ if fact.holds => return None,

@@ -19,8 +19,9 @@ const TOLD: usize = 2;
 const DELETED: &str = "You have deleted a fault or a call that belongs to the task. Start again, and reach the goal with it in place.";
 
 impl Judge<'_> {
-    /// Returns feedback sentences for the reader. Empty if the run reaches the task's goal. A run that waits in the
-    /// reader's *Choose the next message* is judged as it goes on: see [`continued`].
+    /// Returns feedback sentences for the reader. Empty if the run reaches the task's goal. If the reader has left
+    /// *Choose the next message* on, the run is judged with that mode switched off after their last entry: see
+    /// [`continued`].
     pub fn feedback(&self, task: &Task, registry: &[ProtocolEntry]) -> Vec<String> {
         match continued(self.session.scenario(), self.given).map(|scenario| Runs::new(registry).of(&scenario))
         {
@@ -144,8 +145,8 @@ impl Judge<'_> {
         })
     }
 
-    /// A time with its cause, as the end of a sentence. A time before the reader's first change is called so, since it
-    /// is no result of theirs.
+    /// Formats a time and its cause as the end of a sentence. If the time precedes the reader's first change, writes
+    /// "before your change" instead of the cause, since the reader did not bring the event about.
     fn when(&self, at: Ns, cause: &str) -> String {
         let is_earlier = self.edit_times().is_some_and(|(first, _)| at < first);
         format!(" at {at}{}", if is_earlier { ", before your change" } else { cause })

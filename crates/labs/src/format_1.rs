@@ -9,7 +9,7 @@ use crate::marks::Markup;
 use crate::prose::{Block, Inline, Target, append, paragraphs, plain};
 use crate::tools::TOOLS;
 
-/// These count only as an order, at the start of a sentence. "A user clicks twice" is part of a story.
+/// These verbs mark a direction only as an imperative at the start of a sentence. "A user clicks twice" is narration.
 const GESTURES: [&str; 4] = ["click ", "press ", "drag ", "select "];
 const PAGE_PARTS: [&str; 6] = [
     "the button ",
@@ -143,7 +143,7 @@ fn points_into_run(inline: &Inline) -> bool {
     matches!(inline, Inline::Link { to: Target::Moment(_) | Target::Event(_) | Target::Focus(_), .. })
 }
 
-/// The page runs `lightcone explore` itself.
+/// Whether this is a `lightcone` command that needs a terminal. `lightcone explore` does not: the page runs it.
 fn needs_terminal(inline: &Inline) -> bool {
     matches!(inline, Inline::Code(code) if code.starts_with("lightcone ") && !code.starts_with("lightcone explore "))
 }

@@ -13,10 +13,11 @@ use crate::prose::{paragraphs, phrases};
 use crate::scene::{Scene, Scenes};
 
 impl Scenes<'_> {
-    /// Hides the step's idle clients, except those that a change of its run has given a part.
+    /// Hides the step's idle clients. If the scene's run differs from the step's own, clients that are busy in it stay
+    /// visible.
     pub(crate) fn without_idle_clients(&self, step: usize, mut scene: Scene) -> Scene {
         if self.idle_clients.borrow().get(&step).is_none() {
-            // The scenes that decide ask too, and hide nothing.
+            // `find_idle_clients` builds scenes, which call this function again. The empty entry ends that recursion.
             self.idle_clients.borrow_mut().insert(step, Vec::new());
             let idle = self.find_idle_clients(step).unwrap_or_default();
             self.idle_clients.borrow_mut().insert(step, idle);
@@ -128,7 +129,8 @@ fn nodes_in(scene: &Scene, focus: &Focus) -> Option<Set<NodeId>> {
     let trace = scene.run.trace();
     let marks = find(&*scene.run, focus).ok()?;
 
-    // A partition has an event on every lane. A side needs its clients only if it has no server.
+    // A partition has an event on every lane, so ignore those events. Include the clients of one of its sides only if
+    // that side has no server.
     let is_own = |&id: &_| {
         trace
             .event(id)

@@ -14,7 +14,7 @@ impl Scenes<'_> {
             return order.clone();
         }
 
-        // The scenes that decide the order ask for it too, and get none.
+        // `partitioned` builds scenes, which call this function again. The empty entry ends that recursion.
         self.lane_orders.borrow_mut().insert(step, Vec::new());
         let scenes = self.partitioned(step);
         let pictures: Vec<_> = scenes.iter().map(|scene| (&*scene.run, &scene.view)).collect();

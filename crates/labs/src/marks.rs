@@ -34,7 +34,7 @@ pub(crate) enum Markup {
     GuessedDirection,
     DirectionEnd,
     Fold(Aside),
-    /// Stands in the paragraphs of a list that folds as a whole.
+    /// Marks a paragraph inside a list that is folded away as a whole.
     ListFold(Aside),
 }
 

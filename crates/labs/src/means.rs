@@ -63,7 +63,8 @@ impl Task {
         self
     }
 
-    /// The rule's feedback comes first, because the author's misses describe runs that do not reach the goal.
+    /// Adds `rule` to the goal, with feedback for a run that reaches the goal but breaks the rule. That feedback goes
+    /// before the author's misses, which describe runs that do not reach the goal.
     fn require(&mut self, rule: Predicate, words: &str) {
         let when = Predicate::All(vec![self.when.clone(), not(rule.clone())]);
         self.misses.insert(0, Miss { when, say: format!("This task {words}. Find another way.") });

@@ -49,7 +49,8 @@ impl Scene {
         self.select = None;
     }
 
-    /// Selects the second event, which shows its past, and says whether the first lies in it.
+    /// Selects the claim's second event, so that the diagram shows its causal past. Adds a remark to the first event
+    /// that says whether it lies in that past.
     fn with_order(mut self, claim: &HappensBefore) -> Option<Scene> {
         let first = claim.first.find(self.run.trace(), self.playhead)?;
         let then = claim.then.find(self.run.trace(), self.playhead)?;

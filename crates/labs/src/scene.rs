@@ -126,7 +126,8 @@ impl Scene {
         (shapes, frame.window.unwrap_or_default())
     }
 
-    /// The scene with only the knowledge of the question's viewer. `None` without a viewer.
+    /// The scene reduced to the part of the run that one node, the question's viewer, can know at the playhead. `None`
+    /// without a viewer.
     fn in_fog(&self) -> Option<Scene> {
         let viewer = self.question?.viewer()?;
         let run = Rc::new(Knowledge::new(WholeRun::Shared(self.run.clone()), viewer, self.playhead)?);
@@ -477,7 +478,8 @@ fn around(run: &dyn Session, mut focus: Focus, has_end: bool, playhead: Ns) -> F
     focus
 }
 
-/// A remark is about the author's run, and may be false of the reader's.
+/// Strips the author's remarks from focus subjects. A remark describes the author's run, and may be false of the
+/// reader's.
 pub(crate) fn without_remarks(subjects: &[String]) -> Vec<String> {
     subjects.iter().map(|subject| split_remark(subject).0.to_owned()).collect()
 }

@@ -1,5 +1,5 @@
-//! Filters that need every word to match. The `find_` functions remain for released callers: the site ranks with
-//! `lightcone-search`.
+//! Search filters that match only if every word of the query occurs. The `find_` functions remain for compatibility
+//! with earlier releases: the site itself ranks with `lightcone-search`.
 
 use lightcone_sim::registry::ProtocolEntry;
 

@@ -12,7 +12,7 @@ use crate::judge::end;
 
 /// Each heading costs a replay, so only this many episodes of each run are compared.
 const MAX_COMPARED: usize = 100;
-/// The turning point is among the first so many episodes that differ.
+/// The number of differing episodes among which `turning_point` chooses.
 const MAX_AHEAD: usize = 2;
 /// An episode brings at most this many messages into focus.
 const MAX_MESSAGES: usize = 12;
@@ -50,7 +50,8 @@ impl<'a> Sequel<'a> {
         self.unedited.iter().all(|(_, title)| *title != own)
     }
 
-    /// The end of the weightiest among the first episodes that differ after the last change.
+    /// The end of the highest-ranked episode among the first `MAX_AHEAD` that follow the reader's last change and that
+    /// the unedited run lacks.
     pub fn turning_point(&self, last_change: Ns) -> Option<Key> {
         let later = self.episodes(end(self.run)).filter(|it| it.end().at >= last_change);
         let news = later.filter(|&it| it.rank() != Rank::Background && self.differs(it));
@@ -61,7 +62,9 @@ impl<'a> Sequel<'a> {
         self.episodes(now).next().is_none()
     }
 
-    /// The last episode up to `now` that bears on the attempt, after the weightiest one that differs.
+    /// Up to two episodes that sum up the attempt until `now`, in order. The second is the last episode in the wave of
+    /// the decisive event, or else the last notable one. The first is the highest-ranked earlier episode that the
+    /// unedited run lacks.
     fn highlights(&self, now: Key) -> Vec<Episode<'a>> {
         let mut all: Vec<Episode<'a>> = self.episodes(now).collect();
         let decides =
@@ -98,8 +101,8 @@ impl<'a> Sequel<'a> {
         subjects
     }
 
-    /// Focus subjects that tell why the last outcome up to `now` leads no further: the refusals in its waves, its own
-    /// requests, and the latest reply to them.
+    /// Focus subjects that show why the attempt gets no further than its last outcome up to `now`: the refusals in that
+    /// episode's waves, the messages that the outcome's event sends, and the latest reply to them.
     pub fn obstacles(&self, now: Key) -> Vec<String> {
         let Some(episode) = self.highlights(now).pop() else { return Vec::new() };
         let trace = self.run.trace();
@@ -125,7 +128,8 @@ impl<'a> Sequel<'a> {
             .any(|later| later.node == event.node && later.index > event.index)
     }
 
-    /// Tells the outcomes up to `now`. Without any, names one that the unedited run has by then.
+    /// Describes the outcomes up to `now`. If there are none, names the first outcome that the unedited run has by
+    /// then.
     pub fn summary(&self, now: Key) -> Option<String> {
         if self.is_empty(now) {
             let (end, title) = self.unedited.first().filter(|(end, _)| *end <= now)?;

@@ -109,7 +109,7 @@ impl Scenes<'_> {
         let is_visible = |seen: Key| {
             let visible = |when| judge.visible(when, end(run), seen).is_some();
             let mut wrong = question.choices.iter().filter(|choice| *choice != right);
-            // Ruling out the wrong choices helps only a reader who sees them.
+            // A reader can find the answer by ruling out the wrong choices only if the question lists its choices.
             visible(&right.when)
                 || (question.outcome.answers.are_listed()
                     && wrong.all(|choice| choice.given.is_empty() && visible(&choice.when)))

@@ -46,7 +46,8 @@ pub(crate) static TOOLS: [Tool; 12] = [
     in_menu("lie", &["byzantine"], "To make a node lie, click its name: *Clocks, slowness and lies*."),
 ];
 
-/// A goal that asks for a crash or a delay accepts these kinds too. They alone are no reason to offer a tool.
+/// Kinds of script entry that also satisfy a goal that asks for a crash or a delay. A goal that accepts one of them is
+/// no reason to offer its tool.
 const VARIANTS: [&str; 5] = ["crash-inside", "amnesia", "hold-all", "pause", "slow"];
 
 pub(crate) fn named(name: &str) -> Result<&'static Tool, String> {

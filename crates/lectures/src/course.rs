@@ -2,7 +2,7 @@
 
 use crate::{Item, Lecture};
 
-/// The lectures of the course. A lecture keeps its place in later releases.
+/// The lectures of the course. Their order is stable across releases, because links name them by number.
 pub fn course() -> Vec<Lecture> {
     // A test ensures that each lab of the course is listed once.
     let lab = |id: &str| lightcone_labs::course().iter().find(|lab| lab.id == id).map(Item::lab);

@@ -90,7 +90,7 @@ impl Item {
         is_valid.then(|| Item::Sketch(text.to_owned()))
     }
 
-    /// Sets the title of a run or a sketch. A sketch that would not read with this title stays as it is.
+    /// Sets the title of a run or a sketch. Leaves a sketch unchanged if it would not parse with this title.
     pub fn rename(&mut self, name: &str) {
         match self {
             Item::Run { title, .. } => name.clone_into(title),

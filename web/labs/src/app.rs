@@ -30,7 +30,7 @@ use crate::source::{self, Opening};
 pub fn App() -> Html {
     let (place, has_navigated) = use_place();
     let previous = use_mut_ref(|| Place::Home);
-    // Not an effect: the page that renders next reads what this stores.
+    // A memo, because an effect would run too late: the page that renders next reads what these calls store.
     use_memo((*place).clone(), |place| {
         origin::remember(place);
         short::follow(&previous.replace(place.clone()), place);

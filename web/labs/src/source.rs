@@ -85,7 +85,7 @@ enum Source {
 }
 
 lazy::chunk! {
-    /// Holds the tables of text encodings, and the readers of lectures and sketches.
+    /// Opens a source. This chunk holds the tables of text encodings, and the parsers of lectures and sketches.
     static OPEN: open_source((Source, Callback<Opening>)) -> () = |(source, open)| {
         let open = open.clone();
         match source.clone() {

@@ -30,7 +30,7 @@ pub fn verbs(scenario: &Scenario) -> Vec<Verb> {
         return declared.iter().map(|&op| Verb { name: verb_of(op), template: op.to_owned() }).collect();
     }
 
-    // A read would miss a write to a key that is the client's number.
+    // Skip writes whose key is the client's number (`{c}`): a read would look at another key, and miss them.
     let usual =
         scenario.workload.ops.iter().filter(|op| !op.op.contains(" {c} {n}")).map(|op| (op.op.as_str(), 3));
     let mut verbs: Vec<Verb> = Vec::new();

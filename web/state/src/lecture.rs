@@ -62,11 +62,12 @@ impl Caption {
         }
     }
 
-    /// Replaces the caption with the document's notice, or with the invitation of a quiet start.
+    /// Replaces the caption with the document's notice, or with `invitation`, the text that tells the reader what to
+    /// try in a fresh run.
     #[must_use]
     pub fn with_notice(self, doc: &OpenDocument, invitation: Option<String>) -> Caption {
         if let Some(notice) = &doc.notice {
-            // An invitation ends with the thing to try.
+            // The invitation's last sentence says what to try. Append it to the notice.
             let advice = invitation.as_deref().and_then(|text| text.rsplit_once(". "));
             let text =
                 advice.map_or_else(|| notice.clone(), |(_, advice)| format!("{notice} {advice}").into());

@@ -93,7 +93,7 @@ impl Pick {
         }
     }
 
-    /// The script entry of which this event is the mark.
+    /// The script entry that caused the selected event, such as a crash.
     pub fn fault(self, session: &dyn Session) -> Option<EntryId> {
         let Pick::Event(id) = self else { return None };
         let cause = session.trace().event(id)?.cause;

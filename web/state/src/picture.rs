@@ -94,12 +94,13 @@ impl OpenDocument {
             || self.run.has_fog()
             || trace.messages().next().is_none()
             || !trace.held_spans().is_empty();
-        // An answer is an outcome, and is found without cutting the run.
+        // A call's answer is an outcome. Check for one first, which avoids cutting the run into episodes.
         is_waiting || trace.ops().any(|op| op.returned.is_some()) || !self.run.story().is_empty()
     }
 }
 
-/// Whether the run has calls and outcomes, but no message leads to any outcome. A gossip's call returns at once.
+/// Whether the run has calls and outcomes, but no message leads to any outcome. In gossip, for example, a call returns
+/// at once.
 fn has_only_bare_outcomes(doc: &OpenDocument) -> bool {
     let story = doc.run.story();
     let has_calls = doc.run.session().trace().ops().next().is_some();

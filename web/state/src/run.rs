@@ -36,7 +36,7 @@ const GROWTH: usize = 4;
 const LONGEST: u64 = 200_000;
 /// Up to this many events, the checksum of `Run::seal` follows the playhead.
 const FEW_EVENTS: usize = 500;
-/// It follows in strides of this many events, so that most steps hash nothing.
+/// The checksum follows the playhead in strides of this many events, so that most steps hash nothing.
 const SEAL_STRIDE: usize = 50;
 
 pub fn protocol(name: &str) -> Option<&'static ProtocolEntry> {
@@ -69,7 +69,8 @@ pub fn is_same_run(one: &Scenario, other: &Scenario) -> bool {
 type Extent = (usize, Ns);
 /// A story, and the extent of the run from which it was cut.
 type CachedStory = Option<(Extent, Rc<Story>)>;
-/// Both endings for a patch and a version of the run, for as long as a component shows them.
+/// The cached result of `Run::endings`, with its patch and the run's version. The weak pointer keeps it only while a
+/// component shows it.
 type CachedEndings = (Value, u32, Weak<Endings>);
 
 /// A run as far as it has been computed. Extending the run only appends to it, so older handles see the same past.
@@ -90,7 +91,8 @@ pub struct Run {
     is_stopped: bool,
     /// Whether computation stopped for lack of memory.
     is_full: bool,
-    /// Whether a runaway stops the computation. False once the reader has chosen to go on after one.
+    /// Whether the computation stops when a program threatens to fill the memory (a `Runaway`). False once the reader
+    /// has chosen to go on after such a stop.
     is_guarded: bool,
 }
 

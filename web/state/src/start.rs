@@ -1,4 +1,5 @@
-//! The quiet start of a protocol: the moment and the view at which it opens, and its first sentence.
+//! The start of a *quiet* run, whose workload makes no calls: the moment and the view at which it opens, and its first
+//! sentence.
 
 use lightcone_formats::link::is_quiet;
 use lightcone_sim::illustration::Kind;
@@ -16,7 +17,8 @@ use crate::{calls, gesture};
 const ILLUSTRATED: [&str; 3] = ["sharding", "plumtree", "itc"];
 
 impl OpenDocument {
-    /// The moment at which a quiet run opens: when it is ready for calls. Without calls, the set-up is the subject.
+    /// The moment at which a quiet run opens: after its set-up, when it is ready for calls. If it offers no calls, it
+    /// opens at time 0, since the set-up is then the thing to watch.
     pub fn quiet_start(&self) -> Key {
         if self.scenario.has_moves() {
             return Key::end_of(self.scenario.until);

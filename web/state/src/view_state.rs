@@ -77,7 +77,8 @@ pub struct ViewState {
     pub story: Option<bool>,
     /// Whether the story shows the nodes' states in place of its messages.
     pub states: bool,
-    /// Whether all messages stand in for the story, because the reader is inspecting something that it folds away.
+    /// Whether the diagram shows all messages instead of the story, because the reader is inspecting a mark that the
+    /// story hides.
     pub is_inspecting: bool,
     /// The question that the picture answers.
     pub question: Option<Question>,
@@ -240,7 +241,7 @@ impl ViewState {
     /// Reads a document's view. A system of services opens as tiers, unless the document has options for the diagram.
     pub fn of(document: &Document) -> ViewState {
         let mut view_state = ViewState::from_map(&document.view);
-        // A shared or saved run names the story if it was made there.
+        // A run that was shared or saved as a story has the option `story`. Without that option, show all messages.
         if document.playhead.is_some() || !document.view.is_empty() && !document.scenario.has_moves() {
             view_state.story.get_or_insert(false);
         }

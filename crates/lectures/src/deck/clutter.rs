@@ -7,7 +7,7 @@ use lightcone_sim::ids::OpId;
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 
-/// The most characters of a request that a slide prints twice.
+/// The maximum length of a call that a slide prints both on its bar and at the end of its lane, in characters.
 const SHORT_CALL: usize = 20;
 
 /// The total length of the lines that tie labels to their marks, in px.
@@ -19,11 +19,12 @@ pub(super) fn leaders_px(scene: &Scene) -> f64 {
     shapes(scene).filter(|shape| shape.class.starts_with("leader")).map(length).sum()
 }
 
-/// Takes a long call from its lane's end, if the label of its bar has all of it at `now`.
+/// Removes a long call from the state at the end of its lane, if the label on the call's bar already shows its whole
+/// text at `now`.
 pub(super) fn drop_repeated_calls(run: &dyn Session, scene: &mut Scene, now: Key) {
     let Some((tail, _)) = scene.tail() else { return };
     let mut kept = Vec::new();
-    // A call's lines are followed by the box that has its target.
+    // Each cell ends with a `state-cell` box, whose target identifies the call that the preceding shapes show.
     for cell in tail.shapes.split_inclusive(|shape| shape.class == "state-cell") {
         let target = cell.last().and_then(|shape| shape.target);
         let is_repeat = matches!(target, Some(Target::Op(call)) if is_long_label(run, scene, call, now));

@@ -15,9 +15,9 @@ use lightcone_sim::trace::Cause;
 
 use super::words;
 
-/// The most events and messages of one node that stand in for a scene that is too full.
+/// The number of a node's latest events that `last_event` searches, and the most messages that it keeps in focus.
 const LATEST: usize = 4;
-/// So many lanes have ample room on a slide.
+/// Up to this many lanes fit a slide easily, so `needless` hides none of them.
 const FEW_LANES: usize = 4;
 
 #[derive(Clone)]
@@ -77,8 +77,8 @@ impl Draft {
         Some((first..count).map(part).collect())
     }
 
-    /// The same slide with only its last event in focus, and the latest messages of that event's node. A sketch cannot
-    /// do without its other marks.
+    /// The same slide with only its last event in focus, and the latest messages of that event's node. `None` for a
+    /// sketch, which needs all its marks.
     pub fn last_event(&self, run: &dyn Session) -> Option<Draft> {
         let trace = run.trace();
         let last = trace.last_event(self.now).filter(|_| self.tells_last_event && !trace.is_sketch())?;
@@ -94,7 +94,8 @@ impl Draft {
         Some(draft)
     }
 
-    /// Adds the slide's moment and message to a shared focus, which would pass over them if they are routine.
+    /// Adds the slide's moment and message to the focus that several slides share. That focus would otherwise omit them
+    /// if they are routine.
     pub fn include_in(&self, run: &dyn Session, screen: &mut Screen) {
         let Some(focus) =
             screen.picture.view.focus.as_mut().filter(|focus| self.tells_last_event && !focus.on.is_empty())
@@ -173,7 +174,8 @@ impl IdleLanes {
         if is_scene && lanes > FEW_LANES && !have_state { clients } else { &[] }
     }
 
-    /// Ever more lanes to leave out.
+    /// Three sets of lanes to hide, each including the one before: the clients, also the servers in the most common
+    /// role, and all idle lanes.
     pub fn choices(&self) -> [&[NodeId]; 3] {
         self.ends.map(|end| &self.nodes[..end])
     }

@@ -20,9 +20,10 @@ use super::fit::{for_slide, overfull};
 
 /// The most slides that share a page.
 const MAX_SLIDES: usize = 6;
-/// A page's first slide covers at least this share of it: without a repeated episode, and with one.
+/// The minimum share of a page that its first slide must fill: `[0]` if the page repeats no earlier episode, `[1]` if
+/// it does.
 const MIN_FILL: [f64; 2] = [0.4, 0.6];
-/// The most episodes that share a page, and their most arrows.
+/// The maximum numbers of episodes and of arrows on a page that several episodes share.
 const MAX_EPISODES: usize = 3;
 const MAX_ARROWS: usize = 24;
 /// More messages in flight than these would hide the outcome.
@@ -49,7 +50,7 @@ impl<'a> Pages<'a> {
         let mut slides = Vec::new();
         while slides.len() < drafts.len() {
             let rest = &drafts[slides.len()..];
-            // A page ends at a cut, whose band would otherwise be a stub before the next mark.
+            // End the page at a network cut. Otherwise the cut's band would be only a stub before the next mark.
             let cut = rest.iter().position(|it| self.kind_at(it.now) == Some(EventKind::Cut));
             let most = cut.map_or(rest.len(), |cut| cut + 1).min(MAX_SLIDES);
             slides.extend(self.page(&rest[..most]));
@@ -57,8 +58,9 @@ impl<'a> Pages<'a> {
         slides
     }
 
-    /// The slides of as many of the first drafts as look good on one page, and of at least one. The page repeats the
-    /// episodes that have caused its first outcome, or else the one before it if it would otherwise begin too empty.
+    /// Draws as many of the first drafts as look good on one page, and at least one. The page starts by repeating the
+    /// episodes that caused its first outcome. If there are none and the page would begin too empty, it repeats the
+    /// preceding episode.
     fn page(&self, drafts: &[Draft]) -> Vec<Slide> {
         let planned = self.screen.story_pages(self.run, self.story, &self.telling(drafts, 0));
         let most = drafts.partition_point(|draft| planned.get(1).is_none_or(|next| draft.now < next.from));
@@ -129,7 +131,8 @@ impl<'a> Pages<'a> {
         self.kind_at(now) == Some(EventKind::Timer)
     }
 
-    /// Gives the state more room if a log would otherwise stand without the entries that a title counts.
+    /// Lays out the page. If the nodes' state does not fit and a server has tentative entries, tries showing only the
+    /// log and those entries, since a title may count them.
     fn lay(&self, drafts: &[Draft], telling: &Telling) -> PictureLayout {
         let usual = self.screen.lay_story(self.run, self.story, telling);
         let is_complete =

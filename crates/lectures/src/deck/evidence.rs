@@ -35,7 +35,8 @@ fn broadcast(run: &dyn Session, id: MsgId) -> Vec<MsgId> {
 
 /// Removes the faint broadcasts of which no message is needed. Returns whether one of them had arrived.
 ///
-/// A message is needed if it is a subject, leads to one, or is lost. With `keeps_arrived`, all that have arrived are.
+/// A message is needed if it is a subject, leads to one, or is lost. With `keeps_arrived`, every delivered message is
+/// needed too.
 pub(super) fn drop_needless(run: &dyn Session, scene: &mut Scene, now: Key, keeps_arrived: bool) -> bool {
     let trace = run.trace();
     let strong = arrows(scene, false);
@@ -58,7 +59,7 @@ pub(super) fn drop_needless(run: &dyn Session, scene: &mut Scene, now: Key, keep
     let is_needed = |id: &MsgId| {
         let Some(message) = trace.message(*id).filter(|_| !strong.contains(id)) else { return true };
         match message.fate_at(now.instant()) {
-            // A stub towards a client's lane points at the servers on its way.
+            // The partial arrow of a message in flight to a client would seem to point at the servers in between.
             FateKind::InFlight => {
                 message.by_hand
                     || message.arrived <= now.at

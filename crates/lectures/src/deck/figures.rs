@@ -28,10 +28,10 @@ pub(super) fn draw(run: &dyn Session, drafts: &[Draft], theme: Theme) -> Vec<Vec
 
 /// The slides of as many of the first drafts as fit one layout, and of at least one.
 fn next_picture(run: &dyn Session, drafts: &[Draft], theme: Theme) -> Vec<Vec<Slide>> {
-    // Each screen has the focus of one more draft.
+    // `screens[i]` has the combined focus of `drafts[..=i]`.
     let mut screens = vec![drafts[0].screen.clone()];
-    // An author frames each scene. In the frame of a later one, it would fill only a corner.
-    // The remarks of an answer would also give it away.
+    // An author's scene shares a picture only with one of the same moment and focus. In a later scene's frame it would
+    // fill only a corner, and the remarks of an answer's scene would give the answer away.
     let may_share = |pair: &&[Draft]| {
         let [one, next] = [&pair[0], &pair[1]].map(|draft| (draft.now, &draft.screen.picture.view.focus));
         pair[0].tells_last_event || one == next

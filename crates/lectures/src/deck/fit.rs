@@ -17,11 +17,13 @@ use super::{evidence, words};
 
 /// The sizes of a figure's type, in px of a slide. The first is 16.5 pt in PowerPoint, and about `\scriptsize` in Beamer.
 pub(super) const TEXT_PX: [f64; 3] = [22.0, 20.0, MIN_TEXT_PX];
-/// Type is larger than it must be only if the diagram keeps this length beside names, state and rule, in px.
+/// Type above the minimum size is used only if it leaves the diagram this long, in px, beside the lanes' names, the
+/// state and the pseudocode.
 const AMPLE_LENGTH_PX: f64 = 720.0;
 /// A slide's text moves beside the figure only if the diagram keeps this length, in px.
 const MIN_LENGTH_PX: f64 = 450.0;
-/// Smaller type must shorten the leaders of a figure by this length, in px.
+/// Smaller type is chosen only if it shortens a figure's leader lines, which tie labels to marks, by this much in
+/// total, in px.
 const LEADER_GAIN_PX: f64 = 40.0;
 
 #[derive(Clone, Copy, PartialEq)]
@@ -69,7 +71,8 @@ pub(super) fn for_slide(screen: &Screen, (width, height): (f64, f64), text_px: f
 }
 
 impl Group<'_> {
-    /// If no arrangement holds everything, the slides are the best that there are, and say what they lack.
+    /// Draws the slides in the first arrangement that holds everything. If none does, returns the least flawed slides,
+    /// which record what they lack.
     pub fn slides(&self) -> Vec<Slide> {
         let idle = IdleLanes::of(self.run, self.screen, self.drafts);
         let mut flawed = Vec::new();
@@ -120,7 +123,8 @@ impl Group<'_> {
         let has_text = self.drafts.iter().any(|draft| !draft.slide.text.is_empty());
         let hidden = self.drafts.last().map(|draft| idle.needless(self.run, draft)).unwrap_or_default();
         let mut all = TEXT_PX.map(|text_px| Arrangement { text_px, has_text_beside: false, hidden }).to_vec();
-        // Logs enlarge their type by themselves if there is room. Demanding more would cost them entries.
+        // The view of logs enlarges its type by itself if there is room. A larger minimum size would make it show fewer
+        // entries.
         all.retain(|it| self.screen.view != "logs" || it.text_px == MIN_TEXT_PX);
         for hidden in idle.choices() {
             for has_text_beside in [false, has_text] {
@@ -181,7 +185,7 @@ impl Group<'_> {
                 && question.is_none()
                 && before.is_none()
             {
-                // Clocks and cones rest on every message.
+                // Logical clocks and light cones depend on every delivered message, so keep those arrows.
                 let is_causal =
                     picture.view.stamps != Stamps::None || selected.is_some() && !draft.screen.shows_rule;
                 let has_dropped = evidence::drop_needless(self.run, &mut scene, draft.now, is_causal);

@@ -207,7 +207,7 @@ fn is_blank(scene: &Scene) -> bool {
     are_alike && !trace.nodes().iter().any(has_log)
 }
 
-/// The slide without its figure, if it has a text to state the premises.
+/// Removes the slide's figure, unless the slide has no text to describe the starting situation instead.
 fn in_words(mut slide: Slide) -> Slide {
     if !slide.text.is_empty() {
         slide.figure = None;

@@ -11,7 +11,8 @@ use crate::LabBeat;
 
 /// The most sentences on a slide without a figure.
 const MAX_POINTS: usize = 7;
-/// An introduction with fewer sentences is preceded by the lab's lead. A longer one tends to repeat it.
+/// An introduction with fewer sentences than this gets the lab's lead as its first point. A longer introduction tends
+/// to repeat the lead.
 const FEW_POINTS: usize = 4;
 
 pub(super) fn unmarked(text: &str) -> String {
@@ -45,7 +46,7 @@ pub(super) fn is_small_print(step: &Step) -> bool {
 /// The author's words on the solution of the step's task. Without any, the task gets no slides.
 pub(super) fn explanation(step: &Step) -> Option<String> {
     let task = step.task.as_ref().filter(|task| !task.solution.is_empty())?;
-    // After a question or a table, the text may be about those.
+    // If the step also has a question or a table, its closing text may be about that and not about the task.
     let is_alone = step.prediction.is_none() && step.tables.is_empty();
     let conclusion = Some(step.conclusion()).filter(|text| is_alone && !text.is_empty());
     let hint = task.hint.as_ref().map(|hint| format!("Hint: {hint}"));

@@ -36,8 +36,9 @@ pub(super) fn moments(run: &dyn Session, story: &Story, end: Key) -> Vec<Key> {
     moments
 }
 
-/// An episode's end, if its heading still agrees with the state there. Otherwise the heading's own moment, and then the
-/// answer to a scripted call.
+/// The moments of an episode that get a slide. Usually that is its end. If the node's status or counts have changed
+/// since the heading's moment, it is that moment instead. The end then follows only if a call returns there and the
+/// episode ranks above the background.
 fn of_episode(run: &dyn Session, episode: Episode<'_>) -> Vec<Key> {
     let node = episode.event().node;
     let moment = episode.moment(run);
@@ -106,7 +107,7 @@ fn answer(run: &dyn Session, call: OpId) -> Option<String> {
     Some(format!("{}'s call “{request}” returns: {}", Names(run).node(call.client), answer?))
 }
 
-/// A script writes a partition as `A B | C`, which is no sentence.
+/// The title for a fault. A two-way partition is put in words, because the script's `A B | C` is not a sentence.
 fn fault(run: &dyn Session, id: EventId) -> String {
     let cut = run.trace().event(id).filter(|event| event.kind == EventKind::Cut);
     let entry = cut.and_then(|cut| run.scenario().script.iter().find(|it| cut.cause == Cause::Entry(it.id)));

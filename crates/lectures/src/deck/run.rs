@@ -20,7 +20,7 @@ use crate::Story;
 pub const MAX_SLIDES: usize = 200;
 /// The same for a story that is one item of a lecture.
 const MAX_IN_LECTURE: usize = 30;
-/// A deck of all messages with fewer stops goes step by step.
+/// With fewer highlights than this, a deck that shows all messages gets a slide for each step instead.
 const FEW_STOPS: usize = 3;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -73,7 +73,8 @@ fn only_sends(run: &dyn Session, now: Key) -> bool {
     !has_words && trace.received_at(id).next().is_none() && trace.sends(id).all(arrives)
 }
 
-/// The moments for a lecture's run. In a story, the deck's own replace all `stops` but the first.
+/// The moments that get a slide for a lecture's run. If the run is shown as a story, its outcomes and faults replace
+/// all `stops` but the first.
 fn of_stops(run: &dyn Session, screen: &Screen, stops: &[Key]) -> Vec<Key> {
     let (&[first, .., last], Some(story)) = (stops, screen.story(run)) else { return stops.to_vec() };
     let later = outcomes::moments(run, &story, last).into_iter().filter(|&now| now > first);
@@ -94,7 +95,7 @@ impl SlideMaker<'_> {
         screen: &Screen,
         moments: &[Key],
     ) -> Vec<Slide> {
-        // An answer belongs to one moment, and a deck has many.
+        // Drop the screen's question: its answer is about one moment, and a deck shows many.
         let mut screen = screen.clone();
         screen.question = None;
         let screen = &screen;

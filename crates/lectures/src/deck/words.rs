@@ -37,7 +37,8 @@ pub(super) fn entry(run: &dyn Session, entry: &Entry) -> String {
     format!("{}: {}.", time(run, Key::end_of(entry.at)), entry.action.sentence(&Names(run)))
 }
 
-/// A slide whose title and notes tell the last event. In a sketch, that is the last one of its time that has words.
+/// A slide whose title and notes describe the last event. In a sketch, it describes the last of the simultaneous events
+/// that has any text.
 pub(super) fn slide(run: &dyn Session, now: Key) -> Slide {
     let trace = run.trace();
     let Some((last, event)) = last_event(run, now) else {
@@ -66,7 +67,8 @@ pub fn event_title(run: &dyn Session, id: EventId) -> String {
     decision(run, id, MAX_TITLE)
 }
 
-/// In a sketch without times, the slide of an arrival stands for its whole message.
+/// The title `A → B: label` for an arrival in a sketch without times, where one slide covers both the send and the
+/// arrival.
 fn whole_message(run: &dyn Session, arrival: EventId) -> Option<String> {
     let id = run.trace().received_at(arrival).next().filter(|_| !run.has_own_times())?;
     let label = Some(run.message(id)?.label).filter(|label| !label.is_empty() && is_short(label))?;

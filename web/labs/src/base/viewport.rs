@@ -7,7 +7,7 @@ use wasm_bindgen::closure::Closure;
 use web_sys::{Element, IntersectionObserver, IntersectionObserverEntry};
 use yew::prelude::*;
 
-/// `None` until the browser has looked.
+/// Whether the element is in the viewport. `None` until the `IntersectionObserver` first reports.
 #[hook]
 pub fn use_in_sight(node: &NodeRef) -> Option<bool> {
     let in_sight = use_state_eq(|| None);

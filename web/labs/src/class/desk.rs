@@ -20,13 +20,13 @@ pub struct Desk {
     pub text: Option<String>,
     /// The hand-ins: every opened file except the assignment and its exercises.
     pub files: Vec<Shared<Upload>>,
-    /// An exercise that the lecturer's text has yet to take.
+    /// An opened exercise folder that has not yet been inserted into the lecturer's assignment text.
     pub added: Option<Folder>,
     /// The error from the latest batch of opened files.
     pub refusal: Option<String>,
     /// Whether the reader has left the student's page for the lecturer's.
     pub is_setting: bool,
-    /// The number of files that were restored. Each changes the storage behind the student's page.
+    /// The number of files from which work was restored. A restore changes the storage that the student's page reads.
     pub restores: u32,
 }
 
@@ -94,7 +94,8 @@ impl Desk {
     fn open(&mut self, files: Vec<Upload>) {
         let (mut inner, mut files): (Vec<_>, Vec<_>) =
             files.into_iter().flat_map(Upload::unpack).partition(|file| file.path.contains('/'));
-        // The last loose assignment counts, or else the first in a folder. Prefer the lecturer's to the students' copy.
+        // Of several assignments, the last one outside any folder wins, or else the first one inside a folder. The
+        // lecturer's copy wins over the students' copy.
         files.sort_by_key(|file| !file.path.ends_with(FOR_STUDENTS));
         inner.sort_by_key(|file| file.path.ends_with(FOR_STUDENTS));
         files.append(&mut inner);
@@ -110,7 +111,8 @@ impl Desk {
         }
     }
 
-    /// Takes in the exercises' folders beside the assignment. Returns the paths that are no hand-ins.
+    /// Opens an assignment, and inlines the exercise folders that lie beside it. Returns the paths that it has used,
+    /// which are therefore not hand-ins.
     fn open_assignment(&mut self, path: &str, text: &str, files: &[Upload]) -> Vec<String> {
         let parent = path.trim_end_matches(|c| c != '/');
         let mut whole = text.to_owned();

@@ -128,7 +128,8 @@ pub fn Page(props: &Props) -> Html {
     }
 }
 
-/// A single hand-in may be the reader's own, and exported progress surely is.
+/// Offers to restore the reader's work if the only opened file is exported progress, or a hand-in, which may be their
+/// own.
 fn own_file(
     desk: &Desk,
     progress: &UseReducerHandle<Progress>,

@@ -25,7 +25,7 @@ pub struct Table {
 }
 
 pub enum State {
-    /// `files` counts those that are graded, and the share of the present one.
+    /// `files` is the number of graded files, plus the finished fraction of the current one.
     Busy {
         files: f64,
         words: String,

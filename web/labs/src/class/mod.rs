@@ -81,7 +81,8 @@ impl PracticeStep {
         }
     }
 
-    /// Marks the drill. Its first check counts for mastery, unless a class has answered.
+    /// Returns the callback that marks the drill. Only its first check counts for mastery, and none counts during a
+    /// presentation.
     fn checking(&self, drill: &UseReducerHandle<Drill>, case: &'static str, is_right: bool) -> Callback<()> {
         let practice = self.practice;
         // Another tab may have checked the same question.

@@ -66,7 +66,7 @@ pub fn Student(props: &Props) -> Html {
     let new_name = use_state_eq(|| None::<String>);
     let work = collect(grader, &draft, &props.progress);
     let keeping = use_keeping(&props.progress, assignment_address);
-    // Leaving this page would lose the answers that the browser has refused.
+    // If the browser has refused to store the answers, leaving this page would lose them, so open links in a new tab.
     let target = is_unsaved(&props.progress).then_some("_blank");
     let has_name = !work.name.is_empty();
     let tried = grader.items.iter().filter(|item| is_tried(grader, item, &work)).count();

@@ -80,7 +80,8 @@ pub fn Writing(props: &Props) -> Html {
             format!("{}\nlab {}{files}", head.trim_end(), dom::written(&event))
         })
     };
-    // Files make a long text, which must not push the note on who may get it out of view.
+    // Embedded files make the text long. Keep the field short, so that the note on who may receive the text stays in
+    // view.
     let most_rows = if Homework::carries_files(&text) { 9 } else { 20 };
     let read = Homework::read(&text);
     let homework = read.as_ref().ok();
@@ -108,7 +109,8 @@ pub fn Writing(props: &Props) -> Html {
     }
 }
 
-/// The address has only the students' copy, so a press opens the whole text without it.
+/// The link that opens the assignment. Its URL holds only the students' copy, so a plain click ignores the URL and
+/// opens the lecturer's whole text.
 fn open_link(homework: &Homework, text: &str, desk: UseReducerDispatcher<Desk>) -> Html {
     let text = text.to_owned();
     let onclick = move |event: MouseEvent| {

@@ -72,7 +72,7 @@ impl BuildUp {
         has_part
     }
 
-    /// Renders the line above the latest part, if that begins after so many blocks.
+    /// Renders the line above the latest part, if that part begins after the first `blocks` blocks of text.
     pub fn divider(&self, blocks: usize) -> Option<Html> {
         (self.pauses.get(self.previous()?) == Some(&blocks))
             .then(|| html! { <hr ref={self.divider.clone()} class="latest-part" /> })

@@ -29,7 +29,7 @@ pub fn use_kept_focus(is_wanted: bool) {
         let check = |delay_ms| {
             let path = path.clone();
             Timeout::new(delay_ms, move || {
-                // Moving the focus writes to `path`.
+                // Clone the path, because moving the focus runs the `focusin` listener, which writes to `path`.
                 let path = path.borrow().clone();
                 restore(&path);
             })
@@ -39,7 +39,8 @@ pub fn use_kept_focus(is_wanted: bool) {
     });
 }
 
-/// If the first element of `path` has taken the focus away with it, focuses its nearest remaining ancestor.
+/// If the focused control, the first element of `path`, is no longer usable and nothing else has taken the focus,
+/// focuses its nearest usable ancestor.
 fn restore(path: &[Element]) {
     let Some((control, ancestors)) = path.split_first() else { return };
     let has_moved_on =

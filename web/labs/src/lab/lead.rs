@@ -52,10 +52,11 @@ pub struct Lead {
     pub open: Option<Ask>,
 }
 
-/// Measures the text after each render. A right answer moves to the top, which makes room for its explanation.
+/// Records after each render which text has been in sight. Also scrolls a right answer to the top, to make room for its
+/// explanation.
 #[hook]
 pub fn use_reading(lead: &Lead) {
-    // The sheet leaves only a few lines of text, and a task's goal needs them most.
+    // On a phone, the sheet of controls leaves room for only a few lines of text. Use them for the task's goal.
     let shows_goal = *lead.visit.has_sheet.get() && lead.open == Some(Ask::Task);
     use_effect_with(shows_goal, |&shows_goal| {
         if shows_goal {
@@ -63,7 +64,8 @@ pub fn use_reading(lead: &Lead) {
         }
     });
 
-    // The note at a stop takes room from the text, so scroll once it is there.
+    // When *Continue* stops at a question or task, the note "Your turn" takes room from the text. Scroll after it has
+    // rendered.
     use_effect_with(lead.stop(), |stop| {
         if let Some(ask) = *stop {
             show(&format!("{} .question", selector(ask)));
@@ -133,7 +135,8 @@ impl Lead {
         }
     }
 
-    /// Closes a phone's sheet, which the reader's own selection opens too. Returns whether it was open.
+    /// Closes the sheet of controls on a phone, and clears the reader's own selection, which also opens that sheet.
+    /// Returns whether it was open.
     fn close_sheet(&self) -> bool {
         let pick = *self.sandbox.pick.get();
         let is_looking = pick.is_some() && pick != self.sandbox.view_state.get().opens.pick;

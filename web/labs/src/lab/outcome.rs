@@ -26,7 +26,8 @@ pub struct Outcome {
     pub ontoggle: Callback<()>,
 }
 
-/// The number of a scene, and its script without notes. Only an edit changes the script and keeps the number.
+/// A scene's sequence number, and its script without notes. The same number with a different script means that the
+/// reader has edited the run.
 type Version = (u32, Vec<Entry>);
 
 #[derive(Clone)]
@@ -70,7 +71,7 @@ pub fn use_outcome(
     let director =
         Director { sandbox: sandbox.clone(), lab, step, is_solved, attempt, handled, outcome_scene };
 
-    // A menu that stays open takes further edits at its moment.
+    // While a menu is open, the reader may make further edits at the same moment, so do not play to the outcome yet.
     let is_in_menu = use_store_by(&sandbox.pop, move |pop| is_attempt && pop.is_some()).is_some();
     let is_due = is_judged && (is_solved || !is_attempt || !is_in_menu);
     use_effect_with(is_due.then(|| version(sandbox, &doc.scenario)), {

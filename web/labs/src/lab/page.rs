@@ -91,7 +91,8 @@ pub fn Page(props: &Props) -> Html {
     let outcome = use_outcome(sandbox, known, step, &verdict, *helped);
     let solved = (verdict == Verdict::Done).then(|| sandbox.clone());
     let is_first_visit = step == 0 && progress.labs().all(|id| *id == *known.id);
-    // A frame warns on arrival, before the reader has work to move.
+    // In another site's frame, warn about storage on the first step visited, before the reader has work to move to a
+    // tab.
     let arrival_step = *use_memo((), |()| step);
     let warns_of_frame = !progress.is_unsaved() && step == arrival_step && is_in_foreign_frame();
     let tells_risk = !progress.is_unsaved()

@@ -47,7 +47,7 @@ pub fn use_key_commands(
                     player.execute(command);
                     present_step(player, step);
                 }
-                // A step that is not rendered yet has not been in sight.
+                // Ignore the key until this step has rendered, since the reader cannot have seen it yet.
                 PlayerCommand::Step if is_rendered => lead.advance(),
                 PlayerCommand::StepBack if is_rendered && lead.build_up.advance(false) => {}
                 PlayerCommand::Highlight(true) if step + 1 < known.lab.steps.len() => go(step + 1),

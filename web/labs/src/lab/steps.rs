@@ -41,7 +41,8 @@ pub fn steps(lead: &Lead, done: &Done, execute: &Callback<PlayerCommand>) -> Htm
     }
 }
 
-/// Offers the two ways past an open question or task. *Continue* is neither, so that no hasty press costs a point.
+/// Offers *Give up* and *Skip* at an open question or task. *Continue* does neither, so that a hasty press cannot cost
+/// a point.
 fn stop_note(lead: &Lead) -> Option<Html> {
     let label = match lead.stop()? {
         Ask::Question => "Give up (counts as wrong)",

@@ -74,7 +74,8 @@ fn Reader(Props { route }: &Props) -> Html {
                     <summary>{ "Contents" }</summary>
                     { manual.and_then(|manual| contents(manual, name, details.clone())) }
                 </details>
-                // The key gives each page fresh frames: a frame that changes its address would add to the history.
+                // The key makes Yew create new iframes for each page. Changing the `src` of an existing one would add
+                // to the browser's history.
                 <main key={format!("{name} {dark}")} class="manual-page" tabindex="-1">{ body }</main>
             </div>
         </div>

@@ -41,7 +41,7 @@ impl Reducible for Drill {
             DrillAction::Open(seed) => Drill { seed, ..Drill::default() },
         };
 
-        // An imported drill may come from a clock that is ahead.
+        // Always advance the timestamp: an imported drill may come from a computer whose clock is ahead.
         let changed_ms = self.changed_ms.saturating_add(1).max(dom::ms() as u64);
         Rc::new(Drill { changed_ms, ..drill })
     }

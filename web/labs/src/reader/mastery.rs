@@ -8,7 +8,8 @@ use serde::{Deserialize, Serialize};
 /// The only case of an exercise on a sketch.
 pub const SKETCH: &str = "A fresh diagram";
 
-/// The right answers in a row that make up for a miss. The first of them may only repeat the feedback.
+/// The number of right answers in a row that make up for a miss. One is not enough: it might merely repeat the
+/// feedback.
 const TO_MAKE_UP: u8 = 2;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -57,8 +57,8 @@ pub struct Done {
     /// The day on which each step's question is due for review, in days since 1970.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     again: BTreeMap<usize, u32>,
-    /// The missed questions that the reader got right when asked again, each with its day in `again`. A later miss has a
-    /// later day, and so is not corrected.
+    /// The missed questions that the reader got right when asked again, each with the day that `again` held then. A
+    /// later miss puts a later day in `again`, so the question counts as missed once more.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     corrected: BTreeMap<usize, u32>,
     /// The outstanding questions and tasks of visited steps. Progress stored without this field has none, so its
@@ -181,7 +181,8 @@ impl Done {
         self.dated_first(step).map(|(_, answer)| answer)
     }
 
-    /// Earlier releases stored only `answers`, and no day.
+    /// The day and the text of the first answer. Earlier releases stored only `answers`, so fall back on that, with day
+    /// 0.
     fn dated_first(&self, step: usize) -> Option<(u32, &str)> {
         match self.first.get(&step) {
             Some((day, answer)) => Some((*day, answer)),
@@ -189,7 +190,8 @@ impl Done {
         }
     }
 
-    /// Takes in a hand-in's answer, which is older than one that was given here since.
+    /// Restores an answer from a hand-in. It becomes the first answer, since it predates any answer given in this
+    /// browser.
     pub(crate) fn restore_answer(&mut self, step: usize, answer: &str, is_right: bool, today: u32) {
         if !self.answers.contains_key(&step) {
             self.answer(step, answer.to_owned(), is_right, today);
@@ -283,7 +285,8 @@ impl Done {
         }
     }
 
-    /// An answer or a solution can precede the visit of its step: on a slow machine, or from a hand-in.
+    /// Removes answered questions and solved tasks from `open`. An answer or a solution can be recorded before the
+    /// visit of its step: on a slow machine, or from a hand-in.
     fn close_met(&mut self) {
         self.open.retain(|(step, ask)| match ask {
             Ask::Question => !self.answered.contains(step),

@@ -7,7 +7,7 @@ use lightcone_class::{Assignment, tidy};
 use lightcone_web::state::{keep, texts};
 use serde::{Deserialize, Serialize};
 
-/// The family of the assignments that a lecturer has typed.
+/// The storage key prefix of the assignments that a lecturer has typed.
 pub const WRITTEN: &str = "lightcone.homework.written";
 pub const DRAFT: &str = "lightcone.homework.answers";
 

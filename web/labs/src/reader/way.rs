@@ -75,7 +75,8 @@ pub enum Onward {
     Through,
 }
 
-/// The labs that have grown since a release, with their steps then. A reader who had finished one must not lose that mark.
+/// The labs that have gained steps since a release, each with its number of steps in that release. A reader who had
+/// finished such a lab must still see it as finished.
 const GROWN: [(&str, usize); 7] = [
     ("raft/election", 8),
     ("raft/replication", 6),
@@ -86,7 +87,7 @@ const GROWN: [(&str, usize); 7] = [
     ("clocks/truetime", 4),
 ];
 
-/// The number of a lab's first steps that finish it.
+/// The number of steps, counted from the first, that a reader must complete to finish a lab.
 pub fn required_steps(id: &str, steps: usize) -> usize {
     GROWN.iter().find(|grown| grown.0 == id).map_or(steps, |grown| grown.1)
 }

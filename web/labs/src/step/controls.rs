@@ -88,7 +88,8 @@ pub fn use_controls(
                     Ok(scenario) => {
                         sandbox.vary_scene(&match cause {
                             Some((run, cause)) => {
-                                // Panels would leave no room for the request's wait.
+                                // Close the panels, or the diagram would have no room to show how long the request
+                                // waits.
                                 let mut document = cause_document(&run, &cause);
                                 document.view.insert("panels".to_owned(), Vec::<String>::new().into());
                                 document

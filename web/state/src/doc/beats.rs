@@ -21,7 +21,8 @@ impl OpenDocument {
         self.beats_in(&self.run)
     }
 
-    /// The beats of this run or a longer copy of it. An author's scenes replace the run's own beats between them.
+    /// The beats of `run`, which is this document's run or a longer copy of it. From a lesson's first scene to its
+    /// last, the scenes replace the run's own beats.
     fn beats_in(&self, run: &Run) -> Vec<Key> {
         let mut beats = run.story().beats(&*run.session());
         if run.story().is_empty() && !self.scenario.has_moves() {
@@ -80,8 +81,8 @@ impl OpenDocument {
         self.say(text);
     }
 
-    /// The first beat beyond the run's end. Among all messages, the run's last event comes before that. In the
-    /// story, the rest of the set-up does, such as a follower that catches up.
+    /// The target of *Next* when the run has no beat left: the first beat of a longer run. Two stops take precedence:
+    /// the run's last event, if all messages are shown, and the end of the set-up, such as a follower catching up.
     fn further_beat(&self) -> Option<Key> {
         let last = self.last_moment().filter(|&last| last > self.now.at && !self.is_story());
         let setup = self.run.story().end_of_setup(self.run.session().trace()).filter(|&end| end > self.now);
@@ -108,7 +109,8 @@ impl OpenDocument {
             return self.step_back();
         }
 
-        // Right after a beat's event the picture is the same, so go further back. A stall has no event.
+        // Just after a beat's event, the picture is the same as at the beat, so skip that beat. A playhead exactly on a
+        // beat is compared directly, because a stall is a beat without an event.
         let before = self.run.session().trace().step_back(self.now);
         let is_on_beat = beats.contains(&self.now);
         let is_earlier = |&beat: &Key| if is_on_beat { beat < self.now } else { Some(beat) <= before };

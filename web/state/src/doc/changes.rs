@@ -1,4 +1,4 @@
-//! The changes without which *Both endings* can play the run.
+//! Lists the changes that *Both endings* can take back, to compare the run with and without one of them.
 
 use std::cmp::Reverse;
 
@@ -21,8 +21,8 @@ impl OpenDocument {
         (!is_same_run(before, &self.scenario) && are_related(before, &self.scenario)).then_some(before)
     }
 
-    /// The name of each change, and the patch that takes it back. The first is the likeliest subject: the last fault or
-    /// setting, and not the calls and steps that have shown its effect.
+    /// The name of each change, and the patch that takes it back. The change that the reader most likely wants to
+    /// compare comes first: the last fault or setting, rather than the later calls and steps that showed its effect.
     pub fn changes(&self) -> Vec<(String, Value)> {
         if self.scenario.has_moves() {
             return self.changes_of_moves();
@@ -70,7 +70,8 @@ impl OpenDocument {
         }
     }
 
-    /// A delay is a hold and a delivery, which go together.
+    /// The patch that removes `entry`. A delay consists of a hold and a delivery of one message, so both are removed
+    /// together.
     fn patch_without(&self, entry: &Entry) -> Value {
         let delayed = |entry: &Entry| match entry.action {
             Action::Hold { message, .. } | Action::Deliver { message } => Some(message),

@@ -62,8 +62,9 @@ impl OpenDocument {
         self.record_press(from);
     }
 
-    /// The call's result, unless an invariant breaks or its client wins a lock before. A lock is worth a stop, since
-    /// the result comes only after its release. A call that returns at once, or never, ends with its last message.
+    /// The moment at which playback of a call stops: its result, or earlier if an invariant breaks or its client
+    /// acquires a lock. A lock gets a stop because the result comes only after its release. For a call that returns at
+    /// once or never, its last message stands in for the result.
     fn outcome_of(&self, call: OpId) -> Option<Key> {
         let story = self.run.story();
         let session = self.run.session();
@@ -82,7 +83,8 @@ impl OpenDocument {
         violations.filter(|&at| at > self.now).chain(lock).chain(result).min()
     }
 
-    /// Prefers an idle client that can stand with `server`, then a further client, then any that is up.
+    /// Chooses the client for a call. Prefers an idle client that need not move to `server`'s side of a partition, then
+    /// a new client, then any that is up.
     fn spare_client(&self, server: NodeId) -> Option<NodeId> {
         let session = self.run.session();
         let trace = session.trace();
@@ -99,7 +101,8 @@ impl OpenDocument {
         }
     }
 
-    /// The next client's name, if adding it leaves the past as it is. A workload would have it call from the start.
+    /// The id of an additional client, if adding one leaves the past unchanged. An active workload would make it call
+    /// from the start of the run.
     fn further_client(&self) -> Option<NodeId> {
         let mut larger = (*self.scenario).clone();
         let client = NodeId::client(larger.workload.clients);
@@ -127,8 +130,9 @@ impl OpenDocument {
         Some((groups, groups.iter().position(|group| group.contains(&server))?))
     }
 
-    /// Whether `client` cannot have stood with `server` all along: it is on another side, or has used its links since
-    /// a partition began.
+    /// Whether `client` must change sides now to reach `server`, rather than be placed on its side retroactively. That
+    /// is so if its link to `server` is cut, it is on another side, or it is on no side and has used its links since a
+    /// partition began.
     fn must_move(&self, client: NodeId, server: NodeId) -> bool {
         let session = self.run.session();
         let trace = session.trace();

@@ -141,7 +141,8 @@ impl OpenDocument {
         }
     }
 
-    /// Computes more for a step, unless a program has run away. Only *Go on* continues that.
+    /// Resumes the computation when the reader steps past its end. If the guard against runaway programs stopped it,
+    /// only reports that: the reader must press *Go on*.
     pub(super) fn step_past_end(&mut self) {
         match self.run.runaway() {
             Some(runaway) => self.say(runaway.headline()),

@@ -219,7 +219,8 @@ fn forget_arrivals(scenario: &mut Scenario, message: MsgId, from: Ns) {
     scenario.script.retain(|entry| !concerns(entry));
 }
 
-/// Computes the light cone of the edit from the current scenario to `scenario`. A move's own column shows that.
+/// Computes the light cone of the edit from the current scenario to `scenario`. `None` in a run of moves, where the
+/// move's own column shows its effect.
 fn touch(doc: &OpenDocument, scenario: &Scenario, run: &Run, back: bool) -> Option<Touch> {
     if scenario.has_moves() {
         return None;

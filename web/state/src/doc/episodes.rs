@@ -11,7 +11,8 @@ use crate::doc::OpenDocument;
 use crate::run::Run;
 use crate::words;
 
-/// Cutting a longer run into episodes takes too long for a mere sentence.
+/// From this many events on, `stall_at` gives up unless the story is shown. Cutting the run into episodes would take
+/// too long for one caption.
 const MANY_EVENTS: usize = 20_000;
 
 impl OpenDocument {

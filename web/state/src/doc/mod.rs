@@ -32,7 +32,8 @@ use crate::opening::Opening;
 use crate::run::{Clock, Run, fitted};
 use crate::store::Reducer;
 
-/// Without a fault, the same moves may take a few more rounds. A comparison looks this far beyond their end.
+/// The time by which a run of moves is computed past its end for a comparison. Without a fault, the same moves may take
+/// a few more rounds.
 const MOVES_AHEAD: Ns = Ns::ms(3);
 
 /// A scenario with its run, playhead and undo history. A link or a file holds only a part of it, as a `Document`.
@@ -427,7 +428,8 @@ impl Reducer for OpenDocument {
             }
             DocumentAction::TogglePlay if doc.playing => doc.playing = false,
             DocumentAction::TogglePlay => doc.play(),
-            // A menu pauses. Its move must not fall by chance into the middle of the one before.
+            // Opening a menu pauses playback. Jump to the end of this playback, so that the move chosen from the menu
+            // does not land at an arbitrary point within the previous move.
             DocumentAction::Pause if let Some(stop) = doc.stop.filter(|_| doc.scenario.has_moves()) => {
                 doc.finish_at(stop)
             }

@@ -23,7 +23,8 @@ fn demo(scenario: &Scenario) -> Result<Demo<'static>, String> {
 }
 
 impl OpenDocument {
-    /// Returns false if the gesture is no move. An error is shown, and counts as done.
+    /// Applies a gesture as a move. Returns `false` if the gesture is not a move. If the move fails, shows the error
+    /// and still returns `true`.
     pub(super) fn make_move(&mut self, gesture: Gesture) -> bool {
         let now = self.stop.unwrap_or(self.now);
         match demo(&self.scenario).and_then(|demo| demo.apply(gesture, now)).transpose() {
@@ -95,7 +96,8 @@ impl OpenDocument {
         self.take_edit(demo(&edited).and_then(|demo| demo.replay_from(first)));
     }
 
-    /// Other settings replay the moves. Another script, as from a search, is no longer theirs.
+    /// Applies a changed scenario to a run of moves. If only settings have changed, the moves are replayed under them.
+    /// If the script no longer comes from the moves, as after a search, the moves are dropped.
     pub(super) fn apply_to_moves(&mut self, mut scenario: Scenario) {
         let was_at_end = self.now.at >= self.scenario.until || !self.scenario.has_moves();
         let has_same_moves = scenario.params.get(MOVES) == self.scenario.params.get(MOVES);
@@ -157,7 +159,7 @@ impl OpenDocument {
         all.map(|(name, before)| (name, patch_between(&self.scenario, &before))).collect()
     }
 
-    /// The servers that a click takes out of the waiting move's reach.
+    /// While a move waits at its opening: the servers that the reader can leave out of it by clicking their lanes.
     pub fn reachable(&self) -> Vec<NodeId> {
         demo(&self.scenario).map(|demo| demo.reachable(self.now)).unwrap_or_default()
     }
@@ -167,7 +169,7 @@ impl OpenDocument {
         if self.scenario.has_moves() { under_way(&*self.run.session(), self.now) } else { Vec::new() }
     }
 
-    /// Whether a move has made messages late that still wait.
+    /// Whether any message that a move has held back as late is still undelivered.
     pub fn has_late_messages(&self) -> bool {
         let session = self.run.session();
         let waits =
@@ -190,7 +192,7 @@ impl OpenDocument {
         }
     }
 
-    /// Says what a click does, while one of the first moves waits.
+    /// A hint on what the reader can click, while the first or second move is paused with messages under way.
     pub(crate) fn advice_on_move(&self) -> Option<&'static str> {
         let is_early = (1..=2).contains(&self.run.session().trace().moves().len());
         let waits = is_early && self.can_undo() && !self.playing && !self.messages_under_way().is_empty();

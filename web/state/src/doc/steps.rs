@@ -65,7 +65,8 @@ impl OpenDocument {
         }
         let far = self.now.at + FAR;
         while self.run.is_done() && self.run.wanted() < far {
-            // Heartbeats never end, so a story gives up sooner.
+            // The run has later events, but the story skips them as routine. Heartbeats never end, so give up before
+            // `FAR`.
             if self.last_moment().is_some_and(|last| last > self.now.at + MORE) {
                 return self.notify(ONLY_ROUTINE);
             }

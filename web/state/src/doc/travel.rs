@@ -40,7 +40,7 @@ impl OpenDocument {
         let run = if moment.now.at > scenario.until { run.until(moment.now.at) } else { run };
         self.take(Rc::new(scenario), run, !forth);
         self.now = moment.now;
-        // A stop belongs to the run that was left.
+        // Stop playing if playback was heading for `stop`: that moment belongs to the run before the undo or redo.
         self.playing &= self.stop.is_none();
         self.say(if forth { "Done again." } else { "Undone." });
     }

@@ -39,7 +39,8 @@ impl OpenDocument {
         let message = session.trace().message(id)?;
         let node = message.to;
         if message.fate.event == 0 {
-            // It is lost, unless it waits for a paused or busy receiver.
+            // The message was not handled. It counts as lost, and so as futile, unless it is still under way or waits
+            // for a paused or busy receiver.
             return Some(!message.is_under_way(at?) && message.waits_from().is_none());
         }
 

@@ -116,7 +116,8 @@ fn seed_among(topic: Topic, is_wanted: impl Fn(&str) -> bool) -> Option<u32> {
     (first..first + count).find(|&seed| case_of(topic, seed).is_some_and(&is_wanted)).map(|seed| seed as u32)
 }
 
-/// Never the `last` case again. A beginner gets the table's first case, which is the most telling.
+/// Picks the next question's seed, avoiding the `last` case. A beginner gets the topic's first case, which is the most
+/// instructive.
 fn next_seed(topic: Topic, step: &PracticeStep, last: Option<&str>) -> u32 {
     let first = cases(topic).first().copied();
     let level = |case: &str| step.mastery.level(step.practice, case);

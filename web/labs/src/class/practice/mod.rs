@@ -82,7 +82,7 @@ fn topic(practice: Practice, mastery: &Mastery) -> Html {
     }
 }
 
-/// Each case once.
+/// The reader's level in each distinct case of the exercise.
 fn levels(practice: Practice, mastery: &Mastery) -> Vec<(&'static str, Level)> {
     let names = practice.topic().map_or(vec![SKETCH], cases);
     let distinct = names.iter().enumerate().filter(|(place, name)| !names[..*place].contains(name));

@@ -26,7 +26,7 @@ pub struct Props {
     pub oncheck: Option<Callback<()>>,
     #[prop_or_default]
     pub tally: Option<String>,
-    /// The buttons that lead on.
+    /// The buttons for continuing after this question.
     #[prop_or_default]
     pub children: Html,
     #[prop_or_default]

@@ -1,4 +1,5 @@
-//! The feedback on an answer: the wrong parts, the reasons, the damage, and the lines of pseudocode that ran.
+//! The feedback on an answer: the wrong parts, the reasons, the violation that the answer would cause, and the lines of
+//! pseudocode that ran.
 
 use std::rc::Rc;
 
@@ -17,7 +18,7 @@ use super::sheet::run_link;
 pub struct Props {
     pub question: Rc<Question>,
     pub answers: Vec<String>,
-    /// The buttons that lead on.
+    /// The buttons for continuing after this question.
     pub children: Html,
 }
 

@@ -21,7 +21,8 @@ pub struct Backup {
     pub homework: Draft,
     /// The text of the open assignment.
     pub assignment: Option<String>,
-    /// The texts of each exercise, the one for the hand-in first. Other programs have the empty name.
+    /// The reader's program texts, by exercise name. The text to hand in comes first. Programs outside any exercise are
+    /// under the empty name.
     pub programs: BTreeMap<String, Vec<String>>,
     /// The files of lecturers' own exercises, as JSON.
     pub problems: BTreeMap<String, String>,

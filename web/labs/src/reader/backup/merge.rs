@@ -1,4 +1,4 @@
-//! Adds a file's work to that in the browser. Where only one of two can count, the reader is told which.
+//! Merges the work in a file into the work in the browser. Where the two conflict, the reader is told which one counts.
 
 use lightcone_class::tidy;
 use lightcone_lectures::Lecture;
@@ -136,7 +136,7 @@ impl Merge {
         }
     }
 
-    /// A browser has one lecture, so it gets the items that it lacks.
+    /// Appends the file's missing items to the reader's lecture, since a browser stores only one lecture.
     fn lecture(&mut self, theirs: &str) {
         let text = match (Lecture::read(&mine::text()), Lecture::read(theirs)) {
             (Ok(ours), Ok(_)) if ours == Lecture::default() => theirs.to_owned(),

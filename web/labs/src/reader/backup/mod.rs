@@ -88,7 +88,7 @@ pub async fn restore(file: Upload, progress: UseReducerHandle<Progress>, onresto
     });
 }
 
-/// Another student's first answers could replace the reader's own.
+/// Asks before importing a file with another student's name, since its first answers could replace the reader's own.
 fn confirm_owner(backup: Backup) -> Result<Backup, String> {
     let name = &backup.homework.name;
     let question =
@@ -100,7 +100,7 @@ fn confirm_owner(backup: Backup) -> Result<Backup, String> {
 }
 
 lazy::chunk! {
-    /// The tables of text encodings are large.
+    /// Decodes a file's text. This is a chunk because the tables of text encodings are large.
     static DECODE: decode(Vec<u8>) -> Result<String, String> = |bytes| {
         let decoded = lightcone_decode::text(bytes).map_err(|why| format!("could not be read: {why}"))?;
         Ok(decoded.text.into_owned())
@@ -131,8 +131,8 @@ pub fn tab_address() -> String {
     }
 }
 
-/// Says so if the browser does not keep the reader's work, or may delete it, and offers the file. A foreign frame also
-/// offers a tab at `address`.
+/// Renders a warning if the browser does not store the reader's work or may delete it, with a button that saves a copy.
+/// In another site's frame, the warning also links to `address` in a new tab.
 #[hook]
 pub fn use_keeping(progress: &UseReducerHandle<Progress>, address: fn() -> String) -> Option<Html> {
     let is_at_risk = use_is_at_risk(progress.has_work() || Backup::of_browser(progress).has_work());
