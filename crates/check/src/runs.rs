@@ -56,7 +56,8 @@ fn history_after(earlier: &[String], session: &dyn Session, now: Key) -> RunHist
     for (place, call) in calls.iter().enumerate() {
         let free = free.entry(call.id.client).or_insert(call.invoked);
         let began = match call.ended {
-            // A call that returned before its predecessor did was not queued.
+            // A call normally waits for the client's earlier calls to end. If it ended before them, it cannot have
+            // waited, so it began when it was invoked.
             Some(ended) if ended < *free => call.invoked,
             _ => call.invoked.max(*free),
         };

@@ -187,7 +187,8 @@ impl Script {
         let (graph, unkept) = heap.freeze_memory(&mut values, &before.values, &self.program);
         let spent = std::mem::take(&mut heap.burnt);
 
-        // If the graph holds only the disk, as trees, it can be stored as it is, without freezing a separate copy.
+        // If `graph` contains only the `durable` values, with no shared references or functions, write it to disk
+        // directly. Otherwise the disk must be frozen separately.
         let is_plain = graph.is_plain();
         let unwritten = if is_plain && unkept.is_none() && !graph.has_function() {
             api.persist(&graph);

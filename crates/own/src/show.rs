@@ -348,7 +348,8 @@ pub(crate) fn with_fact(own: &Own, msg: &Msg, name: &str, value: i64) -> Option<
 pub(crate) fn pseudocode(source: &str) -> String {
     let mut text = "# The program | \n".to_owned();
     for (number, line) in (1..).zip(source.lines()).filter(|(_, line)| !line.trim().is_empty()) {
-        // A line without indentation would begin another rule.
+        // In the pseudocode format, an unindented line begins a new rule. Indent closing brackets so that they stay in
+        // the rule that they close.
         let indent = if line.starts_with(['}', ')', ']']) { " " } else { "" };
         let _ = writeln!(text, "{number} | {indent}{}", line.replace('\t', "  "));
     }

@@ -30,7 +30,8 @@ impl Snapshot {
     }
 }
 
-/// A server whose objects are in a heap.
+/// A server's snapshot, loaded into the observing machine's heap at offset `base`. If the server is down, `server` is
+/// `None` and only its disk is loaded.
 pub(crate) struct Loaded<'a> {
     server: Option<&'a Server>,
     disks: usize,

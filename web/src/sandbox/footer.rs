@@ -31,7 +31,7 @@ use crate::state::words;
 pub struct FooterProps {
     pub chrome: Chrome,
     pub lesson: Option<String>,
-    /// Whether the rule's deciding lines stand beside the sentence.
+    /// Whether to show, beside the caption, the lines of pseudocode that decided the selected or last event.
     pub has_strip: bool,
     pub is_narrow: bool,
     /// Whether the transport is hidden, as in a presentation.

@@ -36,6 +36,6 @@ pub struct StageProps {
     pub lecture: Lecture,
     pub caption: Caption,
     pub lesson: Option<String>,
-    /// Whether the rule's deciding lines stand beside the caption.
+    /// Whether to show, beside the caption, the lines of pseudocode that decided the selected or last event.
     pub has_strip: bool,
 }

@@ -137,7 +137,8 @@ impl Grader {
         self.open_jobs(work).map(|job| Marking { grader: self, job, check: job.start() }).collect()
     }
 
-    /// `None` if the item is no program, or was not tried.
+    /// Checks the student's program, or returns the cached result. `None` if the item is not a programming exercise, or
+    /// the student did not attempt it.
     pub(super) fn checked(&self, item: &Item, work: &HandIn) -> Option<Rc<Checked>> {
         let job = self.job(item, self.source(item, work)?)?;
         let cached = self.checked.borrow().get(&job.key()).cloned();

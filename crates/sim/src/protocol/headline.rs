@@ -24,7 +24,8 @@ pub enum Rank {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Headline {
-    /// The index of the event at which the step ended.
+    /// The event that reported this headline, numbered from 1 on its node's lane. If a slow disk splits the handler's
+    /// step into several events, this is the last.
     pub event: u32,
     /// `None` unless it is an outcome.
     pub rank: Option<Rank>,

@@ -29,8 +29,8 @@ pub fn place(node: &NodeRef, x: f64, y: f64) -> Option<(f64, f64)> {
     Some((x - bounds.left(), y - bounds.top()))
 }
 
-/// If a sheet is asking for a node, answers it with the lane nearest to the click, whatever mark was hit. Returns
-/// whether a sheet took the answer.
+/// If an open sheet is waiting for the user to pick a node (to crash or partition, say), gives it the node of the lane
+/// nearest to the click, whatever mark was hit. Returns whether a sheet handled the click.
 pub fn aimed(actions: &Actions, layout: &Layout, node: &NodeRef, event: &MouseEvent) -> bool {
     let place = place(node, f64::from(event.client_x()), f64::from(event.client_y()));
     let across = place.map(|(x, y)| if layout.view().flow == Flow::LeftToRight { y } else { x });

@@ -127,8 +127,8 @@ impl Part {
         }
     }
 
-    /// Whether the playhead has left this column. It is still inside after `end`, until simulated time advances or the
-    /// next event or outcome happens.
+    /// Whether the playhead has left this column. Passing `end` is not enough: the playhead must also reach a later
+    /// simulated time, the next event, or the next episode's first outcome.
     pub fn is_over(&self, session: &dyn Session, now: Key) -> bool {
         self.end.at < now.at
             || self.next <= now && self.next < NEVER

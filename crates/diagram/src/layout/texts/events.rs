@@ -68,7 +68,7 @@ impl Text {
         }
     }
 
-    /// Makes an event's text belong to its lane, from the event up to the position `until`.
+    /// Attaches the text to the stretch of lane from its event to the position `until`, instead of to the event's dot.
     fn lasting(self, until: f64) -> Text {
         let Owner::Dot(from) = self.owner else { return self };
         Text { owner: Owner::Lane { from, until: until.max(from.along) }, ..self }

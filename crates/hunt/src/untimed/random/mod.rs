@@ -65,8 +65,9 @@ pub(super) fn run(untimed: &Untimed, hunt: &Hunt, seed: u64, mut dice: Dice) -> 
     }
     draw::clocks(&mut scenario, &promises, hazards, &mut dice);
 
-    // Other parameters may make the protocol run over connections, which the engine treats as a different protocol. So
-    // `untimed.sample` can serve as the template only if the parameters are unchanged.
+    // `Schedule::start` takes its protocol from an existing session. Reuse `untimed.sample` only if the drawn
+    // parameters equal the hunt's: different ones may turn on connections, and the engine treats that as another
+    // protocol.
     let other = (scenario.params != hunt.scenario.params).then(|| (hunt.entry.start)(scenario.clone()));
     let other = other.transpose().ok()?;
     let schedule = Schedule::start(other.as_deref().unwrap_or(&*untimed.sample), scenario.clone())?;
