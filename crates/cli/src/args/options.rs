@@ -288,7 +288,7 @@ pub(crate) struct Picture {
     /// The labels on arrows.
     #[arg(long, value_parser = choice(LABELS), value_name = "LABELS")]
     pub(crate) labels: Option<Labels>,
-    /// A question for the picture to answer: `why`, `why A:12`, `why A#7`, `as A` or `order A:3 B:2`.
+    /// A question for the picture to answer: `why`, `why A:12`, `why A#7`, `as A`, `clocks` or `order A:3 B:2`.
     #[arg(long, value_name = "QUESTION")]
     pub(crate) ask: Option<Question>,
     /// A logical clock to show at each event.
