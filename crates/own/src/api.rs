@@ -69,7 +69,7 @@ pub(crate) enum Effects<'a, 'c> {
 
 /// The declarations of a top level that is running.
 #[derive(Default)]
-pub(crate) struct Start {
+pub(crate) struct Declarations {
     pub declared: Vec<Declared>,
     pub functions: Vec<Value>,
     pub settings: Settings,
@@ -82,7 +82,7 @@ pub(crate) struct Api<'a, 'c> {
     /// `None` in a function that looks at the whole system.
     me: Option<NodeId>,
     pub effects: Effects<'a, 'c>,
-    pub start: Option<Start>,
+    pub declarations: Option<Declarations>,
     /// The last value given to `reply`, if effects are dropped.
     pub answer: Option<Value>,
     /// `servers` and `peers`, once the step has used them.
@@ -135,7 +135,7 @@ impl<'a, 'c> Api<'a, 'c> {
             world,
             me,
             effects,
-            start: None,
+            declarations: None,
             answer: None,
             lists: [None, None],
             reported_lines: BTreeSet::new(),
@@ -173,8 +173,8 @@ impl<'a, 'c> Api<'a, 'c> {
         }
     }
 
-    fn start(&mut self, function: &str) -> Result<&mut Start> {
-        self.start
+    fn declarations(&mut self, function: &str) -> Result<&mut Declarations> {
+        self.declarations
             .as_mut()
             .map_or_else(|| refuse(format!("call `{function}` at the top level, not in a handler")), Ok)
     }
@@ -275,25 +275,25 @@ impl<'a, 'c> Api<'a, 'c> {
     }
 
     fn declare(&mut self, heap: &Heap, function: &str, declared: Declared, handler: &Value) -> Result<()> {
-        let start = self.start(function)?;
+        let declarations = self.declarations(function)?;
         if !heap.is_function(handler) {
             return refuse(format!(
                 "`{function}` needs a function, but got {}. Leave out the `()` after its name",
                 heap.show(handler, 40)
             ));
         }
-        if start
+        if declarations
             .declared
             .iter()
             .any(|other| (other.purpose, &other.name) == (declared.purpose, &declared.name))
         {
             return refuse(format!("`{function}` was already called for \"{}\"", declared.name));
         }
-        if start.declared.len() >= MAX_DECLARED {
+        if declarations.declared.len() >= MAX_DECLARED {
             return refuse("a program may have 100 handlers, properties and pictures");
         }
-        start.declared.push(declared);
-        start.functions.push(handler.clone());
+        declarations.declared.push(declared);
+        declarations.functions.push(handler.clone());
         Ok(())
     }
 
@@ -310,9 +310,9 @@ impl<'a, 'c> Api<'a, 'c> {
         if !matches!(heap.kind(initial), Some(Kind::Object | Kind::Array | Kind::Map | Kind::Set)) {
             return refuse("`durable` takes an object, as in `const disk = durable({ term: 0 })`");
         }
-        let start = self.start("durable")?;
-        start.disks += 1;
-        heap.durable(start.disks - 1, initial)
+        let declarations = self.declarations("durable")?;
+        declarations.disks += 1;
+        heap.durable(declarations.disks - 1, initial)
     }
 
     fn param(&mut self, heap: &mut Heap, key: &Value, usual: &Value) -> Result<Value> {
@@ -331,7 +331,7 @@ impl<'a, 'c> Api<'a, 'c> {
             }
         };
         heap.burn(1_000)?;
-        self.start("param")?.settings.params.insert(key.clone(), json);
+        self.declarations("param")?.settings.params.insert(key.clone(), json);
         match (self.world.values.get(&key), usual) {
             (None, _) => Ok(usual.clone()),
             (Some(Json::Bool(value)), Value::Bool(_)) => Ok(Value::Bool(*value)),
@@ -421,7 +421,7 @@ impl<'a, 'c> Api<'a, 'c> {
             "setTimer" => return self.set_timer(heap, arguments),
             "headline" | "toward" => return self.headline(heap, function, arguments),
             "every" => return self.every(heap, arguments),
-            "protocol" => return self.start(function)?.settings.read(heap, first),
+            "protocol" => return self.declarations(function)?.settings.read(heap, first),
             "cancelTimer" => {
                 let timer = name(heap, function, first)?;
                 heap.burn(EFFECT)?;

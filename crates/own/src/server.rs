@@ -6,7 +6,7 @@ use std::sync::Arc;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event, Status, Weight};
 
-use crate::api::{Api, Effects, Start, call_object, node_name, word};
+use crate::api::{Api, Declarations, Effects, call_object, node_name, word};
 use crate::declarations::{Declared, Purpose, Settings};
 use crate::envelope::Envelope;
 use crate::js::{Graph, Heap, Kind, Machine, Problem, Program, Result, Value, refuse};
@@ -150,11 +150,11 @@ impl Script {
         stored: &Graph,
     ) -> (Server, Graph, Settings) {
         let mut api = Api::new(world, Some(me), effects);
-        api.start = Some(Start::default());
+        api.declarations = Some(Declarations::default());
         let mut machine = Machine::new(&self.program, &mut api, Heap::of(stored), Vec::new());
         let problem = machine.run_top_level().err().map(|stop| machine.failure(&stop));
         let (mut heap, mut values) = (machine.heap, machine.globals);
-        let Start { declared, functions, settings, .. } = api.start.take().unwrap_or_default();
+        let Declarations { declared, functions, settings, .. } = api.declarations.take().unwrap_or_default();
         values.extend(functions);
         let blank = Server {
             me,

@@ -251,7 +251,7 @@ fn programs(grader: &Grader) -> Vec<Program> {
     grader.items.iter().filter_map(program).collect()
 }
 
-fn part(PartScore { possible, report, .. }: &PartScore) -> Html {
+fn assigned_part(PartScore { possible, report, .. }: &PartScore) -> Html {
     let hidden = match report.withheld + report.cases.iter().filter(|case| case.is_hidden).count() {
         0 => String::new(),
         1 => ", with 1 hidden scenario".to_owned(),
@@ -296,7 +296,7 @@ fn programming(
     html! {
         <section class="chapter" aria-label={item.id.clone()}>
             <h2><a href={address.clone()} {target}>{ format!("Program: {}", item.title) }</a>{ worth(grader, item) }</h2>
-            <ul class="assigned" hidden={parts.is_empty()}>{ for parts.iter().map(part) }</ul>
+            <ul class="assigned" hidden={parts.is_empty()}>{ for parts.iter().map(assigned_part) }</ul>
             <p class={if error.is_some() { "note" } else { "small" }}><span>{ with_code(&state) }</span></p>
         </section>
     }

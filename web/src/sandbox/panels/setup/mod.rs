@@ -75,7 +75,7 @@ pub fn Setup(props: &SetupProps) -> Html {
             { network::timing(&form) }
             { network::latency(&form) }
             { network::places(&form) }
-            { picture::links(scenario) }
+            { picture::link_latencies(scenario) }
             { network::mishaps(&form) }
             <h3>{ "Random faults" }</h3>
             { network::faults(&form) }

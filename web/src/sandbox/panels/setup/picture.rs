@@ -84,7 +84,7 @@ fn about(span: Ns) -> String {
 }
 
 /// Renders a histogram for each per-link latency override, grouping links with the same distribution.
-pub fn links(scenario: &Scenario) -> Html {
+pub fn link_latencies(scenario: &Scenario) -> Html {
     let network = &scenario.network;
     let mut own: Vec<(&Latency, Vec<String>)> = Vec::new();
     let bounded = network.timing != Timing::Asynchronous;
