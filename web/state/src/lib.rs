@@ -1,8 +1,8 @@
 //! The page's state: the document with its run, playhead and edits (`doc`), its view (`view_state`) and the selection (`pick`).
 //!
 //! This crate uses neither Yew nor the browser, so its tests run natively. The page passes the wall clock in, as a
-//! [`run::Clock`]. Start with `doc/mod.rs`: each press of a key or button becomes a `DocumentAction`, which turns one document into
-//! the next.
+//! [`run::Clock`]. Start with `doc/mod.rs`: each change of the run or the playhead is a `DocumentAction`, which turns one
+//! document into the next.
 
 #![deny(clippy::unwrap_used)]
 
