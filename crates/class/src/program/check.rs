@@ -62,7 +62,7 @@ pub struct Check {
     own_run: Option<(usize, PieceRun)>,
 }
 
-/// All that decides a check's pieces.
+/// The inputs from which a check makes its pieces.
 #[derive(Clone)]
 struct Setup {
     base: Scenario,

@@ -36,7 +36,7 @@ pub(super) enum Kind {
     },
 }
 
-/// All that is known of a piece so far.
+/// A piece's progress and results so far.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct PieceState {
     /// A round's totals at its start, and after each run. All are kept, because only the `Check` knows after which run

@@ -21,7 +21,7 @@ lazy::chunk! {
 
 pub const HUNT_PIECE: Chunk = ("hunt", &IN_WORKER);
 
-/// All that decides a hunt's runs.
+/// The inputs from which a worker builds the same hunt as the page.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct HuntSetup {
     pub scenario: Scenario,
