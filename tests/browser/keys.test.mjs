@@ -184,7 +184,7 @@ test("whoever has stopped what plays is not made to watch the next run play; who
   await button("Play").waitFor();
 });
 
-test("“d” and a button go to the next highlight, “a” to the one before, and a sentence in sight says what it is", async (t) => {
+test("“d” and a button go to the next beat, “a” to the one before, and a sentence in sight says what it is", async (t) => {
   const { page, shot } = await open(t, { url: "#raft?t=0s", viewport: SIZE });
   await ready(page);
   await pause(page);
@@ -194,9 +194,9 @@ test("“d” and a button go to the next highlight, “a” to the one before, 
   const leader = await page.locator('article[data-role="leader"]').getAttribute("data-node");
   assert.ok((await told.textContent()).includes(leader));
   const { event } = await playhead(page);
-  await telling(page, () => page.getByRole("button", { name: "Next highlight" }).click());
+  await telling(page, () => page.getByRole("button", { name: "Next beat" }).click());
   assert.ok((await playhead(page)).event > event + 1, "the messages on the way are skipped");
-  await shot("highlight");
+  await shot("beat");
   await press(page, "a");
   assert.equal((await playhead(page)).event, event);
   await press(page, "ArrowRight");

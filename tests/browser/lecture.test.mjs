@@ -55,7 +55,7 @@ test("only the diagram and what it shows are left, large, and Escape brings all 
   await page.locator("[data-lecture]").waitFor({ state: "detached" });
 });
 
-test("a clicker goes from highlight to highlight, arrows and Space step, and the caption says what happened", async (t) => {
+test("a clicker goes from beat to beat, arrows and Space step, and the caption says what happened", async (t) => {
   const { page } = await lecture(t);
   const first = await event(page);
   await press(page, "PageDown");

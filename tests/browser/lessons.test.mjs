@@ -40,7 +40,7 @@ test("a lecturer teaches four stories before a class with ten clicks, each up to
     }
     await until(async () => question.test(await shown.innerText()), `${title}: ${question}`);
     await shot(`lesson ${title} 1`);
-    await click(/^Next highlight/);
+    await click(/^Next beat/);
     await until(async () => answer.test(await shown.innerText()), `${title}: ${answer}`);
     assert.ok(await page.locator(".caption-ask").isHidden(), "the question is answered");
     assert.ok((await shown.evaluate((words) => parseFloat(getComputedStyle(words).fontSize))) >= 24, "the last row can read it");

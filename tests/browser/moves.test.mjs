@@ -29,7 +29,7 @@ test("clicks on lanes and messages, and a line between lanes, become moves", asy
   await page.locator(".move-title", { hasText: "A times out, reaching B" }).waitFor();
 
   await page.locator('svg.body .arrow[data-target="message A#1"]').click({ force: true });
-  await press("Late", "Late messages…", "They arrive", "Next highlight");
+  await press("Late", "Late messages…", "They arrive", "Next beat");
   await heading(/A wins term 1/);
 
   await press("Write…", /^A leader/, "Crash…", /^Crash A/, "They are lost");

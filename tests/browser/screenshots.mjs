@@ -34,9 +34,9 @@ const PICTURES = {
     url: "#2pc?tidy&p.phases=true",
     steps: [
       firstScreen,
-      ...["Transact…", "A coordinator", "Next highlight"].map(click),
+      ...["Transact…", "A coordinator", "Next beat"].map(click),
       (page) => page.locator('svg.body .arrow[data-target="message C#1"]').click({ force: true }),
-      ...["Lost", "Next highlight", "Next highlight", "Both endings"].map(click),
+      ...["Lost", "Next beat", "Next beat", "Both endings"].map(click),
       see("A aborts t1"),
     ],
   },
@@ -49,7 +49,7 @@ const PICTURES = {
     steps: [
       firstScreen,
       (page) => choose(page, "Scenarios", "The leader crashes"),
-      click("Next highlight"),
+      click("Next beat"),
       (page) => sharing(page, "Slides"),
       see("Save PowerPoint"),
     ],

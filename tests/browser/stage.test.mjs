@@ -7,7 +7,7 @@ import { choose, firstScreen, openExample, openProtocol, painted, playhead, pres
 import { open } from "./harness.mjs";
 import { measured } from "./measured.mjs";
 
-const NEXT = "Next highlight";
+const NEXT = "Next beat";
 
 /**
  * Opens the page on a projector, and returns gestures that count their clicks.

@@ -73,7 +73,7 @@ test("a scenario file opens as a story, and Next plays it into one view", async 
 
   const sentences = [];
   while (!/C steps down/.test(sentences.at(-1)) && sentences.length < 14) {
-    await telling(page, () => button(page, "Next highlight").click());
+    await telling(page, () => button(page, "Next beat").click());
     sentences.push(await page.locator(".last-event").textContent());
   }
   assert.match(sentences.at(-1), /^[\d.]+ s: C steps down and deletes x=1\b/);
@@ -86,7 +86,7 @@ test("a scenario file opens as a story, and Next plays it into one view", async 
   assert.deepEqual(overflow, [0, 0]);
 
   for (const sentence of sentences.slice(0, -1).reverse()) {
-    await telling(page, () => button(page, "Back to the previous highlight").click());
+    await telling(page, () => button(page, "Back to the previous beat").click());
     assert.equal(await page.locator(".last-event").textContent(), sentence);
   }
 });

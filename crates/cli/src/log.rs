@@ -171,9 +171,8 @@ impl<'a> Log<'a> {
         });
         let read = read.ok_or_else(out_of_memory)?;
         read.map_err(|bad| {
-            let are_clocks = bad.other.is_some() && !args.skip_contradictions;
             let advice = "; --skip-contradictions opens the log without such lines";
-            let advice = if are_clocks && bad.text.contains("clock") { advice } else { "" };
+            let advice = if bad.is_contradiction() && !args.skip_contradictions { advice } else { "" };
             self.bad(&BadTrace { text: format!("{}{advice}", bad.text), ..bad })
         })
     }

@@ -55,7 +55,7 @@ fn main() -> Result<(), Box<dyn Error>> {
 fn pictures(session: &dyn Session, end: Key) -> [(&'static str, String); 2] {
     let space = Space { along_px: WIDTH, across_px: HEIGHT, px_per_s: Layout::natural_zoom(session) };
     let story = Story::of(session.trace());
-    let now = story.stops().last().copied().unwrap_or(end);
+    let now = story.main_beats().last().copied().unwrap_or(end);
     let with_state = View { state: Some(vec![AUTO_STATE.to_owned()]), ..View::default() };
     let board = Layout::story(None, session, &story, &Telling::at(now), &with_state, space);
 

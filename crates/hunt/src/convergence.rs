@@ -4,7 +4,7 @@
 
 use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::order::Key;
-use lightcone_sim::promise::{Guarantee, Promises};
+use lightcone_sim::promise::Promises;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
@@ -16,14 +16,6 @@ use crate::trial::Evidence;
 
 /// The time without messages after which servers count as quiet.
 const SILENCE: Ns = Ns::ms(1_500);
-
-/// Extracts `FIELD` from the guarantee `convergence of FIELD`.
-pub(crate) fn field(guarantee: Guarantee) -> Option<&'static str> {
-    match guarantee {
-        Guarantee::Model(name) => name.strip_prefix("convergence of "),
-        _ => None,
-    }
-}
 
 /// Returns evidence if two servers still differ in `field` at the end of a run, although faults and writes have been
 /// over for the protocol's deadline or for [`GRACE`]. If the servers promise to stop sending once they agree, traffic

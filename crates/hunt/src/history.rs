@@ -12,6 +12,7 @@ use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{EventKind, Trace};
 use serde_json::Value;
 
+use crate::model_name;
 use crate::trial::{Evidence, Failure};
 
 /// The checker's step budget. Exhausting it takes about as long as simulating a hundred runs.
@@ -43,7 +44,7 @@ impl Failure {
 fn verdict(session: &dyn Session, model: &str, until: Ns) -> Result<Option<(String, Vec<OpId>)>, String> {
     let RunHistory { mut history, ids, .. } = runs::whole_history_of(session, Key::end_of(until));
     split_at_restarts(&mut history, &ids, session.trace());
-    let (name, parts) = match model.strip_suffix(" by key") {
+    let (name, parts) = match model_name::of_each_key(model) {
         Some(name) => (name, by_key(&history)),
         None => (model, vec![history]),
     };

@@ -27,6 +27,7 @@ mod dice;
 mod draw;
 mod history;
 mod hunt;
+mod model_name;
 mod quorum;
 mod runaway;
 mod scaled;

@@ -13,7 +13,7 @@ use crate::draw::Draft;
 use crate::hunt::Hunt;
 use crate::service::{self, GRACE};
 use crate::trial::{Failure, Finding, Judgement, Trial};
-use crate::{convergence, coverage, deadline, script};
+use crate::{convergence, coverage, deadline, model_name, script};
 
 /// A run is cut short after this work, and judged as far as it got.
 const MAX_WORK: u64 = 25_000;
@@ -109,7 +109,12 @@ impl Reading {
         if let Some(&client) = clients.first().filter(|_| promises_service(&draft.promises)) {
             // Add a write, since a system can answer reads and yet be stuck for writes. Skip it if convergence is
             // promised, which is judged only once writes have been over for a while.
-            if draft.promises.list.iter().all(|promise| convergence::field(promise.guarantee).is_none()) {
+            if draft
+                .promises
+                .list
+                .iter()
+                .all(|promise| model_name::converging_field(promise.guarantee).is_none())
+            {
                 sent = sent + LAST_WRITE;
                 draft.write(sent, dice);
             }
@@ -158,6 +163,7 @@ fn promises_service(promises: &Promises) -> bool {
 }
 
 fn differs(Trial { session, promises, .. }: &Trial) -> bool {
-    let mut fields = promises.list.iter().filter_map(|promise| convergence::field(promise.guarantee));
+    let mut fields =
+        promises.list.iter().filter_map(|promise| model_name::converging_field(promise.guarantee));
     fields.any(|field| convergence::difference(&**session, field, session.trace().reached()).is_some())
 }

@@ -13,7 +13,7 @@ use lightcone_sim::validate::{BadScenario, MAX_UNTIL};
 use crate::hunt::Hunt;
 use crate::runaway::NO_RUNAWAY;
 use crate::untimed::Steps;
-use crate::{convergence, history, script, service};
+use crate::{convergence, history, model_name, script, service};
 
 const MAX_EVENTS: u64 = 200_000;
 
@@ -43,7 +43,7 @@ pub struct Failure {
 
 pub(crate) fn is_liveness(guarantee: Guarantee) -> bool {
     matches!(guarantee, Guarantee::Service | Guarantee::ServiceDuringFaults)
-        || convergence::field(guarantee).is_some()
+        || model_name::converging_field(guarantee).is_some()
 }
 
 impl Failure {
@@ -55,7 +55,7 @@ impl Failure {
     /// Whether the failure shows in the clients' history, rather than in the servers' state.
     pub fn is_of_clients(&self) -> bool {
         matches!(self.guarantee, Guarantee::Model(_) | Guarantee::Service | Guarantee::ServiceDuringFaults)
-            && convergence::field(self.guarantee).is_none()
+            && model_name::converging_field(self.guarantee).is_none()
     }
 
     /// Whether the failure is that something did not happen in time.
@@ -169,14 +169,14 @@ impl Case<'_> {
     fn converging_field(&self, scope: Scope) -> Option<&'static str> {
         let mut judged =
             self.promises.list.iter().filter(|one| self.is_judged(one.guarantee, one.under, scope));
-        judged.find_map(|one| convergence::field(one.guarantee))
+        judged.find_map(|one| model_name::converging_field(one.guarantee))
     }
 
     fn judge(&self, scope: Scope) -> Judgement {
         let mut judgement = Judgement { failure: self.broken_invariant(scope), unjudged: None };
         for promise in self.promises.list.iter().filter(|one| self.is_judged(one.guarantee, one.under, scope))
         {
-            let field = convergence::field(promise.guarantee);
+            let field = model_name::converging_field(promise.guarantee);
             let evidence = match promise.guarantee {
                 _ if judgement.failure.is_some() => break,
                 _ if field.is_some() => field.and_then(|field| {
@@ -339,7 +339,8 @@ impl Trial {
         };
         let until = least.max(since + grace).min(MAX_UNTIL);
         // Convergence is due only after the last call, and the workload may go on after the last fault.
-        let converges = hunt.promises.list.iter().any(|one| convergence::field(one.guarantee).is_some());
+        let converges =
+            hunt.promises.list.iter().any(|one| model_name::converging_field(one.guarantee).is_some());
         let until = if converges { (until + service::GRACE).min(MAX_UNTIL) } else { until };
         let trial = Trial::start(hunt, Scenario { until, ..scenario })?;
         let field = trial.case().converging_field(scope);

@@ -6,7 +6,7 @@
 use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use serde::{Deserialize, Serialize};
 
-use crate::beats::Beat;
+use crate::beats::StepBeat;
 use crate::error::TextError;
 use crate::head::PredictionBlock;
 use crate::lab::{Prediction, Selection};
@@ -240,7 +240,7 @@ impl Scenes<'_> {
     /// The id and a description of each mark that a reader can point at while the step's question is open.
     pub fn pointable(&self, step: usize) -> Vec<(String, String)> {
         let kind = self.lab.steps.get(step).and_then(|of| of.prediction.as_ref()).map(Prediction::kind);
-        let scene = kind.filter(|kind| kind.is_pointed()).and_then(|_| self.at(step, Beat::Ask).ok());
+        let scene = kind.filter(|kind| kind.is_pointed()).and_then(|_| self.at(step, StepBeat::Ask).ok());
         let Some(scene) = scene else { return Vec::new() };
         let (run, trace, span) = (&scene.run, scene.run.trace(), scene.span.0..=scene.playhead.at);
         let name =

@@ -3,11 +3,11 @@
 //! A step starts with its prose. A prediction then takes two beats: the question with the future hidden, and the answer
 //! with the run advanced. A task shows its goal, then a solution. An exercise is shown blank, then solved.
 
-use crate::lab::{Lab, Step};
+use crate::lab::Step;
 
 /// The part of a step that one clicker press shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Beat {
+pub enum StepBeat {
     /// The step's prose.
     Tell,
     Table,
@@ -19,18 +19,18 @@ pub enum Beat {
 
 impl Step {
     /// The step's beats in order. Never empty.
-    pub fn beats(&self) -> Vec<Beat> {
-        let asks = self.prediction.as_ref().map(|_| [Beat::Ask, Beat::Answer]);
+    pub fn beats(&self) -> Vec<StepBeat> {
+        let asks = self.prediction.as_ref().map(|_| [StepBeat::Ask, StepBeat::Answer]);
         let task = self
             .task
             .as_ref()
-            .map(|task| (Beat::Goal, (!task.solution.is_empty()).then_some(Beat::Solution)));
-        let table = (!self.tables.is_empty()).then_some(Beat::Table);
+            .map(|task| (StepBeat::Goal, (!task.solution.is_empty()).then_some(StepBeat::Solution)));
+        let table = (!self.tables.is_empty()).then_some(StepBeat::Table);
         let tells = !self.prose.is_empty() || (asks.is_none() && task.is_none());
         let task = task.into_iter().flat_map(|(goal, solution)| [Some(goal), solution]).flatten();
         let (early, late) = if self.asks_before_tables() { (None, table) } else { (table, None) };
-        let tells = tells.then_some(Beat::Tell).into_iter().chain(early);
-        let key = self.exercise.map(|_| Beat::Answer);
+        let tells = tells.then_some(StepBeat::Tell).into_iter().chain(early);
+        let key = self.exercise.map(|_| StepBeat::Answer);
         tells.chain(asks.into_iter().flatten()).chain(late).chain(task).chain(key).collect()
     }
 
@@ -40,23 +40,8 @@ impl Step {
     }
 
     /// Whether the step has a question that is still open at `beat`.
-    pub fn is_asking_at(&self, beat: Beat) -> bool {
-        let is_early_table = beat == Beat::Table && !self.asks_before_tables();
-        self.prediction.is_some() && (is_early_table || matches!(beat, Beat::Tell | Beat::Ask))
-    }
-}
-
-impl Lab {
-    /// Moves a `(step, beat)` position by `by` beats, stopping at the lab's first or last beat.
-    pub fn beat_after(&self, (step, beat): (usize, usize), by: isize) -> (usize, usize) {
-        let all: Vec<(usize, usize)> = self
-            .steps
-            .iter()
-            .enumerate()
-            .flat_map(|(step, of)| (0..of.beats().len()).map(move |beat| (step, beat)))
-            .collect();
-        let here = all.iter().position(|&place| place == (step, beat)).unwrap_or(0);
-        let there = here.saturating_add_signed(by).min(all.len().saturating_sub(1));
-        all.get(there).copied().unwrap_or_default()
+    pub fn is_asking_at(&self, beat: StepBeat) -> bool {
+        let is_early_table = beat == StepBeat::Table && !self.asks_before_tables();
+        self.prediction.is_some() && (is_early_table || matches!(beat, StepBeat::Tell | StepBeat::Ask))
     }
 }

@@ -3,6 +3,7 @@
 use std::fmt;
 use std::str::FromStr;
 
+use lightcone_sim::scenario::spelling::unknown_name;
 use lightcone_sim::time::Ns;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Deserializer, Serializer};
@@ -43,11 +44,10 @@ fn first_odd_space(source: &str) -> Option<(usize, &str)> {
 
 /// Rewrites serde's "unknown …, expected one of …" errors to suggest the closest name.
 pub(crate) fn with_suggestion(message: &str) -> String {
-    let mut quoted = message.split('`').skip(1).step_by(2);
-    match quoted.next() {
-        Some(given) if message.starts_with("unknown ") && message.contains("expected") => {
+    match unknown_name(message) {
+        Some((given, known)) if !known.is_empty() => {
             let what = message.split('`').next().unwrap_or_default().replace("variant", "name");
-            format!("{what}`{given}`: {}", instead(given, quoted))
+            format!("{what}`{given}`: {}", instead(given, known))
         }
         _ => message.to_owned(),
     }

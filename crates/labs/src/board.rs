@@ -6,31 +6,18 @@ use lightcone_sim::order::Key;
 use lightcone_sim::story::Story;
 
 use crate::lab::Step;
+use crate::look::Flag;
 use crate::scene::{Room, Scene};
-
-/// The flags for `board = true`, `board = false` and `headings = true`.
-const BOARD: &str = "board";
-const NO_BOARD: &str = "no-board";
-const HEADINGS: &str = "headings";
 
 impl Step {
     /// The key `board` of the step's own `look`.
     pub(crate) fn board(&self) -> Option<bool> {
-        self.has_flag(BOARD).then_some(true).or(self.has_flag(NO_BOARD).then_some(false))
+        self.has_flag(Flag::Board).then_some(true).or(self.has_flag(Flag::NoBoard).then_some(false))
     }
 
     /// Whether the board has its headings before the step's question is answered.
     pub(crate) fn opens_with_headings(&self) -> bool {
-        self.prediction.is_none() || self.has_flag(HEADINGS)
-    }
-
-    pub(crate) fn set_board(&mut self, board: Option<bool>, has_headings: bool) {
-        if let Some(board) = board {
-            self.set_flag(if board { BOARD } else { NO_BOARD });
-        }
-        if has_headings {
-            self.set_flag(HEADINGS);
-        }
+        self.prediction.is_none() || self.has_flag(Flag::Headings)
     }
 }
 

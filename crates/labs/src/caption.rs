@@ -3,6 +3,7 @@
 use lightcone_sim::time::Ns;
 
 use crate::lab::Step;
+use crate::mentions::mentions_table;
 use crate::prose::{Block, Inline, Target, plain};
 
 /// The number of characters in two lines of a slide.
@@ -21,13 +22,6 @@ struct Sentence {
     has_command: bool,
 }
 
-impl Sentence {
-    fn names_table(&self) -> bool {
-        let text = self.text.to_lowercase();
-        text.contains("the table") || text.contains("this table")
-    }
-}
-
 impl Step {
     /// The caption for the picture at `now`, taken from the part of the text that ends at `pause`. The caption includes
     /// the first sentence that links into the run. It ends before any sentence that links to a later moment or
@@ -41,7 +35,8 @@ impl Step {
         }
 
         let linked = all.iter().position(|sentence| sentence.is_linked).unwrap_or(0);
-        let is_of_table = |it: &Sentence| !self.tables.is_empty() && it.names_table() && !it.is_linked;
+        let is_of_table =
+            |it: &Sentence| !self.tables.is_empty() && mentions_table(&it.text) && !it.is_linked;
         if let Some(table) = (linked + 1..all.len()).find(|&index| is_of_table(&all[index])) {
             all.truncate(table);
         }
@@ -58,7 +53,9 @@ impl Step {
         let all = self.sentences(&self.prose);
         let last = all.iter().rposition(|sentence| sentence.opens_paragraph);
         let last = last.filter(|&start| start > 0 && all[start..].iter().all(|it| !it.is_linked));
-        let Some(start) = all.iter().position(Sentence::names_table).or(last) else { return String::new() };
+        let Some(start) = all.iter().position(|it| mentions_table(&it.text)).or(last) else {
+            return String::new();
+        };
 
         let more = all[start + 1..].iter().take_while(|it| !it.is_linked && !it.opens_paragraph).count();
         opening(&all[start..=start + more], LONG)

@@ -6,7 +6,7 @@ use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::Session;
 
-use crate::Beat;
+use crate::StepBeat;
 use crate::judge::{Judge, end};
 use crate::lab::{Lab, Prediction, Step, Task, TaskKind};
 use crate::predicate::Predicate;
@@ -117,12 +117,15 @@ fn checked(lab: &Lab, registry: &[ProtocolEntry], is_strict: bool) -> CheckRepor
 /// A fault for each `ask` of a step that has no answer in its scene.
 fn unanswered(scenes: &Scenes<'_>, step: &Step, place: usize) -> Vec<String> {
     let of_answer = step.prediction.as_ref().and_then(|prediction| prediction.outcome.question);
-    let fault = |(beat, question): (Beat, Option<Question>)| {
+    let fault = |(beat, question): (StepBeat, Option<Question>)| {
         let text =
             format!("`ask = \"{}\"` names nothing that the run has by this step's playhead", question?);
         scenes.at(place, beat).ok()?.answer().is_none().then_some(text)
     };
-    [(Beat::Tell, step.look.question()), (Beat::Answer, of_answer)].into_iter().filter_map(fault).collect()
+    [(StepBeat::Tell, step.look.question()), (StepBeat::Answer, of_answer)]
+        .into_iter()
+        .filter_map(fault)
+        .collect()
 }
 
 /// The fault of a step's `without`, if it has one.

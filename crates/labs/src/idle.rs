@@ -7,9 +7,10 @@ use lightcone_sim::scenario::{Entry, Target};
 use lightcone_sim::sorted::Set;
 use lightcone_sim::trace::{EventKind, Trace};
 
-use crate::beats::Beat;
-use crate::lab::{Lab, Selection, Step};
-use crate::prose::{paragraphs, phrases};
+use crate::beats::StepBeat;
+use crate::lab::{Lab, Selection};
+use crate::mentions::Mentions;
+use crate::prose::focus_links;
 use crate::scene::{Scene, Scenes};
 
 impl Scenes<'_> {
@@ -34,22 +35,23 @@ impl Scenes<'_> {
 
     fn find_idle_clients(&self, step: usize) -> Option<Vec<NodeId>> {
         let of = self.lab.steps.get(step).filter(|_| !needs_all_lanes(self.lab, step))?;
-        let [text, later_text] = texts_of(of);
-        if text.contains(" client") || later_text.contains(" client") {
+        let text = Mentions::at_opening(of);
+        let later_text = Mentions::after_answer(of);
+        if text.has_clients() || later_text.has_clients() {
             return None;
         }
 
-        let opening = self.at(step, Beat::Tell).ok()?;
+        let opening = self.at(step, StepBeat::Tell).ok()?;
         let mut busy = self.busy_nodes(step, &opening);
-        for subjects in of.prose.iter().chain(&of.after).flat_map(phrases) {
-            let focus = Focus { on: self.phrase(step, subjects), ..opening.view.focus.clone()? };
+        for subjects in of.prose.iter().chain(&of.after).flat_map(focus_links) {
+            let focus = Focus { on: self.link_subjects(step, subjects), ..opening.view.focus.clone()? };
             let anywhere = || nodes_in(&opening, &Focus { from: None, to: None, ..focus.clone() });
             busy.extend(nodes_in(&opening, &focus).or_else(anywhere)?);
         }
 
         let names = &opening.run.scenario().names;
         let is_named =
-            |node: &NodeId, text: &str| text.contains(&spaced(names.get(node).unwrap_or(&node.to_string())));
+            |node: &NodeId, text: &Mentions| text.has_name(names.get(node).unwrap_or(&node.to_string()));
         let clients = opening.run.trace().nodes().iter().filter(|node| node.is_client());
         let idle: Vec<NodeId> =
             clients.filter(|node| !busy.contains(node) && !is_named(node, &text)).collect();
@@ -58,7 +60,8 @@ impl Scenes<'_> {
         if idle.is_empty() || idle.iter().any(|node| is_named(node, &later_text)) {
             return None;
         }
-        let later = of.beats().into_iter().filter(|&beat| beat != Beat::Tell).map(|beat| self.at(step, beat));
+        let later =
+            of.beats().into_iter().filter(|&beat| beat != StepBeat::Tell).map(|beat| self.at(step, beat));
         for scene in later.chain([self.opening(step, self.lab.scenario_of(step), false)]) {
             if self.busy_nodes(step, &scene.ok()?).iter().any(|node| idle.contains(node)) {
                 return None;
@@ -97,32 +100,6 @@ fn needs_all_lanes(lab: &Lab, step: usize) -> bool {
         || of.exercise.is_some()
         || of.look.clocks.as_deref().is_some_and(|clocks| !["none", "lamport"].contains(&clocks))
         || of.look.view.as_deref().is_some_and(|view| view != "space-time")
-}
-
-/// The words that the step shows at once, and those that the reader sees later.
-fn texts_of(step: &Step) -> [String; 2] {
-    let mut first = paragraphs(&step.prose);
-    let mut later = paragraphs(&step.after);
-    if let Some(question) = &step.prediction {
-        first.push(question.question.clone());
-        later.extend(question.choices.iter().flat_map(|it| [it.text.clone(), it.because.clone()]));
-    }
-    if let Some(task) = &step.task {
-        first.push(task.goal.clone());
-        later.extend(task.hint.clone());
-    }
-    [first, later].map(|texts| spaced(&texts.join(" ")))
-}
-
-/// The text in lower case, with a space before and after each word.
-fn spaced(text: &str) -> String {
-    format!(
-        " {} ",
-        text.to_ascii_lowercase().replace(
-            |letter: char| letter.is_ascii_punctuation() || letter.is_whitespace() || "’“”".contains(letter),
-            " "
-        )
-    )
 }
 
 fn nodes_in(scene: &Scene, focus: &Focus) -> Option<Set<NodeId>> {

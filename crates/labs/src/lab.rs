@@ -14,6 +14,7 @@ use serde::{Deserialize, Serialize};
 use crate::answers::Answers;
 use crate::chart::StepChart;
 use crate::control::Control;
+use crate::look::Look;
 use crate::marks::MarkedTexts;
 use crate::practice::Practice;
 use crate::predicate::Predicate;
@@ -96,44 +97,6 @@ impl Step {
     pub(crate) fn outcomes(&self) -> impl Iterator<Item = &AnswerView> {
         let answer = self.prediction.iter().map(|prediction| &prediction.outcome);
         answer.chain(self.task.iter().map(|task| &task.outcome))
-    }
-}
-
-/// A step's view settings. Absent settings stay unchanged.
-#[derive(Clone, Debug, Default, PartialEq, Serialize)]
-pub struct Look {
-    /// The playhead position.
-    pub at: Option<Ns>,
-    /// The start of the time range to show.
-    pub from: Option<Ns>,
-    pub to: Option<Ns>,
-    pub select: Option<Selection>,
-    /// The time scale: `true`, `warped` or `logical`.
-    pub scale: Option<String>,
-    /// The logical clock shown at events: `none`, `lamport`, `vector`, `dotted` or `tree`.
-    pub clocks: Option<String>,
-    /// One of `space-time`, `cluster`, `logs` or `table`, an illustration such as `ring`, a [question](Look::question),
-    /// or a [patch](Look::before).
-    pub view: Option<String>,
-    /// The subjects to highlight, such as events or messages. If empty, they are derived from the other settings.
-    pub focus: Vec<String>,
-    /// The node state pictures to show. `None` selects the protocol's defaults.
-    pub state: Option<Vec<String>>,
-    /// The panels beside the diagram. [`Step::panels`] has the default.
-    pub panels: Option<Vec<String>>,
-    /// The author's reason for exceeding the strict check's limit on messages in focus.
-    pub crowded: Option<String>,
-}
-
-impl Look {
-    /// The [patch](lightcone_sim::ask::patch_between) of the key `without`. Like a question, it is stored as the view.
-    pub fn before(&self) -> Option<serde_json::Value> {
-        serde_json::from_str(self.view.as_deref()?).ok()
-    }
-
-    /// The question of the key `ask`. It is stored as the view, because another field would break code that constructs a `Look`.
-    pub fn question(&self) -> Option<Question> {
-        self.view.as_deref()?.parse().ok()
     }
 }
 

@@ -26,13 +26,13 @@ pub struct Lesson {
     pub point: String,
     pub ask: String,
     pub answer: String,
-    /// Never set: each stop is framed by its focus.
+    /// Never set: each beat is framed by its focus.
     #[doc(hidden)]
     pub zoom: Option<f64>,
-    /// Whether the stops are drawn on the board, and not on a time axis.
+    /// Whether the beats are drawn on the board, and not on a time axis.
     #[serde(default, rename = "board")]
     pub is_board: bool,
-    /// In order. The lesson opens at the first stop.
+    /// In order. The lesson opens at the first beat.
     #[serde(rename = "stop")]
     pub stops: Vec<Stop>,
     scenario: toml::Table,
@@ -51,9 +51,9 @@ pub struct Stop {
     #[serde(rename = "focus")]
     pub subjects: Vec<String>,
     pub state: Option<Vec<String>>,
-    /// The caption's claim, which must hold at this stop.
+    /// The caption's claim, which must hold at this beat.
     pub that: Predicate,
-    /// Whether this stop reveals the answer to the lesson's question.
+    /// Whether this beat reveals the answer to the lesson's question.
     #[serde(default)]
     pub answers: bool,
 }

@@ -7,7 +7,7 @@
 //! - `read` parses a file into a [`Lab`]. Input is untrusted: HTML is treated as plain text, and a [`BadLab`] names the
 //!   faulty line.
 //! - [`check`](fn@check) runs a lab's scenarios and verifies every claim.
-//! - [`Beat`] is one clicker press in a lecture.
+//! - [`StepBeat`] is one clicker press in a lecture.
 //! - [`Scenes`] gives a step's picture at each beat: its run, its moment and its focus.
 //! - [`Judge`] evaluates a [`Predicate`] on a run.
 //! - [`lessons`](fn@lessons) are ready-made runs with presenter notes.
@@ -44,9 +44,11 @@ mod judge;
 mod lab;
 mod lanes;
 mod lessons;
+mod look;
 mod marks;
 mod means;
 mod measure;
+mod mentions;
 mod missing;
 mod mistakes;
 mod panels;
@@ -72,7 +74,7 @@ mod world;
 
 pub use answers::{AnswerKind, GAVE_UP};
 pub use attempt::Attempt;
-pub use beats::Beat;
+pub use beats::{StepBeat, StepBeat as Beat};
 pub use by_protocol::{LabRuns, labs_of, main_lab};
 pub use caption::sentences;
 pub use catalog::{CHAPTERS, SHORT_COURSE, course};
@@ -86,8 +88,9 @@ pub use control::{Control, Report, Setting};
 pub use error::BadLab;
 pub use glossary::{NewTerms, Term, explained, glossary};
 pub use judge::{Judge, end};
-pub use lab::{AnswerView, Choice, Lab, Look, Miss, Prediction, Selection, Step, Task, TaskKind};
+pub use lab::{AnswerView, Choice, Lab, Miss, Prediction, Selection, Step, Task, TaskKind};
 pub use lessons::{Lesson, OFFERED, Stop, lessons};
+pub use look::Look;
 pub use marks::DIRECTION_TAGS;
 pub use measure::{Calls, Measure};
 pub use pauses::Pause;

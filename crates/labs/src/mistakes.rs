@@ -2,7 +2,7 @@
 
 use lightcone_diagram::focus::split_remark;
 
-use crate::beats::Beat;
+use crate::beats::StepBeat;
 use crate::judge::{Judge, end};
 use crate::lab::Selection;
 use crate::predicate::{ConsistentCut, HappensBefore, Predicate};
@@ -24,13 +24,13 @@ impl Scenes<'_> {
             _ if choice == right => None,
             _ if choice.given != right.given => self.choice(step, choice).ok(),
             Predicate::ConsistentCut(_) => self.choice(step, choice).ok(),
-            Predicate::HappensBefore(claim) => self.at(step, Beat::Answer).ok()?.with_order(claim),
+            Predicate::HappensBefore(claim) => self.at(step, StepBeat::Answer).ok()?.with_order(claim),
             _ => self.pointed_at(step, question.mark_of(place)?),
         }
     }
 
     fn pointed_at(&self, step: usize, mark: Selection) -> Option<Scene> {
-        self.at(step, Beat::Answer).ok()?.with_remark(mark, "your answer")
+        self.at(step, StepBeat::Answer).ok()?.with_remark(mark, "your answer")
     }
 }
 

@@ -1,12 +1,11 @@
 //! The panels that a step shows beside the diagram.
 
 use crate::lab::Step;
+use crate::look::Flag;
 use crate::scene::Room;
 
 /// A pseudo-panel for the toolbar buttons that edit the run.
 const VERBS: &str = "verbs";
-/// The flag for `sign = false`.
-const NO_SIGN: &str = "no-sign";
 
 /// The width that panels take from the diagram on a desktop.
 const PANEL_PX: f64 = 308.0;
@@ -45,21 +44,7 @@ impl Step {
 
     /// Whether the step hides the sign that names a rule that is switched off.
     pub fn hides_sign(&self) -> bool {
-        self.has_flag(NO_SIGN)
-    }
-
-    pub(crate) fn hide_sign(&mut self) {
-        self.set_flag(NO_SIGN);
-    }
-
-    /// Flags are stored among a look's panels, because another field would break code that constructs a `Look`.
-    pub(crate) fn has_flag(&self, flag: &str) -> bool {
-        self.look.panels.iter().flatten().any(|name| name == flag)
-    }
-
-    pub(crate) fn set_flag(&mut self, flag: &str) {
-        let usual = self.panels().into_iter().map(str::to_owned).collect();
-        self.look.panels.get_or_insert(usual).push(flag.to_owned());
+        self.has_flag(Flag::NoSign)
     }
 
     /// The space left for the diagram on a 1280×720 screen.

@@ -3,7 +3,7 @@
 use lightcone_sim::order::Key;
 use lightcone_sim::time::Ns;
 
-use crate::beats::Beat;
+use crate::beats::StepBeat;
 use crate::lab::Step;
 use crate::prose::{Block, Inline, Target};
 use crate::scene::{Scene, Scenes, all_found, within};
@@ -47,7 +47,7 @@ impl Step {
 impl Scenes<'_> {
     /// The scene at a step's pause, or with `None` at the end of its text. It plays from the pause before.
     pub fn until(&self, step: usize, pause: Option<usize>) -> Result<Scene, String> {
-        let mut scene = self.at(step, Beat::Tell)?;
+        let mut scene = self.at(step, StepBeat::Tell)?;
         let pauses = self.lab.steps[step].pauses();
         let index = pause.unwrap_or(pauses.len());
         if let Some(Pause { at, focus, .. }) = pauses.get(index) {
@@ -55,7 +55,7 @@ impl Scenes<'_> {
             // End the frame at the pause. Otherwise a label could stand in the hidden future.
             let span = (scene.span.0, *at);
             let on = match focus {
-                Some(subjects) => self.phrase(step, subjects),
+                Some(subjects) => self.link_subjects(step, subjects),
                 None => scene.view.focus.iter().flat_map(|it| all_found(&*scene.run, &it.on, span)).collect(),
             };
             if !on.is_empty() {
@@ -70,7 +70,7 @@ impl Scenes<'_> {
     /// Reports a pause outside the step's picture. After the playhead, it could give an answer away.
     pub(crate) fn stray_pause(&self, step: usize) -> Option<String> {
         self.lab.steps[step].pauses().iter().find_map(|Pause { at, .. }| {
-            let scene = self.at(step, Beat::Tell).ok()?;
+            let scene = self.at(step, StepBeat::Tell).ok()?;
             let (from, to) = (scene.span.0, scene.playhead.at);
             (!(from..=to).contains(at))
                 .then(|| format!("the pause at {at} must lie between `from` ({from}) and `at` ({to})"))

@@ -216,7 +216,7 @@ pub fn paragraphs(prose: &[Block]) -> Vec<String> {
     prose.iter().flat_map(of).filter(|text| !text.is_empty()).collect()
 }
 
-pub(crate) fn phrases(block: &Block) -> Vec<&[String]> {
+pub(crate) fn focus_links(block: &Block) -> Vec<&[String]> {
     fn within(inline: &Inline) -> Vec<&[String]> {
         match inline {
             Inline::Link { to: Target::Focus(subjects), .. } => vec![subjects],
@@ -226,8 +226,8 @@ pub(crate) fn phrases(block: &Block) -> Vec<&[String]> {
     }
     match block {
         Block::Paragraph(content) | Block::Heading(content) => content.iter().flat_map(within).collect(),
-        Block::Quote(blocks) => blocks.iter().flat_map(phrases).collect(),
-        Block::List { items, .. } => items.iter().flatten().flat_map(phrases).collect(),
+        Block::Quote(blocks) => blocks.iter().flat_map(focus_links).collect(),
+        Block::List { items, .. } => items.iter().flatten().flat_map(focus_links).collect(),
         Block::Code(_) => Vec::new(),
     }
 }

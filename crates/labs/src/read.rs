@@ -16,7 +16,8 @@ use crate::error::{BadLab, TextError, instead};
 use crate::head::{
     ControlBlock, Head, LookBlock, PredictionBlock, ShowsBlock, TableBlock, TaskBlock, Version,
 };
-use crate::lab::{AnswerView, Choice, Lab, Look, Prediction, Step, Task, TaskKind};
+use crate::lab::{AnswerView, Choice, Lab, Prediction, Step, Task, TaskKind};
+use crate::look::{Flag, Look, Picture};
 use crate::marks::{self, MarkReader};
 use crate::measure::Measure;
 use crate::panels::PANELS;
@@ -246,26 +247,21 @@ impl<'a> Reader<'a> {
         let block: LookBlock = parse(source)?;
         let scale = block.scale.map(|scale| scale.word().to_owned());
         let clocks = block.clocks.map(|clock| clock.word().to_owned());
-        let view = block.view.clone();
-        if let Some(Err(why)) = view.as_deref().map(crate::head::check_view) {
+        if let Some(Err(why)) = block.view.as_deref().map(crate::head::check_view) {
             return Err(TextError::new(why).near(source, "view"));
         }
-        if block.ask.is_some() && view.as_ref().is_some_and(|view| view != "space-time") {
+        let has_other_view = block.view.as_ref().is_some_and(|view| view != "space-time");
+        if block.ask.is_some() && has_other_view {
             return Err(
                 TextError::new("`ask` needs the space-time diagram. Leave out `view`").near(source, "ask")
             );
         }
-        let view = block.ask.map(|question| question.to_string()).or(view);
-        if block.without.is_some() && view.is_some() {
+        if block.without.is_some() && (block.ask.is_some() || block.view.is_some()) {
             return Err(
                 TextError::new("`without` goes with neither `view` nor `ask`").near(source, "without")
             );
         }
-        let view =
-            block.without.as_ref().map(|ids| serde_json::json!({ "without": ids }).to_string()).or(view);
-        if block.board == Some(true)
-            && (block.without.is_some() || block.view.as_ref().is_some_and(|view| view != "space-time"))
-        {
+        if block.board == Some(true) && (block.without.is_some() || has_other_view) {
             return Err(
                 TextError::new("`board` goes with neither `view` nor `without`").near(source, "board =")
             );
@@ -277,13 +273,20 @@ impl<'a> Reader<'a> {
             let text = format!("there is no panel `{name}`: {}", instead(name, PANELS));
             return Err(TextError::new(text).near(source, "panels"));
         }
+
+        let view = (block.without.as_deref().map(Picture::Without))
+            .or(block.ask.map(Picture::Answer))
+            .or(block.view.as_deref().map(Picture::Named))
+            .map(Picture::encode);
+        let flags = [
+            block.board.map(|is_on| if is_on { Flag::Board } else { Flag::NoBoard }),
+            block.headings.then_some(Flag::Headings),
+            (block.sign == Some(false)).then_some(Flag::NoSign),
+        ];
         if let Some(step) = self.step() {
             let LookBlock { at, from, to, select, focus, state, panels, crowded, .. } = block;
             step.look = Look { at, from, to, select, scale, clocks, view, focus, state, panels, crowded };
-            step.set_board(block.board, block.headings);
-            if block.sign == Some(false) {
-                step.hide_sign();
-            }
+            flags.into_iter().flatten().for_each(|flag| step.set_flag(flag));
         }
         Ok(())
     }

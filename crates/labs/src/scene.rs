@@ -19,10 +19,11 @@ use lightcone_sim::sorted::Map;
 use lightcone_sim::story::Story;
 use lightcone_sim::time::Ns;
 
-use crate::beats::Beat;
+use crate::beats::StepBeat;
 use crate::evidence::{Fact, with_causes};
 use crate::judge::{Judge, end};
-use crate::lab::{AnswerView, Choice, Lab, Look, Selection, Step};
+use crate::lab::{AnswerView, Choice, Lab, Selection, Step};
+use crate::look::Look;
 use crate::predicate::Predicate;
 use crate::quantity::request;
 use crate::runs::{Runs, with};
@@ -103,7 +104,7 @@ impl Scene {
 
     fn picture(&self, step: &Step, room: Room) -> (lightcone_diagram::Scene, (f64, f64)) {
         let view = View { text_px: room.text_px, ..self.view.clone() };
-        let name = self.illustration.as_deref().or(step.look.view.as_deref()).unwrap_or_default();
+        let name = self.illustration.as_deref().or(step.look.view_name()).unwrap_or_default();
         if let Some(shapes) = illustrate(&*self.run, name, &view, self.playhead, (room.width, room.height)) {
             let whole = (0.0, shapes.width);
             return (shapes, whole);
@@ -179,23 +180,25 @@ impl<'a> Scenes<'a> {
     }
 
     /// Returns a step's scene at a beat. The future is hidden until the step's question is answered.
-    pub fn at(&self, step: usize, beat: Beat) -> Result<Scene, String> {
+    pub fn at(&self, step: usize, beat: StepBeat) -> Result<Scene, String> {
         let of = self.step(step)?;
         match (beat, &of.task) {
-            (Beat::Answer, _) if of.exercise.is_none() => self.choice(step, self.right(step)?),
-            (Beat::Solution, Some(task)) => self.outcome(step, &task.solution, &task.when, &task.outcome),
-            _ => {
-                self.opening(step, self.lab.scenario_of(step), of.prediction.is_some() && beat != Beat::Goal)
-            }
+            (StepBeat::Answer, _) if of.exercise.is_none() => self.choice(step, self.right(step)?),
+            (StepBeat::Solution, Some(task)) => self.outcome(step, &task.solution, &task.when, &task.outcome),
+            _ => self.opening(
+                step,
+                self.lab.scenario_of(step),
+                of.prediction.is_some() && beat != StepBeat::Goal,
+            ),
         }
     }
 
     /// The lab's cover picture: the end of its first step.
     pub fn cover(&self) -> Result<Scene, String> {
         if self.step(0)?.prediction.is_some() {
-            return self.at(0, Beat::Answer);
+            return self.at(0, StepBeat::Answer);
         }
-        let scene = self.at(0, Beat::Tell)?;
+        let scene = self.at(0, StepBeat::Tell)?;
         let last = scene.view.focus.as_ref().and_then(|focus| focus.to);
         Ok(Scene { playhead: last.map_or(scene.playhead, Key::end_of), ..scene })
     }
@@ -299,7 +302,7 @@ impl<'a> Scenes<'a> {
     }
 
     /// Resolves the subjects of a `focus:` link in a step's text, expanding `shows` and `request`.
-    pub fn phrase(&self, step: usize, subjects: &[String]) -> Vec<String> {
+    pub fn link_subjects(&self, step: usize, subjects: &[String]) -> Vec<String> {
         let look = self.step(self.aimed(step)).map(|of| (of.look.from, of.look.to)).unwrap_or_default();
         let scenario = self.lab.scenario_of(step);
         let span = (look.0.unwrap_or_default(), look.1.unwrap_or(scenario.until));
@@ -358,7 +361,7 @@ impl<'a> Scenes<'a> {
     fn earlier_answer(&self, step: usize) -> Option<Scene> {
         Some(self.aimed(step))
             .filter(|&aimed| aimed < step)
-            .and_then(|aimed| self.at(aimed, Beat::Answer).ok())
+            .and_then(|aimed| self.at(aimed, StepBeat::Answer).ok())
     }
 
     /// The scene of the step's run with `more` added to the script, played until `when` is decided.

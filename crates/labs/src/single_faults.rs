@@ -6,7 +6,7 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::{Action, Entry, Scenario};
 use lightcone_sim::time::Ns;
 
-use crate::beats::Beat;
+use crate::beats::StepBeat;
 use crate::judge::{Judge, end};
 use crate::runs::with;
 use crate::scene::{Scene, Scenes};
@@ -23,7 +23,7 @@ impl Scenes<'_> {
             return Ok(Vec::new());
         };
         let given = self.lab.scenario_of(step);
-        let mut times = moments(&self.at(step, Beat::Goal)?);
+        let mut times = moments(&self.at(step, StepBeat::Goal)?);
         times.extend(task.solution.iter().map(|entry| entry.at));
 
         let mut found = Vec::new();

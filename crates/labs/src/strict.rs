@@ -6,11 +6,11 @@ use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 
-use crate::beats::Beat;
+use crate::beats::StepBeat;
 use crate::error::instead;
 use crate::judge::{Judge, end};
 use crate::lab::{Step, TaskKind};
-use crate::prose::phrases;
+use crate::prose::focus_links;
 use crate::scene::{Room, SHOWS, Scene, Scenes, within};
 
 /// The maximum number of flaws listed per picture.
@@ -40,11 +40,11 @@ impl Scenes<'_> {
             wrong.extend(unknown_state(scene));
             faults.extend(wrong.into_iter().map(|fault| format!("{block}: {fault}")));
         }
-        let illustration = step.look.view.as_ref().and_then(|view| view.parse::<IllustrationView>().ok());
+        let illustration = step.look.view_name().and_then(|view| view.parse::<IllustrationView>().ok());
         faults.extend(
             illustration.zip(scenes.first()).and_then(|(it, (_, scene))| it.check(&*scene.run).err()),
         );
-        faults.extend(self.dead_phrases(place, &scenes));
+        faults.extend(self.dead_focus_links(place, &scenes));
         if is_strict {
             faults.extend(self.given_away(place));
             faults.extend(self.opens_late(place));
@@ -71,23 +71,24 @@ impl Scenes<'_> {
     fn named(&self, place: usize) -> NamedScenes {
         let step = &self.lab.steps[place];
         let named = |beat| match beat {
-            Beat::Answer => Some(("the answer", beat)),
-            Beat::Solution => Some(("the solution", beat)),
+            StepBeat::Answer => Some(("the answer", beat)),
+            StepBeat::Solution => Some(("the solution", beat)),
             _ => None,
         };
-        let beats = [("`look`", Beat::Tell)].into_iter().chain(step.beats().into_iter().filter_map(named));
+        let beats =
+            [("`look`", StepBeat::Tell)].into_iter().chain(step.beats().into_iter().filter_map(named));
         let pauses = (0..step.pauses().len())
             .filter_map(|pause| Some(("a pause", self.until(place, Some(pause)).ok()?)));
         beats.filter_map(|(name, beat)| Some((name, self.at(place, beat).ok()?))).chain(pauses).collect()
     }
 
     /// Links in a step's text whose subjects are in none of its scenes.
-    fn dead_phrases(&self, place: usize, scenes: &NamedScenes) -> Vec<String> {
+    fn dead_focus_links(&self, place: usize, scenes: &NamedScenes) -> Vec<String> {
         let step = &self.lab.steps[place];
         let intro = self.lab.intro.iter().filter(|_| place == 0);
         let blocks = intro.chain(&step.prose).chain(&step.after);
         let dead = |subjects: &[String]| {
-            let on = self.phrase(place, subjects);
+            let on = self.link_subjects(place, subjects);
             let whys = scenes.iter().map(|(_, scene)| {
                 let focus = within(on.clone(), scene.span);
                 why_not_found(&*scene.run, &focus).or_else(|| off_board(step, scene, &focus))
@@ -95,7 +96,7 @@ impl Scenes<'_> {
             let why = whys.collect::<Option<Vec<String>>>()?.into_iter().next()?;
             Some(format!("the link `focus:{}`: {why}", subjects.join(",").replace(' ', "+")))
         };
-        blocks.flat_map(phrases).filter_map(dead).collect()
+        blocks.flat_map(focus_links).filter_map(dead).collect()
     }
 
     /// Reports a question whose answer is already visible, in this step or the previous one.
@@ -103,7 +104,7 @@ impl Scenes<'_> {
         let question = self.lab.steps[place].prediction.as_ref().filter(|question| !question.reading)?;
         // Skip "what if" answers: they are decided in a different run, so this picture cannot reveal them.
         let right = self.right(place).ok().filter(|right| right.given.is_empty())?;
-        let scene = self.at(place, Beat::Ask).ok()?;
+        let scene = self.at(place, StepBeat::Ask).ok()?;
         let run = &*scene.run;
         let judge = Judge::new(run, &run.scenario().script);
         let is_visible = |seen: Key| {
@@ -146,7 +147,7 @@ impl Scenes<'_> {
     fn opens_late(&self, place: usize) -> Option<String> {
         let task = self.lab.steps[place].task.as_ref().filter(|task| task.kind == TaskKind::Challenge)?;
         let first = task.solution.iter().map(|entry| entry.at).min()?;
-        let opens = self.at(place, Beat::Goal).ok()?.playhead.at;
+        let opens = self.at(place, StepBeat::Goal).ok()?.playhead.at;
         (opens > first).then(|| {
             format!("the challenge opens at {opens}, after its solution's first entry at {first}. Set `at` to {first} or earlier")
         })
@@ -159,7 +160,7 @@ fn names_something(step: &Step) -> bool {
         step.outcomes().map(|it| (&it.focus, &it.state)).chain([(&step.look.focus, &step.look.state)]);
     names.any(|(focus, state)| !focus.is_empty() || state.is_some())
         || step.look.view.is_some()
-        || step.prose.iter().chain(&step.after).any(|block| !phrases(block).is_empty())
+        || step.prose.iter().chain(&step.after).any(|block| !focus_links(block).is_empty())
 }
 
 /// The last moment that a scene reveals. Focused events can be visible even after the playhead.

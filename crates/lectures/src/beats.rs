@@ -4,7 +4,7 @@ use std::ops::Range;
 use std::rc::Rc;
 
 use lightcone_formats::link::Document;
-use lightcone_labs::{Beat as Part, Lab, Scenes, Step, paragraphs, right};
+use lightcone_labs::{Lab, Scenes, Step, StepBeat, paragraphs, right};
 use lightcone_sim::registry::ProtocolEntry;
 
 use crate::scene::{for_audience, scene_document};
@@ -32,7 +32,7 @@ pub enum Content {
         text: String,
     },
     Lab(LabBeat),
-    /// The stop of a lesson, run or sketch at index [`Beat::press`].
+    /// The beat of a lesson, run or sketch at index [`Beat::press`].
     Story(Rc<Story>),
 }
 
@@ -46,7 +46,7 @@ pub struct LabBeat {
     pub step: usize,
     /// The index of the step at which the presentation enters the lab.
     pub first_step: usize,
-    pub part: Part,
+    pub part: StepBeat,
     /// The index of the pause at which the step's text ends, or `None` if all of it is shown.
     pub pause: Option<usize>,
 }
@@ -91,7 +91,7 @@ impl Beat {
         let first_step = steps.start;
         let shown = lab.steps.iter().enumerate().take(steps.end).skip(first_step);
         let parts = shown.flat_map(|(step, of)| {
-            let pauses = (0..of.pauses().len()).map(move |pause| (step, Part::Tell, Some(pause)));
+            let pauses = (0..of.pauses().len()).map(move |pause| (step, StepBeat::Tell, Some(pause)));
             pauses.chain(of.beats().into_iter().map(move |part| (step, part, None)))
         });
         let content = |(step, part, pause)| {
@@ -115,8 +115,11 @@ impl Beat {
             Content::Story(story) => Some(story.stops.get(self.press)?.document.clone()),
             Content::Lab(LabBeat { lab, step, part, pause, .. }) => {
                 let scenes = Scenes::new(lab, registry);
-                let scene =
-                    if *part == Part::Tell { scenes.until(*step, *pause) } else { scenes.at(*step, *part) };
+                let scene = if *part == StepBeat::Tell {
+                    scenes.until(*step, *pause)
+                } else {
+                    scenes.at(*step, *part)
+                };
                 let document = match scene {
                     Ok(scene) if pause.is_some() => scene_document(&lab.steps[*step], scene),
                     Ok(scene) => for_audience(lab, *step, scene),
@@ -127,7 +130,7 @@ impl Beat {
         }
     }
 
-    /// Returns the beat's sentence or question. The stops of plain runs and sketches have none.
+    /// Returns the beat's sentence or question. The beats of plain runs and sketches have none.
     pub fn sentence(&self) -> Option<String> {
         match &self.content {
             Content::Words { .. } => Some(self.label.clone()),
@@ -175,13 +178,13 @@ impl LabBeat {
     fn sentence(&self) -> String {
         let step = self.source();
         match (self.part, &step.prediction, &step.task) {
-            (Part::Ask, Some(prediction), _) => format!("Question: {}", prediction.question),
-            (Part::Table, ..) => {
+            (StepBeat::Ask, Some(prediction), _) => format!("Question: {}", prediction.question),
+            (StepBeat::Table, ..) => {
                 format!("A table: {}", step.tables.first().map_or("", |table| &table.caption))
             }
-            (Part::Answer, ..) => "The answer.".to_owned(),
-            (Part::Goal, _, Some(task)) => format!("To do: {}", task.goal),
-            (Part::Solution, ..) => "A solution.".to_owned(),
+            (StepBeat::Answer, ..) => "The answer.".to_owned(),
+            (StepBeat::Goal, _, Some(task)) => format!("To do: {}", task.goal),
+            (StepBeat::Solution, ..) => "A solution.".to_owned(),
             _ => step.title.clone(),
         }
     }

@@ -10,7 +10,7 @@ use lightcone_diagram::chart::{Plot, Size as ChartSize};
 use lightcone_diagram::text::with_direction;
 use lightcone_diagram::{Flow, Focus, Theme, escape_markup, logs, longest_log, svg_on};
 use lightcone_formats::picture::{Screen, Size};
-use lightcone_labs::{Beat, Lab, Room, Scenes, Step, Table, paragraphs};
+use lightcone_labs::{Lab, Room, Scenes, Step, StepBeat, Table, paragraphs};
 use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::session::Session;
@@ -57,7 +57,7 @@ pub fn pages(item: &Item, lab: Option<&Lab>, registry: &[ProtocolEntry]) -> Resu
     Ok(pages)
 }
 
-/// A lesson gets one page per stop, and a sketch a single page. A run gets a single page only if that is legible.
+/// A lesson gets one page per beat, and a sketch a single page. A run gets a single page only if that is legible.
 fn of_story(item: &Item, story: &Story) -> Result<Vec<Page>, String> {
     let run = &*story.run;
     let page = |stop: &Stop, focus: Option<Focus>| {
@@ -79,7 +79,7 @@ fn of_story(item: &Item, story: &Story) -> Result<Vec<Page>, String> {
         return Ok(vec![whole]);
     }
     let scene = |(place, stop): (usize, &&Stop)| {
-        // Start the picture three stops earlier, since consecutive stops can be too close together to show anything.
+        // Start the picture three beats earlier, since consecutive beats can be too close together to show anything.
         let from = place.checked_sub(3).map(|earlier| moment(stops[earlier]).at);
         let focus = Focus { on: Vec::new(), from, to: Some(moment(stop).at) };
         Ok(Page {
@@ -123,25 +123,25 @@ fn of_step(beat: &LabBeat, scenes: &Scenes<'_>, registry: &[ProtocolEntry]) -> R
         ]);
     }
     let plotted = |plot: Plot| plot.draw(ChartSize::wide(ROOM.width)).file(Theme::Light, None);
-    let drawn = |beat: Beat| {
+    let drawn = |beat: StepBeat| {
         let (shapes, window) = scenes.at(place, beat)?.shapes(step, ROOM);
         Ok::<_, String>(svg_on(&shapes, Theme::Light, window, None))
     };
-    let mut pages = vec![page("", text, drawn(Beat::Tell)?)];
-    if step.look.view.as_deref() == Some("logs") {
-        let scene = scenes.at(place, Beat::Tell)?;
+    let mut pages = vec![page("", text, drawn(StepBeat::Tell)?)];
+    if step.look.view_name() == Some("logs") {
+        let scene = scenes.at(place, StepBeat::Tell)?;
         (pages[0].figure, pages[0].table) = (None, log_table(&*scene.run, scene.playhead));
     }
     if let Some(question) = &step.prediction {
         let answers = question.choices.iter().zip(beat.answers(registry)).filter(|(_, is_right)| *is_right);
         let text =
             answers.flat_map(|(choice, _)| [format!("Answer: {}", choice.text), choice.because.clone()]);
-        pages.push(page(" · answer", text.collect(), drawn(Beat::Answer)?));
+        pages.push(page(" · answer", text.collect(), drawn(StepBeat::Answer)?));
     }
     if let Some(task) = step.task.as_ref().filter(|task| !task.solution.is_empty()) {
         let answer = task.because().or(task.hint.as_deref()).map(str::to_owned);
         let text = [format!("Task: {}", task.goal)].into_iter().chain(answer).collect();
-        pages.push(page(" · solution", text, drawn(Beat::Solution)?));
+        pages.push(page(" · solution", text, drawn(StepBeat::Solution)?));
     }
     if let Some(last) = pages.last_mut() {
         last.text.extend(paragraphs(&step.after).iter().map(|text| text.replace(['*', '`'], "")));

@@ -10,8 +10,7 @@ use serde_json::Value;
 
 /// Returns the document that shows one of the step's scenes, with the step's view and panels.
 pub fn scene_document(step: &Step, scene: Scene) -> Document {
-    let named_view =
-        step.look.view.clone().filter(|_| step.look.question().is_none() && step.look.before().is_none());
+    let named_view = step.look.view_name().map(str::to_owned);
     let view = [
         ("scale", step.look.scale.clone().map(Value::from)),
         ("stamps", step.look.clocks.clone().map(Value::from)),

@@ -1,4 +1,4 @@
-//! Turns a lesson, a run or a sketch into a sequence of stops, one per clicker press.
+//! Turns a lesson, a run or a sketch into a sequence of beats, one per clicker press.
 
 use std::fmt;
 
@@ -15,9 +15,9 @@ use serde_json::Value;
 use crate::Item;
 use crate::read::excerpt;
 
-/// The most stops between a run's first and last: in a story, and among all messages. A busy run has hundreds.
-const MAX_STORY_STOPS: usize = 24;
-const MAX_STOPS: usize = 8;
+/// The most beats between a run's first and last: in a story, and among all messages. A busy run has hundreds.
+const MAX_STORY_BEATS: usize = 24;
+const MAX_PLAIN_BEATS: usize = 8;
 const MAX_EVENTS: u64 = 200_000;
 
 pub struct Story {
@@ -51,7 +51,7 @@ impl Item {
         }
     }
 
-    /// Runs a lesson, run or sketch and splits it into stops. Returns `None` for other items. For a sketch or a
+    /// Runs a lesson, run or sketch and splits it into beats. Returns `None` for other items. For a sketch or a
     /// recorded run, `registry` must include the corresponding protocol entry.
     pub fn story(&self, registry: &[ProtocolEntry]) -> Result<Option<Story>, String> {
         let story = match self {
@@ -111,7 +111,7 @@ fn of_lesson(lesson: &Lesson, registry: &[ProtocolEntry]) -> Result<Story, Strin
     Ok(Story { run: simulate(&document.scenario, registry)?, stops, notes })
 }
 
-/// Builds a run's stops: the playhead position saved in its link, the next few outcomes and faults, and its last event.
+/// Builds a run's beats: the playhead position saved in its link, the next few outcomes and faults, and its last event.
 fn of_run(mut document: Document, registry: &[ProtocolEntry]) -> Result<Story, String> {
     let run = simulate(&document.scenario, registry)?;
     // Drop these view options: the lecture controls playback and captions.
@@ -120,13 +120,13 @@ fn of_run(mut document: Document, registry: &[ProtocolEntry]) -> Result<Story, S
     let trace = run.trace();
     let first = document.playhead.unwrap_or(Key::START);
     let last = trace.order().last().and_then(|&id| trace.event(id)).map(|event| event.key);
-    let (stops, most) = match Screen::of(&document.view, true).ok().and_then(|screen| screen.story(&*run)) {
-        Some(story) => (story.stops(), MAX_STORY_STOPS),
-        None => (trace.notable(), MAX_STOPS),
+    let (beats, most) = match Screen::of(&document.view, true).ok().and_then(|screen| screen.story(&*run)) {
+        Some(story) => (story.main_beats(), MAX_STORY_BEATS),
+        None => (trace.plain_beats(), MAX_PLAIN_BEATS),
     };
 
     let mut moments = vec![first];
-    moments.extend(stops.into_iter().filter(|&at| at > first).take(most));
+    moments.extend(beats.into_iter().filter(|&at| at > first).take(most));
     moments.extend(last.filter(|last| Some(last) > moments.last()));
     let stops = moments.into_iter().map(|at| stop(&document, at)).collect();
     Ok(Story { run, stops, notes: Vec::new() })
@@ -140,7 +140,7 @@ fn completed(mut document: Document, registry: &[ProtocolEntry]) -> Document {
     document
 }
 
-/// Stops at each distinct event time.
+/// A sketch has a beat at each distinct event time.
 fn of_sketch(text: &str, registry: &[ProtocolEntry]) -> Result<Story, String> {
     let document = completed(lightcone_sketch::scenario(text).into(), registry);
     let run = simulate(&document.scenario, registry)?;
@@ -150,7 +150,7 @@ fn of_sketch(text: &str, registry: &[ProtocolEntry]) -> Result<Story, String> {
     times.retain(|at| at.0 > 0);
     times.dedup();
     times.pop();
-    // Put the final stop at the end of the run, since cuts and bars may extend past the last event.
+    // Put the final beat at the end of the run, since cuts and bars may extend past the last event.
     times.push(document.scenario.until);
     let stops = times.into_iter().map(|at| stop(&document, Key::end_of(at))).collect();
     Ok(Story { run, stops, notes: Vec::new() })

@@ -289,7 +289,7 @@ impl Script {
             };
             let weight = match name {
                 _ if LEADING.iter().any(|role| role.eq_ignore_ascii_case(name)) => Weight::Thick,
-                _ if name.eq_ignore_ascii_case("candidate") => Weight::Dashed,
+                _ if name.eq_ignore_ascii_case(Status::CANDIDATE) => Weight::Dashed,
                 _ => Weight::Thin,
             };
             Ok(Status {

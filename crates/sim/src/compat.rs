@@ -3,6 +3,8 @@
 //! Each submodule holds old names, which the crate's module of the same name re-exports.
 
 use crate::ids::{EventId, MsgId, NodeId};
+use crate::order::Key;
+use crate::story::Story;
 use crate::trace::Trace;
 use crate::vectors::Pasts;
 pub use crate::{current as here, single_step as alone};
@@ -60,6 +62,18 @@ impl Trace {
     #[doc(hidden)]
     pub fn heard_at(&self, id: EventId) -> impl Iterator<Item = MsgId> + '_ {
         self.received_at(id)
+    }
+
+    /// The same as [`Trace::plain_beats`].
+    pub fn notable(&self) -> Vec<Key> {
+        self.plain_beats()
+    }
+}
+
+impl Story {
+    /// The same as [`Story::main_beats`].
+    pub fn stops(&self) -> Vec<Key> {
+        self.main_beats()
     }
 }
 

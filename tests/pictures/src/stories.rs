@@ -10,7 +10,7 @@ pub fn pictures(nth: usize, take: &mut dyn FnMut(Picture)) {
     for (name, session, early) in moments(nth) {
         let session = &*session;
         let story = Story::of(session.trace());
-        let Some(&last) = story.stops().last().filter(|_| !story.is_empty()) else { continue };
+        let Some(&last) = story.main_beats().last().filter(|_| !story.is_empty()) else { continue };
 
         for (size, room) in SIZES {
             let (view, space) = in_room(session, room);

@@ -1,4 +1,4 @@
-//! Stops that each have their own scene: the beats of a lab or a lecture.
+//! The beats of a lab or a lecture. Each opens its own scene.
 
 use std::rc::Rc;
 
@@ -6,7 +6,7 @@ use lightcone_formats::link::Document;
 use lightcone_lectures::Beat;
 use yew::Callback;
 
-use super::{Player, Stops, execute, toggle_presenting};
+use super::{Player, Sequence, execute, toggle_presenting};
 use crate::base::store::Store;
 use crate::state::actions::Actions;
 use crate::state::doc::OpenDocument;
@@ -20,7 +20,7 @@ pub struct Beats {
     pub scene: Callback<Beat, Option<Document>>,
 }
 
-impl Stops for Beats {
+impl Sequence for Beats {
     fn count(&self, _: &OpenDocument) -> usize {
         self.beats.len()
     }
@@ -44,7 +44,7 @@ impl Stops for Beats {
 
 impl Player<Beats> {
     pub fn beats(&self) -> &[Beat] {
-        &self.stops.beats
+        &self.sequence.beats
     }
 
     pub fn beat(&self) -> &Beat {
@@ -55,8 +55,8 @@ impl Player<Beats> {
     pub fn execute(&self, command: PlayerCommand) {
         let is_on_detour = self.is_on_detour();
         match command {
-            PlayerCommand::Step | PlayerCommand::Highlight(true) if !is_on_detour => self.advance(true),
-            PlayerCommand::StepBack | PlayerCommand::Highlight(false) if !is_on_detour => self.advance(false),
+            PlayerCommand::Step | PlayerCommand::Beat(true) if !is_on_detour => self.advance(true),
+            PlayerCommand::StepBack | PlayerCommand::Beat(false) if !is_on_detour => self.advance(false),
             PlayerCommand::ToStart if !is_on_detour => self.go(0),
             PlayerCommand::Detour if self.has_tools() => self.begin_detour(&self.actions.doc.get()),
             PlayerCommand::Present | PlayerCommand::Back if self.actions.lecture.get().black => {

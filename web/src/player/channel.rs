@@ -27,9 +27,10 @@ pub struct PresenterState {
     pub prose: Vec<String>,
     /// The caption of the next step.
     pub next: String,
-    /// The caption of the clicker's next stop, or empty.
+    /// The caption of the clicker's next beat, or empty.
     #[serde(default)]
-    pub highlight: String,
+    #[serde(rename = "highlight")]
+    pub next_beat: String,
     /// Notes pinned to the latest event.
     pub remarks: Vec<String>,
     /// Notes pinned to upcoming events, in order, each with its time.

@@ -1,15 +1,15 @@
 //! The player: executes the commands (`PlayerCommand`s) from clickers, keys, buttons and the presenter window.
 //!
-//! There are two moves: by one beat (`PlayerCommand::Highlight`), and by one message (`PlayerCommand::Step`). `execute` makes them in the
-//! displayed run, whose beats are its outcomes, faults and phases, or a lesson's scenes.
+//! The playhead advances by one beat (`PlayerCommand::Beat`) or by one message (`PlayerCommand::Step`). `execute` does
+//! that in the displayed run, whose beats come from `Story::beats`, or from a lesson's scenes.
 //!
-//! A [`Player`] moves through numbered [`Stops`]: the [`Beats`] of a lab, a lecture or a step that builds up, or the
-//! [`Events`] of an embedded run.
+//! A [`Player`] moves through a numbered [`Sequence`]: the [`Beats`] of a lab, a lecture or a step that builds up, or the
+//! [`EmbedSteps`] of an embedded run.
 
 mod beats;
 pub mod channel;
-mod compat;
 mod detour;
+mod embed_steps;
 pub mod notes;
 pub mod stage;
 
@@ -19,7 +19,7 @@ use yew::{Callback, Html, html};
 
 pub use self::beats::Beats;
 use self::channel::{NOT_OPENED, open_window};
-pub use self::compat::Events;
+pub use self::embed_steps::EmbedSteps;
 use self::stage::STAGE;
 use crate::base::dom;
 use crate::base::lazy::Lazy;
@@ -43,7 +43,7 @@ fn execute(actions: &Actions, command: PlayerCommand) {
     let (lecture, doc) = (*actions.lecture.get(), &actions.doc);
 
     // These menus would cover what the move shows.
-    if matches!(command, PlayerCommand::Highlight(_) | PlayerCommand::Step)
+    if matches!(command, PlayerCommand::Beat(_) | PlayerCommand::Step)
         && matches!(*actions.pop.get(), Some(Pop::Skew | Pop::Message(..)))
     {
         actions.pop.set(None);
@@ -53,7 +53,7 @@ fn execute(actions: &Actions, command: PlayerCommand) {
         PlayerCommand::ReportState | PlayerCommand::Detour => {}
         PlayerCommand::Step => doc.dispatch(DocumentAction::Step),
         PlayerCommand::StepBack => doc.dispatch(DocumentAction::StepBack),
-        PlayerCommand::Highlight(on) => doc.dispatch(DocumentAction::Highlight(on)),
+        PlayerCommand::Beat(on) => doc.dispatch(DocumentAction::Beat(on)),
         PlayerCommand::Play => doc.dispatch(DocumentAction::TogglePlay),
         PlayerCommand::ToStart => doc.dispatch(DocumentAction::ToStart),
         // The presenter window may darken the screen before the presentation has started.
@@ -85,15 +85,15 @@ fn toggle_presenting(actions: &Actions) {
     dom::full_screen(!on);
 }
 
-/// The places at which a player stops, counted from 0.
-pub trait Stops {
+/// The positions that a player can show, counted from 0.
+pub trait Sequence {
     /// At least 1.
     fn count(&self, doc: &OpenDocument) -> usize;
 
-    /// The stop that is on the screen, or the last one that the playhead has passed.
+    /// The position that is on the screen, or the last one that the playhead has passed.
     fn index(&self, doc: &OpenDocument) -> usize;
 
-    /// Puts a stop on the screen. `index` is less than the count.
+    /// Puts a position on the screen. `index` is less than the count.
     fn show(&self, actions: &Actions, index: usize);
 
     /// Whether the reader's edits survive `show`. If not, a move past either end does nothing, so that one press too
@@ -101,30 +101,30 @@ pub trait Stops {
     fn keeps_edits(&self) -> bool;
 }
 
-/// Moves a sandbox from stop to stop. Clones share their position, and are equal.
+/// Moves a sandbox through a sequence. Clones share their position, and are equal.
 pub struct Player<S: ?Sized = Beats> {
     pub actions: Actions,
-    pub stops: Rc<S>,
+    pub sequence: Rc<S>,
 }
 
-impl<S: Stops + ?Sized> Player<S> {
+impl<S: Sequence + ?Sized> Player<S> {
     pub fn count(&self) -> usize {
-        self.stops.count(&self.actions.doc.get())
+        self.sequence.count(&self.actions.doc.get())
     }
 
     pub fn index(&self) -> usize {
-        self.stops.index(&self.actions.doc.get())
+        self.sequence.index(&self.actions.doc.get())
     }
 
     pub fn is_at_end(&self) -> bool {
         self.index() + 1 == self.count()
     }
 
-    /// Shows the stop at this index, or the last one.
+    /// Shows the position at this index, or the last one.
     pub fn go(&self, index: usize) {
         let last = self.count() - 1;
-        if index <= last || !self.is_at_end() || self.stops.keeps_edits() {
-            self.stops.show(&self.actions, index.min(last));
+        if index <= last || !self.is_at_end() || self.sequence.keeps_edits() {
+            self.sequence.show(&self.actions, index.min(last));
         }
     }
 
@@ -132,7 +132,7 @@ impl<S: Stops + ?Sized> Player<S> {
         let index = self.index();
         if is_forward {
             self.go(index + 1);
-        } else if index > 0 || self.stops.keeps_edits() {
+        } else if index > 0 || self.sequence.keeps_edits() {
             self.go(index.saturating_sub(1));
         }
     }
@@ -140,12 +140,12 @@ impl<S: Stops + ?Sized> Player<S> {
 
 impl<S: ?Sized> Clone for Player<S> {
     fn clone(&self) -> Self {
-        Player { actions: self.actions.clone(), stops: self.stops.clone() }
+        Player { actions: self.actions.clone(), sequence: self.sequence.clone() }
     }
 }
 
 impl<S: ?Sized> PartialEq for Player<S> {
     fn eq(&self, other: &Self) -> bool {
-        Rc::ptr_eq(&self.stops, &other.stops)
+        Rc::ptr_eq(&self.sequence, &other.sequence)
     }
 }

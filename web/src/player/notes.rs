@@ -88,7 +88,7 @@ fn Notes(props: &NotesProps) -> Html {
                 { Button::new(Sign::Reset, "Reset the clock", reset).class("quiet").html() }
             </header>
             <section class="notes-part notes-now" aria-label="Now" tabindex="0"><h2>{ "Now" }</h2><p>{ presenter_state.now }</p>{ for presenter_state.prose.into_iter().map(|text| html! { <p class="notes-prose">{ text }</p> }) }{ for presenter_state.remarks.into_iter().map(|text| html! { <p class="notes-remark">{ text }</p> }) }</section>
-            <section class="notes-part next" aria-label="Next"><h2>{ "Next" }</h2><p>{ presenter_state.next }</p><p hidden={presenter_state.highlight.is_empty()}><kbd translate="no">{ "Page Down" }</kbd>{ " " }{ presenter_state.highlight }</p></section>
+            <section class="notes-part next" aria-label="Next"><h2>{ "Next" }</h2><p>{ presenter_state.next }</p><p hidden={presenter_state.next_beat.is_empty()}><kbd translate="no">{ "Page Down" }</kbd>{ " " }{ presenter_state.next_beat }</p></section>
             <p class="small notes-how" hidden={is_bare}>{ "Your own notes appear here. Click an event and choose “Pin a note”. The note appears when the run reaches that event." }</p>
             <section class="notes-part" aria-label="Your notes" hidden={presenter_state.coming.is_empty()}><h2>{ "Your notes ahead" }</h2>{ for presenter_state.coming.into_iter().map(|text| html! { <p>{ text }</p> }) }</section>
             <footer class="transport-keys" role="group" aria-label="Playhead">
@@ -137,7 +137,7 @@ fn use_key_commands(send: &Callback<PlayerCommand>) {
             let key_command = match command(pressed) {
                 Some(Command::Step | Command::Space) => PlayerCommand::Step,
                 Some(Command::StepBack) => PlayerCommand::StepBack,
-                Some(Command::Highlight(on)) => PlayerCommand::Highlight(on),
+                Some(Command::Beat(on)) => PlayerCommand::Beat(on),
                 Some(Command::Play) => PlayerCommand::Play,
                 Some(Command::ToStart) => PlayerCommand::ToStart,
                 Some(Command::Blank) => PlayerCommand::Black,

@@ -15,7 +15,7 @@ use crate::player::channel::{PresenterState, use_channel};
 use crate::sandbox::ask::{AnswerLine, button};
 use crate::sandbox::rule;
 use crate::sandbox::top::teach;
-use crate::sandbox::transport::NEXT_HIGHLIGHT;
+use crate::sandbox::transport::NEXT_BEAT;
 use crate::sandbox::transport::verbs::PresentedVerbs;
 use crate::state::actions::use_actions;
 use crate::state::config::StageProps;
@@ -77,8 +77,8 @@ fn Stage(props: &StageProps) -> Html {
             { has_strip.then(rule::strip) }
             <div class="row caption-keys" role="group" aria-label="Lecture">
                 <div class="transport-keys worded">
-                    { Button::new(Sign::StepBack, "Back to the previous highlight", actions.on_command(PlayerCommand::Highlight(false))).text("Back").hint("Page Up").html() }
-                    { Button::new(Sign::Next, NEXT_HIGHLIGHT, actions.on_command(PlayerCommand::Highlight(true))).text("Next").hint("Page Down").class("strong next-key").html() }
+                    { Button::new(Sign::StepBack, "Back to the previous beat", actions.on_command(PlayerCommand::Beat(false))).text("Back").hint("Page Up").html() }
+                    { Button::new(Sign::Next, NEXT_BEAT, actions.on_command(PlayerCommand::Beat(true))).text("Next").hint("Page Down").class("strong next-key").html() }
                     { Button::new(Sign::Step, "One message", actions.on_command(PlayerCommand::Step)).worded().hint("→").html() }
                 </div>
                 <p class="caption-place" hidden={detour.is_some()}>{ format!("event {events}") }</p>
@@ -153,12 +153,12 @@ fn upcoming(doc: &OpenDocument) -> String {
     doc.step_in(&doc.run, doc.now).map_or("The run is over.".to_owned(), |next| doc.sentence_at(next))
 }
 
-/// Describes the clicker's next stop. Empty during playback, when it is not needed.
-fn upcoming_highlight(doc: &OpenDocument) -> String {
+/// Describes the clicker's next beat. Empty during playback, when it is not needed.
+fn upcoming_beat(doc: &OpenDocument) -> String {
     if doc.playing {
         return String::new();
     }
-    let Some(next) = doc.beats().into_iter().find(|&stop| stop > doc.now) else {
+    let Some(next) = doc.beats().into_iter().find(|&beat| beat > doc.now) else {
         return String::new();
     };
     doc.sentence_at(next)
@@ -180,7 +180,7 @@ fn presenter_state(doc: &OpenDocument, lecture: Lecture) -> PresenterState {
         place: format!("{} · event {} of {}", words::moment(trace, doc.now.at), place.0, place.1),
         now: doc.sentence_at(doc.now),
         next: upcoming(doc),
-        highlight: upcoming_highlight(doc),
+        next_beat: upcoming_beat(doc),
         coming: coming
             .take(3)
             .map(|(key, _, text)| format!("{}: {text}", words::moment(trace, key.at)))

@@ -53,7 +53,7 @@ pub(crate) fn execute(actions: &Actions, command: Command) {
     }
     match command {
         // While the screen is blanked, the first press only unblanks it.
-        Command::Space | Command::Step | Command::StepBack | Command::Highlight(_) if dark => {
+        Command::Space | Command::Step | Command::StepBack | Command::Beat(_) if dark => {
             to_player(PlayerCommand::Black);
         }
         Command::Space if presenting => to_player(PlayerCommand::Step),
@@ -66,7 +66,7 @@ pub(crate) fn execute(actions: &Actions, command: Command) {
         Command::Play | Command::Space | Command::Blank => to_player(PlayerCommand::Play),
         Command::Step => to_player(PlayerCommand::Step),
         Command::StepBack => to_player(PlayerCommand::StepBack),
-        Command::Highlight(on) => to_player(PlayerCommand::Highlight(on)),
+        Command::Beat(on) => to_player(PlayerCommand::Beat(on)),
         Command::Veil if doc.is_story() => {
             actions.view_state.dispatch(ViewAction::AllMessages);
             dispatch(DocumentAction::Reveal);

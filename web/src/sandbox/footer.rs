@@ -21,7 +21,7 @@ use crate::sandbox::transport::audit::use_audit;
 use crate::sandbox::transport::caption::use_caption;
 use crate::sandbox::transport::health::Health;
 use crate::sandbox::transport::verbs::{Switches, verbs};
-use crate::sandbox::transport::{Transport, keys, speeds, transport};
+use crate::sandbox::transport::{Transport, playhead_buttons, speeds, transport};
 use crate::state::actions::{Pop, use_actions};
 use crate::state::config::StageProps;
 use crate::state::run::is_program;
@@ -48,7 +48,7 @@ pub fn Footer(
     let (doc, pop) = (use_store(&actions.doc), use_store(&actions.pop));
     let (speed, lecture) = (use_store(&actions.preferences).speed, *use_store(&actions.lecture));
     let has_fog = use_store(&actions.view_state).viewer().is_some();
-    let notable = use_playback(&doc, speed, actions.shown.clone());
+    let beats = use_playback(&doc, speed, actions.shown.clone());
     use_computing(&doc);
     use_scenes(&actions, &doc);
 
@@ -56,7 +56,7 @@ pub fn Footer(
     let has_site = !actions.config.is_hosted && !dom::is_saved_file();
     let lab = main_lab(&doc.scenario.protocol)
         .filter(|_| has_site && invitation.is_some() && !is_program(&doc.scenario));
-    let caption = use_caption(&doc, &notable, invitation);
+    let caption = use_caption(&doc, &beats, invitation);
 
     let presenter = actions.config.presenter.as_ref().filter(|_| lecture.on || lecture.window.is_some());
     let stage = if let Some(presenter) = presenter {
@@ -70,7 +70,7 @@ pub fn Footer(
     } else {
         html! { <div key="stage" hidden=true /> }
     };
-    let keys = use_html((doc.playing, doc.is_story()), || keys(&actions, &doc));
+    let keys = use_html((doc.playing, doc.is_story()), || playhead_buttons(&actions, &doc));
     let speeds = use_html(speed, || speeds(&actions, speed));
     // A story that opens with a script is a prepared run. On a phone, fold its buttons for calls and faults into one
     // *What if…* button, to leave more room for the picture.

@@ -50,7 +50,7 @@ impl Actions {
             pop: Store::default(),
             chosen: Store::default(),
             claimed_models: Store::default(),
-            phrases: Store::default(),
+            focus_links: Store::default(),
             onpoint: Store::default(),
             scenes: Store::default(),
             requests: Default::default(),

@@ -1,4 +1,4 @@
-//! Hovering over a phrase in a lab's text highlights its marks in the diagram, and vice versa.
+//! Hovering over a focus link in a lab's text highlights its marks in the diagram, and vice versa.
 
 use std::rc::Rc;
 
@@ -14,20 +14,20 @@ use crate::base::hooks::latest::use_latest;
 use crate::base::hooks::store::use_store;
 use crate::render::target;
 use crate::state::actions::use_actions;
-use crate::state::pointer::Phrases;
+use crate::state::pointer::FocusLinks;
 use crate::state::run::Run;
 use crate::state::shown::Plan;
 
 /// The attribute set on each highlighted mark, and on the diagram while any mark is highlighted.
 const LIT: &str = "data-pointed";
 
-/// Links the diagram in `node` to the lab's phrases, unless `is_off` is set. Searches for their subjects in `span`
+/// Links the diagram in `node` to the lab's focus links, unless `is_off` is set. Searches for their subjects in `span`
 /// first.
 #[hook]
 pub fn use_pointing(node: &NodeRef, run: &Run, plan: Option<Plan>, span: Option<Focus>, is_off: bool) {
-    let store = use_actions().phrases;
-    let phrases = use_store(&store);
-    let marks = use_memo((run.clone(), phrases.subjects.clone(), span), |(run, subjects, span)| {
+    let store = use_actions().focus_links;
+    let focus_links = use_store(&store);
+    let marks = use_memo((run.clone(), focus_links.subjects.clone(), span), |(run, subjects, span)| {
         let marks = |on: &Vec<String>| {
             let within = |span: Focus| find(&*run.session(), &Focus { on: on.clone(), ..span }).ok();
             within(span.clone().unwrap_or_default()).or_else(|| within(Focus::default()))
@@ -38,14 +38,14 @@ pub fn use_pointing(node: &NodeRef, run: &Run, plan: Option<Plan>, span: Option<
     use_effect_with(node.clone(), move |node| {
         let on_pointer = move |event: &Event| {
             let (run, marks) = &*latest.borrow();
-            store.set(Phrases { in_diagram: phrase_at(event, run, marks), ..(*store.get()).clone() });
+            store.set(FocusLinks { in_diagram: link_at(event, run, marks), ..(*store.get()).clone() });
         };
         let listeners = node.get().map(|node| {
             ["pointerover", "pointerleave"].map(|kind| EventListener::new(&node, kind, on_pointer.clone()))
         });
         move || drop(listeners)
     });
-    let (node, run, pointed) = (node.clone(), run.clone(), phrases.in_text);
+    let (node, run, pointed) = (node.clone(), run.clone(), focus_links.in_text);
     use_effect_with((plan, pointed, Rc::as_ptr(&marks)), move |_| {
         let marks = pointed.and_then(|pointed| marks.get(pointed)?.as_ref());
         let lit = marks.zip(node.cast()).map(|(marks, element)| light(element, &run, marks));
@@ -53,10 +53,10 @@ pub fn use_pointing(node: &NodeRef, run: &Run, plan: Option<Plan>, span: Option<
     });
 }
 
-/// Returns the index of the first phrase that refers to the hovered mark.
-fn phrase_at(event: &Event, run: &Run, phrases: &[Option<Marks>]) -> Option<usize> {
+/// Returns the index of the first focus link that refers to the hovered mark.
+fn link_at(event: &Event, run: &Run, focus_links: &[Option<Marks>]) -> Option<usize> {
     let target = target::under(event.target(), run.session().trace())?;
-    phrases.iter().position(|marks| marks.as_ref().is_some_and(|marks| marks.contains(target)))
+    focus_links.iter().position(|marks| marks.as_ref().is_some_and(|marks| marks.contains(target)))
 }
 
 /// Highlights the marks' elements. Returns the changed elements, for cleanup.

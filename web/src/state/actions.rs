@@ -19,7 +19,7 @@ use crate::state::doc::{DocumentAction, Intervention, OpenDocument};
 use crate::state::lecture::{Lecture, PlayerCommand};
 use crate::state::opening::{Opening, Scenes};
 use crate::state::pick::Pick;
-use crate::state::pointer::{Click, Phrases};
+use crate::state::pointer::{Click, FocusLinks};
 use crate::state::preferences::{Preferences, PreferencesAction};
 use crate::state::requests::Requests;
 use crate::state::shown::Shown;
@@ -41,7 +41,7 @@ pub struct Actions {
     pub chosen: Store<Option<Chosen>>,
     /// The consistency models whose violation a lab's step is about.
     pub claimed_models: Store<Vec<Model>>,
-    pub phrases: Store<Phrases>,
+    pub focus_links: Store<FocusLinks>,
     /// Takes the clicks on the diagram while a lab asks the reader to point at a mark.
     pub onpoint: Store<Option<Callback<Click>>>,
     pub scenes: Store<Scenes>,
@@ -175,7 +175,7 @@ impl Actions {
         })
     }
 
-    pub fn working(&self, action: DocumentAction) -> Callback<MouseEvent> {
+    pub fn on_document_action(&self, action: DocumentAction) -> Callback<MouseEvent> {
         let doc = self.doc.clone();
         Callback::from(move |_| doc.dispatch(action.clone()))
     }

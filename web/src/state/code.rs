@@ -21,8 +21,9 @@ pub async fn programs() -> Result<&'static ProtocolEntry, NotFetched> {
     find(program::NAME).ok_or(NotFetched)
 }
 
-/// Fetches the code of the protocols that a lab's text names, in its head and in its steps. Fetches the
-/// checkers too, if the text names the predicate `judged`.
+/// Fetches the code of the protocols that a lab's text names, and the checkers if it names the predicate `judged`.
+///
+/// Parsing a lab needs that code, so this function searches the unparsed text. A false match costs only a download.
 pub async fn fetch(text: &str) -> Result<(), NotFetched> {
     let named: Vec<&str> = text.lines().filter(|line| line.contains("protocol")).collect();
     let is_named = |name: &str| {

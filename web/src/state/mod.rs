@@ -13,5 +13,5 @@ pub mod warnings;
 
 pub use lightcone_web_state::{
     calls, doc, gesture, lecture, link, opening, panels, pick, picture, pointer, run, search, servers, shown,
-    verdict, view_state, words,
+    start, verdict, view_state, words,
 };

@@ -6,6 +6,7 @@ use lightcone_sim::session::Session;
 use serde::{Deserialize, Serialize};
 
 use crate::doc::OpenDocument;
+use crate::start::Invitation;
 use crate::words;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -27,8 +28,9 @@ pub enum PlayerCommand {
     ReportState,
     Step,
     StepBack,
-    /// A clicker's key: forward if `true`. In a run it goes from highlight to highlight.
-    Highlight(bool),
+    /// Goes to the next (`true`) or previous beat, as a clicker's keys do.
+    #[serde(rename = "Highlight")]
+    Beat(bool),
     /// Plays or pauses.
     Play,
     ToStart,
@@ -62,19 +64,19 @@ impl Caption {
         }
     }
 
-    /// Replaces the caption with the document's notice, or with `invitation`, the text that tells the reader what to
-    /// try in a fresh run.
+    /// Replaces the caption with the document's notice, or else with the invitation. A notice keeps the
+    /// invitation's advice.
     #[must_use]
-    pub fn with_notice(self, doc: &OpenDocument, invitation: Option<String>) -> Caption {
+    pub fn with_notice(self, doc: &OpenDocument, invitation: Option<Invitation>) -> Caption {
         if let Some(notice) = &doc.notice {
-            // The invitation's last sentence says what to try. Append it to the notice.
-            let advice = invitation.as_deref().and_then(|text| text.rsplit_once(". "));
             let text =
-                advice.map_or_else(|| notice.clone(), |(_, advice)| format!("{notice} {advice}").into());
+                invitation.map_or_else(|| notice.clone(), |it| format!("{notice} {}", it.advice).into());
             return Caption { text, is_wrong: false };
         }
         match invitation.filter(|_| !self.is_wrong) {
-            Some(text) => Caption { text: text.into(), is_wrong: false },
+            Some(Invitation { purpose, advice }) => {
+                Caption { text: format!("{purpose}. {advice}").into(), is_wrong: false }
+            }
             None => match doc.advice_on_move() {
                 Some(advice) => Caption { text: format!("{} {advice}", self.text).into(), ..self },
                 None => self,

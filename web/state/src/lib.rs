@@ -22,7 +22,7 @@ pub mod run;
 pub mod search;
 pub mod servers;
 pub mod shown;
-mod start;
+pub mod start;
 pub mod store;
 pub mod verdict;
 pub mod view_state;

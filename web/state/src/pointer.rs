@@ -17,13 +17,13 @@ pub enum Click {
     Nothing,
 }
 
-/// The phrases of a lab's step that name marks of the diagram.
+/// The focus links of a lab's step that name marks of the diagram.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Phrases {
-    /// The subjects of each phrase. The lab sets them.
+pub struct FocusLinks {
+    /// The subjects of each focus link. The lab sets them.
     pub subjects: Rc<[Vec<String>]>,
-    /// The index of the phrase under the pointer. The lab sets it.
+    /// The index of the focus link under the pointer. The lab sets it.
     pub in_text: Option<usize>,
-    /// The index of the phrase whose mark is under the pointer. The diagram sets it.
+    /// The index of the focus link whose mark is under the pointer. The diagram sets it.
     pub in_diagram: Option<usize>,
 }

@@ -16,6 +16,15 @@ use crate::{calls, gesture};
 /// The protocols whose illustration tells more than their messages. `ViewState::of` opens any run of `services` as tiers.
 const ILLUSTRATED: [&str; 3] = ["sharding", "plumtree", "itc"];
 
+/// The caption of a run that the reader has not touched yet.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Invitation {
+    /// The protocol's summary, without a full stop.
+    pub purpose: &'static str,
+    /// A sentence that names the button to press first.
+    pub advice: String,
+}
+
 impl OpenDocument {
     /// The moment at which a quiet run opens: after its set-up, when it is ready for calls. If it offers no calls, it
     /// opens at time 0, since the set-up is then the thing to watch.
@@ -62,8 +71,8 @@ impl OpenDocument {
             && session.pending(self.now).iter().any(|it| is_time_out(it.what))
     }
 
-    /// Says what the protocol is for and what to try. `None` unless a quiet run stands at its start.
-    pub fn invitation(&self) -> Option<String> {
+    /// `None` unless a quiet run stands at its start.
+    pub fn invitation(&self) -> Option<Invitation> {
         if !self.is_untouched() {
             return None;
         }
@@ -82,6 +91,6 @@ impl OpenDocument {
         };
 
         let entry = protocol(&self.scenario.protocol).filter(|entry| !entry.is_program());
-        Some([entry.map_or("The run waits for you", |entry| entry.summary), ". ", &advice].concat())
+        Some(Invitation { purpose: entry.map_or("The run waits for you", |entry| entry.summary), advice })
     }
 }

@@ -15,7 +15,7 @@ use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;
 use serde_json::{Map, Value};
 
-use crate::doc::{LessonBeat, OpenDocument};
+use crate::doc::{LessonScene, OpenDocument};
 use crate::pick::Pick;
 use crate::run::is_same_run;
 use crate::search::{Search, SearchAction};
@@ -220,7 +220,7 @@ pub enum ViewAction {
     /// Completes `Show` with the zoom that the pane measured.
     Shown(f64),
     /// Sets the focus and state pictures of a lesson's scene. `None` clears them.
-    Scene(Option<LessonBeat>),
+    Scene(Option<LessonScene>),
     Charts(Vec<Value>),
     Rule(Option<bool>),
     /// Sets the focus, and resets the zoom.

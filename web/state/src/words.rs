@@ -41,7 +41,7 @@ pub fn span(span: Ns) -> String {
 
 /// The caption of the latest event at `now`.
 pub fn happened(session: &dyn Session, scenario: &Scenario, now: Key) -> String {
-    caption(session, now, &Named { scenario, session })
+    caption(session, now, &Named { scenario, session, has_message_ids: true })
 }
 
 /// Says what went wrong, and then which invariant forbids it.
@@ -92,10 +92,12 @@ pub fn groups(groups: &[Vec<NodeId>], scenario: &Scenario) -> String {
 }
 
 pub fn message(id: MsgId, scenario: &Scenario, session: &dyn Session) -> String {
-    match (session.message(id), session.trace().message(id)) {
-        (Some(view), Some(record)) => format!("{} {} ({id})", route(scenario, id, record.to), view.label),
-        _ => id.to_string(),
-    }
+    route_and_label(id, scenario, session).map_or_else(|| id.to_string(), |words| format!("{words} ({id})"))
+}
+
+fn route_and_label(id: MsgId, scenario: &Scenario, session: &dyn Session) -> Option<String> {
+    let receiver = session.trace().message(id)?.to;
+    Some(format!("{} {}", route(scenario, id, receiver), session.message(id)?.label))
 }
 
 /// `C's yes to A is lost.` `None` unless the run drops the message.
@@ -111,12 +113,18 @@ pub fn timer(id: TimerId, scenario: &Scenario, session: &dyn Session) -> String 
 }
 
 pub fn action(action: &Action, scenario: &Scenario, session: &dyn Session) -> String {
-    action.sentence(&Named { scenario, session })
+    action.sentence(&Named { scenario, session, has_message_ids: true })
+}
+
+/// Like [`action`], but without the id of a message, which means nothing to an audience.
+pub fn action_for_audience(action: &Action, scenario: &Scenario, session: &dyn Session) -> String {
+    action.sentence(&Named { scenario, session, has_message_ids: false })
 }
 
 struct Named<'a> {
     scenario: &'a Scenario,
     session: &'a dyn Session,
+    has_message_ids: bool,
 }
 
 impl Words for Named<'_> {
@@ -125,7 +133,10 @@ impl Words for Named<'_> {
     }
 
     fn message(&self, message: MsgId) -> String {
-        self::message(message, self.scenario, self.session)
+        if self.has_message_ids {
+            return self::message(message, self.scenario, self.session);
+        }
+        route_and_label(message, self.scenario, self.session).unwrap_or_else(|| message.to_string())
     }
 
     fn timer(&self, timer: TimerId) -> String {

@@ -9,7 +9,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
 use lightcone_web::base::store::{Reducer, Store};
-use lightcone_web::player::{self, Beats, Events, Player, Stops};
+use lightcone_web::player::{self, Beats, EmbedSteps, Player, Sequence};
 use lightcone_web::state::actions::{Actions, Pop};
 use lightcone_web::state::calls::verbs;
 use lightcone_web::state::doc::{DocumentAction, Intervention, OpenDocument};
@@ -27,14 +27,14 @@ fn raft() -> Actions {
     Actions::new((doc, ViewState::default()), player::config())
 }
 
-fn player_of_events() -> Player<Events> {
+fn player_of_embed() -> Player<EmbedSteps> {
     let actions = raft();
-    Player { stops: Rc::new(Events::starting_at(actions.doc.get().now)), actions }
+    Player { sequence: Rc::new(EmbedSteps::starting_at(actions.doc.get().now)), actions }
 }
 
 #[wasm_bindgen_test(unsupported = test)]
 fn each_stop_of_a_run_is_one_step_in_the_sandbox() {
-    let player = player_of_events();
+    let player = player_of_embed();
     let sandbox = raft();
     assert!(player.count() > 100);
 
@@ -53,7 +53,7 @@ fn each_stop_of_a_run_is_one_step_in_the_sandbox() {
 
 #[wasm_bindgen_test(unsupported = test)]
 fn the_stops_follow_an_edit_and_the_last_releases_a_held_message() {
-    let player = player_of_events();
+    let player = player_of_embed();
     let unedited = player.count();
     player.actions.act(Intervention::Now(Action::HoldAll { on: true }));
     assert!(player.count() < unedited);
@@ -75,7 +75,8 @@ fn a_press_past_either_end_opens_no_scene() {
         }
     });
     let beats = ["one", "two", "three"].map(|heading| Beat::words(heading, "")).into();
-    let player = Player { actions: raft(), stops: Rc::new(Beats { beats, position: Store::new(0), scene }) };
+    let player =
+        Player { actions: raft(), sequence: Rc::new(Beats { beats, position: Store::new(0), scene }) };
 
     player.advance(false);
     player.go(usize::MAX);
@@ -99,9 +100,9 @@ fn phases_add_no_numbered_step_to_an_embed() {
         let op = verbs(&doc.scenario)[0].fresh_op(&*doc.run.session());
         let doc = doc.reduce(DocumentAction::Call { op, server: NodeId::server(2), is_still: true });
 
-        let stops = doc.run.story().stops().len();
+        let stops = doc.run.story().main_beats().len();
         assert!(doc.beats().len() > stops, "seed {seed}");
-        assert_eq!(Events::of_story().count(&doc), 1 + stops, "seed {seed}");
+        assert_eq!(EmbedSteps::of_story().count(&doc), 1 + stops, "seed {seed}");
     }
 }
 
@@ -109,6 +110,6 @@ fn phases_add_no_numbered_step_to_an_embed() {
 fn next_closes_the_skew_bar() {
     let actions = Actions::new(((*quiet_story(1)).clone(), ViewState::default()), player::config());
     actions.pop.set(Some(Pop::Skew));
-    actions.command(PlayerCommand::Highlight(true));
+    actions.command(PlayerCommand::Beat(true));
     assert_eq!(*actions.pop.get(), None);
 }

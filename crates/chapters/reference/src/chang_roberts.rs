@@ -147,7 +147,7 @@ impl Protocol for ChangRoberts {
 
     fn status(&self, state: &State, (): &()) -> Status {
         let (role, weight) = match state.state {
-            Standing::Cand => ("candidate", Weight::Dashed),
+            Standing::Cand => (Status::CANDIDATE, Weight::Dashed),
             Standing::Lost if state.initiator => ("lost", Weight::Thin),
             Standing::Lost => ("passive", Weight::Thin),
             Standing::Idle => ("client", Weight::Thin),

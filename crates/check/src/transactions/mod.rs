@@ -47,7 +47,7 @@ mod words;
 use std::collections::BTreeMap;
 
 use self::facts::Facts;
-use self::graph::{Arc, Reason};
+use self::graph::{Arc, Certainty, Reason};
 use self::orders::{Level, Orders, Time, is_split};
 use self::search::SearchResult;
 use crate::history::History;
@@ -236,7 +236,8 @@ impl Checker<'_> {
         let mut cycle = edges(self.facts, level, circle);
         let first = cycle.iter().zip(0..).min_by_key(|(edge, _)| edge.from).map_or(0, |(_, place)| place);
         cycle.rotate_left(first);
-        let text = words::circle(self.facts, &cycle);
+        let is_assumed = |arc: &Arc| matches!(arc.why, Reason::Key { certainty: Certainty::Tried, .. });
+        let text = words::circle(self.facts, &cycle, circle.iter().any(is_assumed));
         let mut operations: Vec<u32> = cycle.iter().map(|edge| edge.from).collect();
         operations.sort_unstable();
         operations.dedup();

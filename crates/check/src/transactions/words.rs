@@ -294,7 +294,8 @@ pub(super) fn is_long_fork(cycle: &[Edge]) -> bool {
     relations == [read, missed, read, missed] || relations == [missed, read, missed, read]
 }
 
-pub(super) fn circle(facts: &Facts<'_>, cycle: &[Edge]) -> String {
+/// `has_assumed_order` says that the cycle rests on an order of writes that the search tried and nobody observed.
+pub(super) fn circle(facts: &Facts<'_>, cycle: &[Edge], has_assumed_order: bool) -> String {
     let name = |transaction| name(facts, transaction);
     let of = |relation| cycle.iter().filter(move |edge| edge.relation == relation);
     let mut missed = of(Relation::ReadWrite);
@@ -327,7 +328,7 @@ pub(super) fn circle(facts: &Facts<'_>, cycle: &[Edge]) -> String {
     };
     let transactions: Vec<u32> = cycle.iter().map(|edge| edge.from).collect();
     let names = names(facts, &transactions);
-    let tried = if cycle.iter().any(|edge| edge.text.starts_with("say ")) {
+    let tried = if has_assumed_order {
         " Nobody saw in which order all writes came; each order leads to a circle, and this is one."
     } else {
         ""

@@ -22,7 +22,7 @@ const MAX_SUPPORT: u32 = 32;
 /// The epoch in which a node is a candidate. Tests the role, not whether the lane is dashed: prepared participants and
 /// replicas in a view change have dashed lanes too, but do not compete.
 fn stands_for(status: Status) -> Option<u64> {
-    status.epoch.filter(|_| status.role == "candidate")
+    status.epoch.filter(|_| status.role == Status::CANDIDATE)
 }
 
 /// The first event and the epoch of a node's candidacy, if the node is a candidate after `event`.

@@ -365,7 +365,7 @@ fn multi_paxos_and_three_phase_commit_explain_their_state_and_refusals() {
 fn the_write_to_a_stale_leader_is_a_highlight() {
     let session = minority();
     let trace = session.trace();
-    let mut stops = trace.notable().into_iter().filter_map(|stop| trace.last_event(stop));
+    let mut stops = trace.plain_beats().into_iter().filter_map(|stop| trace.last_event(stop));
     assert!(
         stops.any(|id| id.node == NodeId::server(4)
             && trace.received_at(id).any(|message| message.node.is_client()))

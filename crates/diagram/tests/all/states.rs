@@ -15,7 +15,7 @@ fn every_protocol_with_state_at_the_lanes_ends_has_legible_states() {
         scenario.until = scenario.until.min(Ns::s(1));
         let session = &*run(scenario);
         let story = Story::of(session.trace());
-        let Some(&now) = story.stops().last().filter(|_| !story.is_empty()) else { continue };
+        let Some(&now) = story.main_beats().last().filter(|_| !story.is_empty()) else { continue };
 
         for (flow, space) in [(Flow::LeftToRight, SPACE), (Flow::TopToBottom, phone)] {
             let view = View { flow, state: Some(vec![AUTO_STATE.to_owned()]), ..View::default() };

@@ -3,7 +3,7 @@
 use lightcone_sim::pauses;
 use lightcone_sim::vectors::Pasts;
 
-use super::{BadTrace, Event, ExternalTrace, Lanes};
+use super::{BadTrace, Event, ExternalTrace, Lanes, MESSAGE_CYCLE};
 
 impl ExternalTrace {
     /// Builds a trace from events and `(send, receive)` index pairs. Each lane's events must be in order.
@@ -76,10 +76,6 @@ impl ExternalTrace {
         };
         let one = (0..self.events.len()).fold(event, |event, _| back(event));
         let lines = (self.events[one].line, self.events[back(one)].line);
-        BadTrace::between(
-            lines.0,
-            lines.1,
-            "each of these two events happened before the other, by the messages between them",
-        )
+        BadTrace::between(lines.0, lines.1, MESSAGE_CYCLE)
     }
 }

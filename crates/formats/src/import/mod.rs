@@ -53,7 +53,16 @@ pub struct BadTrace {
     pub text: String,
 }
 
+/// The only error about two lines that does not come from their clocks.
+const MESSAGE_CYCLE: &str =
+    "each of these two events happened before the other, by the messages between them";
+
 impl BadTrace {
+    /// Whether the clocks of two lines contradict each other. [`Reading::without_contradictions`] drops such lines.
+    pub fn is_contradiction(&self) -> bool {
+        self.other.is_some() && self.text != MESSAGE_CYCLE
+    }
+
     fn new(line: impl Into<Option<u32>>, text: impl Into<String>) -> BadTrace {
         BadTrace { line: line.into(), other: None, text: text.into() }
     }

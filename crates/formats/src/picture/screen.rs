@@ -286,7 +286,7 @@ pub(super) fn answer(session: &dyn Session, question: Option<Question>, now: Key
     question?.answer(session, &Story::of(session.trace()), now)
 }
 
-/// Chooses a time span whose messages all fit on a slide, by extending it from one notable moment to the next. The span
+/// Chooses a time span whose messages all fit on a slide, by extending it from one beat to the next. The span
 /// ends at `now`. If the run is over by then, the span surrounds the first violation instead, or else the first fault,
 /// if there is one.
 fn fitting_span(session: &dyn Session, now: Key) -> Focus {
@@ -298,7 +298,7 @@ fn fitting_span(session: &dyn Session, now: Key) -> Focus {
         .iter()
         .filter(|entry| !matches!(entry.action, Action::Op { .. } | Action::Note { .. }));
     let fault = faults.map(|entry| entry.at).filter(|&at| at > Ns::ZERO).min();
-    let mut times: Vec<Ns> = trace.notable().iter().map(|stop| stop.at).collect();
+    let mut times: Vec<Ns> = trace.plain_beats().iter().map(|beat| beat.at).collect();
     let is_over = trace.step(now).is_none();
     let end = if is_over {
         trace.last_event(now).and_then(|id| trace.event(id)).map_or(now.at, |last| last.at())

@@ -22,7 +22,7 @@ use crate::coverage::Moments;
 use crate::dice::Dice;
 use crate::hunt::Hunt;
 use crate::trial::{Failure, Finding, Trial};
-use crate::{convergence, script, service};
+use crate::{model_name, script, service};
 
 /// Random edits of faults end after this much work, even under a large budget.
 const RANDOM_WORK: u64 = 2_000_000;
@@ -334,7 +334,7 @@ impl FailingRun {
         if is_service(guarantee) {
             // `play` ignores this value: it runs until the faults are over and the clients have had time to be served.
             scenario.until = Ns::ZERO;
-        } else if convergence::field(guarantee).is_none() {
+        } else if model_name::converging_field(guarantee).is_none() {
             scenario.until = scenario.until.max(at + SLACK);
         }
         scenario

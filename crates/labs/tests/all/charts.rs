@@ -1,4 +1,4 @@
-use lightcone_labs::{Beat, Lab, Scenes, check, check_strictly, read};
+use lightcone_labs::{Lab, Scenes, StepBeat, check, check_strictly, read};
 use lightcone_protocols::all;
 
 const LAB: &str = include_str!("load.md");
@@ -51,7 +51,7 @@ fn mistakes_are_refused_at_their_line() {
 #[test]
 fn the_subject_request_frames_the_slowest_call() {
     let lab = with("", "").unwrap();
-    let scene = Scenes::new(&lab, all()).at(0, Beat::Tell).unwrap();
+    let scene = Scenes::new(&lab, all()).at(0, StepBeat::Tell).unwrap();
     let trace = scene.run.trace();
     let at = |client, index| trace.event(lightcone_sim::ids::EventId { node: client, index }).unwrap().at();
     let calls = trace

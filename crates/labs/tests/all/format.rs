@@ -1,5 +1,5 @@
 use lightcone_labs::{
-    Beat, Block, Inline, TEMPLATE, Target, check, check_strictly, linked, paragraphs, read, summed_up,
+    Block, Inline, StepBeat, TEMPLATE, Target, check, check_strictly, linked, paragraphs, read, summed_up,
 };
 use lightcone_protocols::all;
 use lightcone_sim::time::Ns;
@@ -210,13 +210,13 @@ fn a_clicker_goes_through_a_lab_press_by_press_and_the_same_way_back() {
     while lab.beat_after(way[way.len() - 1], 1) != way[way.len() - 1] {
         way.push(lab.beat_after(way[way.len() - 1], 1));
     }
-    let beats: Vec<Beat> = way.iter().map(|&(step, beat)| lab.steps[step].beats()[beat]).collect();
+    let beats: Vec<StepBeat> = way.iter().map(|&(step, beat)| lab.steps[step].beats()[beat]).collect();
     assert_eq!(way[way.len() - 1].0, lab.steps.len() - 1, "to the last step");
     let asks = lab.steps.iter().filter(|step| step.prediction.is_some()).count();
     let tasks = lab.steps.iter().filter(|step| step.task.is_some()).count();
     let all = |beat| beats.iter().filter(|&&one| one == beat).count();
     assert_eq!(
-        (all(Beat::Ask), all(Beat::Answer), all(Beat::Goal), all(Beat::Solution)),
+        (all(StepBeat::Ask), all(StepBeat::Answer), all(StepBeat::Goal), all(StepBeat::Solution)),
         (asks, asks, tasks, tasks)
     );
     for pair in way.windows(2) {
@@ -292,7 +292,7 @@ fn the_cells_of_a_table_are_runs() {
     let answers: Vec<_> = table.cells().map(|(_, _, cell)| cell.answer(all()).expect("it runs")).collect();
     assert_eq!(answers, table.cells().map(|(_, _, cell)| cell.is.clone()).collect::<Vec<_>>());
     assert!(check(&lab, all()).holds());
-    assert_eq!(lab.steps[0].beats(), [Beat::Tell, Beat::Table]);
+    assert_eq!(lab.steps[0].beats(), [StepBeat::Tell, StepBeat::Table]);
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! The picture shows the wrong answer that the reader gave.
 
 use lightcone_diagram::{Theme, svg_on};
-use lightcone_labs::{AnswerKind, Beat, Predicate, Room, Scene, Scenes, Step, find, read};
+use lightcone_labs::{AnswerKind, Predicate, Room, Scene, Scenes, Step, StepBeat, find, read};
 use lightcone_protocols::all;
 
 use crate::parsed::labs;
@@ -20,7 +20,7 @@ fn only_the_right_cut_is_drawn_as_consistent() {
         assert!(!picture(&scenes.mistake(2, &wrong.text).unwrap(), step).contains("Consistent"));
     }
 
-    let answer = scenes.at(2, Beat::Answer).unwrap();
+    let answer = scenes.at(2, StepBeat::Answer).unwrap();
     assert_eq!(answer.illustration.as_deref(), Some("cut c1:2 A:2 B:1 C:3"));
     assert!(picture(&answer, step).contains("Consistent"));
 }
@@ -53,7 +53,7 @@ fn every_wrong_run_cut_event_and_message_has_a_picture_of_its_own() {
                 continue;
             }
 
-            let right = picture(&scenes.at(place, Beat::Answer).unwrap(), step);
+            let right = picture(&scenes.at(place, StepBeat::Answer).unwrap(), step);
             let mistakes = choices.iter().filter_map(|choice| scenes.mistake(place, &choice.text));
             if mistakes.filter(|scene| picture(scene, step) != right).count() + 1 != choices.len() {
                 undrawn.push(format!("{id}/{}", place + 1));

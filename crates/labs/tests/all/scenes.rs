@@ -1,6 +1,6 @@
 use lightcone_diagram::focus;
 use lightcone_labs::{
-    Beat, CheckReport, Judge, Lab, Room, Scene, Scenes, Selection, check, check_strictly, read,
+    CheckReport, Judge, Lab, Room, Scene, Scenes, Selection, StepBeat, check, check_strictly, read,
 };
 use lightcone_protocols::all;
 use lightcone_sim::ids::NodeId;
@@ -75,7 +75,7 @@ fn assert_mended(scenario: &str, broken: &[String], says: &str, mended: &[String
 }
 
 fn answer(scenario: &str, step: String) -> Scene {
-    Scenes::new(&lab(scenario, &[step]), all()).at(0, Beat::Answer).unwrap()
+    Scenes::new(&lab(scenario, &[step]), all()).at(0, StepBeat::Answer).unwrap()
 }
 
 #[test]
@@ -191,14 +191,14 @@ fn an_answer_without_an_event_plays_to_the_time_that_it_names_or_to_the_end_of_t
 fn a_step_that_aims_at_nothing_keeps_the_picture_of_the_answer_before() {
     let lab = lab(AMNESIA, &[step("at = '1.6s'", &question("", NIL, ONE)), "\n## To remember\n".to_owned()]);
     let scenes = Scenes::new(&lab, all());
-    let (answer, next) = (scenes.at(0, Beat::Answer).unwrap(), scenes.at(1, Beat::Tell).unwrap());
+    let (answer, next) = (scenes.at(0, StepBeat::Answer).unwrap(), scenes.at(1, StepBeat::Tell).unwrap());
     assert_eq!((next.playhead, next.plays_from, next.view), (answer.playhead, None, answer.view));
 }
 
 #[test]
 fn the_frame_holds_a_playhead_that_stands_before_the_focus() {
     let lab = lab(BUSY, &[step("at = '1s'; focus = ['call put x 15']", "")]);
-    let scene = Scenes::new(&lab, all()).at(0, Beat::Tell).unwrap();
+    let scene = Scenes::new(&lab, all()).at(0, StepBeat::Tell).unwrap();
     let (layout, frame) = scene.framed(Room::DESK);
     let (from, to) = frame.window.unwrap();
     assert!(scene.view.focus.unwrap().to > Some(Ns::ms(1_300)), "the call is much later");

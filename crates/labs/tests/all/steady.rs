@@ -1,7 +1,7 @@
 //! Within a step, the picture keeps its lanes and its subject.
 
 use lightcone_diagram::lane_order;
-use lightcone_labs::{Beat, Lab, Scene, Scenes, catalog, find, read};
+use lightcone_labs::{Lab, Scene, Scenes, StepBeat, catalog, find, read};
 use lightcone_protocols::all;
 use lightcone_sim::ids::NodeId;
 use lightcone_test_data::sample;
@@ -57,7 +57,7 @@ fn long_sweep_lanes_keep_their_order_within_each_step_of_the_course() {
 
 #[test]
 fn an_answer_after_the_heal_keeps_the_sides_of_the_partition() {
-    let answer = Scenes::new(&lab("paxos/single"), all()).at(4, Beat::Answer).unwrap();
+    let answer = Scenes::new(&lab("paxos/single"), all()).at(4, StepBeat::Answer).unwrap();
     assert_eq!(lanes(&answer), ["c1", "A", "B", "C", "c2"]);
 }
 

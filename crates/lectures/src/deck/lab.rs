@@ -8,7 +8,7 @@ use lightcone_formats::drawing::Drawing;
 use lightcone_formats::link::Document;
 use lightcone_formats::picture::Screen;
 use lightcone_formats::slides::Slide;
-use lightcone_labs::{Beat as Part, Room, Scene, Scenes};
+use lightcone_labs::{Room, Scene, Scenes, StepBeat};
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Action;
 
@@ -73,8 +73,8 @@ impl SlideMaker<'_> {
         for ((_, beat, scene), parts) in shown.iter().zip(drawn) {
             blank.link = parts.last().and_then(|slide| slide.link.clone());
             match beat.part {
-                Part::Table => slides.extend(self.tables(&blank, beat)?),
-                Part::Goal if is_blank(scene) => slides.extend(parts.into_iter().map(in_words)),
+                StepBeat::Table => slides.extend(self.tables(&blank, beat)?),
+                StepBeat::Goal if is_blank(scene) => slides.extend(parts.into_iter().map(in_words)),
                 _ => slides.extend(parts),
             }
             if beat.opens_step() {
@@ -87,7 +87,7 @@ impl SlideMaker<'_> {
 
     /// A scene that plays is drawn where it stops.
     fn draft(&self, mut slide: Slide, beat: &Beat, of: &LabBeat, scene: &Scene) -> Result<Draft, String> {
-        let document = match (of.part == Part::Goal).then(|| played_on(scene)).flatten() {
+        let document = match (of.part == StepBeat::Goal).then(|| played_on(scene)).flatten() {
             Some(scene) => Document { quiz: true, ..scene_document(of.source(), scene) },
             None => beat.scene(self.registry).ok_or("the step has no scene")?,
         };
@@ -98,7 +98,7 @@ impl SlideMaker<'_> {
         slide.link = self.link(&document, now);
         let screen = Screen::of(&document.view, true).map_err(|bad| bad.to_string())?;
         Ok(Draft {
-            may_shorten: matches!(of.part, Part::Tell | Part::Answer),
+            may_shorten: matches!(of.part, StepBeat::Tell | StepBeat::Answer),
             ..Draft::new(slide, screen, now)
         })
     }
@@ -132,7 +132,7 @@ impl SlideMaker<'_> {
             let mut slide = blank.clone();
             slide.title = unmarked(&table.caption);
             // The text after a question or a task would give its answer away.
-            if number == step.tables.len() && step.beats().last() == Some(&Part::Table) {
+            if number == step.tables.len() && step.beats().last() == Some(&StepBeat::Table) {
                 slide.text.extend(Some(step.conclusion()).filter(|text| !text.is_empty()));
             }
 

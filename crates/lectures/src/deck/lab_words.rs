@@ -2,7 +2,7 @@
 //! worked answer.
 
 use lightcone_formats::slides::Slide;
-use lightcone_labs::{Beat as Part, Lab, Scene, Step, paragraphs, sentences};
+use lightcone_labs::{Lab, Scene, Step, StepBeat, paragraphs, sentences};
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::time::Ns;
 
@@ -40,7 +40,7 @@ pub(super) fn opening(lab: &Lab) -> Vec<Slide> {
 
 /// Whether the step does nothing but list the model's differences from its source.
 pub(super) fn is_small_print(step: &Step) -> bool {
-    step.lists_differences() && step.beats() == [Part::Tell] && step.charts.is_empty()
+    step.lists_differences() && step.beats() == [StepBeat::Tell] && step.charts.is_empty()
 }
 
 /// The author's words on the solution of the step's task. Without any, the task gets no slides.
@@ -54,49 +54,49 @@ pub(super) fn explanation(step: &Step) -> Option<String> {
 }
 
 /// The beat whose slide has the step's text. A question without choices has room for it below the same picture.
-pub(super) fn telling_part(step: &Step) -> Part {
+pub(super) fn telling_part(step: &Step) -> StepBeat {
     let is_open = step.prediction.as_ref().is_some_and(|question| question.instruction().is_some());
     match step.beats()[..] {
-        _ if step.charts.iter().any(|chart| !chart.is_after) => Part::Tell,
-        [Part::Tell, Part::Ask, ..] if is_open => Part::Ask,
-        [Part::Tell, Part::Goal, ..] if explanation(step).is_some() => Part::Goal,
-        _ => Part::Tell,
+        _ if step.charts.iter().any(|chart| !chart.is_after) => StepBeat::Tell,
+        [StepBeat::Tell, StepBeat::Ask, ..] if is_open => StepBeat::Ask,
+        [StepBeat::Tell, StepBeat::Goal, ..] if explanation(step).is_some() => StepBeat::Goal,
+        _ => StepBeat::Tell,
     }
 }
 
 pub(super) fn has_slide(beat: &LabBeat) -> bool {
     match beat.part {
-        Part::Tell => beat.pause.is_some() || telling_part(beat.source()) == Part::Tell,
-        Part::Goal | Part::Solution => explanation(beat.source()).is_some(),
-        Part::Table | Part::Ask | Part::Answer => true,
+        StepBeat::Tell => beat.pause.is_some() || telling_part(beat.source()) == StepBeat::Tell,
+        StepBeat::Goal | StepBeat::Solution => explanation(beat.source()).is_some(),
+        StepBeat::Table | StepBeat::Ask | StepBeat::Answer => true,
     }
 }
 
 /// Gives `slide` the words for the beat's picture, which stops at `now`.
 pub(super) fn word(slide: &mut Slide, beat: &LabBeat, scene: &Scene, now: Ns, registry: &[ProtocolEntry]) {
     let step = beat.source();
-    let tells = [Part::Tell, telling_part(step)].contains(&beat.part);
+    let tells = [StepBeat::Tell, telling_part(step)].contains(&beat.part);
     let mut text = Vec::from_iter(tells.then(|| step.caption(beat.pause, now)));
 
     let title: &str = match (beat.part, &step.prediction, &step.task) {
-        (Part::Ask, Some(question), _) => {
+        (StepBeat::Ask, Some(question), _) => {
             slide.asked_step = Some(beat.step);
             let choices = (1_u32..).zip(question.for_audience()).filter(|_| question.instruction().is_none());
             text.extend(choices.map(|(number, (_, choice))| format!("{number}. {}", choice.text)));
             &question.question
         }
-        (Part::Answer, Some(question), _) => {
+        (StepBeat::Answer, Some(question), _) => {
             let mut choices = question.choices.iter().zip(beat.answers(registry));
             if let Some((choice, _)) = choices.find(|(_, is_right)| *is_right) {
                 text.extend([format!("Answer: {}", choice.text), choice.because.clone()]);
             }
             &question.question
         }
-        (Part::Goal, _, Some(task)) => {
+        (StepBeat::Goal, _, Some(task)) => {
             text.extend(task.question().is_none().then(|| format!("How would you do this? {}", task.goal)));
             task.question().unwrap_or(&step.title)
         }
-        (Part::Solution, _, Some(task)) => {
+        (StepBeat::Solution, _, Some(task)) => {
             let run = &*scene.run;
             let decisive = scene.view.marked.filter(|_| task.because().is_none());
             text.extend(explanation(step));

@@ -21,7 +21,7 @@ pub const MAX_SLIDES: usize = 200;
 /// The same for a story that is one item of a lecture.
 const MAX_IN_LECTURE: usize = 30;
 /// With fewer highlights than this, a deck that shows all messages gets a slide for each step instead.
-const FEW_STOPS: usize = 3;
+const FEW_BEATS: usize = 3;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -47,7 +47,7 @@ pub fn moments(run: &dyn Session, screen: &Screen, pace: Pace, end: Key) -> Vec<
     let is_wanted = |now: &Key| now.at >= from && *now <= end && !words::is_start(run, *now);
     let steps = std::iter::successors(trace.step(Key::START), |&now| trace.step(now));
     let steps: Vec<Key> = steps.take_while(|&now| now <= end).filter(is_wanted).collect();
-    let mut moments: Vec<Key> = trace.notable().into_iter().filter(is_wanted).collect();
+    let mut moments: Vec<Key> = trace.plain_beats().into_iter().filter(is_wanted).collect();
     if trace.is_sketch() {
         let shown =
             steps.iter().filter(|&&now| pace == Pace::Steps || run.has_own_times() || !only_sends(run, now));
@@ -56,7 +56,7 @@ pub fn moments(run: &dyn Session, screen: &Screen, pace: Pace, end: Key) -> Vec<
         // Cuts and bars may reach past the last event.
         moments.pop();
         moments.push(end);
-    } else if pace == Pace::Steps || (moments.len() < FEW_STOPS && steps.len() <= MAX_SLIDES) {
+    } else if pace == Pace::Steps || (moments.len() < FEW_BEATS && steps.len() <= MAX_SLIDES) {
         moments = steps;
     } else {
         moments.extend(steps.last().filter(|&last| Some(last) > moments.last()));

@@ -156,7 +156,7 @@ impl Player<'_> {
         let nodes = match action.target() {
             Target::Groups(groups, _) => groups.concat(),
             Target::Links(from, to) => from.into_iter().chain(to).collect(),
-            Target::Clock(node) => vec![node],
+            Target::Node(node) | Target::Clock(node) => vec![node],
             _ => Vec::new(),
         };
         nodes.into_iter().try_for_each(|node| self.condition(node).map(drop)).map(|()| action)
@@ -212,7 +212,7 @@ impl Player<'_> {
             self.events_left = trial.events_left;
 
             let story = Story::of(trial.session.trace());
-            let outcome = story.stops().into_iter().find(|stop| stop.at > self.now);
+            let outcome = story.main_beats().into_iter().find(|beat| beat.at > self.now);
             // Retries go on for ever, and are news only if they change a state.
             let session = trial.session();
             let state = |node, at| {

@@ -79,6 +79,7 @@ impl Language<'_> {
 
     fn deeds(self, words: &str) -> Option<Result<Vec<Deed>, String>> {
         let lower = words.to_ascii_lowercase();
+        // `A crashes again` means the same as `A crashes`.
         let lower = lower.trim_end_matches(" again");
         if let Some(deeds) = self.of_nodes(lower) {
             return Some(Ok(deeds));

@@ -2,6 +2,8 @@
 
 use std::fmt;
 
+use lightcone_sim::program::at_line;
+
 use super::value::Value;
 
 /// An error for the program's author.
@@ -16,7 +18,7 @@ impl fmt::Display for Problem {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.line {
             0 => f.write_str(&self.text),
-            line => write!(f, "line {line}: {}", self.text),
+            line => f.write_str(&at_line(line, &self.text)),
         }
     }
 }

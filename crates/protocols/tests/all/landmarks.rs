@@ -74,7 +74,7 @@ fn a_violation_is_found_where_the_monitor_spoke() {
 fn the_story_of_a_run_is_told_in_few_stops() {
     let (story, first) = two_leaders();
     let trace = story.session().trace();
-    let stops = trace.notable();
+    let stops = trace.plain_beats();
     assert!(stops.len() * 10 < trace.order().len(), "{} of {} events", stops.len(), trace.order().len());
     assert!(stops.is_sorted());
     let status = |key: Key| trace.last_event(key).and_then(|id| trace.status(id.node, key));
@@ -94,14 +94,14 @@ fn what_breaks_and_what_cuts_the_network_belong_to_the_story() {
     let story = play::<Raft>(example::<Raft>("Figure 8: counted as committed, and overwritten"));
     let trace = story.session().trace();
     let broke = trace.next_landmark(Key::START, Landmark::Violation).expect("it breaks").1;
-    assert!(trace.notable().contains(&broke));
+    assert!(trace.plain_beats().contains(&broke));
 
     let mut scenario = Raft::scenario(None);
     let groups = vec![vec![A, B], vec![C, NodeId::server(3), NodeId::server(4)]];
     scenario.push(Ns::s(2), Action::Partition { groups, until: None, one_way: false });
     let story = play::<Raft>(scenario);
     let trace = story.session().trace();
-    let cut: Vec<Key> = trace.notable().into_iter().filter(|stop| stop.at == Ns::s(2)).collect();
+    let cut: Vec<Key> = trace.plain_beats().into_iter().filter(|stop| stop.at == Ns::s(2)).collect();
     assert_eq!(cut.len(), 1, "one partition is one stop, however many links it cuts");
     assert_eq!(trace.step(trace.step_back(cut[0]).expect("something came before")), Some(cut[0]));
 }

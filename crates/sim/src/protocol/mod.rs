@@ -362,6 +362,11 @@ pub struct Status {
     pub epoch: Option<u64>,
 }
 
+impl Status {
+    /// The role of a node that competes for an epoch. The diagram gives each candidate of one epoch its own colour.
+    pub const CANDIDATE: &'static str = "candidate";
+}
+
 /// A node's state for display: its fields in order, and its log if it has one.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct View {

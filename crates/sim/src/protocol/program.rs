@@ -32,3 +32,14 @@ pub fn scenario(entry: &ProtocolEntry, source: &str) -> Scenario {
     (entry.fit)(&mut scenario);
     scenario
 }
+
+/// Writes a program's error with its line. The error travels as the text of a `BadScenario` or a `Violation`. Those
+/// released structs have no field for a line, so [`line_in`] reads it back.
+pub fn at_line(line: u32, error: &str) -> String {
+    format!("line {line}: {error}")
+}
+
+/// The line that [`at_line`] has written into a text.
+pub fn line_in(text: &str) -> Option<usize> {
+    text.split_once("line ")?.1.split_once(':')?.0.parse().ok()
+}

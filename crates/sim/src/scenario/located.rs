@@ -5,7 +5,7 @@ use serde::de::{DeserializeOwned, DeserializeSeed, Deserializer, Error as _, Map
 use serde_json::{Error, Value, map};
 
 use super::entry::shown;
-use super::spelling;
+use super::serde_errors::{hint_for, plain};
 use crate::ids::excerpt;
 
 /// Like `serde_json::from_value`, for types whose maps have text as keys.
@@ -14,42 +14,7 @@ pub fn read<T: DeserializeOwned>(value: Value) -> Result<T, Error> {
 }
 
 fn at(place: &str, error: &Error) -> Error {
-    Error::custom(format!("{place}{}{}", plain(error), spelling::hint_for(error)))
-}
-
-/// Rewords serde's errors about types, such as `invalid type: string "3", expected u16`.
-pub(crate) fn plain(error: &Error) -> String {
-    let text = error.to_string();
-    let mismatch = text.strip_prefix("invalid type: ").or_else(|| text.strip_prefix("invalid value: "));
-    let Some((found, wanted)) = mismatch.and_then(|rest| rest.rsplit_once(", expected ")) else {
-        return text;
-    };
-
-    let is_integer = found.starts_with("integer");
-    let found = match found {
-        "sequence" => "a list".to_owned(),
-        "map" => "an object".to_owned(),
-        "unit value" => "null".to_owned(),
-        _ => match found.strip_prefix("string ") {
-            Some(quoted) => format!("the text {}", excerpt(quoted)),
-            None => found.split('`').nth(1).unwrap_or(found).to_owned(),
-        },
-    };
-    let is_whole = matches!(wanted.strip_prefix(['u', 'i']), Some("8" | "16" | "32" | "64" | "size"));
-    let wanted = match wanted {
-        _ if is_whole && wanted.starts_with('u') && found.starts_with('-') => "a whole number from 0 on",
-        _ if is_whole && is_integer => "a smaller number",
-        _ if is_whole => "a whole number",
-        "f32" | "f64" => "a number",
-        "a boolean" => "true or false",
-        "a string" => "text",
-        "a sequence" => "a list",
-        "string or map" | "map with a single key" | "unit" => "the name of a choice",
-        _ if wanted.contains("tuple") => "a list",
-        _ if wanted == "a map" || wanted.starts_with("struct ") => "an object",
-        _ => wanted,
-    };
-    format!("expected {wanted}, not {found}")
+    Error::custom(format!("{place}{}{}", plain(error), hint_for(error)))
 }
 
 /// Walks through objects and lists itself, and leaves all other values to serde_json.

@@ -12,6 +12,7 @@ mod node_names;
 pub(crate) mod params;
 mod place;
 pub(crate) mod plan;
+mod serde_errors;
 pub mod shorthand;
 pub mod spelling;
 pub mod validate;

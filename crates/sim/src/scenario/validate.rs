@@ -130,7 +130,7 @@ pub(super) fn read_draft(mut value: Value) -> Result<(Scenario, NamedEntries), B
 }
 
 fn line(error: &serde_json::Error) -> String {
-    let text = crate::ids::one_line(&located::plain(error));
+    let text = crate::ids::one_line(&super::serde_errors::plain(error));
     if text.len() > 300 { format!("{}…", text.chars().take(300).collect::<String>()) } else { text }
 }
 

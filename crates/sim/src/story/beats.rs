@@ -21,11 +21,11 @@ const MAX_HOPS: usize = 12;
 const MAX_CONSEQUENCES: usize = 200;
 
 impl Story {
-    /// The moments at which *Next* stops, in order: the [stops](Story::stops), the phases of scripted calls, and a
-    /// final beat that lets the messages in flight arrive. Links that are cut or healed at the same instant share one
-    /// beat.
+    /// The moments at which *Next* stops, in order: the [main beats](Story::main_beats), the phases of scripted calls,
+    /// and a final beat that lets the messages in flight arrive. Links that are cut or healed at the same instant share
+    /// one beat. A run without outcomes also has its [plain beats](Trace::plain_beats).
     ///
-    /// Beats may differ between releases, so a saved position must count stops instead.
+    /// This list may differ between releases, so a saved position must count the main beats instead.
     pub fn beats(&self, session: &dyn Session) -> Vec<Key> {
         let trace = session.trace();
         if trace.has_moves() {
@@ -41,7 +41,7 @@ impl Story {
             next.is_some_and(|next| next.instant() == at.instant()) && self.outcomes_at(at).is_empty()
         };
 
-        let mut beats = self.stops();
+        let mut beats = self.main_beats();
         beats.retain(|&at| !is_superseded(at));
         for call in trace.ops().filter(|call| matches!(call.id.source, OpSource::Entry(_))) {
             beats.extend(self.phases(trace, call));
@@ -58,6 +58,12 @@ impl Story {
         beats.sort();
         beats.dedup();
         beats.extend(beats.last().and_then(|&last| self.last_consequence(session, last)));
+
+        if self.is_empty() {
+            beats.extend(trace.plain_beats());
+            beats.sort();
+            beats.dedup();
+        }
         beats
     }
 

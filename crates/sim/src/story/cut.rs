@@ -165,7 +165,7 @@ impl StoryBuilder<'_> {
     /// Records a fault. A partition or a heal has one event at each node, but is recorded as a single fault, even if
     /// other events of the same instant lie between them.
     fn fault(&mut self, id: EventId, event: &EventRecord) {
-        let stop = self.trace.stop_of(id).unwrap_or(event.key);
+        let stop = self.trace.end_of_step(id).unwrap_or(event.key);
         let faults = &mut self.story.faults;
         if faults.last().is_none_or(|&(last, _)| last != stop) {
             let is_same = |&mut (_, other): &mut (Key, EventId)| {

@@ -51,6 +51,7 @@
 //! | `exchange.rs`, `round.rs` | find the requests and replies behind a count |
 //! | `tally.rs`, `stall.rs` | build a stall's tally, and choose its reason |
 //! | `beats.rs`, `moves.rs` | find the *beats*: the moments at which the player's *Next* button stops |
+//! | `main_beats.rs` | the beats that saved links and slides count, which must not change |
 //! | `routine.rs` | decides which events to skip when the reader steps message by message |
 //! | `waiting.rs` | writes the final caption: who still waits, and for what |
 //! | `clocks.rs` | finds the outcomes that a wrong clock caused |
@@ -62,6 +63,7 @@ pub(crate) mod contrast;
 mod cut;
 pub(crate) mod exchange;
 mod headings;
+mod main_beats;
 mod moves;
 pub(crate) mod round;
 mod routine;
@@ -207,22 +209,6 @@ impl Story {
     /// One event for each fault and each fault's end up to `now`, in order.
     pub fn faults(&self, now: Key) -> &[(Key, EventId)] {
         &self.faults[..self.faults.partition_point(|&(at, _)| at <= now)]
-    }
-
-    /// The moments at which a presentation pauses, in order: each fault, the end of each episode, and each outcome of
-    /// rank `Turn` or higher inside an episode, unless a monitor observed it.
-    pub fn stops(&self) -> Vec<Key> {
-        let mut stops: Vec<Key> = self.faults.iter().map(|&(at, _)| at).collect();
-        for (place, outcome) in self.outcomes.iter().enumerate() {
-            let goes_on = self.outcomes.get(place + 1).is_some_and(|next| next.joins);
-            if !goes_on || outcome.rank >= Rank::Turn && !matches!(outcome.kind, Kind::Observed { .. }) {
-                stops.push(outcome.at);
-            }
-        }
-
-        stops.sort();
-        stops.dedup();
-        stops
     }
 
     /// The moment at which a call is answered or first stalls, whichever comes first.

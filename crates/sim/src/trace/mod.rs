@@ -359,7 +359,7 @@ impl Trace {
     }
 
     /// The playhead position at the end of the step that contains an event.
-    pub(crate) fn stop_of(&self, id: EventId) -> Option<Key> {
+    pub(crate) fn end_of_step(&self, id: EventId) -> Option<Key> {
         self.stop(self.count_until(self.event(id)?.key).checked_sub(1)?)
     }
 

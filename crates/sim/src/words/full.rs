@@ -62,9 +62,14 @@ pub(crate) fn dated(session: &dyn Session, at: Ns, text: &str) -> String {
     abridged(&opening, text)
 }
 
+/// Splits a note, which is free text from a protocol or a program, so that it can be abridged.
+pub(crate) fn sentences(text: &str) -> impl Iterator<Item = &str> {
+    text.split_inclusive(". ")
+}
+
 /// An opening, the first sentence of `text`, and as many more as a caption holds.
 pub(crate) fn abridged(opening: &str, text: &str) -> String {
-    let mut sentences = text.split_inclusive(". ");
+    let mut sentences = sentences(text);
     let mut caption = [opening, sentences.next().unwrap_or_default()].concat();
     for sentence in sentences {
         if caption.chars().count() + sentence.trim_end().chars().count() > CAPTION_CHARS {

@@ -16,7 +16,7 @@ mod names;
 mod sentences;
 mod short;
 
-pub(crate) use self::full::{abridged, dated, step, with_full_stop};
+pub(crate) use self::full::{abridged, dated, sentences, step, with_full_stop};
 pub use self::full::{caption, outcome_caption, reasons, refusal, spoken};
 pub use self::names::{Names, clock, list, moment, name, percent};
 pub use self::sentences::{call, decision, is_blank, sentence};

@@ -1,7 +1,7 @@
 //! The picture and the feedback after a reader's edit in a lab.
 
 use lightcone_diagram::focus::find;
-use lightcone_labs::{Attempt, Beat, Judge, Lab, SHORT_COURSE, Scenes, read};
+use lightcone_labs::{Attempt, Judge, Lab, SHORT_COURSE, Scenes, StepBeat, read};
 use lightcone_protocols::all;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::Action;
@@ -130,7 +130,7 @@ fn a_random_edit_is_in_the_picture_of_its_outcome() {
         let has_diagram =
             |&place: &usize| lab.steps[place].task.is_some() && lab.steps[place].look.view.is_none();
         for place in (0..lab.steps.len()).filter(has_diagram) {
-            let opening = Scenes::new(&lab, all()).at(place, Beat::Goal).unwrap();
+            let opening = Scenes::new(&lab, all()).at(place, StepBeat::Goal).unwrap();
             let trace = opening.run.trace();
             let now = opening.playhead.at + Ns(1);
             let running = trace.nodes().iter().filter(|&node| trace.status(node, opening.playhead).is_some());

@@ -21,7 +21,7 @@ fn a_caption_fits_two_lines_and_names_the_source_of_a_section() {
             .iter()
             .step_by(trace.order().len() / 60 + 1)
             .map(|&id| trace.event(id).unwrap().key);
-        let captions = steps.chain(story.stops().into_iter().take(30)).map(|at| {
+        let captions = steps.chain(story.main_beats().into_iter().take(30)).map(|at| {
             story
                 .caption_at(&*session, at)
                 .unwrap_or_else(|| words::caption(&*session, at, &words::Names(&*session)))

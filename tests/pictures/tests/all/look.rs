@@ -1,7 +1,7 @@
 //! Scenes look like stories, leave out idle clients, and write no word at a time at which it is false.
 
 use lightcone_diagram::{Flow, Geometry, shapes};
-use lightcone_labs::{Beat, Lab, Room, Scene, Scenes, find, read};
+use lightcone_labs::{Lab, Room, Scene, Scenes, StepBeat, find, read};
 use lightcone_protocols::all;
 use lightcone_sim::scenario::Action;
 use lightcone_sim::time::Ns;
@@ -104,7 +104,7 @@ fn a_hidden_client_is_named_and_comes_back_with_its_call() {
 #[test]
 fn a_partition_is_named_before_its_end_and_the_healing_after_it() {
     let lab = read("quorum", find("dynamo/quorum").unwrap(), all()).unwrap();
-    for beat in [Beat::Tell, Beat::Solution] {
+    for beat in [StepBeat::Tell, StepBeat::Solution] {
         let scene = Scenes::new(&lab, all()).at(3, beat).unwrap();
         for room in [Room::DESK, Room::PHONE] {
             let end = scene.framed(room).0.x_of((Ns::s(1), u32::MAX));
@@ -121,7 +121,7 @@ fn a_partition_is_named_before_its_end_and_the_healing_after_it() {
 #[test]
 fn a_board_names_no_healing_while_a_cut_remains_and_tints_no_column_without_a_heading() {
     let lab = read("vr", find("vr").unwrap(), all()).unwrap();
-    let scene = Scenes::new(&lab, all()).at(6, Beat::Tell).unwrap();
+    let scene = Scenes::new(&lab, all()).at(6, StepBeat::Tell).unwrap();
     assert!(texts(&scene, Room::DESK).iter().all(|(text, _)| text != "healed"));
 
     let picture = scene.shapes(&lab.steps[6], Room::DESK).0;

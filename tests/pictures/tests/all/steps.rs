@@ -2,7 +2,7 @@
 
 use lightcone_diagram::focus::find;
 use lightcone_diagram::{Frame, Geometry, Theme, shapes, svg_between};
-use lightcone_labs::{Beat, Lab, Room, Scene, Scenes, read};
+use lightcone_labs::{Lab, Room, Scene, Scenes, StepBeat, read};
 use lightcone_protocols::all;
 use lightcone_sim::story::Story;
 use lightcone_sim::time::Ns;
@@ -56,7 +56,7 @@ Look again.
     read("board.md", &text, all()).expect("the lab is valid")
 }
 
-fn scene(lab: &Lab, step: usize, beat: Beat) -> Scene {
+fn scene(lab: &Lab, step: usize, beat: StepBeat) -> Scene {
     Scenes::new(lab, all()).at(step, beat).expect("the beat has a scene")
 }
 
@@ -69,7 +69,7 @@ fn svg(scene: &Scene) -> String {
 fn the_answer_and_the_next_step_inherit_the_board() {
     let boards = |look, answer| {
         let lab = lab(look, answer);
-        [(0, Beat::Ask), (0, Beat::Answer), (1, Beat::Tell)]
+        [(0, StepBeat::Ask), (0, StepBeat::Answer), (1, StepBeat::Tell)]
             .map(|(step, beat)| scene(&lab, step, beat).framed(Room::DESK).0.is_board())
     };
     assert_eq!(boards("", ""), [false; 3]);
@@ -82,14 +82,14 @@ fn the_answer_and_the_next_step_inherit_the_board() {
 #[test]
 fn an_open_question_hides_the_headings() {
     let names_winner = |look, beat| svg(&scene(&lab(look, ""), 0, beat)).contains(" wins ");
-    assert!(!names_winner("board = true", Beat::Ask));
-    assert!(names_winner("board = true", Beat::Answer));
-    assert!(names_winner("board = true\nheadings = true", Beat::Ask));
+    assert!(!names_winner("board = true", StepBeat::Ask));
+    assert!(names_winner("board = true", StepBeat::Answer));
+    assert!(names_winner("board = true\nheadings = true", StepBeat::Ask));
 }
 
 #[test]
 fn routine_subjects_and_remarks_are_drawn() {
-    let scene = scene(&lab("board = true", ""), 0, Beat::Ask);
+    let scene = scene(&lab("board = true", ""), 0, StepBeat::Ask);
     let subjects = find(&*scene.run, scene.view.focus.as_ref().unwrap()).unwrap();
     assert!(subjects.messages.iter().any(|&id| scene.run.message(id).unwrap().routine));
 
@@ -103,7 +103,7 @@ fn routine_subjects_and_remarks_are_drawn() {
 #[test]
 fn no_mark_moves_and_no_heading_is_early_while_a_board_plays() {
     for room in [Room::DESK, Room::PHONE] {
-        let scene = scene(&lab("board = true", ""), 0, Beat::Answer);
+        let scene = scene(&lab("board = true", ""), 0, StepBeat::Answer);
         let trace = scene.run.trace();
         let story = Story::of(trace);
         let whole = scene.framed(room).0;
@@ -125,7 +125,7 @@ fn of_course(id: &str) -> Lab {
 
 #[test]
 fn the_time_of_an_outcome_stands_before_later_subjects_of_its_column() {
-    let scene = scene(&of_course("chain"), 0, Beat::Tell);
+    let scene = scene(&of_course("chain"), 0, StepBeat::Tell);
     let (layout, frame) = scene.framed(Room::DESK);
     let drawn = layout.scene(&*scene.run, &frame);
     let time = shapes(&drawn).find_map(|shape| match &shape.geometry {
@@ -139,6 +139,6 @@ fn the_time_of_an_outcome_stands_before_later_subjects_of_its_column() {
 
 #[test]
 fn a_client_whose_call_has_a_heading_keeps_its_lane() {
-    let scene = scene(&of_course("txn/2pc"), 4, Beat::Solution);
+    let scene = scene(&of_course("txn/2pc"), 4, StepBeat::Solution);
     assert!(svg(&scene).contains("has to wait") && scene.view.hidden_nodes.is_empty());
 }

@@ -57,7 +57,7 @@ fn sweep_every_message_is_drawn_or_counted() {
     for (name, session, early) in moments(2 * sample_step()) {
         let trace = session.trace();
         let story = Story::of(trace);
-        for now in story.stops().into_iter().take(6).chain([early, Key::end_of(trace.reached())]) {
+        for now in story.main_beats().into_iter().take(6).chain([early, Key::end_of(trace.reached())]) {
             let scene = laid_out(&*session, &story, Telling::at(now)).scene(&*session, &Frame::at(now));
             let sent: usize =
                 trace.order()[..trace.count_until(now)].iter().map(|&id| trace.sends(id).len()).sum();
@@ -99,7 +99,7 @@ fn sweep_a_step_draws_its_message_passes_no_outcome_and_can_be_taken_back() {
         let session = &*session;
         let trace = session.trace();
         let story = Story::of(trace);
-        let stops = story.stops();
+        let stops = story.main_beats();
 
         let steps: Vec<Key> =
             std::iter::successors(story.step(session, early), |&at| story.step(session, at))

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use gloo::file::Blob;
 use lightcone_class::{AnyExercise, Blank, Exercise, Form, Practice, sheet};
 use lightcone_diagram::{MIN_TEXT_PX, PRESENTER_TEXT_PX};
-use lightcone_labs::Beat;
+use lightcone_labs::StepBeat;
 use lightcone_web::base::dom;
 use lightcone_web::base::hooks::media::{NARROW, use_media};
 use lightcone_web::base::icons::{Sign, icon};
@@ -38,7 +38,7 @@ pub fn Practising(props: &PracticeStep) -> Html {
     };
     let onsubmit = check.reform(|event: SubmitEvent| event.prevent_default());
 
-    if props.beat == Some(Beat::Answer) {
+    if props.beat == Some(StepBeat::Answer) {
         return html! {
             <div><Sheet answers={exercise.answers()} exercise={exercise.clone()} is_marked=true is_key=true is_presented=true /></div>
         };

@@ -15,7 +15,7 @@ use std::cell::RefCell;
 
 use gloo::utils::window;
 use lightcone_class::{Assignment, HandIn, Practice, Upload};
-use lightcone_labs::Beat;
+use lightcone_labs::StepBeat;
 use lightcone_web::base::dom;
 use lightcone_web::base::lazy::{self, Lazy};
 use lightcone_web::routes::lab::place::Place;
@@ -45,7 +45,7 @@ pub struct PracticeStep {
     /// The step's place in its lab or lecture.
     pub step: usize,
     /// The current beat, if the step is being presented.
-    pub beat: Option<Beat>,
+    pub beat: Option<StepBeat>,
     pub saved: Option<Drill>,
     pub onsave: Callback<Drill>,
     pub mastery: Mastery,

@@ -19,8 +19,8 @@ use crate::reader::progress::{Done, Progress, ProgressAction, today};
 use crate::reader::review::Review;
 use crate::step::charts::{Charts, TEXT_PX};
 use crate::step::controls::use_controls;
+use crate::step::focus_links::{FocusLinks, use_focus_links};
 use crate::step::keys::use_keys;
-use crate::step::phrases::{Phrases, use_phrases};
 use crate::step::prose::{ProseRenderer, Spot};
 use crate::step::sandbox::{mounted, use_player};
 use crate::step::table::tables;
@@ -93,7 +93,7 @@ fn Asking(AskingProps { known, review, progress }: &AskingProps) -> Html {
     let sandbox = &player.actions;
     let helped = use_state_eq(|| false);
     let acts = use_acts(sandbox, known, step, progress, &helped);
-    let phrases = use_phrases(sandbox, known, step);
+    let focus_links = use_focus_links(sandbox, known, step);
     use_effect_with((sandbox.clone(), known.clone()), move |(sandbox, known)| {
         sandbox.claimed_models.set(known.lab.steps[step].claimed_models());
         sandbox.open_scene(&stage::document(&known.lab, step, None, true));
@@ -141,7 +141,7 @@ fn Asking(AskingProps { known, review, progress }: &AskingProps) -> Html {
                     <a class="button quiet" href={review.origin().fragment()}>{ icon(Sign::Right) }<span>{ "Summary" }</span></a>
                     <span class="small questions-left">{ if rest.is_empty() { "The last question".to_owned() } else { format!("{} more after this", rest.len()) } }</span>
                 </header>
-                <ContextProvider<Phrases> context={phrases}>
+                <ContextProvider<FocusLinks> context={focus_links}>
                     <div class="text-scroll" tabindex="0" role="group" aria-label="Question">
                         <h1 class="known">{ &known.lab.title }</h1>
                         <h2 ref={heading} tabindex="-1">{ &of.title }</h2>
@@ -153,7 +153,7 @@ fn Asking(AskingProps { known, review, progress }: &AskingProps) -> Html {
                         </details>
                         <Prediction sandbox={sandbox.clone()} known={known.clone()} {step} terms={Vec::new()} {done} left={rest.len()} {onanswer} onreplay={acts.onreplay.clone()} onif={acts.onif.clone()} />
                     </div>
-                </ContextProvider<Phrases>>
+                </ContextProvider<FocusLinks>>
                 <nav class="steps" aria-label="Review">
                     <button type="button" class="button sheet-key" aria-expanded={has_sheet.to_string()} onclick={move |_| sheet.set(!has_sheet)}>{ "Controls and panels" }</button>
                     <a class={classes!("button", (!is_asked).then_some("strong"))} {href}>{ if rest.is_empty() { "Back to the summary" } else { "Next question" } }</a>

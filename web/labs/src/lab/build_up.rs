@@ -42,11 +42,11 @@ pub fn use_build_up(sandbox: &Actions, known: &LoadedLab, step: usize, is_seen: 
                 beat.in_lab().map(|beat| stage::until(&beat.lab, beat.step, beat.pause))
             }),
         };
-        let player = Player { actions: sandbox.clone(), stops: Rc::new(parts) };
+        let player = Player { actions: sandbox.clone(), sequence: Rc::new(parts) };
         BuildUp { player, step, pauses, is_skipped: Store::new(is_skipped), divider: NodeRef::default() }
     });
     use_store(&build_up.is_skipped);
-    let part = *use_store(&build_up.player.stops.position);
+    let part = *use_store(&build_up.player.sequence.position);
     use_effect_with((build_up.divider.clone(), part), |(divider, _)| {
         divider.cast::<Element>().iter().for_each(Element::scroll_into_view);
     });

@@ -7,7 +7,7 @@ use lightcone_web::routes::lab::stage;
 use lightcone_web::state::actions::Actions;
 use lightcone_web::state::code;
 use lightcone_web::state::pick::Pick;
-use lightcone_web::state::pointer::{Click, Phrases};
+use lightcone_web::state::pointer::{Click, FocusLinks};
 use web_sys::{Element, HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
@@ -162,18 +162,18 @@ fn use_pointer(sandbox: &Actions, kind: Option<AnswerKind>, input: &UseStateHand
             }
         }
     });
-    let (list, phrases) = (use_node_ref(), sandbox.phrases.clone());
+    let (list, focus_links) = (use_node_ref(), sandbox.focus_links.clone());
     use_effect_with((list.clone(), (**input).clone()), move |(list, id)| {
         let Some(select) = list.cast::<HtmlSelectElement>() else { return };
         select.set_value(id);
-        // Highlight the mark as a phrase does. Selecting it would show its causes, which may be the answer.
-        let (mut subjects, mut in_text) = (phrases.get().subjects.to_vec(), None);
+        // Highlight the mark as a focus link does. Selecting it would show its causes, which may be the answer.
+        let (mut subjects, mut in_text) = (focus_links.get().subjects.to_vec(), None);
         if !id.is_empty() {
             in_text = Some(subjects.len());
             subjects.push(vec![id.clone()]);
             list.cast::<Element>().iter().for_each(reveal);
         }
-        phrases.set(Phrases { subjects: subjects.into(), in_text, ..Phrases::default() });
+        focus_links.set(FocusLinks { subjects: subjects.into(), in_text, ..FocusLinks::default() });
     });
     list
 }

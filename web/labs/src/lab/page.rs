@@ -2,7 +2,7 @@
 
 use gloo::utils::document;
 use lightcone_formats::link::Document;
-use lightcone_labs::{Beat as Part, Explained, Inline, SHORT_COURSE, Summary, explained, linked};
+use lightcone_labs::{Explained, Inline, SHORT_COURSE, StepBeat, Summary, explained, linked};
 use lightcone_lectures::Beat;
 use lightcone_web::base::hooks::media::{NARROW, use_media};
 use lightcone_web::base::icons::{Sign, icon};
@@ -40,7 +40,7 @@ use crate::reader::way;
 use crate::slide::{self, Slide};
 use crate::step::charts::{Charts, TEXT_PX};
 use crate::step::controls::use_controls;
-use crate::step::phrases::{Phrases, use_phrases};
+use crate::step::focus_links::{FocusLinks, use_focus_links};
 use crate::step::prose::{ProseRenderer, Spot, marked};
 use crate::step::sandbox::{mounted, use_player, use_playhead};
 use crate::step::table::tables;
@@ -80,7 +80,7 @@ pub fn Page(props: &Props) -> Html {
     use_effect_with((sandbox.claimed_models.clone(), of.claimed_models()), |(store, models)| {
         store.set(models.clone())
     });
-    let phrases = use_phrases(sandbox, known, step);
+    let focus_links = use_focus_links(sandbox, known, step);
     let (title, heading) = use_headings(step, props.has_navigated);
 
     let verdict = use_verdict(sandbox, known, step, made.is_some());
@@ -161,7 +161,7 @@ pub fn Page(props: &Props) -> Html {
                     { present(&execute) }
                 </header>
                 <div>{ progress.is_unsaved().then(|| html! { <Keeping progress={progress.clone()} /> }) }</div>
-                <ContextProvider<Phrases> context={phrases}>
+                <ContextProvider<FocusLinks> context={focus_links}>
                     <div class="text-scroll" key={step.to_string()} tabindex="0" role="group" aria-label="Step" {onscroll}>
                         <div>{ warns_of_frame.then(|| html! { <Keeping progress={progress.clone()} /> }) }</div>
                         <h1 ref={title} class={(step > 0).then_some("known")} tabindex="-1">{ &lab.title }</h1>
@@ -185,7 +185,7 @@ pub fn Page(props: &Props) -> Html {
                             </div>
                         }
                     </div>
-                </ContextProvider<Phrases>>
+                </ContextProvider<FocusLinks>>
                 { steps(&lead, &done, &execute) }
             </section>
             { mounted(sandbox, practice_step(props, step, shown.map(|beat| beat.part))) }
@@ -197,7 +197,7 @@ pub fn Page(props: &Props) -> Html {
     }
 }
 
-fn practice_step(props: &Props, step: usize, beat: Option<Part>) -> Option<PracticeStep> {
+fn practice_step(props: &Props, step: usize, beat: Option<StepBeat>) -> Option<PracticeStep> {
     let practice = props.known.lab.steps[step].exercise?;
     let key = drill::key(&props.known.id, step, practice);
     Some(PracticeStep { step, beat, ..PracticeStep::saved_in(&props.progress, key, practice) })

@@ -50,9 +50,9 @@ pub fn use_key_commands(
                 // Ignore the key until this step has rendered, since the reader cannot have seen it yet.
                 PlayerCommand::Step if is_rendered => lead.advance(),
                 PlayerCommand::StepBack if is_rendered && lead.build_up.advance(false) => {}
-                PlayerCommand::Highlight(true) if step + 1 < known.lab.steps.len() => go(step + 1),
-                PlayerCommand::Highlight(true) if Course::Whole.has(&known.id) => lead.exit().go(),
-                PlayerCommand::StepBack | PlayerCommand::Highlight(false) if step > 0 => go(step - 1),
+                PlayerCommand::Beat(true) if step + 1 < known.lab.steps.len() => go(step + 1),
+                PlayerCommand::Beat(true) if Course::Whole.has(&known.id) => lead.exit().go(),
+                PlayerCommand::StepBack | PlayerCommand::Beat(false) if step > 0 => go(step - 1),
                 PlayerCommand::ToStart => go(0),
                 _ => {}
             }
@@ -83,7 +83,7 @@ fn step_of(player: &Player) -> Option<usize> {
 /// Moves the player to a step's first beat. Outside a presentation, only the presenter window shows that beat.
 fn present_step(player: &Player, step: usize) {
     let index = player.beats().partition_point(|beat| beat.in_lab().is_some_and(|beat| beat.step < step));
-    if player.actions.lecture.get().on { player.go(index) } else { player.stops.position.set(index) }
+    if player.actions.lecture.get().on { player.go(index) } else { player.sequence.position.set(index) }
 }
 
 fn place_of(player: &Player) -> String {

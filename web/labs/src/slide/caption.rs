@@ -1,6 +1,6 @@
 //! The text of a lab's slide.
 
-use lightcone_labs::{Beat, Lab, Prediction, Step, Task, TaskKind};
+use lightcone_labs::{Lab, Prediction, Step, StepBeat, Task, TaskKind};
 use lightcone_lectures::{LabBeat, intro};
 use lightcone_sim::order::Key;
 use lightcone_sim::rules::VARIANT;
@@ -58,7 +58,7 @@ pub fn LabSlide(Props { slide, beat }: &Props) -> Html {
             <p class="caption-step">{ format!("{} · ", lab.title) }<span class="caption-count">{ format!("{} of {}", step + 1, lab.steps.len()) }</span><span>{ notice }</span></p>
             <h1>{ &of.title }</h1>
             { prose(lab, (step, beat.first_step), part, beat.pause) }
-            if part == Beat::Table {
+            if part == StepBeat::Table {
                 <div class="tables">{ tables(&known, step, &onrun, TEXT_PX.1) }</div>
             } else {
                 { content_of(of, part, &right, &deeds) }
@@ -75,26 +75,26 @@ pub fn LabSlide(Props { slide, beat }: &Props) -> Html {
 }
 
 /// A beat's name, for tests and style.
-fn name(beat: Beat) -> &'static str {
+fn name(beat: StepBeat) -> &'static str {
     match beat {
-        Beat::Tell => "tell",
-        Beat::Table => "table",
-        Beat::Ask => "ask",
-        Beat::Answer => "answer",
-        Beat::Goal => "goal",
-        Beat::Solution => "solution",
+        StepBeat::Tell => "tell",
+        StepBeat::Table => "table",
+        StepBeat::Ask => "ask",
+        StepBeat::Answer => "answer",
+        StepBeat::Goal => "goal",
+        StepBeat::Solution => "solution",
     }
 }
 
 /// The step's whole text. A question or a task refers to it, so it stays visible until the answer or the solution.
-fn prose(lab: &Lab, (place, first_step): (usize, usize), beat: Beat, pause: Option<usize>) -> Html {
+fn prose(lab: &Lab, (place, first_step): (usize, usize), beat: StepBeat, pause: Option<usize>) -> Html {
     let step = &lab.steps[place];
     let opens_step = step.beats().first() == Some(&beat);
-    if !opens_step && !matches!(beat, Beat::Ask | Beat::Goal) {
+    if !opens_step && !matches!(beat, StepBeat::Ask | StepBeat::Goal) {
         return html! { <div hidden=true /> };
     }
     // While a step builds up, a slide has only the latest part.
-    let earlier = pause.unwrap_or(step.pauses().len()).checked_sub(1).filter(|_| beat == Beat::Tell);
+    let earlier = pause.unwrap_or(step.pauses().len()).checked_sub(1).filter(|_| beat == StepBeat::Tell);
     if earlier.is_some() {
         let latest = &step.prose_until(pause)[step.prose_until(earlier).len()..];
         return html! { <div class="caption-prose">{ unlinked(latest) }</div> };
@@ -112,12 +112,12 @@ fn prose(lab: &Lab, (place, first_step): (usize, usize), beat: Beat, pause: Opti
     }
 }
 
-fn content_of(step: &Step, beat: Beat, right: &[bool], deeds: &[String]) -> Html {
+fn content_of(step: &Step, beat: StepBeat, right: &[bool], deeds: &[String]) -> Html {
     match (beat, &step.prediction, &step.task) {
-        (Beat::Ask, Some(question), _) => choices(question, None),
-        (Beat::Answer, Some(question), _) => choices(question, Some(right)),
-        (Beat::Goal, _, Some(task)) => goal(task),
-        (Beat::Solution, _, Some(task)) => html! {
+        (StepBeat::Ask, Some(question), _) => choices(question, None),
+        (StepBeat::Answer, Some(question), _) => choices(question, Some(right)),
+        (StepBeat::Goal, _, Some(task)) => goal(task),
+        (StepBeat::Solution, _, Some(task)) => html! {
             <>
                 { goal(task) }
                 <ul class="caption-deeds">{ for deeds.iter().map(|deed| html! { <li key={deed.clone()}>{ icon(Sign::Check) }<span>{ deed }</span></li> }) }</ul>
@@ -183,17 +183,8 @@ fn deeds(known: &LoadedLab, step: usize) -> Vec<String> {
     let Ok(run) = Run::whole(&document.scenario) else { return Vec::new() };
     let session = run.session();
     let describe = |entry: &lightcone_sim::scenario::Entry| {
-        let deed = words::action(&entry.action, &document.scenario, &*session);
-        format!("{}: {}", words::clock(entry.at), without_number(&deed))
+        let action = words::action_for_audience(&entry.action, &document.scenario, &*session);
+        format!("{}: {}", words::clock(entry.at), action)
     };
     task.solution.iter().map(describe).collect()
-}
-
-/// Strips the message id, which means nothing to an audience, from a sentence such as `B → E vote? 2 (B#45) is lost`.
-fn without_number(deed: &str) -> String {
-    let number = deed.split_once(" (").and_then(|(before, rest)| Some((before, rest.split_once(')')?)));
-    match number {
-        Some((before, (number, after))) if number.contains('#') => format!("{before}{after}"),
-        _ => deed.to_owned(),
-    }
 }

@@ -50,7 +50,7 @@ pub fn classes(player: &Player) -> Option<Classes> {
 #[component]
 pub fn Slide(props: &SlideProps) -> Html {
     let (player, beat) = (&props.player, props.player.beat());
-    use_store(&player.stops.position);
+    use_store(&player.sequence.position);
     use_store(&player.actions.lecture);
     use_store(&player.actions.scenes);
     use_memo(player.clone(), Player::track_edits);

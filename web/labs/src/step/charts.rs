@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use lightcone_diagram::chart::Cause;
-use lightcone_labs::{Beat, Step, StepChart};
+use lightcone_labs::{Step, StepBeat, StepChart};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 use lightcone_web::base::icons::{Sign, icon};
@@ -52,12 +52,12 @@ impl Charts<'_> {
 
     /// Renders the charts for a beat of a presentation. At the last beat, charts that follow the question or task
     /// replace the others.
-    pub fn before_audience(&self, beat: Beat) -> Option<Html> {
+    pub fn before_audience(&self, beat: StepBeat) -> Option<Html> {
         let step = self.step.0;
         let is_after = step.beats().last() == Some(&beat) && step.charts.iter().any(|chart| chart.is_after);
         let width = gloo::utils::body().client_width();
         let text_px = (TEXT_PX.1 * f64::from(width) / 1280.0).round().clamp(TEXT_PX.1, 28.0);
-        self.html(|chart| chart.is_after == is_after && (is_after || beat != Beat::Table), text_px)
+        self.html(|chart| chart.is_after == is_after && (is_after || beat != StepBeat::Table), text_px)
     }
 
     fn html(&self, is_here: impl Fn(&StepChart) -> bool, text_px: f64) -> Option<Html> {

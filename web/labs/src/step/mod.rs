@@ -2,8 +2,8 @@
 
 pub mod charts;
 pub mod controls;
+pub mod focus_links;
 pub mod keys;
-pub mod phrases;
 pub mod prose;
 pub mod sandbox;
 pub mod table;

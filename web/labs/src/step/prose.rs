@@ -9,7 +9,7 @@ use lightcone_web::base::icons::{Sign, icon};
 use lightcone_web::routes::lab::place::Place;
 use yew::prelude::*;
 
-use crate::step::phrases::Phrase;
+use crate::step::focus_links::FocusLink;
 
 /// The target of a link into the run.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -157,7 +157,7 @@ fn link(to: &Target, content: Html, onspot: &Callback<Spot>) -> Html {
             let onclick = onspot.reform(move |_: MouseEvent| Spot::Moment(at));
             html! { <button type="button" class="spot" title="Move the playhead there" {onclick}>{ content }</button> }
         }
-        Target::Event(_) | Target::Focus(_) => html! { <Phrase to={to.clone()}>{ content }</Phrase> },
+        Target::Event(_) | Target::Focus(_) => html! { <FocusLink to={to.clone()}>{ content }</FocusLink> },
         Target::Lab(id) => {
             let href = Place::Lab { id: id.clone(), step: 0 }.fragment();
             html! { <a {href}>{ content }</a> }

@@ -33,13 +33,13 @@ pub fn use_player<F: FnOnce() -> Vec<Beat>>(beats: F) -> Player {
     let preferences = use_preferences().store();
     let player = use_memo((), |()| Player {
         actions: Actions::for_scenes(preferences, config()),
-        stops: Rc::new(Beats {
+        sequence: Rc::new(Beats {
             beats: beats().into(),
             position: Store::default(),
             scene: Callback::from(|beat: Beat| beat.scene(&code::loaded())),
         }),
     });
-    use_store(&player.stops.position);
+    use_store(&player.sequence.position);
     use_store(&player.actions.lecture);
     use_store(&player.actions.scenes);
     use_store_by(&player.actions.doc, |doc| {

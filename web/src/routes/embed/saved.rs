@@ -4,14 +4,14 @@
 
 use lightcone_formats::link::Document;
 
-use crate::player::{Player, Stops};
+use crate::player::{Player, Sequence};
 use crate::routes::embed::message::LONGEST;
 use crate::state::doc::{DocumentAction, OpenDocument};
 use crate::state::view_state::{ViewAction, ViewState};
 use crate::state::{keep, link};
 
 /// Returns `None` if the text would not fit into a message.
-pub fn save(player: &Player<dyn Stops>) -> Option<String> {
+pub fn save(player: &Player<dyn Sequence>) -> Option<String> {
     let doc = player.actions.doc.get();
     let document = Document {
         playhead: Some(doc.now),
@@ -26,14 +26,14 @@ pub fn save(player: &Player<dyn Stops>) -> Option<String> {
 }
 
 /// Returns `None` if the text is damaged, or belongs to another protocol.
-pub fn restore(player: &Player<dyn Stops>, text: &str) -> Option<()> {
+pub fn restore(player: &Player<dyn Sequence>, text: &str) -> Option<()> {
     let mut parts = text.splitn(3, '\n');
     let index = parts.next()?.parse().ok()?;
     let document = link::from_link(parts.next()?).ok()?;
     let history = keep::history_from(parts.next()?)?;
 
     // Each step of a lab has a run of its own, which is the origin of the edits.
-    if !player.stops.keeps_edits() && player.index() != index {
+    if !player.sequence.keeps_edits() && player.index() != index {
         player.go(index);
     }
     let actions = &player.actions;

@@ -11,7 +11,7 @@ use crate::base::dom::{self, window_size};
 use crate::base::hooks::measure::use_size;
 use crate::base::hooks::store::{Handle, use_store};
 use crate::base::store::Store;
-use crate::player::{self, Beats, Events, Player, Stops};
+use crate::player::{self, Beats, EmbedSteps, Player, Sequence};
 use crate::routes::embed::content::{Content, is_narrow, text_px};
 use crate::routes::embed::figure::figure;
 use crate::routes::embed::frame::{Opened, RequestHandler};
@@ -149,10 +149,10 @@ pub fn stores(first: (OpenDocument, ViewState)) -> Actions {
 }
 
 /// Creates the player of a run's events or a lab's steps.
-fn mount(opened: &Opened, options: &Options) -> Player<dyn Stops> {
-    let stops: Rc<dyn Stops> = match &opened.content {
-        Content::Run(_) if options.story && opened.first.0.can_be_story() => Rc::new(Events::of_story()),
-        Content::Run(_) => Rc::new(Events::starting_at(opened.first.0.now)),
+fn mount(opened: &Opened, options: &Options) -> Player<dyn Sequence> {
+    let sequence: Rc<dyn Sequence> = match &opened.content {
+        Content::Run(_) if options.story && opened.first.0.can_be_story() => Rc::new(EmbedSteps::of_story()),
+        Content::Run(_) => Rc::new(EmbedSteps::starting_at(opened.first.0.now)),
         Content::Lab(_, lesson) => {
             let view = options.view;
             let scene = lesson.scene;
@@ -164,7 +164,7 @@ fn mount(opened: &Opened, options: &Options) -> Player<dyn Stops> {
             Rc::new(Beats { beats: lesson.beats.clone(), position: Store::new(opened.step), scene })
         }
     };
-    Player { actions: stores(opened.first.clone()), stops }
+    Player { actions: stores(opened.first.clone()), sequence }
 }
 
 /// Returns the heading and text of a lab's step, or a description of a run's latest event.
@@ -219,7 +219,7 @@ pub fn error(of: &str, text: &str) -> Notice {
     Notice::Error { text: text.to_owned(), of: of.to_owned() }
 }
 
-fn execute(ask: Ask, player: &Player<dyn Stops>) {
+fn execute(ask: Ask, player: &Player<dyn Sequence>) {
     let actions = &player.actions;
     if !matches!(ask, Ask::ReportState | Ask::Figure) {
         actions.doc.dispatch(DocumentAction::Dismiss);
@@ -245,12 +245,12 @@ fn execute(ask: Ask, player: &Player<dyn Stops>) {
 }
 
 /// Whether the next step would drop the reader's edits.
-fn is_what_if(player: &Player<dyn Stops>) -> bool {
-    !player.stops.keeps_edits() && player.actions.doc.get().can_undo()
+fn is_what_if(player: &Player<dyn Sequence>) -> bool {
+    !player.sequence.keeps_edits() && player.actions.doc.get().can_undo()
 }
 
 /// Answers the requests that need no render.
-fn reply(ask: Ask, player: &Player<dyn Stops>, caption: Caption<'_>) -> Option<Notice> {
+fn reply(ask: Ask, player: &Player<dyn Sequence>, caption: Caption<'_>) -> Option<Notice> {
     match ask {
         Ask::Figure => {
             let svg =

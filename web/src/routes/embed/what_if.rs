@@ -41,7 +41,7 @@ fn follow(actions: &Actions, is_forward: bool) {
         actions.explain_detour();
         actions.view_state.set(ViewState { bare: true, ..(*actions.view_state.get()).clone() });
     }
-    actions.command(PlayerCommand::Highlight(is_forward));
+    actions.command(PlayerCommand::Beat(is_forward));
 }
 
 pub fn close_menus(actions: &Actions) {

@@ -2,7 +2,7 @@
 
 use lightcone_diagram::IllustrationView;
 use lightcone_formats::link::Document;
-use lightcone_labs::{Attempt, Beat, Choice, Lab, Scene, Scenes, Selection, Step, continued, right};
+use lightcone_labs::{Attempt, Choice, Lab, Scene, Scenes, Selection, Step, StepBeat, continued, right};
 use lightcone_lectures::scene_document;
 use lightcone_protocols::find;
 use lightcone_sim::ids::EventId;
@@ -66,7 +66,7 @@ pub fn until(lab: &Lab, step: usize, pause: Option<usize>) -> Document {
 
 /// Builds a document that plays from a step's question to the event that decides it.
 pub fn answered(lab: &Lab, step: usize) -> Document {
-    at_beat(lab, step, Beat::Answer)
+    at_beat(lab, step, StepBeat::Answer)
 }
 
 /// Builds a document that plays the what-if run of a question's choice.
@@ -76,7 +76,7 @@ pub fn what_if(lab: &Lab, step: usize, choice: &Choice) -> Document {
 
 /// Builds a document that plays a step's solution up to its goal.
 pub fn solution(lab: &Lab, step: usize) -> Document {
-    at_beat(lab, step, Beat::Solution)
+    at_beat(lab, step, StepBeat::Solution)
 }
 
 /// Finds the outcome of the reader's run, `made`, and builds the document that plays up to it. If the reader has left
@@ -101,18 +101,18 @@ pub fn editing(lab: &Lab, step: usize, made: &Scenario, playhead: Key) -> Docume
     Document { scenario: made.clone(), ..at(&document, playhead, None) }
 }
 
-/// Converts the subjects named by a phrase in a step's text into the form that the sandbox's `Focus` uses.
-pub fn phrase(lab: &Lab, step: usize, subjects: &[String]) -> Vec<String> {
-    Scenes::new(lab, &code::loaded()).phrase(step, subjects)
+/// Converts the subjects named by a focus link in a step's text into the form that the sandbox's `Focus` uses.
+pub fn link_subjects(lab: &Lab, step: usize, subjects: &[String]) -> Vec<String> {
+    Scenes::new(lab, &code::loaded()).link_subjects(step, subjects)
 }
 
 /// Builds a step's document for an embed. Hides the future only if it would give away an answer.
 pub fn in_frame(lab: &Lab, step: usize) -> Document {
-    let document = at_beat(lab, step, Beat::Tell);
+    let document = at_beat(lab, step, StepBeat::Tell);
     Document { quiz: document.quiz || is_asked_later(lab, step), ..document }
 }
 
-fn at_beat(lab: &Lab, step: usize, beat: Beat) -> Document {
+fn at_beat(lab: &Lab, step: usize, beat: StepBeat) -> Document {
     staged(lab, step, lab.scenario_of(step), |scenes| scenes.at(step, beat))
 }
 
@@ -221,7 +221,7 @@ mod tests {
         read(id, find(id).unwrap(), all()).unwrap()
     }
 
-    fn before_audience(lab: &Lab, step: usize, part: Beat) -> Document {
+    fn before_audience(lab: &Lab, step: usize, part: StepBeat) -> Document {
         let beats = lightcone_lectures::Beat::of_lab("", &lab.clone().into(), step..step + 1);
         beats.iter().find(|beat| beat.in_lab().unwrap().part == part).unwrap().scene(all()).unwrap()
     }
@@ -251,7 +251,7 @@ mod tests {
     fn before_an_audience_the_answer_plays_from_the_question_on() {
         let election = lab("raft/election");
         let (asked, told) =
-            (before_audience(&election, 0, Beat::Ask), before_audience(&election, 0, Beat::Answer));
+            (before_audience(&election, 0, StepBeat::Ask), before_audience(&election, 0, StepBeat::Answer));
         assert!(!asked.view.contains_key(PLAYS));
         assert_eq!(told.playhead, asked.playhead);
         let stop: Key = told.view[PLAYS].as_str().unwrap().parse().unwrap();
@@ -262,7 +262,7 @@ mod tests {
     #[wasm_bindgen_test(unsupported = test)]
     fn an_answer_with_a_run_of_its_own_is_shown_in_that_run_and_the_next_step_leaves_it() {
         let generals = lab("net/two-generals");
-        let lost = before_audience(&generals, 0, Beat::Answer);
+        let lost = before_audience(&generals, 0, StepBeat::Answer);
         assert_eq!(lost.scenario.script.len(), generals.scenario.script.len() + 1);
         let right = &generals.steps[0].prediction.as_ref().unwrap().choices[2];
         let alone = what_if(&generals, 0, right);

@@ -31,12 +31,12 @@ pub fn Demo(&Props { narrow, dark }: &Props) -> Html {
     let actions = use_actions();
     let (doc, preferences) = (use_store(&actions.doc), use_store(&actions.preferences));
     let trial = use_state_eq(|| &HEALTHY);
-    let notable = use_playback(&doc, preferences.speed, actions.shown.clone());
+    let beats = use_playback(&doc, preferences.speed, actions.shown.clone());
     use_computing(&doc);
     let oncommand = use_callback(actions.clone(), execute);
     use_keys(Some(oncommand), preferences.keyless);
     use_letting_go(&actions.root);
-    let of_event = use_caption(&doc, &notable, None).text;
+    let of_event = use_caption(&doc, &beats, None).text;
     let caption = match doc.can_undo() {
         false if doc.stop.is_some() => trial.opening.into(),
         false if doc.now == Key::end_of(trial.to) => trial.outcome.into(),

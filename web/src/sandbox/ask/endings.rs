@@ -191,7 +191,7 @@ fn Verdict() -> Html {
     } else {
         DocumentAction::Apply(Box::new(before.clone()))
     };
-    let undo = button("Undo it", "Go back to the run before the change", actions.working(undo));
+    let undo = button("Undo it", "Go back to the run before the change", actions.on_document_action(undo));
     let all = (!actions.config.arranges_views).then(|| {
         let actions = actions.clone();
         let before = before.clone();

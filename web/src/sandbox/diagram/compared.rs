@@ -11,8 +11,16 @@ use crate::state::preferences::PreferencesAction;
 /// Renders the buttons that choose the comparison's layout, switch to the other branch, and end the comparison. `over`
 /// is whether the branches are overlaid, or `None` if they cannot be.
 pub fn compared(actions: &Actions, over: Option<bool>, id: u32, name: &str) -> Html {
-    let close = Button::new(Sign::Cross, "End the comparison", actions.working(DocumentAction::Beside(None)));
-    let go = Button::new(Sign::Go, format!("Go to {name}"), actions.working(DocumentAction::Switch(id)));
+    let close = Button::new(
+        Sign::Cross,
+        "End the comparison",
+        actions.on_document_action(DocumentAction::Beside(None)),
+    );
+    let go = Button::new(
+        Sign::Go,
+        format!("Go to {name}"),
+        actions.on_document_action(DocumentAction::Switch(id)),
+    );
     let as_ = |word: &'static str, is_over: bool| {
         let pressed = if Some(is_over) == over { "true" } else { "false" };
         html! {

@@ -47,7 +47,7 @@ impl Staged {
     }
 }
 
-/// Returns the scene of the lesson's current stop, or else of the document. The focus applies while the playhead is in
+/// Returns the scene of the lesson's current beat, or else of the document. The focus applies while the playhead is in
 /// its time span, extended to include the opening position.
 #[hook]
 pub fn use_scene(doc: &OpenDocument, view_state: &ViewState) -> Staged {

@@ -50,7 +50,7 @@ pub fn toolbar(actions: &Actions, shown: Toolbar) -> Html {
             { labels(actions, shown.labels) }
             { more(actions, shown.options_open) }
             { shown.search }
-            <span class="changed" hidden={shown.changed.is_none()}>{ Button::new(Sign::Eye, "What the last edit may have changed", actions.working(DocumentAction::Trace))
+            <span class="changed" hidden={shown.changed.is_none()}>{ Button::new(Sign::Eye, "What the last edit may have changed", actions.on_document_action(DocumentAction::Trace))
                 .text("What changed").hint("w").class("quiet").pressed(shown.changed == Some(true)).html() }</span>
             <span class={classes!("small", if shown.overview { "unseen" } else { "cramped" })} role="status" hidden={!shown.cramped && !shown.overview}>{ far }</span>
             <span class="zoom" role="group" aria-label="Zoom">

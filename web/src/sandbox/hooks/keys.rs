@@ -29,7 +29,7 @@ pub enum Command {
     Step,
     StepBack,
     /// Goes to the next (`true`) or previous beat.
-    Highlight(bool),
+    Beat(bool),
     /// Hides future events, or shows them again.
     Veil,
     ToStart,
@@ -122,8 +122,8 @@ pub fn command(pressed: Pressed<'_>) -> Option<Command> {
         ("n", _) => Command::Notes,
         ("ArrowRight" | "l", _) => Command::Step,
         ("ArrowLeft" | "j", _) => Command::StepBack,
-        ("d" | "PageDown", _) => Command::Highlight(true),
-        ("a" | "PageUp", _) => Command::Highlight(false),
+        ("d" | "PageDown", _) => Command::Beat(true),
+        ("a" | "PageUp", _) => Command::Beat(false),
         ("q", _) => Command::Veil,
         ("Home", _) => Command::ToStart,
         ("End", _) => Command::ToEnd,
@@ -305,8 +305,8 @@ mod tests {
 
     #[wasm_bindgen_test(unsupported = test)]
     fn a_clicker_has_keys_of_its_own() {
-        assert_eq!(plain("PageDown"), Some(Command::Highlight(true)));
-        assert_eq!(plain("PageUp"), Some(Command::Highlight(false)));
+        assert_eq!(plain("PageDown"), Some(Command::Beat(true)));
+        assert_eq!(plain("PageUp"), Some(Command::Beat(false)));
         for blank in [".", "b"] {
             assert_eq!(plain(blank), Some(Command::Blank));
         }

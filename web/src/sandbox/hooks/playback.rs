@@ -19,7 +19,7 @@ use crate::state::shown::Shown;
 /// Caps a frame's elapsed time, which can be long in a background tab.
 const LONGEST_MS: f64 = 100.0;
 
-/// The minimum time between notable events at normal speed, so that each caption can be read.
+/// The minimum time between beats at normal speed, so that each caption can be read.
 const READ_MS: f64 = 1_500.0;
 /// The limit on the total time that `READ_MS` adds to a run's playback.
 const ALL_MS: f64 = 60_000.0;
@@ -35,34 +35,34 @@ const TO_STOP_MS: f64 = 1_400.0;
 type Slot = Rc<RefCell<Option<AnimationFrame>>>;
 
 /// Advances the playhead by `speed` simulated seconds per second while playing. Speeds up over compressed idle time,
-/// and slows down where notable events are dense. Returns the notable events' keys, or an empty list while paused.
+/// and slows down where beats are dense. Returns the beats, or an empty list while paused.
 #[hook]
 pub fn use_playback(doc: &Handle<OpenDocument>, speed: f64, shown: Shown) -> Rc<Vec<Key>> {
-    // Cached, because finding notable events in a million-event run takes longer than a frame.
+    // Cached, because finding beats in a million-event run takes longer than a frame.
     let cache = use_memo((doc.run.clone(), doc.is_story()), |_| OnceCell::new());
-    let find = || Rc::new(if doc.is_story() { doc.beats() } else { doc.stops() });
-    let notable = if doc.playing { cache.get_or_init(find).clone() } else { Rc::default() };
-    let latest = use_latest((doc.now, notable.clone()));
+    let find = || Rc::new(if doc.is_story() { doc.beats() } else { doc.main_beats() });
+    let beats = if doc.playing { cache.get_or_init(find).clone() } else { Rc::default() };
+    let latest = use_latest((doc.now, beats.clone()));
     let dispatcher = doc.store();
     let from = doc.now;
     // A run of moves takes almost no simulated time, so in every view it plays step by step, like a story.
-    let story_stops = (doc.is_story() || doc.scenario.has_moves()).then(|| notable.clone());
+    let story_beats = (doc.is_story() || doc.scenario.has_moves()).then(|| beats.clone());
     use_effect_with(
-        (doc.playing, speed, doc.stop, story_stops),
-        move |&(playing, speed, stop, ref story_stops)| {
+        (doc.playing, speed, doc.stop, story_beats),
+        move |&(playing, speed, stop, ref story_beats)| {
             let slot: Slot = Rc::default();
-            if let Some(stops) = story_stops.clone().filter(|_| playing) {
-                next(slot.clone(), None, story_player(dispatcher, stops, speed));
+            if let Some(beats) = story_beats.clone().filter(|_| playing) {
+                next(slot.clone(), None, story_player(dispatcher, beats, speed));
             } else if playing {
                 let pass = move |passed_ms: f64| {
                     let passed = Ns((passed_ms * speed * 1e6) as u64);
-                    let (now, notable) = latest.borrow().clone();
+                    let (now, beats) = latest.borrow().clone();
                     if let Some(stop) = stop {
                         let passed = shown.share((from, stop), now, passed_ms / ANSWER_MS);
                         return dispatcher.dispatch(DocumentAction::Tick(passed));
                     }
-                    let read_ms = READ_MS.min(ALL_MS / notable.len() as f64);
-                    let most = readable(&notable, now, passed_ms / read_ms * speed / USUAL_SPEED);
+                    let read_ms = READ_MS.min(ALL_MS / beats.len() as f64);
+                    let most = readable(&beats, now, passed_ms / read_ms * speed / USUAL_SPEED);
                     dispatcher.dispatch(DocumentAction::Tick(shown.pace(now, passed).min(most)));
                 };
                 next(slot.clone(), None, Rc::new(pass));
@@ -70,11 +70,11 @@ pub fn use_playback(doc: &Handle<OpenDocument>, speed: f64, shown: Shown) -> Rc<
             move || drop(slot.borrow_mut().take())
         },
     );
-    notable
+    beats
 }
 
-/// Returns the handler of a frame's elapsed ms. It takes a story's steps at an even pace, and rests at each of `stops`.
-fn story_player(store: Store<OpenDocument>, stops: Rc<Vec<Key>>, speed: f64) -> Rc<dyn Fn(f64)> {
+/// Returns the handler of a frame's elapsed ms. It takes a story's steps at an even pace, and rests at each of `beats`.
+fn story_player(store: Store<OpenDocument>, beats: Rc<Vec<Key>>, speed: f64) -> Rc<dyn Fn(f64)> {
     let doc = store.get();
     let step_ms = match doc.stop {
         Some(_) if matches(STILL) => {
@@ -96,16 +96,16 @@ fn story_player(store: Store<OpenDocument>, stops: Rc<Vec<Key>>, speed: f64) -> 
 
         store.dispatch(DocumentAction::Advance(steps as usize));
         let doc = store.get();
-        let rests = doc.stop.is_none() && stops.binary_search(&doc.now).is_ok();
+        let rests = doc.stop.is_none() && beats.binary_search(&doc.now).is_ok();
         due.set(if rests { 1.0 - READ_MS / STEP_MS } else { steps.fract() });
     })
 }
 
-/// Returns `share` of the time between the previous and the next notable event, or `Ns::NEVER` if none follows.
-fn readable(notable: &[Key], now: Key, share: f64) -> Ns {
-    let next = notable.partition_point(|&stop| stop <= now);
-    let Some(to) = notable.get(next) else { return Ns::NEVER };
-    let from = next.checked_sub(1).map_or(Ns::ZERO, |before| notable[before].at);
+/// Returns `share` of the time between the previous and the next beat, or `Ns::NEVER` if none follows.
+fn readable(beats: &[Key], now: Key, share: f64) -> Ns {
+    let next = beats.partition_point(|&beat| beat <= now);
+    let Some(to) = beats.get(next) else { return Ns::NEVER };
+    let from = next.checked_sub(1).map_or(Ns::ZERO, |before| beats[before].at);
     Ns((to.at.since(from).0 as f64 * share) as u64 + 1)
 }
 
@@ -126,13 +126,13 @@ mod tests {
 
     #[wasm_bindgen_test(unsupported = test)]
     fn what_matters_comes_no_faster_than_it_can_be_read() {
-        let notable = [Ns::ms(100), Ns::ms(101), Ns::ms(101), Ns::s(5)].map(Key::end_of);
+        let beats = [Ns::ms(100), Ns::ms(101), Ns::ms(101), Ns::s(5)].map(Key::end_of);
         let (mut now, mut frames) = (Key::end_of(Ns::ms(100)), 0);
-        while now < notable[1] {
-            now = Key::end_of(now.at + readable(&notable, now, 0.01));
+        while now < beats[1] {
+            now = Key::end_of(now.at + readable(&beats, now, 0.01));
             frames += 1;
         }
         assert!((99..=101).contains(&frames), "{frames}");
-        assert_eq!(readable(&notable, Key::end_of(Ns::s(5)), 0.01), Ns::NEVER);
+        assert_eq!(readable(&beats, Key::end_of(Ns::s(5)), 0.01), Ns::NEVER);
     }
 }

@@ -13,7 +13,7 @@ use crate::state::doc::branches::Branch;
 use crate::state::doc::{DocumentAction, OpenDocument};
 
 pub fn begin(actions: &Actions) -> Html {
-    let begin = Button::new(Sign::Branch, "Branch here", actions.working(DocumentAction::Branch));
+    let begin = Button::new(Sign::Branch, "Branch here", actions.on_document_action(DocumentAction::Branch));
     begin.worded().hint("B").class("quiet").html()
 }
 
@@ -41,9 +41,9 @@ pub fn branches(actions: &Actions, doc: &OpenDocument) -> Html {
                 if at_work {
                     <span class="small">{ "at work" }</span>
                 } else {
-                    { Button::new(Sign::Go, format!("Go to {}", branch.name), actions.working(DocumentAction::Switch(id))).text("Go").class("quiet").html() }
-                    { Button::new(Sign::Eye, format!("Compare with {}", branch.name), actions.working(compare)).text("Compare").class("quiet").pressed(is_beside).html() }
-                    { Button::new(Sign::Cross, format!("Remove {}", branch.name), actions.working(DocumentAction::DropBranch(id))).class("quiet").html() }
+                    { Button::new(Sign::Go, format!("Go to {}", branch.name), actions.on_document_action(DocumentAction::Switch(id))).text("Go").class("quiet").html() }
+                    { Button::new(Sign::Eye, format!("Compare with {}", branch.name), actions.on_document_action(compare)).text("Compare").class("quiet").pressed(is_beside).html() }
+                    { Button::new(Sign::Cross, format!("Remove {}", branch.name), actions.on_document_action(DocumentAction::DropBranch(id))).class("quiet").html() }
                 }
             </li>
         }

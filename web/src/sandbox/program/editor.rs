@@ -95,17 +95,12 @@ fn describe_step(doc: &OpenDocument, event: EventId, marks: &[Mark]) -> String {
     format!("The lit lines ran at “{title}”.{}", condition.unwrap_or_default())
 }
 
-/// The number in the first `line 7:` of a sentence.
-fn line_in(sentence: &str) -> Option<usize> {
-    sentence.split_once("line ")?.1.split_once(':')?.0.parse().ok()
-}
-
 /// Tells of the text's error, of a runaway, or else of the run's first violation. Also returns the line at fault.
 fn status(actions: &Actions, doc: &OpenDocument, props: &EditorProps) -> (Html, Option<usize>) {
     if let Some(error) = &props.draft.error {
         let diagram = if props.follows_run { " The diagram shows the last program that ran." } else { "" };
         let text = format!("Not run: {error}.{diagram}");
-        return (html! { <p class="wrong">{ text }</p> }, line_in(error));
+        return (html! { <p class="wrong">{ text }</p> }, program::line_in(error));
     }
     if let Some(runaway) = doc.run.runaway() {
         let text = format!("Stopped at {}: {runaway}.", words::clock(doc.run.reached()));
@@ -124,7 +119,7 @@ fn status(actions: &Actions, doc: &OpenDocument, props: &EditorProps) -> (Html, 
     let key = event.key;
     let go = Button::new(Sign::Go, "Go there", props.onrun.reform(move |_| actions.go(key))).worded();
     let text = format!("At {}: {}", words::clock(key.at), violation.text);
-    let line = line_in(&violation.text);
+    let line = program::line_in(&violation.text);
     let is_told = props.tells_violation || (line.is_some() && !props.follows_run);
     (html! { <p class="wrong" hidden={!is_told}>{ text }{ " " }{ go.html() }</p> }, line)
 }

@@ -16,7 +16,7 @@ pub fn banners(actions: &Actions, doc: &OpenDocument) -> Html {
                 { icon(Sign::Alert) }
                 <span class="banner-text">{ trouble.map(|trouble| with_code(&trouble.text)).unwrap_or_default() }</span>
                 <span class="banner-retry">{ trouble.filter(|_| doc.is_unloaded).map(|_| html! { <Retry again={again(actions, doc)} /> }) }</span>
-                { Button::new(Sign::Cross, "Dismiss", actions.working(DocumentAction::Dismiss)).class("quiet").html() }
+                { Button::new(Sign::Cross, "Dismiss", actions.on_document_action(DocumentAction::Dismiss)).class("quiet").html() }
             </div>
             <div class="banner" role="status" hidden={doc.awaited.is_none()}>
                 <span class="banner-text">{ doc.awaited.map(|title| format!("Loading {title}…")).unwrap_or_default() }</span>
@@ -24,7 +24,7 @@ pub fn banners(actions: &Actions, doc: &OpenDocument) -> Html {
             <div class="banner left" role="status" hidden={left.is_none()}>
                 <span class="banner-text">{ left.map(|title| format!("The run of “{title}” is kept, with your edits.")).unwrap_or_default() }</span>
                 { Button::new(Sign::Undo, "Go back to it", actions.back.reform(|_| ())).worded().html() }
-                { Button::new(Sign::Cross, "Stay here", actions.working(DocumentAction::Forget)).class("quiet").html() }
+                { Button::new(Sign::Cross, "Stay here", actions.on_document_action(DocumentAction::Forget)).class("quiet").html() }
             </div>
         </div>
     };
@@ -33,7 +33,7 @@ pub fn banners(actions: &Actions, doc: &OpenDocument) -> Html {
             <section class="banner quiz" aria-label="Quiz" hidden={!quiz}>
                 { icon(Sign::Eye) }
                 <span class="banner-text">{ "What happens next? The rest of this run is hidden." }</span>
-                { Button::new(Sign::Eye, "Reveal", actions.working(DocumentAction::Reveal)).worded().html() }
+                { Button::new(Sign::Eye, "Reveal", actions.on_document_action(DocumentAction::Reveal)).worded().html() }
             </section>
         </div>
     };

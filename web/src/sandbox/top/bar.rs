@@ -59,7 +59,7 @@ pub fn Bar(props: &BarProps) -> Html {
             <span class="bar-gap"></span>
             <div class="bar-group" role="group" aria-label="History">
                 { undo(&actions, props.can_undo) }
-                { Button::new(Sign::Redo, "Redo", actions.working(DocumentAction::Redo)).hint("Ctrl+Shift+Z").disabled(!props.can_redo).html() }
+                { Button::new(Sign::Redo, "Redo", actions.on_document_action(DocumentAction::Redo)).hint("Ctrl+Shift+Z").disabled(!props.can_redo).html() }
             </div>
             <div class="bar-group bar-page" role="group" aria-label="Page" data-pops="">
                 { crate::sandbox::program::button(&actions, props.chrome.has_editor) }
@@ -89,7 +89,7 @@ pub fn slim_buttons(actions: &Actions, chrome: &Chrome, doc: &OpenDocument, pop:
 }
 
 fn undo(actions: &Actions, can_undo: bool) -> Html {
-    let button = Button::new(Sign::Undo, "Undo", actions.working(DocumentAction::Undo));
+    let button = Button::new(Sign::Undo, "Undo", actions.on_document_action(DocumentAction::Undo));
     button.hint("u, Ctrl+Z").class("quiet").disabled(!can_undo).html()
 }
 

@@ -16,7 +16,7 @@ const KEYS: &[(&str, &str)] = &[
     ("o", "lecture mode: a red dot to point with"),
     ("→, l", "one message on; the story passes over routine"),
     ("←, j", "step back"),
-    ("d, a", "go to the next or previous highlight: an outcome, a fault, or a phase of your call"),
+    ("d, a", "go to the next or previous beat: an outcome, a fault, or a phase of your call"),
     ("Page Down, Page Up", "like “d” and “a”"),
     ("q", "hide or show future events; the story and lecture mode hide them"),
     ("Home, End", "to the start, to the end"),

@@ -46,7 +46,7 @@ fn start_with_moves(actions: &Actions) -> Callback<MouseEvent> {
 
 pub fn more(More { actions, doc, preferences, is_slim }: &More) -> Html {
     let row = |sign, label: &'static str, key, onclick| Button::new(sign, label, onclick).worded().hint(key);
-    let does = |action| actions.working(action);
+    let does = |action| actions.on_document_action(action);
     let opens = |pop| actions.popping(Some(pop));
     let (shade, next, word) = match preferences.shade {
         Shade::Auto => (Sign::Half, Shade::Light, "automatic"),
@@ -79,7 +79,7 @@ pub fn more(More { actions, doc, preferences, is_slim }: &More) -> Html {
             <div class="menu-rows" role="group" aria-label="Go">
                 { row(Sign::ToStart, "To start", "Home", actions.on_command(PlayerCommand::ToStart)).html() }
                 { row(Sign::ToEnd, "To end", "End", does(DocumentAction::ToEnd)).html() }
-                { row(Sign::Previous, "Previous highlight", "a", actions.on_command(PlayerCommand::Highlight(false))).html() }
+                { row(Sign::Previous, "Previous beat", "a", actions.on_command(PlayerCommand::Beat(false))).html() }
                 { row(Sign::Go, "Jump to…", "J", opens(Pop::Jump)).disabled(doc.hides()).html() }
                 <div class="speed" role="group" aria-label="Speed">
                     { row(Sign::Minus, "Slower", "−", actions.preferring(PreferencesAction::Faster(false))).html() }

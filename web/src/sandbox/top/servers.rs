@@ -19,7 +19,7 @@ pub fn servers_menu(run: &RunProps) -> Html {
     let restart = |count| {
         let resized = resized(&doc.scenario, count)?;
         let onclick = if doc.scenario.has_moves() {
-            let replay = actions.working(DocumentAction::Apply(Box::new(Scenario {
+            let replay = actions.on_document_action(DocumentAction::Apply(Box::new(Scenario {
                 nodes: count,
                 ..(*doc.scenario).clone()
             })));

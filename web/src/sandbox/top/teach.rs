@@ -17,7 +17,7 @@ use crate::base::lazy::{self, Fetching, NotFetched};
 use crate::base::parts::button::Button;
 use crate::state::actions::Actions;
 use crate::state::code;
-use crate::state::doc::{DocumentAction, Lesson, LessonBeat, OpenDocument};
+use crate::state::doc::{DocumentAction, Lesson, LessonScene, OpenDocument};
 use crate::state::opening::Opening;
 use crate::state::view_state::{LESSON, ViewAction, ViewState};
 
@@ -43,7 +43,7 @@ fn prepare(lesson: &lightcone_labs::Lesson) -> Option<(Document, Lesson)> {
     let mut first = Document { quiz: false, ..source.stops.first()?.document.clone() };
     first.view.insert(LESSON.to_owned(), lesson.name.clone().into());
     if lesson.is_board {
-        // The story takes over after the last stop, and after an edit.
+        // The story takes over after the last beat, and after an edit.
         first.view.insert("story".to_owned(), true.into());
     } else {
         first.view.insert("from".to_owned(), format!("{}ns", lesson.at().0).into());
@@ -52,7 +52,7 @@ fn prepare(lesson: &lightcone_labs::Lesson) -> Option<(Document, Lesson)> {
     let mut scenes = Vec::new();
     for (beat, stop) in beats.iter().zip(&source.stops) {
         let view = ViewState::from_map(&stop.document.view).view;
-        scenes.push(LessonBeat {
+        scenes.push(LessonScene {
             at: stop.document.playhead?,
             caption: beat.sentence()?,
             focus: view.focus.unwrap_or_default(),

@@ -6,14 +6,15 @@ use yew::prelude::*;
 
 use crate::state::doc::OpenDocument;
 use crate::state::lecture::Caption;
+use crate::state::start::Invitation;
 
-/// Returns the caption at the playhead. During playback, uses the last notable event, because the others pass too
-/// quickly to read. The short playback to an answer may have no notable event, so it captions every event.
+/// Returns the caption at the playhead. During playback, uses the last beat, because the others pass too
+/// quickly to read. The short playback to an answer may have no beat, so it captions every event.
 #[hook]
-pub fn use_caption(doc: &OpenDocument, notable: &[Key], invitation: Option<String>) -> Caption {
+pub fn use_caption(doc: &OpenDocument, beats: &[Key], invitation: Option<Invitation>) -> Caption {
     let at = if doc.playing && doc.stop.is_none() {
-        let passed = notable.partition_point(|&stop| stop <= doc.now);
-        notable[..passed].last().copied().unwrap_or(Key::end_of(Ns::ZERO))
+        let passed = beats.partition_point(|&beat| beat <= doc.now);
+        beats[..passed].last().copied().unwrap_or(Key::end_of(Ns::ZERO))
     } else {
         doc.now
     };

@@ -25,7 +25,7 @@ use crate::state::doc::{DocumentAction, OpenDocument};
 use crate::state::lecture::{Caption, PlayerCommand};
 use crate::state::preferences::{PreferencesAction, SPEEDS};
 
-pub const NEXT_HIGHLIGHT: &str = "Next highlight";
+pub const NEXT_BEAT: &str = "Next beat";
 
 pub struct Transport {
     pub caption: Caption,
@@ -94,16 +94,16 @@ pub fn transport(actions: &Actions, shown: &Transport) -> Html {
     }
 }
 
-pub fn keys(actions: &Actions, doc: &OpenDocument) -> Html {
+pub fn playhead_buttons(actions: &Actions, doc: &OpenDocument) -> Html {
     let key = |sign, label: &'static str, command, hint| {
         Button::new(sign, label, actions.on_command(command)).hint(hint)
     };
     let (sign, label) = if doc.playing { (Sign::Pause, "Pause") } else { (Sign::Play, "Play") };
     let play = key(sign, label, PlayerCommand::Play, "Space").worded();
-    let next = key(Sign::Next, NEXT_HIGHLIGHT, PlayerCommand::Highlight(true), "d");
+    let next = key(Sign::Next, NEXT_BEAT, PlayerCommand::Beat(true), "d");
     let step = |label| key(Sign::Step, label, PlayerCommand::Step, "→").worded();
     let back = if doc.is_story() {
-        key(Sign::StepBack, "Back to the previous highlight", PlayerCommand::Highlight(false), "a")
+        key(Sign::StepBack, "Back to the previous beat", PlayerCommand::Beat(false), "a")
     } else {
         key(Sign::StepBack, "Back one event", PlayerCommand::StepBack, "←")
     };
@@ -177,7 +177,7 @@ fn beat_scrubber(actions: &Actions) -> Html {
     });
     html! {
         <input type="range" class="scrubber" min="0" max={last.to_string()} step="1" value={place.to_string()} {oninput}
-            ~style={format!("--share: {}%; --gaps: none", 100 * place / last.max(1))} aria-label="Moment of the run" aria-valuetext={format!("highlight {place} of {last}")} />
+            ~style={format!("--share: {}%; --gaps: none", 100 * place / last.max(1))} aria-label="Moment of the run" aria-valuetext={format!("beat {place} of {last}")} />
     }
 }
 

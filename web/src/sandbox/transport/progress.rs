@@ -24,9 +24,9 @@ pub fn progress(actions: &Actions, computing: Option<Computing>) -> Html {
         (true, false, false) => "The run is being computed. Escape stops that.",
     };
     let way = if is_stopped {
-        Button::new(Sign::Play, "Go on", actions.working(DocumentAction::GoOn))
+        Button::new(Sign::Play, "Go on", actions.on_document_action(DocumentAction::GoOn))
     } else {
-        Button::new(Sign::Cross, "Cancel", actions.working(DocumentAction::Cancel)).hint("Esc")
+        Button::new(Sign::Cross, "Cancel", actions.on_document_action(DocumentAction::Cancel)).hint("Esc")
     };
     html! {
         <div class="computing-place">

@@ -79,7 +79,7 @@ pub fn verbs(actions: &Actions, doc: &OpenDocument, pop: &Option<Pop>) -> Html {
             if doc.scenario.has_moves() {
                 { text_button(actions) }
             } else if !offered_calls(actions, doc).is_empty() {
-                { switch("Traffic", "Clients call by themselves", has_traffic, actions.working(DocumentAction::ToggleTraffic)) }
+                { switch("Traffic", "Clients call by themselves", has_traffic, actions.on_document_action(DocumentAction::ToggleTraffic)) }
             }
         </>
     };

@@ -1,4 +1,4 @@
-//! *Next* and *Back*: the way from beat to beat. The page calls a beat a highlight.
+//! *Next* and *Back*: the way from beat to beat.
 
 use lightcone_sim::order::Key;
 use lightcone_sim::recorded::is_recorded;
@@ -21,13 +21,16 @@ impl OpenDocument {
         self.beats_in(&self.run)
     }
 
+    /// The beats at outcomes and faults, without the phases of calls.
+    pub fn main_beats(&self) -> Vec<Key> {
+        let story = self.run.story();
+        if story.is_empty() { self.run.session().trace().plain_beats() } else { story.main_beats() }
+    }
+
     /// The beats of `run`, which is this document's run or a longer copy of it. From a lesson's first scene to its
     /// last, the scenes replace the run's own beats.
     fn beats_in(&self, run: &Run) -> Vec<Key> {
         let mut beats = run.story().beats(&*run.session());
-        if run.story().is_empty() && !self.scenario.has_moves() {
-            beats.extend(run.session().trace().notable());
-        }
 
         let scenes = self.scenes();
         if let Some((first, last)) = scenes.first().zip(scenes.last()) {
@@ -73,7 +76,7 @@ impl OpenDocument {
 
     pub(super) fn notify_of_end(&mut self) {
         let text = if self.awaits_call() || self.quiz || is_recorded(&self.scenario) {
-            "That was the last highlight.".to_owned()
+            "That was the last beat.".to_owned()
         } else {
             self.run.story().conclusion(&*self.run.session())
         };
@@ -81,7 +84,7 @@ impl OpenDocument {
         self.say(text);
     }
 
-    /// The target of *Next* when the run has no beat left: the first beat of a longer run. Two stops take precedence:
+    /// The target of *Next* when the run has no beat left: the first beat of a longer run. Two moments take precedence:
     /// the run's last event, if all messages are shown, and the end of the set-up, such as a follower catching up.
     fn further_beat(&self) -> Option<Key> {
         let last = self.last_moment().filter(|&last| last > self.now.at && !self.is_story());

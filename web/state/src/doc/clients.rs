@@ -77,7 +77,8 @@ impl OpenDocument {
         let last_message = || steps.find(|&at| !story.is_unfinished(trace, invoked, at));
         let result = story.result_of(call).filter(|&at| at > self.now).or_else(last_message);
 
-        let lock = story.stops().into_iter().find(|&stop| stop > self.now && holds(stop) && !holds(self.now));
+        let lock =
+            story.main_beats().into_iter().find(|&beat| beat > self.now && holds(beat) && !holds(self.now));
         let violations =
             trace.violations().iter().filter_map(|violation| Some(trace.event(violation.event)?.key));
         violations.filter(|&at| at > self.now).chain(lock).chain(result).min()

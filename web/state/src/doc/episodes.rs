@@ -28,12 +28,6 @@ impl OpenDocument {
         step.filter(|step| step.at <= self.scenario.until || !session.trace().has_moves())
     }
 
-    /// The outcomes and faults of a run. A run without outcomes has its changes of role and clock instead.
-    pub fn stops(&self) -> Vec<Key> {
-        let run = &self.run;
-        if run.story().is_empty() { run.session().trace().notable() } else { run.story().stops() }
-    }
-
     /// The steps after the playhead, as far as the run is computed.
     pub fn steps_ahead(&self) -> impl Iterator<Item = Key> {
         successors(self.step_in(&self.run, self.now), |&now| self.step_in(&self.run, now))

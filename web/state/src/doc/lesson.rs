@@ -10,16 +10,16 @@ use crate::doc::OpenDocument;
 pub struct Lesson {
     pub scenario: Scenario,
     /// In order.
-    pub scenes: Vec<LessonBeat>,
+    pub scenes: Vec<LessonScene>,
     /// The moment at which the run answers the lesson's question.
     pub answered: Key,
     /// The presenter's notes: the thing to point at, the question, and its answer.
     pub notes: [String; 3],
 }
 
-/// A beat with an author's caption and picture.
+/// The caption and the picture that an author has chosen for one beat.
 #[derive(Clone, Debug, PartialEq)]
-pub struct LessonBeat {
+pub struct LessonScene {
     pub at: Key,
     pub caption: String,
     pub focus: Focus,
@@ -43,14 +43,14 @@ impl OpenDocument {
     }
 
     /// The open lesson's scenes. An edited run has none, since their captions may be wrong.
-    pub fn scenes(&self) -> &[LessonBeat] {
+    pub fn scenes(&self) -> &[LessonScene] {
         let until = self.scenario.until;
         let is_unedited = |lesson: &&Lesson| Scenario { until, ..lesson.scenario.clone() } == *self.scenario;
         self.lesson.as_deref().filter(is_unedited).map_or(&[], |lesson| &lesson.scenes)
     }
 
     /// Returns the next scene, once the playhead has entered its time span.
-    pub fn scene(&self) -> Option<&LessonBeat> {
+    pub fn scene(&self) -> Option<&LessonScene> {
         let next = self.scenes().iter().find(|scene| scene.at >= self.now);
         next.filter(|scene| scene.focus.from.is_none_or(|from| from <= self.now.at))
     }

@@ -26,7 +26,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Entry, Scenario};
 use lightcone_sim::time::Ns;
 
-pub use self::lesson::{Lesson, LessonBeat};
+pub use self::lesson::{Lesson, LessonScene};
 use crate::doc::branches::Branches;
 use crate::opening::Opening;
 use crate::run::{Clock, Run, fitted};
@@ -181,7 +181,7 @@ pub enum DocumentAction {
     Step,
     StepBack,
     /// Goes to the next (`true`) or previous beat. The story plays to the next one.
-    Highlight(bool),
+    Beat(bool),
     ToStart,
     ToEnd,
     Go(Key),
@@ -400,8 +400,8 @@ impl Reducer for OpenDocument {
             }
             DocumentAction::Step => doc.step(),
             DocumentAction::StepBack => doc.step_back(),
-            DocumentAction::Highlight(true) => doc.next_beat(),
-            DocumentAction::Highlight(false) => doc.previous_beat(),
+            DocumentAction::Beat(true) => doc.next_beat(),
+            DocumentAction::Beat(false) => doc.previous_beat(),
             DocumentAction::ToStart => {
                 doc.playing = false;
                 doc.now = Key::START;

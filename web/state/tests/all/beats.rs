@@ -34,8 +34,8 @@ fn act(doc: Rc<OpenDocument>, action: Action) -> Rc<OpenDocument> {
 }
 
 fn next(doc: &Rc<OpenDocument>) -> Rc<OpenDocument> {
-    let playing = doc.clone().reduce(DocumentAction::Highlight(true));
-    if playing.playing { playing.reduce(DocumentAction::Highlight(true)) } else { playing }
+    let playing = doc.clone().reduce(DocumentAction::Beat(true));
+    if playing.playing { playing.reduce(DocumentAction::Beat(true)) } else { playing }
 }
 
 /// `start`, and the document after each press of *Next* that moves the playhead.
@@ -78,7 +78,7 @@ fn back_undoes_next_and_no_beat_repeats() {
             for pair in path.windows(2).rev() {
                 assert!(pair[0].now < pair[1].now, "{name}, seed {seed}");
                 assert_ne!(sentence(&pair[0]), sentence(&pair[1]), "{name}, seed {seed}");
-                back = back.reduce(DocumentAction::Highlight(false));
+                back = back.reduce(DocumentAction::Beat(false));
                 assert_eq!(back.now, pair[0].now, "{name}, seed {seed}");
             }
         }
@@ -104,7 +104,7 @@ fn next_passes_over_idle_timers_and_ends_without_an_error() {
     let over = next(last);
     assert_eq!((over.now, &over.trouble), (last.now, &None));
     assert!(over.notice.as_deref().is_some_and(|it| it.starts_with("The end. ")));
-    assert_eq!(over.reduce(DocumentAction::Highlight(false)).notice, None);
+    assert_eq!(over.reduce(DocumentAction::Beat(false)).notice, None);
 }
 
 #[test]

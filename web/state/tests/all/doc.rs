@@ -265,24 +265,24 @@ fn a_crash_inside_an_event_falls_between_its_effects() {
 }
 
 #[test]
-fn a_highlight_is_many_steps_on_and_the_way_back_is_the_same() {
-    let elected = after(&raft(Ns::ZERO), [DocumentAction::ToStart, DocumentAction::Highlight(true)]);
-    let later = after(&elected, [DocumentAction::Highlight(true)]);
+fn a_beat_is_many_steps_on_and_the_way_back_is_the_same() {
+    let elected = after(&raft(Ns::ZERO), [DocumentAction::ToStart, DocumentAction::Beat(true)]);
+    let later = after(&elected, [DocumentAction::Beat(true)]);
     assert!(later.place().0 > elected.place().0 + 1);
     let leader = elected.last_event().expect("somebody is elected").node;
     let status = elected.run.session().trace().status(leader, elected.now);
     assert_eq!(status.map(|status| status.role), Some("leader"));
-    assert_eq!(after(&elected, [DocumentAction::Step, DocumentAction::Highlight(false)]).now, elected.now);
-    let back = after(&later, [DocumentAction::Highlight(false)]);
+    assert_eq!(after(&elected, [DocumentAction::Step, DocumentAction::Beat(false)]).now, elected.now);
+    let back = after(&later, [DocumentAction::Beat(false)]);
     assert_eq!(back.now, elected.now);
-    assert_eq!(after(&back, [DocumentAction::Highlight(false)]).now, Key::START);
+    assert_eq!(after(&back, [DocumentAction::Beat(false)]).now, Key::START);
 }
 
 #[test]
-fn after_the_last_highlight_the_run_becomes_longer_only_for_another() {
+fn after_the_last_beat_the_run_becomes_longer_only_for_another() {
     let mut doc = after(&raft(Ns::s(2)), [DocumentAction::ToEnd]);
     let until = doc.scenario.until;
-    let over = after(&doc, [DocumentAction::Highlight(true)]);
+    let over = after(&doc, [DocumentAction::Beat(true)]);
     if over.notice.is_some() {
         assert_eq!((over.now, over.scenario.until), (doc.now, until));
     }
@@ -293,21 +293,18 @@ fn after_the_last_highlight_the_run_becomes_longer_only_for_another() {
         };
         session.trace().nodes().iter().find(leads).expect("somebody leads")
     };
-    doc = after(
-        &done(&doc, Intervention::Now(Action::Crash { node: leader })),
-        [DocumentAction::Highlight(true)],
-    );
+    doc = after(&done(&doc, Intervention::Now(Action::Crash { node: leader })), [DocumentAction::Beat(true)]);
     assert!(doc.now.at > until && doc.scenario.until == doc.now.at, "{} {:?}", doc.now.at, doc.trouble);
 }
 
 #[test]
 fn a_story_plays_to_its_next_outcome_and_a_second_press_jumps_there() {
     let start = after(&raft(Ns::ZERO), [DocumentAction::WantStory(true)]);
-    let outcome = start.run.story().stops()[0];
-    let playing = after(&start, [DocumentAction::Highlight(true), DocumentAction::Advance(1)]);
+    let outcome = start.run.story().main_beats()[0];
+    let playing = after(&start, [DocumentAction::Beat(true), DocumentAction::Advance(1)]);
     assert!(playing.playing && start.now < playing.now && playing.now < outcome);
 
-    for action in [DocumentAction::Highlight(true), DocumentAction::Advance(1_000)] {
+    for action in [DocumentAction::Beat(true), DocumentAction::Advance(1_000)] {
         let there = after(&playing, [action]);
         assert_eq!((there.now, there.playing), (outcome, false));
     }
@@ -316,6 +313,6 @@ fn a_story_plays_to_its_next_outcome_and_a_second_press_jumps_there() {
 #[test]
 fn back_from_a_storys_first_messages_keeps_the_nodes_started() {
     let start = after(&raft(Ns::ZERO), [DocumentAction::WantStory(true)]);
-    let back = after(&start, [DocumentAction::Step, DocumentAction::Step, DocumentAction::Highlight(false)]);
+    let back = after(&start, [DocumentAction::Step, DocumentAction::Step, DocumentAction::Beat(false)]);
     assert_eq!(back.now, Key::end_of(Ns::ZERO));
 }

@@ -27,7 +27,7 @@ impl Reader {
             let (word, name) = step.rsplit_once(' ').unwrap_or((step, "A"));
             let node: NodeId = name.parse().unwrap();
             match word {
-                "next" => [DocumentAction::Highlight(true), DocumentAction::Pause]
+                "next" => [DocumentAction::Beat(true), DocumentAction::Pause]
                     .into_iter()
                     .for_each(|it| self.press(it)),
                 "time-out" => self.choose(name, ""),

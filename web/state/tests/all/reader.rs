@@ -71,9 +71,9 @@ impl Reader {
         self.press(DocumentAction::WantStory(true));
         let mut captions = Vec::new();
         for _ in 0..60 {
-            self.press(DocumentAction::Highlight(true));
+            self.press(DocumentAction::Beat(true));
             if self.doc.playing {
-                self.press(DocumentAction::Highlight(true));
+                self.press(DocumentAction::Beat(true));
             }
             captions.push(self.caption());
             if self.doc.notice.is_some() {

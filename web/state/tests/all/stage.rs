@@ -125,7 +125,7 @@ fn a_call_or_a_fault_from_the_quiet_start_yields_an_episode() {
         } else {
             // An answer alone would be an episode of any protocol.
             let called = call(&quiet, 0, A);
-            !declares(&called.reduce(DocumentAction::Highlight(true)).reduce(DocumentAction::Highlight(true)))
+            !declares(&called.reduce(DocumentAction::Beat(true)).reduce(DocumentAction::Beat(true)))
         }
     };
 
@@ -138,8 +138,11 @@ fn a_call_or_a_fault_from_the_quiet_start_yields_an_episode() {
 fn every_protocol_opens_with_its_purpose_and_has_a_lab() {
     for entry in lightcone_protocols::all().iter().filter(|entry| !entry.is_program()) {
         let (quiet, _) = start(entry.name);
-        let sentence = quiet.invitation().expect(entry.name);
-        assert!(sentence.starts_with(entry.summary) && sentence.contains(". Press "), "{sentence}");
+        let invitation = quiet.invitation().expect(entry.name);
+        assert!(
+            invitation.purpose == entry.summary && invitation.advice.starts_with("Press "),
+            "{invitation:?}"
+        );
         // `gossip` is the manual's example of a whole protocol.
         assert_eq!(lightcone_labs::main_lab(entry.name).is_some(), entry.name != "gossip", "{}", entry.name);
     }

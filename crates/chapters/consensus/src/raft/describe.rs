@@ -20,7 +20,7 @@ pub(super) fn status(state: &State, stable: &Stable) -> Status {
         State::Client(_) => Status { role: "client", weight: Weight::Thin, epoch: None },
         State::Server(server) => match server.role {
             Role::Follower { .. } => Status { role: "follower", weight: Weight::Thin, epoch },
-            Role::Candidate { .. } => Status { role: "candidate", weight: Weight::Dashed, epoch },
+            Role::Candidate { .. } => Status { role: Status::CANDIDATE, weight: Weight::Dashed, epoch },
             Role::Leader { .. } => Status { role: "leader", weight: Weight::Thick, epoch },
             Role::PreCandidate { .. } => Status { role: "pre-candidate", weight: Weight::Dashed, epoch },
         },

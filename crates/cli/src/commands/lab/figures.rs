@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use lightcone_class::AnyExercise;
 use lightcone_diagram::chart::Size;
 use lightcone_diagram::{self as diagram, Caption, Flow, Theme, svg_of_either, svg_on, svg_with_caption};
-use lightcone_labs::{self as labs, Beat, Lab, Room, Scenes, Step};
+use lightcone_labs::{self as labs, Lab, Room, Scenes, Step, StepBeat};
 use lightcone_raster::Painter;
 use lightcone_sim::registry::ProtocolEntry;
 
@@ -106,11 +106,14 @@ fn figures(
     for (place, step) in lab.steps.iter().enumerate() {
         let exercise = AnyExercise::sample(step.exercise, registry)?;
         let text = exercise.as_ref().map_or_else(|| labs::summed_up(&step.prose), AnyExercise::question);
-        for (beat, ending) in [(Beat::Tell, ""), (Beat::Answer, "-answer"), (Beat::Solution, "-solution")] {
+        for (beat, ending) in
+            [(StepBeat::Tell, ""), (StepBeat::Answer, "-answer"), (StepBeat::Solution, "-solution")]
+        {
             let name = format!("{}{ending}", place + 1);
-            if is_wanted(&name) && (beat == Beat::Tell || (args.answers && step.beats().contains(&beat))) {
+            if is_wanted(&name) && (beat == StepBeat::Tell || (args.answers && step.beats().contains(&beat)))
+            {
                 let shapes =
-                    match exercise.as_ref().and_then(|it| it.shapes(beat == Beat::Answer, room(step))) {
+                    match exercise.as_ref().and_then(|it| it.shapes(beat == StepBeat::Answer, room(step))) {
                         Some(shapes) => Ok(shapes),
                         None => scenes.at(place, beat).map(|scene| scene.shapes(step, room(step))),
                     };

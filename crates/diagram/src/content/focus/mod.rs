@@ -5,6 +5,7 @@ mod headlines;
 mod highlight;
 mod label;
 mod phases;
+mod reworded;
 mod search;
 mod stays;
 mod subject;

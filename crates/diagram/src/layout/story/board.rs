@@ -86,7 +86,7 @@ pub(super) struct Part {
     pub head: Head,
     pub width: Width,
     /// The column's marks, in the order of time.
-    pub stops: Vec<PlacedEvent>,
+    pub marks: Vec<PlacedEvent>,
     pub strong: Set<MsgId>,
     /// The nodes that take part in the episode's all-to-all phase, if it has one.
     pub mesh: Vec<NodeId>,
@@ -109,7 +109,7 @@ impl Part {
             rank: Rank::Step,
             head: Head::default(),
             width: Width::Wide,
-            stops: Vec::new(),
+            marks: Vec::new(),
             strong: Set::new(),
             mesh: Vec::new(),
             waits: Vec::new(),
@@ -141,8 +141,8 @@ impl Board {
         self.parts.last().map_or(0.0, |last| last.to)
     }
 
-    pub fn stops(&self) -> impl DoubleEndedIterator<Item = &PlacedEvent> {
-        self.parts.iter().flat_map(|part| &part.stops)
+    pub fn marks(&self) -> impl DoubleEndedIterator<Item = &PlacedEvent> {
+        self.parts.iter().flat_map(|part| &part.marks)
     }
 
     /// The index of the part that holds the playhead.
@@ -159,7 +159,7 @@ impl Board {
         let step =
             trace.last_event(now).filter(|&id| trace.received_at(id).chain(sent(trace, id)).next().is_some());
         let has_step =
-            step.is_none_or(|id| self.stops().any(|stop| stop.event == id) || story.is_routine(session, id));
+            step.is_none_or(|id| self.marks().any(|mark| mark.event == id) || story.is_routine(session, id));
 
         let part = self.place_of(session, now).map(|place| &self.parts[place]);
         now < self.expires
@@ -218,7 +218,7 @@ impl<'a> Writer<'a> {
             NEVER => open.end.min(Key::end_of(trace.reached())),
             expires => Key::end_of(expires.at.since(Ns(1))).min(expires),
         };
-        planned.max(self.telling.now).max(open.stops.last().map_or(Key::START, |last| last.at))
+        planned.max(self.telling.now).max(open.marks.last().map_or(Key::START, |last| last.at))
     }
 
     /// The number of episodes whose first outcome is at or before the playhead.
@@ -246,7 +246,7 @@ impl<'a> Writer<'a> {
         let place = known.place_of(self.session, drawn)?;
         let closed = &known.parts[..place];
         let open = &known.parts[place];
-        let drawn = open.stops.iter().map(|stop| stop.at).rfind(|&at| at <= drawn).unwrap_or(open.after);
+        let drawn = open.marks.iter().map(|mark| mark.at).rfind(|&at| at <= drawn).unwrap_or(open.after);
         let is_near = open.fold() == Fold::Open
             && open.after <= self.telling.now
             && self.begun() < open.episodes.start + IN_SIGHT;
@@ -282,10 +282,10 @@ impl<'a> Writer<'a> {
     fn has_marks_of(&self, part: &Part, drawn: Key) -> bool {
         let kept = self.kept(part.after, part.end.min(drawn)).events;
         let mut kept = kept.iter().filter(|(_, (_, reason))| *reason == Reason::Kept);
-        let mut stops = part.stops.iter().filter(|stop| stop.at <= drawn);
-        stops.all(|stop| key_of(self.session.trace(), stop.event) == stop.at)
+        let mut marks = part.marks.iter().filter(|mark| mark.at <= drawn);
+        marks.all(|mark| key_of(self.session.trace(), mark.event) == mark.at)
             && (part.fold() == Fold::Strip
-                || kept.all(|(&at, _)| part.stops.iter().any(|stop| stop.at == at)))
+                || kept.all(|(&at, _)| part.marks.iter().any(|mark| mark.at == at)))
     }
 
     /// The board after the reader has slid it back: as it was at the end of `episode`, followed by a strip that counts
@@ -314,7 +314,7 @@ impl<'a> Writer<'a> {
                 && let Some(last) = board.parts.last_mut().filter(|last| self.is_old_repeat(last, &part))
             {
                 let kept = self.kept(part.after, part.end);
-                part.stops = self.stops_of(&kept);
+                part.marks = self.marks_of(&kept);
                 last.strong.extend(kept.strong.into_iter().filter(|_| self.stage.is_planned_whole()));
                 last.absorb(part);
                 continue;
@@ -328,7 +328,7 @@ impl<'a> Writer<'a> {
             if !self.stage.is_planned_whole() {
                 self.fit(
                     board,
-                    begun.is_some_and(|(old, drawn)| old.stops.iter().any(|stop| stop.at <= drawn)),
+                    begun.is_some_and(|(old, drawn)| old.marks.iter().any(|mark| mark.at <= drawn)),
                 );
             }
             if !is_over {
@@ -419,31 +419,31 @@ impl<'a> Writer<'a> {
 
         if let Some((old, drawn)) = begun {
             part.width = old.width;
-            part.stops.extend(old.stops.iter().filter(|stop| stop.at <= drawn));
+            part.marks.extend(old.marks.iter().filter(|mark| mark.at <= drawn));
             part.strong.clone_from(&old.strong);
             // A mark that was an extra before an edit may lead to an outcome after it, and must then stay longer.
-            for stop in part.stops.iter_mut().filter(|stop| stop.is_strong(session.trace(), &cast.strong)) {
-                stop.reason = stop.reason.max(Reason::Episode);
+            for mark in part.marks.iter_mut().filter(|mark| mark.is_strong(session.trace(), &cast.strong)) {
+                mark.reason = mark.reason.max(Reason::Episode);
             }
         }
 
         let rank = (part.subject == Subject::Episode).then_some(part.rank);
         let mut expires = cast.add_extras(session, story, telling.now, rank).min(far_fault);
         cast.strong = evidence.unwrap_or(cast.strong);
-        part.stops.extend(self.stops_of(&cast));
+        part.marks.extend(self.marks_of(&cast));
         part.strong.extend(cast.strong);
         part.share_time(session.trace(), begun.map_or(Key::START, |(_, drawn)| drawn));
 
         // Leave the heading empty until the playhead reaches the column's first mark or outcome. Otherwise older
         // columns would shrink to make room for a column in which nothing is visible yet.
         let outcome = self.episodes[part.episodes.clone()].first().map_or(NEVER, |episode| episode.first());
-        match part.stops.first().map_or(outcome, |first| first.at.min(outcome)) {
+        match part.marks.first().map_or(outcome, |first| first.at.min(outcome)) {
             first if first > telling.now && !part.is_over(session, telling.now) => {
                 expires = expires.min(first)
             }
             _ => part.head = self.head_of(part),
         }
-        part.stops.retain(|stop| stop.at < expires);
+        part.marks.retain(|mark| mark.at < expires);
         expires
     }
 

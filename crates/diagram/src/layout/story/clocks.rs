@@ -67,17 +67,17 @@ impl Part {
     pub fn share_time(&mut self, trace: &Trace, drawn: Key) {
         let Some((start, end)) = self.scaled_time(trace) else { return };
         let mut before = start.at;
-        for stop in self.stops.iter_mut().filter(|stop| start < stop.at && stop.at <= end) {
-            if stop.at > drawn {
-                stop.share = stop.at.at.since(before).0 as f64 / end.at.since(start.at).0 as f64;
+        for mark in self.marks.iter_mut().filter(|mark| start < mark.at && mark.at <= end) {
+            if mark.at > drawn {
+                mark.share = mark.at.at.since(before).0 as f64 / end.at.since(start.at).0 as f64;
             }
-            before = stop.at.at;
+            before = mark.at.at;
         }
     }
 
     fn bars(&self, trace: &Trace, board: &Board, em: f64) -> impl Iterator<Item = Bar> {
-        let is_whole = self.stops.iter().map(|stop| stop.share).sum::<f64>() > 0.95;
-        let placed = self.waits.iter().filter(|wait| self.stops.iter().any(|stop| stop.event == wait.end));
+        let is_whole = self.marks.iter().map(|mark| mark.share).sum::<f64>() > 0.95;
+        let placed = self.waits.iter().filter(|wait| self.marks.iter().any(|mark| mark.event == wait.end));
         placed.map(move |wait| {
             let [from, to] = [wait.set, wait.end].map(|id| board.x_of(key_of(trace, id)) * em);
             let time = self.scaled_time(trace).filter(|_| is_whole && wait.set.node == wait.end.node);
@@ -90,8 +90,8 @@ impl Part {
 
     /// The intervals between the column's consecutive marks at whose start some node's clock is wrong.
     fn stretches(&self, trace: &Trace) -> Vec<Stretch> {
-        let marks = self.stops.iter().map(|stop| (stop.at.at, stop.x));
-        let points: Vec<(Ns, f64)> = [(self.after.at, self.from)].into_iter().chain(marks).collect();
+        let placed = self.marks.iter().map(|mark| (mark.at.at, mark.x));
+        let points: Vec<(Ns, f64)> = [(self.after.at, self.from)].into_iter().chain(placed).collect();
         let all = points.windows(2).map(|pair| Stretch { from: pair[0], to: pair[1] });
         all.filter(|it| it.from.0 < it.to.0 && Skew::all(trace, Key::end_of(it.from.0)).next().is_some())
             .collect()

@@ -114,7 +114,7 @@ impl Writer<'_> {
         for part in &mut board.parts {
             let length = part.to - part.from;
             let factor = 1.0 - share * slack(part) / length;
-            part.stops.iter_mut().for_each(|stop| stop.x = from + (stop.x - part.from) * factor);
+            part.marks.iter_mut().for_each(|mark| mark.x = from + (mark.x - part.from) * factor);
             part.from = from;
             part.to = from + length * factor;
             from = part.to;
@@ -124,15 +124,15 @@ impl Writer<'_> {
     /// Shrinks columns until the board fits. Columns without evidence give up more, and sooner, than those with it.
     fn make_room_for_evidence(&self, board: &mut Board, most: f64) {
         let evidence = &self.stage.view.unfolded;
-        let has_evidence = |part: &Part| part.stops.iter().any(|stop| evidence.contains(&stop.event));
+        let has_evidence = |part: &Part| part.marks.iter().any(|mark| evidence.contains(&mark.event));
         let widths = |of_evidence: Width, of_others: Width| {
             move |part: &mut Part| part.width = if has_evidence(part) { of_evidence } else { of_others }
         };
-        let shed = |least: Reason| move |part: &mut Part| part.stops.retain(|stop| stop.reason >= least);
+        let shed = |least: Reason| move |part: &mut Part| part.marks.retain(|mark| mark.reason >= least);
         let leave_out = |part: &mut Part| {
             if !has_evidence(part) && part.fold() != Fold::Strip && part.end < self.telling.now {
                 part.subject = Subject::Later;
-                part.stops.retain(|stop| !stop.kind.is_activation());
+                part.marks.retain(|mark| !mark.kind.is_activation());
             }
         };
 

@@ -132,9 +132,9 @@ impl Layout {
     pub(super) fn counts_of_subjects(&self, session: &dyn Session, board: &Board) -> Vec<(EventId, Picture)> {
         let mut counts = Vec::clone(&self.tail.decisions);
         for part in board.parts.iter().rev().filter(|part| part.subject == Subject::Episode) {
-            let kept = part.stops.iter().filter(|stop| stop.reason == Reason::Kept);
-            let marks = Marks { events: kept.map(|stop| stop.event).collect(), ..Marks::default() };
-            let Some(last) = part.stops.last() else { continue };
+            let kept = part.marks.iter().filter(|mark| mark.reason == Reason::Kept);
+            let marks = Marks { events: kept.map(|mark| mark.event).collect(), ..Marks::default() };
+            let Some(last) = part.marks.last() else { continue };
 
             for (event, count) in decisions(session, &marks, last.at.at) {
                 let is_short = matches!(count.form, Form::Count { have, need, .. } if have < need);
@@ -168,7 +168,7 @@ impl Writer<'_> {
         if board.length() > most {
             return Err(NoBoard::TooLong);
         }
-        if board.stops().next().is_none() {
+        if board.marks().next().is_none() {
             return Err(NoBoard::NoStory);
         }
         board.scale_to(if board.length() < self.room * MAX_SQUEEZE { self.room } else { board.length() });
@@ -180,7 +180,7 @@ impl Writer<'_> {
         let widths = |of_subjects: Width, of_others: Width| {
             move |part: &mut Part| part.width = if part.has_any(subjects) { of_subjects } else { of_others }
         };
-        let shed = |least: Reason| move |part: &mut Part| part.stops.retain(|stop| stop.reason >= least);
+        let shed = |least: Reason| move |part: &mut Part| part.marks.retain(|mark| mark.reason >= least);
         let leave_out = |part: &mut Part| {
             if !part.has_any(subjects) && part.subject == Subject::Episode {
                 part.subject = Subject::Later;
@@ -246,7 +246,7 @@ impl Writer<'_> {
 
 impl Part {
     fn has_any(&self, subjects: &Marks) -> bool {
-        self.stops.iter().any(|stop| subjects.events.contains(&stop.event))
+        self.marks.iter().any(|mark| subjects.events.contains(&mark.event))
     }
 }
 

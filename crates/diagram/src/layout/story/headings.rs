@@ -99,7 +99,7 @@ impl Writer<'_> {
             Fold::Open if self.stage.heading_width(part) == Width::Least => part.head.lengths[2],
             // Until its outcome, a column may be headed by its latest fault. If time runs down, four lines leave room
             // for that text and the playhead's time label. The same minimum applies if time runs right.
-            Fold::Open if part.stops.iter().any(|stop| !stop.kind.is_activation()) => {
+            Fold::Open if part.marks.iter().any(|mark| !mark.kind.is_activation()) => {
                 part.head.lengths[0].max(row(4))
             }
             Fold::Open => part.head.lengths[0].max(states),

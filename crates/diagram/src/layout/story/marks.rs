@@ -32,7 +32,7 @@ impl Writer<'_> {
         let session = self.session;
         let trace = session.trace();
         let strong: Set<MsgId> = board.parts.iter().flat_map(|part| &part.strong).copied().collect();
-        let events = board.stops().filter(|stop| stop.has_dot()).map(|stop| stop.event).collect();
+        let events = board.marks().filter(|mark| mark.has_dot()).map(|mark| mark.event).collect();
         let mut focus = Marks { events, is_story: true, ..Marks::default() };
         let quiet = trace.lanes().map(|(_, lane)| vec![true; lane.events.len()]).collect();
         let mut folds = Folds { quiet, ..Folds::default() };
@@ -40,15 +40,15 @@ impl Writer<'_> {
         let mut labelled = Vec::new();
         for part in &board.parts {
             let is_open = part.fold() == Fold::Open;
-            for stop in part.stops.iter().filter(|stop| stop.has_dot()) {
-                let Some(lane) = trace.nodes().index(stop.event.node) else { continue };
-                folds.quiet[lane][stop.event.index as usize - 1] = false;
-                focus.narrow.extend((!is_open).then_some(stop.event));
-                if is_open && (stop.reason > Reason::Extra || stop.is_strong(trace, &strong)) {
-                    focus.timers.insert(stop.event);
+            for mark in part.marks.iter().filter(|mark| mark.has_dot()) {
+                let Some(lane) = trace.nodes().index(mark.event.node) else { continue };
+                folds.quiet[lane][mark.event.index as usize - 1] = false;
+                focus.narrow.extend((!is_open).then_some(mark.event));
+                if is_open && (mark.reason > Reason::Extra || mark.is_strong(trace, &strong)) {
+                    focus.timers.insert(mark.event);
                 }
 
-                let unhandled = sent(trace, stop.event).take(MESSAGES).filter(|&id| {
+                let unhandled = sent(trace, mark.event).take(MESSAGES).filter(|&id| {
                     let is_cut =
                         trace.message(id).is_some_and(|it| it.fate_at(until.instant()) == FateKind::Cut);
                     let is_news = || {
@@ -57,7 +57,7 @@ impl Writer<'_> {
                     };
                     handler(trace, id, until).is_none() && (strong.contains(&id) || is_news())
                 });
-                for id in trace.received_at(stop.event).chain(unhandled) {
+                for id in trace.received_at(mark.event).chain(unhandled) {
                     folds
                         .single
                         .extend(summary_of(session, &self.stage.view, id).map(|summary| (id, summary)));
@@ -100,12 +100,12 @@ impl Writer<'_> {
 
         let unplaced = |node| vec![f64::NAN; trace.node_count_until(node, until) as usize];
         layout.events = trace.nodes().iter().map(unplaced).collect();
-        for stop in board.stops() {
-            let Some(lane) = trace.nodes().index(stop.event.node) else { continue };
+        for mark in board.marks() {
+            let Some(lane) = trace.nodes().index(mark.event.node) else { continue };
             // A recovery is followed at once by the node's boot event, so both get the same position.
-            let count = if stop.kind == EventKind::Recover { 2 } else { 1 };
-            let xs = layout.events[lane].iter_mut().skip(stop.event.index as usize - 1);
-            xs.take(count).for_each(|x| *x = stop.x * em);
+            let count = if mark.kind == EventKind::Recover { 2 } else { 1 };
+            let xs = layout.events[lane].iter_mut().skip(mark.event.index as usize - 1);
+            xs.take(count).for_each(|x| *x = mark.x * em);
         }
         place_quiet(trace, &layout.axis, &mut layout.events);
 

@@ -40,7 +40,7 @@
 //!   one that holds the playhead. (`Layout::board` and `is_board` refer only to the variant in `focused.rs`.)
 //! - A column is *open* (full size), *narrow* (shrunk), or a *strip*: a placeholder that counts hidden episodes. The
 //!   oldest columns *slide off* the board into a strip.
-//! - A *mark*, called a `stop` in the code, is an event that is drawn. *Kept* marks, such as faults and the reader's
+//! - A *mark* is an event that is drawn. *Kept* marks, such as faults and the reader's
 //!   edits, are the last to be dropped for space. *Extras* are no part of an episode, and are the first.
 //! - A *strong* message is emphasized and may get a label, usually because it led to an outcome. The others are faint.
 //! - A *count* shows a node's progress towards a quorum, such as 2 of 3 votes.
@@ -355,12 +355,12 @@ impl Layout {
             self.columns().iter().filter_map(|column| column.event).flat_map(|id| decisions_at(session, id));
         let since_outcome = board.parts.last().filter(|part| part.episodes.is_empty()).into_iter();
         let open =
-            counts_of_viewer(session, since_outcome.flat_map(|part| &part.stops).map(|stop| stop.event));
+            counts_of_viewer(session, since_outcome.flat_map(|part| &part.marks).map(|mark| mark.event));
         let mut counts: Vec<_> = counts.chain(open).collect();
         // A stall can be attached to the same event as the previous outcome. Both columns then yield the same count.
         counts.dedup();
         for part in board.parts.iter().filter(|part| trace.has_moves() && !part.episodes.is_empty()) {
-            let mut of_rivals = counts_of_candidates(session, part.stops.iter().map(|stop| stop.event));
+            let mut of_rivals = counts_of_candidates(session, part.marks.iter().map(|mark| mark.event));
             of_rivals.retain(|count| !counts.contains(count));
             counts.extend(of_rivals);
         }

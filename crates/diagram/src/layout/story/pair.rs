@@ -227,11 +227,11 @@ impl Board {
     fn keep_up_with(&mut self, other: &Board) -> bool {
         let mut moves = false;
         let mut common = Vec::new();
-        for stop in self.parts.iter_mut().flat_map(|part| &mut part.stops) {
-            if let Some(twin) = other.stops().find(|it| it.at == stop.at) {
-                moves |= twin.x > stop.x;
-                stop.least_x = twin.x.max(stop.x);
-                common.push(stop.at);
+        for mark in self.parts.iter_mut().flat_map(|part| &mut part.marks) {
+            if let Some(twin) = other.marks().find(|it| it.at == mark.at) {
+                moves |= twin.x > mark.x;
+                mark.least_x = twin.x.max(mark.x);
+                common.push(mark.at);
             }
         }
 

@@ -34,7 +34,7 @@ impl Part {
     /// The playhead's position in this column, in em. Between two marks it starts at `REST` and covers the remaining
     /// distance as time passes. Where time is drawn to scale, it starts at most 2 em after the mark.
     pub fn playhead(&self, now: Key) -> f64 {
-        let (past, future) = self.stops.split_at(self.stops.partition_point(|stop| stop.at <= now));
+        let (past, future) = self.marks.split_at(self.marks.partition_point(|mark| mark.at <= now));
         let Some(next) = future.first() else { return self.to };
         let (since, x) = past.last().map_or((self.after, self.from), |last| (last.at, last.x));
         let passed = now.at.since(since.at).0 as f64 / next.at.at.since(since.at).0.max(1) as f64;
@@ -51,10 +51,10 @@ impl Board {
     pub fn axis(&self, stage: &Layout, now: Key, end: f64) -> Axis {
         let mut points = vec![((Ns::ZERO, 0), 0.0)];
         for part in &self.parts {
-            for stop in part.stops.iter().take_while(|stop| stop.at <= now) {
-                points.push((stop.at.instant(), stop.x));
-                if part.stops.last().is_some_and(|last| last.at > stop.at) {
-                    points.push((stop.at.instant(), part.playhead(stop.at)));
+            for mark in part.marks.iter().take_while(|mark| mark.at <= now) {
+                points.push((mark.at.instant(), mark.x));
+                if part.marks.last().is_some_and(|last| last.at > mark.at) {
+                    points.push((mark.at.instant(), part.playhead(mark.at)));
                 }
             }
             points.extend((part.end <= now).then(|| (part.end.instant(), part.to)));
@@ -96,7 +96,7 @@ impl Written {
         // A partition can heal in the same instant as the playhead, but after it in event order. Its band must stay
         // open until then.
         let is_pending = |at| {
-            board.stops().any(|stop| stop.kind == EventKind::Heal && stop.at > now && stop.at.instant() == at)
+            board.marks().any(|mark| mark.kind == EventKind::Heal && mark.at > now && mark.at.instant() == at)
         };
         let mut bands = whole.bands.clone();
         bands.retain(|band| band.from <= now.instant());

@@ -46,7 +46,7 @@ impl Part {
         self.end = repeat.end;
         self.next = repeat.next;
         self.width = self.width.max(Width::Narrow);
-        self.stops.extend(repeat.stops.into_iter().filter(|stop| stop.reason == Reason::Kept));
+        self.marks.extend(repeat.marks.into_iter().filter(|mark| mark.reason == Reason::Kept));
     }
 }
 
@@ -128,12 +128,12 @@ impl Writer<'_> {
             return open.to <= self.room;
         }
 
-        let fitting = open.stops.iter().take_while(|stop| stop.x + stop.room.max(AHEAD) <= self.room).count();
-        let Some(beyond) = open.stops.get(fitting).filter(|stop| stop.at > self.telling.now) else {
+        let fitting = open.marks.iter().take_while(|mark| mark.x + mark.room.max(AHEAD) <= self.room).count();
+        let Some(beyond) = open.marks.get(fitting).filter(|mark| mark.at > self.telling.now) else {
             return false;
         };
         board.expires = beyond.at;
-        open.stops.truncate(fitting);
+        open.marks.truncate(fitting);
         open.to = self.room;
         true
     }
@@ -147,12 +147,12 @@ impl Writer<'_> {
         // Every column but the last is old, and may become narrow. While the last has no title and at most one mark,
         // such as a fault, the one before it is not old either, so that the latest outcome stays readable.
         let open = board.parts.last()?;
-        let is_old = age > usize::from(open.head.heading.title.is_empty() && open.stops.len() < 2);
+        let is_old = age > usize::from(open.head.heading.title.is_empty() && open.marks.len() < 2);
         let is_figure = self.telling.fills;
 
         // In a run of moves, never drop extras: a move is drawn with all its messages.
         let has_extras = !self.session.trace().has_moves()
-            && part.stops.iter().any(|stop| stop.reason == Reason::Extra && stop.at < self.last_moment());
+            && part.marks.iter().any(|mark| mark.reason == Reason::Extra && mark.at < self.last_moment());
         let follows = before.filter(|it| it.subject == Subject::Episode && part.subject == Subject::Episode);
         let is_call = follows.is_some() && self.is_another_call(part.episodes.start);
         let title = |part: &Part| self.episodes[part.episodes.start].heading(self.session).title;
@@ -212,7 +212,7 @@ impl Writer<'_> {
         let parts = &mut board.parts;
         match change {
             Change::Shed => {
-                parts[place].stops.retain(|it| it.reason > Reason::Extra || it.at >= self.last_moment())
+                parts[place].marks.retain(|it| it.reason > Reason::Extra || it.at >= self.last_moment())
             }
             Change::To(width) => parts[place].width = width,
             Change::Merge => {

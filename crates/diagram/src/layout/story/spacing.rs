@@ -124,15 +124,15 @@ pub(super) struct Dot {
 }
 
 impl Layout {
-    fn dot(&self, stop: &PlacedEvent, width: Width) -> Option<Dot> {
-        let y = self.lanes.across(stop.event.node).filter(|_| stop.has_dot())? / self.view.text_px;
-        Some(Dot { x: stop.x, y, reach: if width >= Width::Narrow { CLEAR * SMALL } else { CLEAR } })
+    fn dot(&self, mark: &PlacedEvent, width: Width) -> Option<Dot> {
+        let y = self.lanes.across(mark.event.node).filter(|_| mark.has_dot())? / self.view.text_px;
+        Some(Dot { x: mark.x, y, reach: if width >= Width::Narrow { CLEAR * SMALL } else { CLEAR } })
     }
 
     pub(super) fn dots(&self, parts: &[Part]) -> Vec<Dot> {
         parts
             .iter()
-            .flat_map(|part| part.stops.iter().filter_map(|stop| self.dot(stop, part.width)))
+            .flat_map(|part| part.marks.iter().filter_map(|mark| self.dot(mark, part.width)))
             .collect()
     }
 }
@@ -143,9 +143,9 @@ impl Board {
     pub fn x_of(&self, at: Key) -> f64 {
         let place = self.parts.partition_point(|part| part.end < at).min(self.parts.len() - 1);
         let part = &self.parts[place];
-        match part.stops[..part.stops.partition_point(|stop| stop.at <= at)].last() {
-            Some(stop) if stop.at == at => stop.x,
-            Some(stop) => stop.x + CLEAR,
+        match part.marks[..part.marks.partition_point(|mark| mark.at <= at)].last() {
+            Some(mark) if mark.at == at => mark.x,
+            Some(mark) => mark.x + CLEAR,
             None if part.fold() == Fold::Strip => part.to - CLEAR,
             None => part.from,
         }
@@ -157,15 +157,15 @@ impl Board {
         for part in &mut self.parts {
             part.from *= factor;
             part.to *= factor;
-            part.stops.iter_mut().for_each(|stop| stop.x *= factor);
+            part.marks.iter_mut().for_each(|mark| mark.x *= factor);
         }
     }
 }
 
 impl Writer<'_> {
-    pub fn stops_of(&self, cast: &Cast) -> Vec<PlacedEvent> {
+    pub fn marks_of(&self, cast: &Cast) -> Vec<PlacedEvent> {
         let trace = self.session.trace();
-        let stop = |(&at, &(event, reason)): (&Key, &(EventId, Reason))| {
+        let mark = |(&at, &(event, reason)): (&Key, &(EventId, Reason))| {
             let kind = trace.event(event)?.kind;
             let arrival = trace.received_at(event).next().and_then(|id| {
                 let sent = key_of(trace, trace.sender(id)?);
@@ -196,7 +196,7 @@ impl Writer<'_> {
                 x: 0.0,
             })
         };
-        cast.events.iter().filter(|_| !self.telling.states).filter_map(stop).collect()
+        cast.events.iter().filter(|_| !self.telling.states).filter_map(mark).collect()
     }
 
     /// Positions the columns from the index `first` on, and their marks. Each column starts where the previous ends.
@@ -206,12 +206,12 @@ impl Writer<'_> {
             let least = self.least_length(&board.parts[place]);
             board.parts[place].from = from;
 
-            let mut to = self.place_stops(board, place, self.stretch_of(&board.parts[place]));
+            let mut to = self.place_marks(board, place, self.stretch_of(&board.parts[place]));
             // If the heading makes the column longer than its marks need, spread the marks out, by a factor of at most
             // 2. This applies to narrow columns, whose arrows are very short, and to all columns of a focus.
             if (board.parts[place].fold() == Fold::Narrow || self.stage.is_board()) && to - from < least - 1.0
             {
-                to = self.place_stops(board, place, (least / (to - from)).min(2.0));
+                to = self.place_marks(board, place, (least / (to - from)).min(2.0));
             }
             board.parts[place].to = to.max(from + least).max(board.parts[place].least_to);
         }
@@ -226,7 +226,7 @@ impl Writer<'_> {
     ///
     /// For example, in a wide column B's receipt of a strong message is at least 5.4 em after A sends it, or 10.8 em
     /// with a `stretch` of 2, however long the message really took.
-    fn place_stops(&self, board: &mut Board, place: usize, stretch: f64) -> f64 {
+    fn place_marks(&self, board: &mut Board, place: usize, stretch: f64) -> f64 {
         let Part { from, width, .. } = board.parts[place];
         let gap = width.gap() * stretch;
         let across = |node| Some(self.stage.lanes.across(node)? / self.stage.view.text_px);
@@ -235,50 +235,50 @@ impl Writer<'_> {
         let mut arrows: Vec<Line> = Vec::new();
         let mut to = if self.stage.is_board() { from } else { from + 2.0 * gap };
 
-        for index in 0..board.parts[place].stops.len() {
-            let (before, rest) = board.parts[place].stops.split_at(index);
-            let mut stop = rest[0];
-            stop.x = match before.last() {
+        for index in 0..board.parts[place].marks.len() {
+            let (before, rest) = board.parts[place].marks.split_at(index);
+            let mut mark = rest[0];
+            mark.x = match before.last() {
                 None => from + gap * 0.8,
                 // Leave room for the arrow of a message to the crashed node, so that it ends before the recovery.
-                Some(last) if stop.kind == EventKind::Recover && last.room == LOSS => last.x + width.slant(),
+                Some(last) if mark.kind == EventKind::Recover && last.room == LOSS => last.x + width.slant(),
                 // Let the partition's wall begin well before the next mark, so that it is seen before a message hits
                 // it.
                 Some(last) if last.kind == EventKind::Cut && width < Width::Narrow => last.x + width.slant(),
                 Some(last) if !last.kind.is_activation() => last.x + gap,
                 Some(last) => last.x + gap / 5.0,
             };
-            if let Some(on_lane) = before.iter().rfind(|it| it.event.node == stop.event.node) {
-                stop.x = stop.x.max(on_lane.x + gap.max((on_lane.stamp + stop.stamp) / 2.0));
+            if let Some(on_lane) = before.iter().rfind(|it| it.event.node == mark.event.node) {
+                mark.x = mark.x.max(on_lane.x + gap.max((on_lane.stamp + mark.stamp) / 2.0));
             }
-            stop.x = stop.x.max(from + stop.stamp / 2.0).max(stop.least_x);
-            stop.x = stop.x.max(
-                before.last().map_or(from, |last| last.x) + stop.share * width.timer().min(self.room / 2.5),
+            mark.x = mark.x.max(from + mark.stamp / 2.0).max(mark.least_x);
+            mark.x = mark.x.max(
+                before.last().map_or(from, |last| last.x) + mark.share * width.timer().min(self.room / 2.5),
             );
             // If time runs down, a timestamp's text extends to the next lane, so keep it clear of marks on all lanes.
             if let Some(last) = before.last().filter(|_| self.stage.view.flow == Flow::TopToBottom) {
-                stop.x = stop.x.max(last.x + stop.stamp);
+                mark.x = mark.x.max(last.x + mark.stamp);
             }
 
             let mut start = None;
-            if let Some(Arrival { sender, sent, is_strong }) = stop.arrival {
+            if let Some(Arrival { sender, sent, is_strong }) = mark.arrival {
                 let slant =
                     if is_strong { width.slant() } else { (width.slant() / 2.0).max(Width::Least.slant()) };
                 let x = board.x_of(sent);
-                stop.x = stop.x.max(x + slant * stretch);
+                mark.x = mark.x.max(x + slant * stretch);
                 start = across(sender).map(|y| (x, y));
             }
-            if let Some(dot) = self.stage.dot(&stop, width) {
+            if let Some(dot) = self.stage.dot(&mark, width) {
                 let dot = clear_place(dot, start, &dots, &arrows);
-                stop.x = dot.x;
+                mark.x = dot.x;
                 dots.push(dot);
                 arrows.extend(start.map(|from| Line { from, to: (dot.x, dot.y) }));
             }
 
             let is_short = width >= if self.stage.is_planned_whole() { Width::Tight } else { Width::Narrow };
-            let room = if is_short { stop.room / 2.0 } else { stop.room };
-            to = to.max(stop.x + room.max(gap).max(stop.stamp / 2.0));
-            board.parts[place].stops[index] = stop;
+            let room = if is_short { mark.room / 2.0 } else { mark.room };
+            to = to.max(mark.x + room.max(gap).max(mark.stamp / 2.0));
+            board.parts[place].marks[index] = mark;
         }
         to
     }

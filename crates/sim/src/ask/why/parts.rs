@@ -176,7 +176,7 @@ impl Inquiry<'_> {
     /// The first sentence of the step's note, if it is short enough for a lane.
     pub(super) fn brief_note(self, step: EventId) -> Option<String> {
         let note = self.note(step)?;
-        let first = note.split(". ").next()?.trim_end_matches('.');
+        let first = words::sentences(&note).next().unwrap_or_default().trim_end_matches([' ', '.']);
         (first.chars().count() <= LANE_CHARS).then(|| first.to_owned())
     }
 

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use lightcone_class::Topic;
 use lightcone_class::question::{Question, case_of, cases};
-use lightcone_labs::Beat;
+use lightcone_labs::StepBeat;
 use lightcone_web::base::dom;
 use lightcone_web::base::icons::{Sign, icon};
 use lightcone_web::base::parts::retry::Retry;
@@ -69,7 +69,7 @@ pub fn Drilling(Props { topic, step }: &Props) -> Html {
         Ok(question) => question,
         Err(alert) => return alert,
     };
-    if step.beat == Some(Beat::Answer) {
+    if step.beat == Some(StepBeat::Answer) {
         return html! { <QuestionSheet {question} answers={drill.answers.clone()} is_marked=true /> };
     }
 

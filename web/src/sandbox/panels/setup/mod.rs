@@ -58,7 +58,7 @@ pub fn Setup(props: &SetupProps) -> Html {
             <p class="small">{ entry.map(|entry| entry.summary).unwrap_or_default() }</p>
             <div class="row">
                 { Button::new(Sign::Dice, "New seed", dice(&actions, scenario)).worded().html() }
-                { Button::new(Sign::Reset, "Reset", actions.working(DocumentAction::Reset)).worded().html() }
+                { Button::new(Sign::Reset, "Reset", actions.on_document_action(DocumentAction::Reset)).worded().html() }
             </div>
             { crate::state::warnings::list(scenario, "small setup-warnings") }
             if is_system {

@@ -21,7 +21,7 @@ use crate::state::run::protocol;
 pub enum Shown {
     /// A run's URL fragment.
     Run(String),
-    /// A run that steps by episodes: its URL fragment, and the number of its stops to show.
+    /// A run that steps by episodes: its URL fragment, and the number of its main beats to show.
     Story(String, usize),
     /// (lab id, first step counted from 1, number of steps after it)
     Lab(String, usize, usize),
@@ -37,9 +37,9 @@ impl Shown {
         if !doc.is_story() {
             return Shown::Run(fragment);
         }
-        let stops = doc.run.story().stops();
-        let passed = stops.partition_point(|&stop| stop <= doc.now);
-        Shown::Story(fragment, if passed == 0 { stops.len() } else { passed })
+        let beats = doc.run.story().main_beats();
+        let passed = beats.partition_point(|&beat| beat <= doc.now);
+        Shown::Story(fragment, if passed == 0 { beats.len() } else { passed })
     }
 
     fn into_deck(self) -> Shown {
@@ -124,8 +124,8 @@ impl Host {
             ),
             Host::Element => {
                 // A story's first step is its empty start.
-                let step = if let Shown::Story(_, stops) = shown {
-                    format!(" step=\"{}\"", stops + 1)
+                let step = if let Shown::Story(_, beats) = shown {
+                    format!(" step=\"{}\"", beats + 1)
                 } else {
                     String::new()
                 };

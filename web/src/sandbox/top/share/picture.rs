@@ -85,8 +85,8 @@ struct Choice {
     is_transparent: bool,
     /// The start and end times, as typed.
     span: (String, String),
-    /// Whether the visible part misses what the run is about, so that a slide should show its highlights instead.
-    prefers_highlights: bool,
+    /// Whether the visible part misses what the run is about, so that a slide should show the whole run instead.
+    prefers_whole_run: bool,
 }
 
 impl Choice {
@@ -110,7 +110,7 @@ impl Choice {
             theme,
             is_transparent: false,
             span: span.unwrap_or_default(),
-            prefers_highlights: is_plain && (is_over || has_more),
+            prefers_whole_run: is_plain && (is_over || has_more),
         }
     }
 
@@ -219,9 +219,9 @@ fn options(choice: &UseStateHandle<Choice>, status: &UseStateHandle<String>) -> 
         Callback::from(move |value: String| {
             let mut next = (*choice).clone();
             change(&mut next, value);
-            next.prefers_highlights &= next.shown == Shown::Moment && next.span == choice.span;
-            if next.prefers_highlights && next.size == Size::Slide {
-                (next.shown, next.span, next.prefers_highlights) = (Shown::End, Default::default(), false);
+            next.prefers_whole_run &= next.shown == Shown::Moment && next.span == choice.span;
+            if next.prefers_whole_run && next.size == Size::Slide {
+                (next.shown, next.span, next.prefers_whole_run) = (Shown::End, Default::default(), false);
             }
             status.set(String::new());
             choice.set(next);

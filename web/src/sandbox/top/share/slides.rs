@@ -72,7 +72,7 @@ lazy::chunk! {
 
 /// Whether a run's slides go on past the playhead. An improvised run ends there, but a prepared one has script entries ahead.
 pub fn is_prepared(doc: &OpenDocument) -> bool {
-    let has_begun = doc.stops().first().is_some_and(|&first| first <= doc.now);
+    let has_begun = doc.main_beats().first().is_some_and(|&first| first <= doc.now);
     doc.run.session().trace().is_sketch()
         || !has_begun
         || doc.scenario.script.iter().any(|entry| entry.at > doc.now.at)

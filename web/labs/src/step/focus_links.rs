@@ -1,5 +1,5 @@
-//! Phrases in the text that refer to marks in the diagram. Hovering over either highlights the other, and clicking a
-//! phrase focuses the scene on its marks.
+//! Focus links: words in a lab's text that refer to marks in the diagram. Hovering over either highlights the other,
+//! and clicking a link focuses the scene on its marks.
 
 use std::rc::Rc;
 
@@ -19,12 +19,12 @@ use yew::prelude::*;
 use crate::base::course::LoadedLab;
 use crate::step::sandbox::use_scene_state;
 
-/// The phrases of a step, identified by their index in `all`.
+/// The focus links of a step, identified by their index in `all`.
 #[derive(Clone, PartialEq)]
-pub struct Phrases {
-    /// Each phrase's link target, and the subjects that it resolves to.
+pub struct FocusLinks {
+    /// Each link's target, and the subjects that it resolves to.
     all: Rc<Vec<(Target, Vec<String>)>>,
-    /// The phrase whose mark is hovered in the diagram.
+    /// The focus link whose mark is hovered in the diagram.
     lit: Option<usize>,
     chosen: Option<usize>,
     onpoint: Callback<Option<usize>>,
@@ -32,34 +32,34 @@ pub struct Phrases {
 }
 
 #[hook]
-pub fn use_phrases(sandbox: &Actions, known: &LoadedLab, step: usize) -> Phrases {
-    // The index of the clicked phrase, and the document that was shown before the click.
+pub fn use_focus_links(sandbox: &Actions, known: &LoadedLab, step: usize) -> FocusLinks {
+    // The index of the clicked focus link, and the document that was shown before the click.
     let chosen = use_scene_state::<(usize, Rc<Document>)>(sandbox);
     let all = use_memo((known.clone(), step), |(known, step)| of_step(known, *step));
-    use_effect_with((sandbox.phrases.clone(), all.clone(), step), |(store, all, _)| {
+    use_effect_with((sandbox.focus_links.clone(), all.clone(), step), |(store, all, _)| {
         let subjects = all.iter().map(|(_, subjects)| subjects.clone()).collect();
-        store.set(pointer::Phrases { subjects, ..Default::default() });
+        store.set(pointer::FocusLinks { subjects, ..Default::default() });
     });
-    let onpoint = use_callback(sandbox.phrases.clone(), |in_text, store| {
-        store.set(pointer::Phrases { in_text, ..(*store.get()).clone() });
+    let onpoint = use_callback(sandbox.focus_links.clone(), |in_text, store| {
+        store.set(pointer::FocusLinks { in_text, ..(*store.get()).clone() });
     });
-    let lit = use_store(&sandbox.phrases).in_diagram;
+    let lit = use_store(&sandbox.focus_links).in_diagram;
     let onchoose = use_callback(
         (sandbox.clone(), all.clone(), chosen.clone()),
-        |phrase: usize, (sandbox, all, chosen)| {
-            let (Some(now), Some((target, subjects))) = (sandbox.document(), all.get(phrase)) else { return };
+        |link: usize, (sandbox, all, chosen)| {
+            let (Some(now), Some((target, subjects))) = (sandbox.document(), all.get(link)) else { return };
             let earlier = chosen.as_ref().filter(|(_, scene)| scene.scenario == now.scenario);
             let scene = earlier.map_or_else(|| Rc::new(now), |(_, scene)| scene.clone());
-            if earlier.is_some_and(|earlier| earlier.0 == phrase) {
+            if earlier.is_some_and(|earlier| earlier.0 == link) {
                 sandbox.show(&scene);
                 chosen.set(None);
             } else if let Some(document) = focused(&sandbox.doc.get().run, &scene, target, subjects) {
                 sandbox.show(&document);
-                chosen.set(Some((phrase, scene)));
+                chosen.set(Some((link, scene)));
             }
         },
     );
-    Phrases { all, lit, chosen: chosen.as_ref().map(|chosen| chosen.0), onpoint, onchoose }
+    FocusLinks { all, lit, chosen: chosen.as_ref().map(|chosen| chosen.0), onpoint, onchoose }
 }
 
 fn of_step(known: &LoadedLab, step: usize) -> Vec<(Target, Vec<String>)> {
@@ -71,7 +71,7 @@ fn of_step(known: &LoadedLab, step: usize) -> Vec<(Target, Vec<String>)> {
         let subjects = match target {
             _ if all.iter().any(|(other, _)| other == target) => continue,
             Target::Event(event) => vec![event.to_string()],
-            Target::Focus(subjects) => stage::phrase(lab, step, subjects),
+            Target::Focus(subjects) => stage::link_subjects(lab, step, subjects),
             _ => continue,
         };
         all.push((target.clone(), subjects));
@@ -97,7 +97,7 @@ fn in_inline(inline: &Inline) -> Vec<&Target> {
     }
 }
 
-/// Returns the scene focused on a phrase's marks, or `None` if the run has no such marks. Searches the scene's time
+/// Returns the scene focused on a focus link's marks, or `None` if the run has no such marks. Searches the scene's time
 /// span first.
 fn focused(run: &Run, scene: &Document, target: &Target, subjects: &[String]) -> Option<Document> {
     let session = run.session();
@@ -132,14 +132,14 @@ pub struct Props {
     pub children: Html,
 }
 
-/// A clickable phrase, which needs a `Phrases` context. Rendered as a `span`, because a `button` cannot wrap across
+/// A focus link, which needs a `FocusLinks` context. Rendered as a `span`, because a `button` cannot wrap across
 /// lines.
 #[component]
-pub fn Phrase(props: &Props) -> Html {
-    let phrases = use_context::<Phrases>();
-    let place = phrases.as_ref().and_then(|phrases| phrases.all.iter().position(|(to, _)| *to == props.to));
-    let (Some(phrases), Some(place)) = (phrases, place) else { return props.children.clone() };
-    let Phrases { lit, chosen, onpoint, onchoose, .. } = phrases;
+pub fn FocusLink(props: &Props) -> Html {
+    let links = use_context::<FocusLinks>();
+    let place = links.as_ref().and_then(|links| links.all.iter().position(|(to, _)| *to == props.to));
+    let (Some(links), Some(place)) = (links, place) else { return props.children.clone() };
+    let FocusLinks { lit, chosen, onpoint, onchoose, .. } = links;
     let is_chosen = chosen == Some(place);
     let title = if is_chosen { "Back to the whole scene" } else { "Show this in the diagram" };
     let onclick = onchoose.reform(move |_: MouseEvent| place);

@@ -1,25 +1,25 @@
-//! The numbered steps of an embedded run: a first moment, and each event or each stop of the story after it. They
-//! follow the reader's edits.
+//! The numbered steps of an embedded run: a first moment, and each event or each main beat of the story after it.
+//! They follow the reader's edits.
 //!
-//! Other people's slides refer to these steps by number, so the numbering must not change, whether it goes by events or
-//! by the story's stops. Neither numbering counts beats.
+//! Other people's slides refer to these steps by number, so the numbering must not change, even where *Next* stops
+//! elsewhere.
 
 use std::cell::RefCell;
 use std::rc::Rc;
 
 use lightcone_sim::order::Key;
 
-use super::{Stops, execute};
+use super::{Sequence, execute};
 use crate::state::actions::Actions;
 use crate::state::doc::OpenDocument;
 use crate::state::gesture;
 use crate::state::lecture::PlayerCommand;
 use crate::state::run::Run;
 
-/// The maximum number of stops. The rest of the run can be reached by playing.
-const MOST: usize = 10_000;
+/// The maximum number of steps. The rest of the run can be reached by playing.
+const MAX_STEPS: usize = 10_000;
 
-pub struct Events {
+pub struct EmbedSteps {
     first: Key,
     by_episodes: bool,
     cache: RefCell<Option<Rc<Moments>>>,
@@ -27,19 +27,19 @@ pub struct Events {
 
 struct Moments {
     run: Run,
-    /// The playhead's position at each stop. Never empty.
+    /// The playhead's position at each step. Never empty.
     keys: Vec<Key>,
-    /// Whether the network holds all messages and something is pending. Releasing it is one more stop.
+    /// Whether the network holds all messages and something is pending. Releasing it is one more step.
     is_held: bool,
 }
 
-impl Events {
-    pub fn starting_at(first: Key) -> Events {
-        Events { first, by_episodes: false, cache: RefCell::default() }
+impl EmbedSteps {
+    pub fn starting_at(first: Key) -> EmbedSteps {
+        EmbedSteps { first, by_episodes: false, cache: RefCell::default() }
     }
 
-    pub fn of_story() -> Events {
-        Events { by_episodes: true, ..Events::starting_at(Key::START) }
+    pub fn of_story() -> EmbedSteps {
+        EmbedSteps { by_episodes: true, ..EmbedSteps::starting_at(Key::START) }
     }
 
     fn moments(&self, doc: &OpenDocument) -> Rc<Moments> {
@@ -50,22 +50,22 @@ impl Events {
 }
 
 impl Moments {
-    fn of(doc: &OpenDocument, &Events { first, by_episodes, .. }: &Events) -> Moments {
+    fn of(doc: &OpenDocument, &EmbedSteps { first, by_episodes, .. }: &EmbedSteps) -> Moments {
         let session = doc.run.session();
         let end = doc.origin.until.max(first.at);
         let next = |&now: &Key| session.trace().step(now).filter(|next| next.at <= end);
         let keys: Vec<Key> = if by_episodes {
-            let mut stops = doc.run.story().stops();
-            // If the network holds all messages, add the last event as a stop even if it is no outcome, because the
+            let mut beats = doc.run.story().main_beats();
+            // If the network holds all messages, add the last event as a step even if it is no outcome, because the
             // reader's manual deliveries continue from there.
             let last = session.trace().last_event(Key::end_of(end)).and_then(|id| session.trace().event(id));
             let held = last
                 .map(|last| last.key)
-                .filter(|&last| gesture::holds_all(&*session, last) && stops.last() < Some(&last));
-            stops.extend(held);
-            std::iter::once(first).chain(stops).filter(|stop| stop.at <= end).take(MOST).collect()
+                .filter(|&last| gesture::holds_all(&*session, last) && beats.last() < Some(&last));
+            beats.extend(held);
+            std::iter::once(first).chain(beats).filter(|beat| beat.at <= end).take(MAX_STEPS).collect()
         } else {
-            std::iter::successors(Some(first), next).take(MOST).collect()
+            std::iter::successors(Some(first), next).take(MAX_STEPS).collect()
         };
 
         let last = keys.last().copied().unwrap_or(first);
@@ -74,7 +74,7 @@ impl Moments {
     }
 }
 
-impl Stops for Events {
+impl Sequence for EmbedSteps {
     fn count(&self, doc: &OpenDocument) -> usize {
         let moments = self.moments(doc);
         moments.keys.len() + usize::from(moments.is_held)

@@ -1,0 +1,46 @@
+//! Guesses from an author's English what a text is about. No format of labs has a mark for these things, and released
+//! labs rely on the guesses, so the rules do not change.
+
+use crate::lab::Step;
+use crate::prose::paragraphs;
+
+/// Some of a step's texts in lower case, with a space before and after each word.
+pub(crate) struct Mentions(String);
+
+impl Mentions {
+    /// The prose, the question and the goal.
+    pub fn at_opening(step: &Step) -> Mentions {
+        let mut texts = paragraphs(&step.prose);
+        texts.extend(step.prediction.iter().map(|prediction| prediction.question.clone()));
+        texts.extend(step.task.iter().map(|task| task.goal.clone()));
+        Mentions(spaced(&texts.join(" ")))
+    }
+
+    /// The closing prose, the choices with their explanations, and the hint.
+    pub fn after_answer(step: &Step) -> Mentions {
+        let choices = step.prediction.iter().flat_map(|prediction| &prediction.choices);
+
+        let mut texts = paragraphs(&step.after);
+        texts.extend(choices.flat_map(|choice| [choice.text.clone(), choice.because.clone()]));
+        texts.extend(step.task.iter().filter_map(|task| task.hint.clone()));
+        Mentions(spaced(&texts.join(" ")))
+    }
+
+    pub fn has_clients(&self) -> bool {
+        self.0.contains(" client")
+    }
+
+    pub fn has_name(&self, name: &str) -> bool {
+        self.0.contains(&spaced(name))
+    }
+}
+
+pub(crate) fn mentions_table(sentence: &str) -> bool {
+    let sentence = sentence.to_lowercase();
+    sentence.contains("the table") || sentence.contains("this table")
+}
+
+fn spaced(text: &str) -> String {
+    let is_gap = |it: char| it.is_ascii_punctuation() || it.is_whitespace() || "’“”".contains(it);
+    format!(" {} ", text.to_ascii_lowercase().replace(is_gap, " "))
+}
