@@ -1,6 +1,6 @@
 //! An exercise: a sketch, a question, and blanks with their correct answers.
 
-use lightcone_diagram::{Flow, Scene, Sheet, Stamps, Theme, TimeScale, View, svg_on};
+use lightcone_diagram::{Flow, LayerKind, Scene, Sheet, Stamps, Theme, TimeScale, View, svg_on};
 use lightcone_formats::picture::{Picture, PictureLayout, Size};
 use lightcone_labs::{ExerciseKind, Practice, Room, end};
 use lightcone_sim::session::Session;
@@ -202,7 +202,7 @@ impl Exercise {
         let size = Size::Box(room.width as u32, room.height as u32);
         let layout = Picture { view, size, theme: Theme::Auto, from: None, to: None }.lay(&*session);
         let (mut scene, _) = layout.shapes(&*session, end(&*session));
-        scene.layers.retain(|layer| layer.name != "now");
+        scene.layers.retain(|layer| !layer.is(LayerKind::Now));
         Some((scene, layout))
     }
 }

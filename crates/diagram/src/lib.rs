@@ -38,6 +38,7 @@ mod shapes;
 mod svg;
 
 pub use audit::flaws::{Flaw, flaws};
+pub use base::classes::{Class, LayerKind};
 pub use base::markup::escape_markup;
 pub use base::palette::{Theme, css, rules, variables};
 pub use base::scene::{Anchor, Geometry, Layer, Scene, Shape, Target, shapes};

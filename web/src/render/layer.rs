@@ -8,7 +8,7 @@ use std::rc::Rc;
 
 use gloo::utils::document;
 use lightcone_diagram::text::with_direction;
-use lightcone_diagram::{Flow, Geometry, Layer as LayerData, Shape};
+use lightcone_diagram::{Flow, Geometry, Layer as LayerData, LayerKind, Shape};
 use lightcone_sim::sorted::Map;
 use wasm_bindgen::prelude::*;
 use web_sys::Element;
@@ -23,8 +23,10 @@ pub(crate) const SVG: &str = "http://www.w3.org/2000/svg";
 /// clipped at either end of the span.
 pub type Edges = Store<Option<(Flow, (f64, f64))>>;
 
-/// The layers of the diagram and of the cluster that show the nodes' state.
-const STATE_LAYERS: [&str; 4] = ["heads", "tail", "nodes", "state"];
+/// Whether a layer of the diagram or of the cluster shows the nodes' state.
+fn shows_state(kind: Option<LayerKind>) -> bool {
+    matches!(kind, Some(LayerKind::Heads | LayerKind::Tail | LayerKind::Nodes | LayerKind::State))
+}
 
 /// Freezes or unfreezes the layers that show the nodes' state. They are frozen while a message's animation travels to
 /// its receiver.
@@ -45,8 +47,7 @@ pub fn Layer(props: &LayerProps) -> Html {
         // Scrolling patches the group, and renders no component.
         let scrolled = group.clone();
         let released = group.clone();
-        let hold = STATE_LAYERS
-            .contains(name)
+        let hold = shows_state(LayerKind::named(name))
             .then(|| IS_HELD.with(|it| it.subscribe(move || released.borrow_mut().draw())));
         (group, hold, edges.as_ref().map(|edges| edges.subscribe(move || scrolled.borrow_mut().draw())))
     });
@@ -75,10 +76,7 @@ impl Group {
     }
 
     fn draw(&mut self) {
-        if STATE_LAYERS.contains(&self.layer.name)
-            && !self.children.is_empty()
-            && IS_HELD.with(|it| *it.get())
-        {
+        if shows_state(self.layer.kind()) && !self.children.is_empty() && IS_HELD.with(|it| *it.get()) {
             return;
         }
 

@@ -2,24 +2,37 @@
 
 use crate::audit::reading::{AuditedShape, Written, marks};
 use crate::audit::{Finding, Kind};
+use crate::base::classes::Class;
 use crate::base::scene::{Layer, Shape, Target};
 use crate::layout::geometry::Area;
 
 /// The classes of events' marks.
-pub(super) const DOTS: [&str; 6] = ["event", "timer", "crash", "recover", "byzantine", "pause-edge"];
+pub(super) const DOTS: [Class; 6] =
+    [Class::Event, Class::Timer, Class::Crash, Class::Recover, Class::Byzantine, Class::PauseEdge];
 /// The classes of the other marks that no text may cover.
-const MARKS: [&str; 8] = ["head", "cross", "held-ground", "violation", "note", "pulse", "clock-set", "op"];
+const MARKS: [Class; 8] = [
+    Class::ArrowHead,
+    Class::Cross,
+    Class::HeldGround,
+    Class::Violation,
+    Class::Note,
+    Class::Pulse,
+    Class::ClockSet,
+    Class::Op,
+];
 /// The classes of the other views' boxes. A text lies wholly inside such a box, or outside it.
-const BOXES: [&str; 5] = ["node", "queue", "state-box", "il-box", "il-key"];
+const BOXES: [Class; 5] =
+    [Class::Node, Class::Queue, Class::StateBox, Class::IllustrationBox, Class::IllustrationKey];
 
 /// A text's box is this much larger than its letters, in px.
 const SLACK: f64 = 1.0;
 
 /// The arrows that a reader follows. Routine messages and dense bundles are drawn faintly, as a background.
 pub(super) fn strong_arrows(layers: &[Layer]) -> Vec<AuditedShape<'_>> {
-    let mut arrows = marks(layers, &["arrow", "last-arrow"]);
-    arrows
-        .retain(|arrow| arrow.shape.is("in-focus") || !arrow.shape.is("routine") && !arrow.shape.is("dense"));
+    let mut arrows = marks(layers, &[Class::Arrow, Class::LastArrow]);
+    arrows.retain(|arrow| {
+        arrow.shape.has(Class::InFocus) || !arrow.shape.has(Class::Routine) && !arrow.shape.has(Class::Dense)
+    });
     arrows
 }
 
@@ -39,7 +52,7 @@ pub(super) fn collisions(
         let mut find = |kind, other: &str| {
             findings.push(Finding {
                 other: other.to_owned(),
-                ..Finding::new(kind, text.shape.kind(), &text.content)
+                ..Finding::new(kind, text.shape.first_class(), &text.content)
             });
         };
         let letters: Vec<Area> = text.lines.iter().map(|line| line.padded(-SLACK, -SLACK)).collect();
@@ -48,11 +61,13 @@ pub(super) fn collisions(
             |mark: &AuditedShape<'_>| mark.shape.target.is_some() && mark.shape.target == text.shape.target;
 
         let is_around = |mark: &AuditedShape<'_>| {
-            let is_box = match mark.shape.kind() {
+            let is_box = if mark.shape.has(Class::Violation) {
                 // The ring around a cluster's node or a log's entry.
-                "violation" => !matches!(mark.shape.target, Some(Target::Event(_))),
-                "op" => mark.shape.is("call") && text.shape.is("op-text"),
-                kind => BOXES.contains(&kind),
+                !matches!(mark.shape.target, Some(Target::Event(_)))
+            } else if mark.shape.has(Class::Op) {
+                mark.shape.has(Class::Call) && text.shape.has(Class::OpText)
+            } else {
+                mark.shape.has_any(&BOXES)
             };
             is_box && letters.iter().all(|line| mark.bounds().holds(line))
         };
@@ -71,12 +86,13 @@ pub(super) fn collisions(
         if let Some(mark) = marks
             .iter()
             .filter(is_under)
-            .find(|mark| !(is_own(mark) && mark.shape.is("op") || is_around(mark)))
+            .find(|mark| !(is_own(mark) && mark.shape.has(Class::Op) || is_around(mark)))
         {
-            find(Kind::OverMark, mark.shape.kind());
+            find(Kind::OverMark, mark.shape.first_class());
         }
         // A cluster's node is opaque, and arrows pass behind it.
-        let is_in_node = marks.iter().any(|mark| mark.shape.is("node") && is_own(mark) && is_around(mark));
+        let is_in_node =
+            marks.iter().any(|mark| mark.shape.has(Class::Node) && is_own(mark) && is_around(mark));
         if !is_in_node
             && let Some(arrow) =
                 arrows.iter().filter(is_under).find(|arrow| !is_own(arrow) && !shares(text, arrow.shape))

@@ -6,6 +6,7 @@ use lightcone_sim::ids::EventId;
 use lightcone_sim::session::Session;
 
 use crate::audit::{Finding, Kind, diagram};
+use crate::base::classes::Class;
 use crate::base::view::Frame;
 use crate::content::focus::Marks;
 use crate::layout::Layout;
@@ -66,14 +67,16 @@ pub fn flaws(layout: &Layout, session: &dyn Session, frame: &Frame) -> Vec<Flaw>
             pages.iter().flat_map(|page| &page.captions).filter(|it| it.text.topic == Topic::Message);
         labels.any(|it| it.text.wordings[0] == *label && is_cut(layout.view.flow, &it.area, window))
     };
-    let flaw = |Finding { kind, class, text, other }| match (kind, class.as_str()) {
-        (Kind::Missing, "label") if was_cut(&text) => Some(Flaw::Cut(text)),
-        (Kind::Missing | Kind::LeftOut | Kind::Shortened, "label") => Some(Flaw::Unlabelled(text)),
-        (Kind::Missing | Kind::LeftOut, "op-text" | "remark") => Some(Flaw::Shortened(text)),
-        (Kind::Shortened, "op-text" | "note-text" | "violation-text") => Some(Flaw::Shortened(text)),
-        (Kind::Misplaced, "label") => Some(Flaw::Misplaced(text)),
-        (Kind::Cut, "label" | "op-text") => Some(Flaw::Cut(text)),
-        (Kind::OverText, "label" | "op-text") => Some(Flaw::Overlap(other, text)),
+    let flaw = |Finding { kind, class, text, other }| match (kind, Class::named(&class)?) {
+        (Kind::Missing, Class::Label) if was_cut(&text) => Some(Flaw::Cut(text)),
+        (Kind::Missing | Kind::LeftOut | Kind::Shortened, Class::Label) => Some(Flaw::Unlabelled(text)),
+        (Kind::Missing | Kind::LeftOut, Class::OpText | Class::Remark) => Some(Flaw::Shortened(text)),
+        (Kind::Shortened, Class::OpText | Class::NoteText | Class::ViolationText) => {
+            Some(Flaw::Shortened(text))
+        }
+        (Kind::Misplaced, Class::Label) => Some(Flaw::Misplaced(text)),
+        (Kind::Cut, Class::Label | Class::OpText) => Some(Flaw::Cut(text)),
+        (Kind::OverText, Class::Label | Class::OpText) => Some(Flaw::Overlap(other, text)),
         _ => None,
     };
 

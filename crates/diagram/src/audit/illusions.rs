@@ -7,6 +7,7 @@ use lightcone_sim::sorted::{Map, Set};
 
 use crate::audit::collisions::DOTS;
 use crate::audit::reading::AuditedShape;
+use crate::base::classes::{Class, LayerKind};
 use crate::base::scene::{Geometry, Scene, Shape, Target, shapes};
 use crate::layout::geometry::{Area, Line};
 
@@ -43,7 +44,7 @@ struct Dot {
 impl Dot {
     fn of(shape: &Shape) -> Option<Dot> {
         let Some(Target::Event(event)) = shape.target else { return None };
-        let bounds = DOTS.contains(&shape.kind()).then(|| AuditedShape::of(shape).bounds())?;
+        let bounds = shape.has_any(&DOTS).then(|| AuditedShape::of(shape).bounds())?;
         let (wide, high) = bounds.reach();
         Some(Dot { event, centre: (bounds.x, bounds.y), radius: wide.min(high) })
     }
@@ -63,16 +64,20 @@ pub fn illusions(scene: &Scene) -> Vec<Illusion> {
     let across = |(x, y)| scene.flow.place(x, y).across;
     let dots: Vec<Dot> = shapes(scene).filter_map(Dot::of).collect();
     let lane = |shape: &Shape| match shape.target? {
-        Target::Lane(node) if shape.kind() == "lane" => Some((node, across(straight(shape)?.from))),
+        Target::Lane(node) if shape.has(Class::Lane) => Some((node, across(straight(shape)?.from))),
         _ => None,
     };
     let lanes: Map<NodeId, f64> = shapes(scene).filter_map(lane).collect();
-    let name = shapes(scene).filter(|shape| shape.is("head-name")).find_map(Shape::words);
+    let name = shapes(scene).filter(|shape| shape.has(Class::HeadName)).find_map(Shape::words);
     let touching = TOUCHING * name.map_or(12.0, |name| name.size);
 
     let mut found = Set::new();
     for layer in &scene.layers {
-        for shape in layer.shapes.iter().filter(|shape| shape.kind() == "arrow" && !shape.is("far")) {
+        let is_under_way = matches!(
+            layer.kind(),
+            Some(LayerKind::UnderWay | LayerKind::FirstRunUnderWay | LayerKind::SecondRunUnderWay)
+        );
+        for shape in layer.shapes.iter().filter(|shape| shape.has(Class::Arrow) && !shape.has(Class::Far)) {
             let Some((Target::Message(message), shaft)) = shape.target.zip(straight(shape)) else { continue };
             // A message to its own sender travels along the lane.
             if across(shaft.from) == across(shaft.to) {
@@ -86,8 +91,8 @@ pub fn illusions(scene: &Scene) -> Vec<Illusion> {
             let passed = dots.iter().filter(lies_between).filter(|dot| dot.is_passed_by(shaft));
             found.extend(passed.map(|dot| Illusion::ThroughDot { message, event: dot.event }));
 
-            let is_stopped = ["held", "dropped", "cut"].iter().any(|fate| shape.is(fate));
-            if is_stopped || layer.name.ends_with("under-way") {
+            let is_stopped = shape.has_any(&[Class::Held, Class::Dropped, Class::Cut]);
+            if is_stopped || is_under_way {
                 let touches = |end, lane: f64| (across(end) - lane).abs() < touching;
                 let touched =
                     lanes.iter().filter(|&(_, &at)| touches(shaft.to, at) && !touches(shaft.from, at));

@@ -16,6 +16,7 @@ use lightcone_sim::session::Session;
 use crate::audit::collisions::collisions;
 use crate::audit::owners::Body;
 use crate::audit::reading::{Written, texts};
+use crate::base::classes::Class;
 use crate::base::place::at;
 use crate::base::scene::{Scene, Target};
 use crate::base::view::Frame;
@@ -106,7 +107,7 @@ impl Report {
 
     /// Marks the missing texts that the picture's notice lists in its tooltip.
     fn read_notice(&mut self, written: &[Written<'_>]) {
-        let notices = written.iter().filter(|text| text.shape.is("left-out"));
+        let notices = written.iter().filter(|text| text.shape.has(Class::LeftOut));
         for listed in notices.filter_map(|notice| notice.shape.title.as_ref()) {
             let is_listed =
                 |finding: &&mut Finding| finding.kind == Kind::Missing && listed.contains(&finding.text);
@@ -125,9 +126,14 @@ pub fn diagram(scene: &Scene, layout: &Layout, session: &dyn Session, frame: &Fr
     let bounds = Area::between(scene.flow, at(0.0, 0.0), at(layout.pinned(), layout.across()));
     report.findings.extend(collisions(&heads, &scene.heads, bounds, layout.view.text_px, &|_, _| false));
     for &node in layout.lanes.shown().iter().filter(|_| layout.has_heads()) {
-        let is_name =
-            |text: &&Written<'_>| text.shape.is("head-name") && text.shape.target == Some(Target::Lane(node));
-        report.require("head-name", &name_at(session, &layout.lanes, node), heads.iter().filter(is_name));
+        let is_name = |text: &&Written<'_>| {
+            text.shape.has(Class::HeadName) && text.shape.target == Some(Target::Lane(node))
+        };
+        report.require(
+            Class::HeadName.name(),
+            &name_at(session, &layout.lanes, node),
+            heads.iter().filter(is_name),
+        );
     }
 
     report.read_notice(&heads);

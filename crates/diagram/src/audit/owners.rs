@@ -7,6 +7,7 @@ use lightcone_sim::trace::Trace;
 use crate::audit::collisions::{DOTS, collisions, strong_arrows};
 use crate::audit::reading::{AuditedShape, Written, marks, texts};
 use crate::audit::{Finding, Kind, Report};
+use crate::base::classes::{Class, first_class};
 use crate::base::place::{Place, at};
 use crate::base::scene::{Scene, Shape, Target, shapes};
 use crate::base::view::Frame;
@@ -44,9 +45,9 @@ impl<'a> Body<'a> {
             written: texts(&scene.layers).into_iter().filter(|text| in_sight(text.area())).collect(),
             dots: seen(marks(&scene.layers, &DOTS)),
             arrows: seen(strong_arrows(&scene.layers)),
-            bars: seen(marks(&scene.layers, &["op"])),
+            bars: seen(marks(&scene.layers, &[Class::Op])),
             messages: shapes(scene)
-                .filter(|it| ["arrow", "ghost", "head"].contains(&it.kind()))
+                .filter(|it| it.has_any(&[Class::Arrow, Class::Ghost, Class::ArrowHead]))
                 .map(AuditedShape::of)
                 .collect(),
         }
@@ -76,7 +77,7 @@ impl<'a> Body<'a> {
             let mut candidates = self.written.iter().filter(|written| self.stands_for(written, text));
             if text.is_required() {
                 let wording = text.pending(frame.now.instant()).unwrap_or(&text.wordings[0]);
-                report.require(kind(text), wording, candidates);
+                report.require(first_class(text.class), wording, candidates);
             } else if !matches!(text.topic, Topic::Repeat | Topic::Clock | Topic::Count) {
                 report.optional += 1;
                 report.optional_shown += usize::from(candidates.next().is_some());
@@ -87,11 +88,15 @@ impl<'a> Body<'a> {
         for written in self
             .written
             .iter()
-            .filter(|written| !written.shape.is("dim") && !self.lies_along_last_arrow(written))
+            .filter(|written| !written.shape.has(Class::Dim) && !self.lies_along_last_arrow(written))
         {
             let owners = texts.iter().filter(|text| self.stands_for(written, text));
             if owners.map(|text| self.is_at_its_mark(written, text)).max() == Some(false) {
-                report.findings.push(Finding::new(Kind::Misplaced, written.shape.kind(), &written.content));
+                report.findings.push(Finding::new(
+                    Kind::Misplaced,
+                    written.shape.first_class(),
+                    &written.content,
+                ));
             }
         }
         report
@@ -105,8 +110,8 @@ impl<'a> Body<'a> {
             let (cos, sin) = Area::along(arrow.lines[0]).turn;
             (cos * area.turn.1 - sin * area.turn.0).abs() < 0.02 && arrow.distance(&area) < written.size / 2.0
         };
-        written.shape.is("last")
-            && self.arrows.iter().filter(|arrow| arrow.shape.is("last-arrow")).any(is_along)
+        written.shape.has(Class::Last)
+            && self.arrows.iter().filter(|arrow| arrow.shape.has(Class::LastArrow)).any(is_along)
     }
 
     /// A sketch's frames have their names in a margin of their own.
@@ -155,7 +160,7 @@ impl<'a> Body<'a> {
     }
 
     fn stands_for(&self, written: &Written<'_>, text: &Text) -> bool {
-        written.shape.kind() == kind(text)
+        written.shape.first_class() == first_class(text.class)
             && self.is_of(text, written.shape)
             && (text.target.is_some() || written.reads(&text.wordings[0]))
     }
@@ -202,8 +207,4 @@ fn begins_after(trace: &Trace, text: &Text, now: Key) -> bool {
         }
         _ => false,
     }
-}
-
-fn kind(text: &Text) -> &str {
-    text.class.split(' ').next().unwrap_or_default()
 }

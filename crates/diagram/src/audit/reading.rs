@@ -4,6 +4,7 @@ use std::sync::LazyLock;
 
 use lightcone_sim::decimal;
 
+use crate::base::classes::Class;
 use crate::base::palette::rules;
 use crate::base::place::PlacedText;
 use crate::base::scene::{Geometry, Layer, Shape};
@@ -30,17 +31,6 @@ pub(super) struct AuditedShape<'a> {
     pub shape: &'a Shape,
     /// The straight pieces of its outline.
     pub lines: Vec<Line>,
-}
-
-impl Shape {
-    /// The first class, which says what the shape is.
-    pub(super) fn kind(&self) -> &str {
-        self.class.split(' ').next().unwrap_or_default()
-    }
-
-    pub(super) fn is(&self, class: &str) -> bool {
-        self.class.split(' ').any(|own| own == class)
-    }
 }
 
 impl Written<'_> {
@@ -95,17 +85,20 @@ pub(super) fn texts(layers: &[Layer]) -> Vec<Written<'_>> {
             content: lines.iter().map(|line| line.content.as_str()).collect::<Vec<_>>().join(" "),
             size: lines.iter().map(|line| line.size).fold(f64::INFINITY, f64::min),
             lines: lines.iter().map(Area::of).collect(),
-            leader: parts.iter().find(|part| part.is("leader")).and_then(|leader| outline(leader).pop()),
+            leader: parts
+                .iter()
+                .find(|part| part.has(Class::Leader))
+                .and_then(|leader| outline(leader).pop()),
         });
     }
     texts.retain(|text| !text.content.trim().is_empty());
     texts
 }
 
-/// The shapes of these kinds, unless they are dimmed.
-pub(super) fn marks<'a>(layers: &'a [Layer], kinds: &[&str]) -> Vec<AuditedShape<'a>> {
+/// The shapes of these classes, unless they are dimmed.
+pub(super) fn marks<'a>(layers: &'a [Layer], classes: &[Class]) -> Vec<AuditedShape<'a>> {
     let shapes = layers.iter().flat_map(|layer| layer.shapes.iter());
-    let strong = shapes.filter(|shape| kinds.contains(&shape.kind()) && !shape.is("dim"));
+    let strong = shapes.filter(|shape| shape.has_any(classes) && !shape.has(Class::Dim));
     strong.map(AuditedShape::of).collect()
 }
 

@@ -8,6 +8,7 @@ use std::rc::Rc;
 
 use lightcone_sim::ids::{EntryId, EventId, MsgId, NodeId, OpId, TimerId};
 
+use crate::base::classes::{Class, LayerKind};
 use crate::base::view::Flow;
 
 /// A picture of a run at one moment.
@@ -33,9 +34,6 @@ pub struct Scene {
     pub layers: Vec<Layer>,
 }
 
-/// The name of the layer with the pictures of state.
-pub(crate) const TAIL: &str = "tail";
-
 impl Scene {
     /// Sentences for the author about the texts and state pictures that have no room.
     pub fn remarks(&self) -> Vec<String> {
@@ -53,7 +51,7 @@ impl Scene {
     /// stays fixed like the heads and uses their coordinates, starting at the end of the gutter. The renderer must
     /// shift it by the visible length of the body.
     pub fn tail(&self) -> Option<(&Layer, f64)> {
-        let layer = self.heads.last().filter(|layer| layer.name == TAIL)?;
+        let layer = self.heads.last().filter(|layer| layer.is(LayerKind::Tail))?;
         let Geometry::Rect { width, height, .. } = layer.shapes.first()?.geometry else { return None };
         Some((layer, self.flow.place(width, height).along))
     }
@@ -83,7 +81,7 @@ pub struct Shape {
     /// A key for rendering keyed lists. It is unique within the layer, and stable between scenes.
     pub key: String,
     pub geometry: Geometry,
-    /// Semantic CSS classes, such as `lane thick` or `arrow cut`.
+    /// Semantic CSS classes, such as `lane thick` or `arrow cut`. Test for one with [`Shape::has`].
     pub class: String,
     /// An index into the palette of epochs, below `palette::EPOCHS`. Rendered as a class such as `e3`.
     pub epoch: Option<u8>,
@@ -93,13 +91,10 @@ pub struct Shape {
     pub title: Option<String>,
 }
 
-/// The class of the shapes that only the maker of a picture needs. Files, embeds and Present leave them out.
-pub(crate) const FOR_AUTHOR: &str = "for-author ";
-
 impl Shape {
     /// Whether only the maker of the picture needs the shape. Such a shape's title is a [remark](Scene::remarks).
     pub fn is_for_author(&self) -> bool {
-        self.class.starts_with(FOR_AUTHOR)
+        self.has(Class::ForAuthor)
     }
 
     /// The value of the `class` attribute: the semantic classes, plus the class of the epoch's hue.

@@ -7,6 +7,7 @@ use lightcone_sim::ids::EventId;
 use lightcone_sim::scenario::Action;
 use lightcone_sim::trace::Instant;
 
+use crate::base::classes::Class;
 use crate::base::place::{Place, at};
 use crate::base::scene::Target;
 use crate::layout::Layout;
@@ -202,7 +203,7 @@ impl<'a> PresentLine<'a> {
         };
         for (number, violation) in moment.trace.violations().iter().enumerate() {
             if let Some(place) = here(violation.event) {
-                pen.circle(format!("ring-{number}"), "violation", place, 10.0 * unit)
+                pen.circle(format!("ring-{number}"), Class::Violation, place, 10.0 * unit)
                     .target(Target::Event(violation.event))
                     .title(format!("{} is broken: {}", violation.monitor, violation.text));
             }
@@ -211,7 +212,7 @@ impl<'a> PresentLine<'a> {
             && moment.trace.violations().iter().all(|violation| violation.event != event)
             && let Some(place) = here(event)
         {
-            pen.circle("ring-failure".to_owned(), "violation", place, 10.0 * unit)
+            pen.circle("ring-failure".to_owned(), Class::Violation, place, 10.0 * unit)
                 .target(Target::Event(event))
                 .title("The failure shows here");
         }
@@ -219,7 +220,7 @@ impl<'a> PresentLine<'a> {
             let Action::Note { event, text } = &entry.action else { continue };
             if let Some(place) = here(*event) {
                 let way = pen.way().glyph(place, FLAG, unit);
-                pen.path(format!("flag-{}", entry.id), "note", way)
+                pen.path(format!("flag-{}", entry.id), Class::Note, way)
                     .target(Target::Entry(entry.id))
                     .title(text.as_str());
             }

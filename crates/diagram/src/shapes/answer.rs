@@ -7,8 +7,9 @@ use lightcone_sim::ids::MsgId;
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 
+use crate::base::classes::{Class, LayerKind};
 use crate::base::place::{PlacedText, at};
-use crate::base::scene::{Layer, Scene, Shape, TAIL, Target};
+use crate::base::scene::{Layer, Scene, Shape, Target};
 use crate::base::text::{LEADING, wrap_bold};
 use crate::base::view::{Flow, Selected};
 use crate::content::names::name_of;
@@ -36,7 +37,7 @@ impl Layout {
     /// Adds `answer` to a scene of this layout, whose view must come from [`View::asking`](crate::View::asking).
     pub fn draw_answer(&self, session: &dyn Session, answer: &Answer, now: Key, scene: &mut Scene) {
         let shapes = Rc::new(self.lights(session, answer, now, scene));
-        let below_arrows = scene.layers.iter().position(|layer| layer.name == "arrows");
+        let below_arrows = scene.layers.iter().position(|layer| layer.is(LayerKind::Arrows));
         scene
             .layers
             .insert(below_arrows.unwrap_or(scene.layers.len()), Layer { name: "answer", chunk: 0, shapes });
@@ -44,7 +45,7 @@ impl Layout {
         self.draw_order(session, answer, now, &mut scene.layers);
 
         if let Some(tail) =
-            scene.heads.last_mut().filter(|it| it.name == TAIL && self.view.has_room_for_answer())
+            scene.heads.last_mut().filter(|it| it.is(LayerKind::Tail) && self.view.has_room_for_answer())
         {
             Rc::make_mut(&mut tail.shapes).extend(self.answers_at_lanes(session, answer));
         }
@@ -57,10 +58,9 @@ impl Layout {
         for &id in &answer.messages {
             let unfolded = self.folded_arrow(&moment, id);
             let drawn = scene.layers.iter().flat_map(|layer| layer.shapes.iter());
-            let shaft = drawn.chain(&unfolded).find(|shape| {
-                shape.target == Some(Target::Message(id))
-                    && shape.class.split(' ').any(|class| class == "arrow")
-            });
+            let shaft = drawn
+                .chain(&unfolded)
+                .find(|shape| shape.target == Some(Target::Message(id)) && shape.has(Class::Arrow));
 
             pen.shapes.extend(shaft.map(|shaft| Shape {
                 key: format!("{id}-lit"),
@@ -91,13 +91,7 @@ impl Layout {
             && !moment.is_under_way(arrow)
             && moment.shows(arrow.over)
         {
-            arrows::whole(
-                &mut pen,
-                moment,
-                &self.lanes,
-                arrow,
-                Style { more: "", unit: self.view.text_px / 12.0 },
-            );
+            arrows::whole(&mut pen, moment, &self.lanes, arrow, Style::plain(self.view.text_px / 12.0));
         }
         pen.shapes
     }

@@ -5,6 +5,7 @@ use lightcone_sim::protocol::MsgView;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::FateKind;
 
+use crate::base::classes::Class;
 use crate::base::place::{Place, at};
 use crate::base::scene::{Shape, Target};
 use crate::base::text::grouped;
@@ -13,22 +14,26 @@ use crate::layout::event_layout::{Arrow, Chunk, EventLayout};
 use crate::layout::lanes::Lanes;
 use crate::layout::shaft::Shaft;
 use crate::shapes::fog::question_mark;
-use crate::shapes::moment::{IN_FOCUS, IN_STORY, Moment};
+use crate::shapes::moment::Moment;
 use crate::shapes::pen::{ALTERED, LOST, PAUSE, Pen};
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Style<'a> {
     /// Extra CSS classes, in addition to that of the message's fate.
     pub more: &'a str,
+    pub is_strong: bool,
     /// The font size divided by 12 px.
     pub unit: f64,
 }
 
 impl Style<'_> {
+    pub fn plain(unit: f64) -> Self {
+        Style { more: "", is_strong: false, unit }
+    }
+
     /// The shaft's classes. The strong arrows of a scene or a story are heavier with large text.
     fn weight(self) -> String {
-        let is_strong = matches!(self.more.trim_start_matches(" client"), IN_FOCUS | IN_STORY);
-        [self.more, if is_strong && self.unit > 1.3 { " large" } else { "" }].concat()
+        [self.more, if self.is_strong && self.unit > 1.3 { " large" } else { "" }].concat()
     }
 }
 
@@ -51,8 +56,11 @@ pub(crate) fn chunk(
         }
         let known = as_far_as_known(moment, event_layout, *arrow);
         let unit = unit * moment.scale(EventId { node: arrow.id.node, index: arrow.event });
-        let draw =
-            |pen: &mut Pen| whole(pen, moment, lanes, &known, Style { more: moment.dim_arrow(arrow), unit });
+        let draw = |pen: &mut Pen| {
+            let emphasis = moment.arrow_emphasis(arrow);
+            let style = Style { more: emphasis.classes(), is_strong: emphasis.is_strong(), unit };
+            whole(pen, moment, lanes, &known, style);
+        };
         if arrow.wait.is_some() { draw(pen) } else { moment.draw_once(pen, Target::Message(arrow.id), &draw) }
     }
 }
@@ -98,7 +106,7 @@ pub(crate) fn whole(pen: &mut Pen, moment: &Moment<'_>, lanes: &Lanes, arrow: &A
         if !moment.hides_future {
             pen.line(
                 format!("{key}g"),
-                format!("ghost{}", style.more),
+                format!("{}{}", Class::Ghost, style.more),
                 end,
                 shaft.after(reach(arrow).max(tip)),
             )
@@ -112,9 +120,16 @@ pub(crate) fn whole(pen: &mut Pen, moment: &Moment<'_>, lanes: &Lanes, arrow: &A
         let open = if arrow.fate == FateKind::Delivered || waits { "solid" } else { "open" };
         let copy = if arrow.id.is_copy() { " copy" } else { "" };
         let client = if arrow.client { " client" } else { "" };
-        head(pen, &format!("{key}h"), &format!("head {open}{copy}{client}{}", style.more), shaft, tip, u)
-            .hue(arrow.epoch)
-            .target(Target::Head(arrow.id));
+        head(
+            pen,
+            &format!("{key}h"),
+            &format!("{} {open}{copy}{client}{}", Class::ArrowHead, style.more),
+            shaft,
+            tip,
+            u,
+        )
+        .hue(arrow.epoch)
+        .target(Target::Head(arrow.id));
         wait(pen, &key, arrow, shaft, style);
     } else if arrow.is_in_fog {
         question_mark(pen, arrow, end, style);
@@ -156,10 +171,10 @@ pub(crate) fn under_way(
     let part = shaft.short_of_lanes(progress(moment, event_layout, arrow, shaft), lanes);
     let end = shaft.after(part);
     let client = if arrow.client { " client" } else { "" };
-    let more = format!("{client}{}", moment.dim_arrow(arrow));
-    let more = more.as_str();
-    let class =
-        classes(moment, arrow).replace(name_of_fate(arrow), "in-flight") + &Style { more, unit }.weight();
+    let emphasis = moment.arrow_emphasis(arrow);
+    let more = format!("{client}{}", emphasis.classes());
+    let style = Style { more: &more, is_strong: emphasis.is_strong(), unit };
+    let class = classes(moment, arrow).replace(name_of_fate(arrow), "in-flight") + &style.weight();
     pen.line(&key, class, shaft.from, end).hue(arrow.epoch).target(Target::Message(arrow.id)).title(title(
         moment,
         arrow,
@@ -167,10 +182,15 @@ pub(crate) fn under_way(
     ));
     if arrow.held {
         if !moment.hides_future {
-            pen.line(format!("{key}g"), format!("ghost{more}"), end, shaft.after(reach(arrow).max(part)))
-                .hue(arrow.epoch);
+            pen.line(
+                format!("{key}g"),
+                format!("{}{more}", Class::Ghost),
+                end,
+                shaft.after(reach(arrow).max(part)),
+            )
+            .hue(arrow.epoch);
         }
-        return pause_mark(pen, &key, arrow, end, Style { more, unit });
+        return pause_mark(pen, &key, arrow, end, style);
     }
     if !moment.hides_future {
         let tip = arrow.wall.unwrap_or(1.0 - shaft.part(4.0 * unit));
@@ -179,8 +199,9 @@ pub(crate) fn under_way(
         } else {
             "lands here unless a fault stops it"
         };
-        pen.line(format!("{key}g"), format!("ghost{more}"), end, shaft.after(tip)).hue(arrow.epoch);
-        head(pen, &format!("{key}h"), &format!("head ghost-head{more}"), shaft, tip, unit)
+        pen.line(format!("{key}g"), format!("{}{more}", Class::Ghost), end, shaft.after(tip))
+            .hue(arrow.epoch);
+        head(pen, &format!("{key}h"), &format!("{} ghost-head{more}", Class::ArrowHead), shaft, tip, unit)
             .hue(arrow.epoch)
             .target(Target::Head(arrow.id))
             .title(format!("{} {outlook}", arrow.id));
@@ -222,7 +243,7 @@ fn classes(moment: &Moment<'_>, arrow: &Arrow) -> String {
     let by_hand = if arrow.by_hand { " by-hand" } else { "" };
     let client = if arrow.client { " client" } else { "" };
     let inked = if arrow.inked { " inked" } else { "" };
-    format!("arrow {}{copy}{routine}{by_hand}{client}{inked}{dashed}", name_of_fate(arrow))
+    format!("{} {}{copy}{routine}{by_hand}{client}{inked}{dashed}", Class::Arrow, name_of_fate(arrow))
 }
 
 /// The CSS class of a message or role that says no.
@@ -231,7 +252,7 @@ pub(crate) fn refusal(moment: &Moment<'_>, label: &str) -> &'static str {
 }
 
 fn name_of_fate(arrow: &Arrow) -> &'static str {
-    if arrow.held { "held" } else { arrow.fate.name() }
+    if arrow.held { Class::Held.name() } else { arrow.fate.name() }
 }
 
 fn title(moment: &Moment<'_>, arrow: &Arrow, content: Option<&MsgView>) -> String {
@@ -296,17 +317,18 @@ pub(crate) fn head<'a>(
 
 fn end_mark(pen: &mut Pen, key: &str, arrow: &Arrow, (place, glyph): (Place, &str), style: Style<'_>) {
     let way = pen.way().glyph(place, glyph, style.unit);
-    let what = if arrow.fate == FateKind::Cut { "cut" } else { "dropped" };
-    pen.path(format!("{key}x"), format!("cross {what}{}", style.more), way).target(Target::Message(arrow.id));
+    let what = if arrow.fate == FateKind::Cut { Class::Cut } else { Class::Dropped };
+    pen.path(format!("{key}x"), format!("{} {what}{}", Class::Cross, style.more), way)
+        .target(Target::Message(arrow.id));
 }
 
 fn pause_mark(pen: &mut Pen, key: &str, arrow: &Arrow, place: Place, style: Style<'_>) {
     let u = style.unit;
-    pen.circle(format!("{key}o"), format!("held-ground{}", style.more), place, 7.0 * u)
+    pen.circle(format!("{key}o"), format!("{}{}", Class::HeldGround, style.more), place, 7.0 * u)
         .hue(arrow.epoch)
         .target(Target::Message(arrow.id));
     let way = pen.way().glyph(place, PAUSE, u);
-    pen.path(format!("{key}p"), format!("held-bars{}", style.more), way).hue(arrow.epoch);
+    pen.path(format!("{key}p"), format!("{}{}", Class::HeldBars, style.more), way).hue(arrow.epoch);
 }
 
 fn grip(pen: &mut Pen, key: &str, arrow: &Arrow, shaft: Shaft, tip: f64, style: Style<'_>) {
@@ -345,7 +367,7 @@ fn dense(pen: &mut Pen, moment: &Moment<'_>, lanes: &Lanes, event_layout: &Event
         }
         let (hue, fate, _) = group[0];
         let key = format!("dense-{}-{}", hue.map_or(-1, i16::from), fate.name());
-        pen.path(key, format!("arrow dense {}", fate.name()), way)
+        pen.path(key, format!("{} {} {}", Class::Arrow, Class::Dense, fate.name()), way)
             .hue(hue)
             .title(format!("some of {} messages; zoom in to see each", grouped(count)));
     }

@@ -4,6 +4,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::time::Ns;
 use lightcone_sim::words;
 
+use crate::base::classes::Class;
 use crate::base::place::{Place, PlacedText, at};
 use crate::base::scene::{Anchor, Target};
 use crate::base::text::{bold_width, brief, width};
@@ -64,7 +65,7 @@ pub(crate) fn numbers(pen: &mut Pen, layout: &Layout, (chunk, until): (usize, f6
         let away = if layout.view.flow == Flow::LeftToRight { 4.0 } else { -4.0 };
         let edge = layout.axis_across();
         pen.line(format!("{key}-tick"), "axis-tick", at(x, edge), at(x, edge + away));
-        pen.words(key, "axis-number", &words);
+        pen.words(key, Class::AxisNumber, &words);
     }
     let to = to.min(until).min(layout.event_layout.end);
     if to > from {
@@ -255,10 +256,10 @@ pub(crate) fn now_along(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, pla
         Flow::TopToBottom => layout.lanes.to,
     };
     way = way.line(at(end.along, beyond));
-    pen.path("line", "now-line", way)
+    pen.path("line", Class::NowLine, way)
         .target(Target::Now)
         .title(format!("now: {}", moment.trace.when(moment.now.at)));
-    pen.rect("pill", "now-pill", from, to, pill.half.1)
+    pen.rect("pill", Class::NowPill, from, to, pill.half.1)
         .target(Target::Now)
         .title(format!("now: {}", moment.trace.when(moment.now.at)));
     let words = PlacedText {
@@ -270,5 +271,5 @@ pub(crate) fn now_along(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, pla
         bold: false,
         content,
     };
-    pen.words("time", "now-time", &words).target(Target::Now);
+    pen.words("time", Class::NowTime, &words).target(Target::Now);
 }

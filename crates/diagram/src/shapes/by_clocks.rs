@@ -14,6 +14,7 @@ use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::story::Heading;
 use lightcone_sim::time::LocalNs;
 
+use crate::base::classes::Class;
 use crate::base::place::{Place, PlacedText, at};
 use crate::base::scene::{Layer, Scene};
 use crate::base::text::bold_width;
@@ -96,6 +97,7 @@ impl Panel<'_> {
         self.write(
             "title",
             "ending-name",
+            true,
             title,
             &[at(0.9 * em + bold_width(title, em) / 2.0, self.top + em)],
         );
@@ -134,6 +136,7 @@ impl Panel<'_> {
             self.write(
                 "backward",
                 "state-text wrong-clock",
+                true,
                 "arrives before it was sent",
                 &places.collect::<Vec<_>>(),
             );
@@ -146,12 +149,12 @@ impl Panel<'_> {
         let trace = self.session.trace();
         let last = self.answer.events.last().map_or(NEVER, |&id| key_of(trace, id));
         let lines = [
-            ("head-name", name_of(self.session.scenario(), node), y),
+            (Class::HeadName.name(), name_of(self.session.scenario(), node), y),
             ("head-clock", clock_error(trace, node, last), y + 1.3 * em),
         ];
         let ends = lines.map(|(class, text, y)| {
             let width = bold_width(&text, em);
-            self.write(&format!("{node}-{class}"), class, &text, &[at(0.9 * em + width / 2.0, y)]);
+            self.write(&format!("{node}-{class}"), class, true, &text, &[at(0.9 * em + width / 2.0, y)]);
             width + 1.5 * em
         });
         ends[0].max(ends[1]).min(self.size.0 / 2.0)
@@ -200,11 +203,18 @@ impl Panel<'_> {
             let tip = 1.0 - shaft.part(4.0 * unit);
             self.pen.line(
                 id.to_string(),
-                format!("arrow{more}"),
+                format!("{}{more}", Class::Arrow),
                 from,
                 shaft.after(tip - shaft.part(7.0 * unit)),
             );
-            head(&mut self.pen, &format!("{id}h"), &format!("head solid{more}"), shaft, tip, unit);
+            head(
+                &mut self.pen,
+                &format!("{id}h"),
+                &format!("{} solid{more}", Class::ArrowHead),
+                shaft,
+                tip,
+                unit,
+            );
             self.lines.push(Line { from: (from.along, from.across), to: (to.along, to.across) });
         }
         backward
@@ -219,16 +229,16 @@ impl Panel<'_> {
         for (id, dot) in all {
             let stamp = timestamp(self.reading(id));
             self.pen
-                .circle(id.to_string(), "event", dot, 0.3 * em)
+                .circle(id.to_string(), Class::Event, dot, 0.3 * em)
                 .hue(Some(1))
                 .title(format!("{id}: {stamp}"));
 
-            let deed = self.deed(id).map(|deed| ("state-text", format!("{stamp}: {deed}")));
-            for (class, text) in deed.into_iter().chain([("tick-number", stamp)]) {
+            let deed = self.deed(id).map(|deed| ("state-text", true, format!("{stamp}: {deed}")));
+            for (class, is_bold, text) in deed.into_iter().chain([("tick-number", false, stamp)]) {
                 let aside = bold_width(&text, em) / 2.0;
                 let places = [0.0, aside - em, em - aside, aside + em, -aside - em]
                     .map(|x| [-1.1, 1.1].map(|y| at(dot.along + x, dot.across + y * em)));
-                if self.write(&format!("{id}-words"), class, &text, places.as_flattened()) {
+                if self.write(&format!("{id}-words"), class, is_bold, &text, places.as_flattened()) {
                     break;
                 }
             }
@@ -258,8 +268,8 @@ impl Panel<'_> {
     }
 
     /// Writes a text around the first of `places` that is free. Returns whether there is one.
-    fn write(&mut self, key: &str, class: &str, text: &str, places: &[Place]) -> bool {
-        let plain = PlacedText::unplaced(text, self.em, class != "tick-number");
+    fn write(&mut self, key: &str, class: &str, is_bold: bool, text: &str, places: &[Place]) -> bool {
+        let plain = PlacedText::unplaced(text, self.em, is_bold);
         let mut options = places.iter().map(|it| PlacedText {
             x: it.along - plain.width() / 2.0,
             y: it.across + 0.35 * self.em,

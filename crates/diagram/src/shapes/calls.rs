@@ -3,6 +3,7 @@
 //! Only the order of invocations and returns is reliable, so the axis shows that order. Each bar gets the width that
 //! its label needs, which spreads out short operations and omits idle time. Only the visible part is drawn.
 
+use crate::base::classes::Class;
 use crate::base::place::{Place, PlacedText, at};
 use crate::base::scene::Shape;
 use crate::base::text::{grouped, shorten, width};
@@ -207,23 +208,24 @@ impl Calls {
             }
         }
         let title = format!("{} operations; zoom in to see each", grouped(calls.len()));
-        pen.rects(format!("together-{client}"), "op call", &corners).title(title);
+        pen.rects(format!("together-{client}"), format!("{} {}", Class::Op, Class::Call), &corners)
+            .title(title);
     }
 
     fn draw(&self, pen: &mut Pen, place: u32, part: &Part) {
         let (Some(bar), Some(call)) = (self.bar(place, part.zoom), self.calls.get(place as usize)) else {
             return;
         };
-        let (class, word) = match call.fate {
-            Fate::Ok => ("op call", ""),
-            Fate::Fail => ("op call fail", ", failed"),
-            Fate::Open => ("op call open", ", never answered"),
+        let (fate, word) = match call.fate {
+            Fate::Ok => ("", ""),
+            Fate::Fail => (" fail", ", failed"),
+            Fate::Open => (" open", ", never answered"),
         };
         let client = self.clients.get(call.client as usize).map_or("", String::as_str);
         let title = format!("{client}: {}{word}", call.words);
         pen.rect(
             format!("call-{place}"),
-            class,
+            format!("{} {}{fate}", Class::Op, Class::Call),
             at(bar.from, bar.near),
             at(bar.to, bar.far),
             (self.text * 0.4).min((bar.to - bar.from) / 2.0),

@@ -1,13 +1,14 @@
 //! Draws a placed text: its lines, its leader line, and a role's frame.
 
+use crate::base::classes::Class;
 use crate::base::place::PlacedText;
 use crate::base::text::{shorten, wrap};
 use crate::layout::Layout;
 use crate::layout::placer::Caption;
 use crate::layout::placer::costs::FLAW;
-use crate::layout::texts::{About, Owner, Topic};
+use crate::layout::texts::{About, Owner, TextKind, Topic};
 use crate::shapes::arrows::refusal;
-use crate::shapes::moment::{IN_STORY, Moment};
+use crate::shapes::moment::{Emphasis, Moment};
 use crate::shapes::pen::Pen;
 use crate::shapes::state::signs::{Signs, extent};
 
@@ -15,17 +16,18 @@ use crate::shapes::state::signs::{Signs, extent};
 pub(crate) fn draw(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, caption: &Caption, is_ahead: bool) {
     let text = &caption.text;
     let whole = text.pending(moment.now.instant()).unwrap_or(&text.wordings[0]);
-    let dim = match text.about {
-        About::Event(lane, id) => moment.dim_event(lane, id),
-        About::Arrow(_) if moment.is_story() => IN_STORY,
-        About::Arrow(place) => moment.dim_arrow(&layout.event_layout.arrows[place as usize]),
-        About::Call { .. } | About::Other => "",
+    let emphasis = match text.about {
+        About::Event(lane, id) => moment.event_emphasis(lane, id),
+        About::Arrow(_) if moment.is_story() => Emphasis::InStory,
+        About::Arrow(place) => moment.arrow_emphasis(&layout.event_layout.arrows[place as usize]),
+        About::Call { .. } | About::Other => Emphasis::Normal,
     };
+    let dim = emphasis.classes();
 
     if let Some(line) = caption.leader {
         let [from, to] = [line.from, line.to].map(|(x, y)| pen.flow.place(x, y));
-        let kind = if text.class == "violation-text" { text.class } else { "tie" };
-        pen.line(format!("{}~leader", text.key), format!("leader {kind}{dim}"), from, to);
+        let kind = if text.kind == TextKind::Violation { text.class } else { "tie" };
+        pen.line(format!("{}~leader", text.key), format!("{} {kind}{dim}", Class::Leader), from, to);
     }
     if text.topic == Topic::Count {
         return count(pen, caption, layout.view.text_px);
@@ -35,7 +37,7 @@ pub(crate) fn draw(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, caption:
     let refusal = if may_refuse { refusal(moment, whole) } else { "" };
     if text.topic == Topic::Role && layout.view.is_live() && !is_ahead {
         tag(pen, caption, format!("role-tag{refusal}{dim}"), layout.view.text_px);
-    } else if !is_ahead && dim != " dim" {
+    } else if !is_ahead && emphasis != Emphasis::Unrelated {
         clear_lanes(pen, layout, caption);
     }
 

@@ -3,6 +3,7 @@
 use lightcone_sim::ids::EventId;
 use lightcone_sim::skew::{Skew, timestamp};
 
+use crate::base::classes::Class;
 use crate::base::place::{PlacedText, at};
 use crate::base::text::brief;
 use crate::base::view::{Flow, Stamps};
@@ -61,7 +62,7 @@ fn timers(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
         if let Some(((from, time), y)) = bar.scale.zip(y).filter(|_| pen.flow == Flow::LeftToRight) {
             let text = PlacedText::unplaced(format!("{}, to scale", brief(time)), em, false);
             if from + text.width() + 2.5 * em < bar.to {
-                pen.words(key + "-scale", "axis-number", &PlacedText { x: from + 0.3 * em, y, ..text });
+                pen.words(key + "-scale", Class::AxisNumber, &PlacedText { x: from + 0.3 * em, y, ..text });
             }
         }
     }

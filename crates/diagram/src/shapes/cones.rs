@@ -10,6 +10,7 @@ use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Trace;
 
+use crate::base::classes::LayerKind;
 use crate::base::place::at;
 use crate::base::scene::Layer;
 use crate::content::differences::Stretch;
@@ -18,9 +19,6 @@ use crate::layout::Layout;
 use crate::layout::event_layout::EventLayout;
 use crate::layout::lanes::Lanes;
 use crate::shapes::pen::Pen;
-
-/// The name of the bands' layer.
-pub(crate) const CONES: &str = "cones";
 
 /// A band reaches this many em beyond the middle of a dot.
 const REACH: f64 = 0.8;
@@ -102,7 +100,7 @@ impl Layout {
 
     /// Highlights ranges of events by replacing the `glow` layer of a scene or overview.
     pub fn light(&self, session: &dyn Session, stretches: &[Stretch], layers: &mut [Layer]) {
-        let Some(layer) = layers.iter_mut().find(|layer| layer.name == "glow") else { return };
+        let Some(layer) = layers.iter_mut().find(|layer| layer.is(LayerKind::Glow)) else { return };
         let mut pen = Pen::new(self.view.flow);
         let x = |node, index| self.along_of(session.trace(), EventId { node, index });
         for stretch in stretches {

@@ -8,6 +8,7 @@ use lightcone_sim::session::{PendingItem, Session};
 use lightcone_sim::trace::{Cause, EventKind};
 use lightcone_sim::words::tooltip;
 
+use crate::base::classes::{Class, LayerKind};
 use crate::base::place::at;
 use crate::base::scene::{Geometry, Layer, Scene, Target};
 use crate::base::view::{Flow, Frame, Selected};
@@ -57,7 +58,7 @@ impl Layout {
         }
         let mut painter =
             Painter { layout: self, moment: &moment, frame, window, layers: Vec::new(), words: Vec::new() };
-        painter.now("heads", &|pen| {
+        painter.now(LayerKind::Heads.name(), &|pen| {
             heads::heads(pen, self, session, frame.now);
             heads::hidden_lanes(pen, self, session);
             if self.told.is_some() && !self.shows_states() && !self.is_board() {
@@ -110,14 +111,16 @@ impl Painter<'_> {
                 axis::lanes_ahead(pen, layout, moment);
             });
         }
-        self.still(cones::CONES, 0, hides, true, &|pen| {
+        self.still(LayerKind::Cones.name(), 0, hides, true, &|pen| {
             if let Some(related) = moment.related.filter(|related| Some(related.selected) != marked) {
                 cones::cones(pen, layout, moment.trace, related, moment.now);
             }
         });
         for chunk in chunks.clone() {
             if !is_story {
-                self.on_axis("axis", chunk, &|pen| axis::numbers(pen, layout, (chunk, known)));
+                self.on_axis(LayerKind::Axis.name(), chunk, &|pen| {
+                    axis::numbers(pen, layout, (chunk, known))
+                });
             }
             self.still("bands", chunk, hides, false, &|pen| {
                 bands::draw(pen, moment, &layout.bands, event_layout, chunk)
@@ -154,7 +157,7 @@ impl Painter<'_> {
         for chunk in event_layout.chunks_within(self.window) {
             let changes = self.is_split(chunk) || hides;
             let arrows = &event_layout.chunks[chunk];
-            self.still("arrows", chunk, changes, true, &|pen| {
+            self.still(LayerKind::Arrows.name(), chunk, changes, true, &|pen| {
                 arrows::chunk(pen, moment, lanes, event_layout, arrows, unit)
             });
         }
@@ -166,29 +169,29 @@ impl Painter<'_> {
         for chunk in chunks.clone() {
             self.upon_lanes(chunk, &present);
         }
-        self.now("veil", &|pen| axis::veil(pen, layout, moment));
+        self.now(LayerKind::Veil.name(), &|pen| axis::veil(pen, layout, moment));
         // A sketch's playhead rests on events, where their texts stand, so it passes below those.
         let is_sketch = moment.trace.is_sketch();
         if is_sketch {
-            self.now("now", &|pen| axis::now(pen, layout, moment));
+            self.now(LayerKind::Now.name(), &|pen| axis::now(pen, layout, moment));
         }
         self.layers.append(&mut self.words);
         self.under_way();
         self.timers();
         self.now("intervals", &|pen| intervals::draw(pen, layout, moment));
-        self.now("current", &|pen| {
+        self.now(LayerKind::Current.name(), &|pen| {
             last.iter().for_each(|&id| last_event::emphasize(pen, layout, moment, id));
             last_event::in_scene(pen, layout, moment);
             current(pen, layout, moment);
         });
         self.now("selection", &|pen| selection(pen, layout, moment));
         if is_story {
-            self.now("headings", &|pen| story::headings(pen, layout, moment));
+            self.now(LayerKind::Headings.name(), &|pen| story::headings(pen, layout, moment));
         }
         if !is_sketch {
-            self.now("now", &|pen| axis::now(pen, layout, moment));
+            self.now(LayerKind::Now.name(), &|pen| axis::now(pen, layout, moment));
         }
-        self.now("said", &|pen| {
+        self.now(LayerKind::LabelsAbove.name(), &|pen| {
             for chunk in chunks.clone().filter(|&chunk| present.touches(chunk)) {
                 present.faults(pen, chunk, Depth::Above);
                 present.labels(pen, chunk, Depth::Above);
@@ -202,10 +205,10 @@ impl Painter<'_> {
         let Painter { layout, moment, .. } = *self;
         self.now("episodes", &|pen| story::ground(pen, layout, moment, false));
         self.layers.extend(states::layers(layout, states, moment.session, moment.now));
-        self.now("headings", &|pen| story::headings(pen, layout, moment));
-        self.now("now", &|pen| {
+        self.now(LayerKind::Headings.name(), &|pen| story::headings(pen, layout, moment));
+        self.now(LayerKind::Now.name(), &|pen| {
             axis::now(pen, layout, moment);
-            pen.shapes.retain(|shape| shape.class != "now-line");
+            pen.shapes.retain(|shape| !shape.has(Class::NowLine));
         });
     }
 
@@ -214,10 +217,10 @@ impl Painter<'_> {
         let (layout, moment) = (self.layout, self.moment);
         let hides = moment.hides_future;
         let viewport = ops::Viewport { known, text: layout.view.text_px };
-        self.on_axis("breaks", chunk, &|pen| axis::breaks(pen, layout, (chunk, known)));
+        self.on_axis(LayerKind::Breaks.name(), chunk, &|pen| axis::breaks(pen, layout, (chunk, known)));
         let open = hides || present.has_open_op(chunk);
         if !layout.strips.is_empty() {
-            self.with_words(["lengths", "length-words"], chunk, hides, &|pen| {
+            self.with_words(["lengths", LayerKind::LengthWords.name()], chunk, hides, &|pen| {
                 lengths::chunk(pen, moment, &layout.strips, chunk, known, layout.view.text_px);
             });
         }
@@ -244,7 +247,7 @@ impl Painter<'_> {
         let changes = changes || present.has_open_op(chunk) || layout.window().is_some();
         let now = if changes { Some(self.frame.now) } else { present.is_before(chunk).then_some(Key::START) };
         let inputs = LayerInputs { now, selected: self.frame.selected };
-        self.cached("labels", chunk, inputs, &|pen| present.labels(pen, chunk, Depth::Below));
+        self.cached(LayerKind::Labels.name(), chunk, inputs, &|pen| present.labels(pen, chunk, Depth::Below));
         self.words.extend(self.layers.pop());
     }
 
@@ -329,9 +332,11 @@ impl Painter<'_> {
     fn glow(&mut self) {
         let (layout, moment) = (self.layout, self.moment);
         let Some(cone) = &self.frame.glow else {
-            return self.now("glow", &|_| {});
+            return self.now(LayerKind::Glow.name(), &|_| {});
         };
-        self.now("glow", &|pen| cones::glow(pen, moment.trace, &layout.lanes, &layout.event_layout, cone));
+        self.now(LayerKind::Glow.name(), &|pen| {
+            cones::glow(pen, moment.trace, &layout.lanes, &layout.event_layout, cone)
+        });
     }
 
     fn under_way(&mut self) {
@@ -339,7 +344,7 @@ impl Painter<'_> {
         let unit = layout.view.text_px / 12.0;
         let chunks: Vec<usize> =
             layout.event_layout.chunks_within(self.window).filter(|&chunk| self.is_split(chunk)).collect();
-        self.now("under-way", &|pen| {
+        self.now(LayerKind::UnderWay.name(), &|pen| {
             for &chunk in &chunks {
                 for &place in &layout.event_layout.chunks[chunk].arrows {
                     let arrow = &layout.event_layout.arrows[place as usize];
@@ -419,7 +424,7 @@ fn folded_message(
     let Some(arrow) = layout.event_layout.arrow(moment.trace, id) else { return };
     if arrow.folded && !arrow.hidden && !moment.is_under_way(arrow) && moment.shows(arrow.over) {
         let known = arrows::as_far_as_known(moment, &layout.event_layout, *arrow);
-        arrows::whole(pen, moment, &layout.lanes, &known, arrows::Style { more: "", unit });
+        arrows::whole(pen, moment, &layout.lanes, &known, arrows::Style::plain(unit));
     }
 }
 
@@ -481,6 +486,12 @@ fn selected_message(
         }
     } else if !moment.is_under_way(arrow) && moment.shows_arrow(arrow) {
         let known = arrows::as_far_as_known(moment, &layout.event_layout, *arrow);
-        arrows::whole(pen, moment, &layout.lanes, &known, arrows::Style { more: " chosen", unit });
+        arrows::whole(
+            pen,
+            moment,
+            &layout.lanes,
+            &known,
+            arrows::Style { more: " chosen", is_strong: false, unit },
+        );
     }
 }

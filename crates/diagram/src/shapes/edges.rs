@@ -3,6 +3,7 @@
 use std::rc::Rc;
 use std::sync::LazyLock;
 
+use crate::base::classes::LayerKind;
 use crate::base::palette::rules;
 use crate::base::place::PlacedText;
 use crate::base::scene::{Geometry, Layer, Scene, Shape, Target};
@@ -17,8 +18,14 @@ pub(crate) fn is_cut(flow: Flow, area: &Area, window: (f64, f64)) -> bool {
 
 /// Removes the labels and numbers that the window's edges would cut.
 pub(crate) fn drop_cut_words(layers: &mut [Layer], flow: Flow, window: (f64, f64)) {
-    let has_words =
-        |layer: &&mut Layer| matches!(layer.name, "labels" | "said" | "length-words" | "axis" | "breaks");
+    let kinds = [
+        LayerKind::Labels,
+        LayerKind::LabelsAbove,
+        LayerKind::LengthWords,
+        LayerKind::Axis,
+        LayerKind::Breaks,
+    ];
+    let has_words = |layer: &&mut Layer| kinds.iter().any(|&kind| layer.is(kind));
 
     for layer in layers.iter_mut().filter(has_words) {
         layer.drop_cut_words(flow, window);

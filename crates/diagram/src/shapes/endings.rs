@@ -7,6 +7,7 @@ use lightcone_sim::ask::Endings;
 use lightcone_sim::decimal;
 use lightcone_sim::session::Session;
 
+use crate::base::classes::{Class, LayerKind};
 use crate::base::place::{PlacedText, at, px};
 use crate::base::scene::{Geometry, Layer, Scene};
 use crate::base::text::{BOLD, LEADING, wrap};
@@ -102,11 +103,11 @@ impl Scene {
         board
             .layers
             .iter()
-            .filter(|layer| layer.name != "current")
+            .filter(|layer| !layer.is(LayerKind::Current))
             .for_each(|layer| self.append(layer, along(board.gutter)));
         for mut heads in board.names().iter().cloned() {
             // Drop the count of texts that were left out, since the board's name stands in the same corner.
-            Rc::make_mut(&mut heads.shapes).retain(|shape| !shape.class.ends_with("left-out"));
+            Rc::make_mut(&mut heads.shapes).retain(|shape| !shape.has(Class::LeftOut));
             self.append(&heads, (0.0, 0.0));
         }
         if let Some((tail, _)) = board.tail() {

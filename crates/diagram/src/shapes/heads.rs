@@ -5,6 +5,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 use lightcone_sim::trace::Trace;
 
+use crate::base::classes::Class;
 use crate::base::palette::{hue, hue_in};
 use crate::base::place::{PlacedText, at};
 use crate::base::scene::{Anchor, Shape, Target};
@@ -56,8 +57,12 @@ pub(crate) fn hidden_lanes(pen: &mut Pen, layout: &Layout, session: &dyn Session
     let list = names.join(", ");
     let line = Some(format!("{list} hidden")).filter(|line| x + width(line, em) <= room);
     let line = line.unwrap_or_else(|| format!("{} hidden", names.len()));
-    pen.words("hidden-lanes", "hidden-lanes", &PlacedText { x, y, ..PlacedText::unplaced(line, em, false) })
-        .title(format!("The scene leaves out {list}"));
+    pen.words(
+        "hidden-lanes",
+        Class::HiddenLanes,
+        &PlacedText { x, y, ..PlacedText::unplaced(line, em, false) },
+    )
+    .title(format!("The scene leaves out {list}"));
 }
 
 /// Says in the picture's corner how many required texts found no place. The tooltip has them.
@@ -80,7 +85,7 @@ pub(crate) fn left_out(pen: &mut Pen, layout: &Layout, texts: &[String]) {
             y: top + row as f64 * LINE * em,
             ..PlacedText::unplaced(line, em, true)
         };
-        pen.words(format!("left-out~{row}"), "head-condition left-out", &words)
+        pen.words(format!("left-out~{row}"), format!("head-condition {}", Class::LeftOut), &words)
             .for_author()
             .title(format!("There is no room for: {}", texts.join("; ")));
     }
@@ -125,6 +130,26 @@ fn is_stale(layout: &Layout, trace: &Trace, node: NodeId, now: Key) -> bool {
     let status = line.statuses.partition_point(|&(from, _)| from <= index);
     let is_here = |stale: &&Stale| Some(stale.lane) == layout.nodes.index(node) && stale.status + 1 == status;
     layout.stales.iter().find(is_here).is_some_and(|stale| stale.since <= now.instant())
+}
+
+/// A text in a lane's head.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum HeadText {
+    Name,
+    Role,
+    Condition,
+    Clock,
+}
+
+impl HeadText {
+    fn class(self) -> &'static str {
+        match self {
+            HeadText::Name => Class::HeadName.name(),
+            HeadText::Role => "head-role",
+            HeadText::Condition => "head-condition",
+            HeadText::Clock => "head-clock",
+        }
+    }
 }
 
 struct Summary {
@@ -203,35 +228,36 @@ fn beside(pen: &mut Pen, layout: &Layout, session: &dyn Session, node: NodeId, n
     let mut upper = names::lines(session, &layout.lanes, &layout.view, &name);
     let name = fitted(layout, session, upper.pop().unwrap_or_default(), text * 1.25, room);
     pen.shapes.push(hit(layout, node, y));
-    let put = |pen: &mut Pen, key: &str, class: &str, x: f64, y: f64, size: f64, room: f64, content: &str| {
-        let wide = if class == "head-role" { size } else { size * BOLD };
-        let Some(content) = shorten(content, wide, room) else { return };
-        let words = PlacedText { x, y, anchor: Anchor::Start, rotate: 0.0, size, bold: false, content };
-        let epoch = if class.contains("role") { summary.hue } else { None };
-        pen.words(format!("{node}-{key}"), class, &words)
-            .hue(epoch)
-            .target(Target::Lane(node))
-            .title(title.clone());
-    };
+    let put =
+        |pen: &mut Pen, key: &str, part: HeadText, x: f64, y: f64, size: f64, room: f64, content: &str| {
+            let wide = if part == HeadText::Role { size } else { size * BOLD };
+            let Some(content) = shorten(content, wide, room) else { return };
+            let words = PlacedText { x, y, anchor: Anchor::Start, rotate: 0.0, size, bold: false, content };
+            let epoch = if part == HeadText::Role { summary.hue } else { None };
+            pen.words(format!("{node}-{key}"), part.class(), &words)
+                .hue(epoch)
+                .target(Target::Lane(node))
+                .title(title.clone());
+        };
     let state = [summary.role.as_str(), summary.condition.words(), &clock_label(&summary.clock_error)];
-    let classes = ["head-role", "head-condition", "head-clock"];
-    let mut below: Vec<_> = state.into_iter().zip(classes).filter(|(words, _)| !words.is_empty()).collect();
+    let parts = [HeadText::Role, HeadText::Condition, HeadText::Clock];
+    let mut below: Vec<_> = state.into_iter().zip(parts).filter(|(words, _)| !words.is_empty()).collect();
     let size = text * 1.25;
     if head_lines(layout.lanes.gap, text) >= 3 && !(layout.shows_states() && upper.is_empty()) {
         if let Some(upper) = upper.first() {
-            put(pen, "name~upper", "head-name", x, y - text * 1.5, size, room, upper);
+            put(pen, "name~upper", HeadText::Name, x, y - text * 1.5, size, room, upper);
         }
-        put(pen, "name", "head-name", x, y - text * 0.1, size, room, &name);
+        put(pen, "name", HeadText::Name, x, y - text * 0.1, size, room, &name);
         // A client's lane may be thinner than the others. A fault matters more than the role.
         let fitting = head_lines(layout.lanes.gap_of(node), text) - 1;
         if below.len() > fitting && (node.is_client() || summary.condition != Condition::Healthy) {
-            below.retain(|&(_, class)| class != "head-role");
+            below.retain(|&(_, part)| part != HeadText::Role);
         }
-        for (place, (words, class)) in below.iter().take(fitting).enumerate() {
-            put(pen, class, class, x, y + text * (1.2 + 1.2 * place as f64), text, room, words);
+        for (place, (words, part)) in below.iter().take(fitting).enumerate() {
+            put(pen, part.class(), *part, x, y + text * (1.2 + 1.2 * place as f64), text, room, words);
         }
     } else {
-        put(pen, "name", "head-name", x, y + text * 0.35, size, room, &name);
+        put(pen, "name", HeadText::Name, x, y + text * 0.35, size, room, &name);
         let after = bold_width(&name, size) + text * 0.6;
         // If space is short, keep the role and drop the epoch.
         let role = session.trace().status(node, now).filter(|_| summary.hue.is_some());
@@ -247,7 +273,7 @@ fn beside(pen: &mut Pen, layout: &Layout, session: &dyn Session, node: NodeId, n
             Condition::Stale => &stale,
             condition => condition.words(),
         };
-        put(pen, "role", "head-role", x + after, y + text * 0.35, text, room - after, content);
+        put(pen, "role", HeadText::Role, x + after, y + text * 0.35, text, room - after, content);
     }
 }
 
@@ -266,7 +292,7 @@ fn above(
     let title = title(&name, &summary);
     let room = layout.lanes.gap - text * APART;
     for (line, words) in name_above(layout, session, name, (x, place), rows).iter().enumerate() {
-        pen.words(format!("{node}-0{}", "~".repeat(line)), "head-name", words)
+        pen.words(format!("{node}-0{}", "~".repeat(line)), Class::HeadName, words)
             .target(Target::Lane(node))
             .title(title.clone());
     }
@@ -285,25 +311,25 @@ fn above(
         condition => condition.words(),
     };
     let lines = [
-        ("head-role", role, text, role_y),
+        (HeadText::Role, role, text, role_y),
         (
-            if summary.condition == Condition::Healthy { "head-role" } else { "head-condition" },
+            if summary.condition == Condition::Healthy { HeadText::Role } else { HeadText::Condition },
             last,
             text,
             last_y,
         ),
-        ("head-clock", if last.is_empty() { summary.clock_error.as_str() } else { "" }, text, last_y),
+        (HeadText::Clock, if last.is_empty() { summary.clock_error.as_str() } else { "" }, text, last_y),
     ];
-    for (line, (class, content, size, y)) in (1..).zip(lines) {
+    for (line, (part, content, size, y)) in (1..).zip(lines) {
         let room = if line == 1 { role_room } else { layout.lanes.gap - 1.0 };
-        let fitting = shorten(content, if class == "head-role" { size } else { size * BOLD }, room);
+        let fitting = shorten(content, if part == HeadText::Role { size } else { size * BOLD }, room);
         let Some(content) = fitting.filter(|content| !content.is_empty()) else { continue };
         // The outer lanes' roles stay within the picture.
         let half = width(&content, size) / 2.0;
         let x = if line == 1 { x.min((layout.lanes.size - half).floor()).max(half.ceil()) } else { x };
         let words = PlacedText { x, y, anchor: Anchor::Middle, rotate: 0.0, size, bold: false, content };
-        let epoch = if class == "head-role" { summary.hue } else { None };
-        pen.words(format!("{node}-{line}"), class, &words)
+        let epoch = if part == HeadText::Role { summary.hue } else { None };
+        pen.words(format!("{node}-{line}"), part.class(), &words)
             .hue(epoch)
             .target(Target::Lane(node))
             .title(title.clone());

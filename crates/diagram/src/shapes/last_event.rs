@@ -3,6 +3,7 @@
 use lightcone_sim::ids::EventId;
 use lightcone_sim::trace::Cause;
 
+use crate::base::classes::Class;
 use crate::base::scene::Target;
 use crate::layout::Layout;
 use crate::layout::shaft::Shaft;
@@ -27,7 +28,7 @@ pub(crate) fn in_scene(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
 }
 
 fn ring(pen: &mut Pen, layout: &Layout, (x, y): (f64, f64)) {
-    pen.circle("last-ring", "last-ring", pen.flow.place(x, y), layout.view.text_px / 1.5);
+    pen.circle("last-ring", Class::LastRing, pen.flow.place(x, y), layout.view.text_px / 1.5);
 }
 
 pub(crate) fn emphasize(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, id: EventId) {
@@ -45,8 +46,8 @@ pub(crate) fn emphasize(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, id:
     let classes = [if arrow.client { " client" } else { "" }, refusal(moment, &content.label)].concat();
     let tip = 1.0 - shaft.part(4.0 * unit);
     let end = shaft.after(tip - shaft.part(10.0 * unit));
-    pen.line("last-arrow", format!("last-arrow{classes}"), shaft.from, end)
+    pen.line("last-arrow", format!("{}{classes}", Class::LastArrow), shaft.from, end)
         .hue(arrow.epoch)
         .target(Target::Message(message));
-    head(pen, "last-head", &format!("last-head{classes}"), shaft, tip, 1.6 * unit).hue(arrow.epoch);
+    head(pen, "last-head", &format!("{}{classes}", Class::LastHead), shaft, tip, 1.6 * unit).hue(arrow.epoch);
 }

@@ -9,6 +9,7 @@ use lightcone_sim::session::Session;
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 
+use crate::base::classes::LayerKind;
 use crate::base::palette::lane_hue;
 use crate::base::place::{Place, PlacedText, at};
 use crate::base::scene::{Layer, Shape, Target};
@@ -21,7 +22,7 @@ use crate::shapes::pen::Pen;
 /// Extra CSS rules for the highlights, for both themes.
 pub const CSS: &str = include_str!("lit.css");
 
-pub const LAYER: &str = "lit";
+pub const LAYER: &str = LayerKind::Lit.name();
 
 /// The layer that highlights a request and its critical path. `None` if the event has no critical path.
 pub fn layer(layout: &Layout, session: &dyn Session, request: EventId) -> Option<Layer> {

@@ -5,6 +5,7 @@ use lightcone_sim::protocol::Weight;
 use lightcone_sim::trace::{EventKind, EventRecord, Instant};
 use lightcone_sim::words::tooltip;
 
+use crate::base::classes::Class;
 use crate::base::palette::{host_hue, hue, hue_in};
 use crate::base::place::{Place, PlacedText, at};
 use crate::base::scene::{Anchor, Shape, Target};
@@ -18,7 +19,7 @@ use crate::content::titles::lost_its_disk;
 use crate::layout::event_layout::{Chunk, EventLayout, events_in};
 use crate::layout::lanes::Lanes;
 use crate::layout::pulses::{Pulse, pulses_in};
-use crate::shapes::moment::{ASIDE, Moment};
+use crate::shapes::moment::{Emphasis, Moment};
 use crate::shapes::pen::{AGAIN, CROSS, HEART, Pen, TIMER};
 
 /// With more events than this on one lane of a chunk, marks less than 1 px apart are skipped.
@@ -58,7 +59,8 @@ pub(crate) fn chunk(
                 continue;
             }
             moment.draw_once(pen, Target::Event(id), &|pen| {
-                event_mark(pen, moment, (lane, id, event), at(x, across), unit, moment.dim_event(lane, id));
+                let dim = moment.event_emphasis(lane, id).classes();
+                event_mark(pen, moment, (lane, id, event), at(x, across), unit, dim);
             });
         }
     }
@@ -96,47 +98,48 @@ pub(crate) fn event_mark(
         hue_in(moment.session, status.and_then(|status| status.epoch)).or(host_hue(moment.session, id.node));
     let sends = !moment.trace.sends(id).is_empty();
     let client = if id.node.is_client() { " client" } else { "" };
-    let class = |class: &str| format!("{class}{client}{more}");
+    let class = |class: Class, detail: &str| format!("{class}{detail}{client}{more}");
     let shape = match event.kind {
         _ if is_error(moment.session, id) => {
             let way = pen.way().glyph(place, WARNING, u);
-            pen.path(key, class("event error"), way)
+            pen.path(key, class(Class::Event, " error"), way)
         }
-        EventKind::Boot => pen.circle(key, class("event boot"), place, 3.2 * u),
+        EventKind::Boot => pen.circle(key, class(Class::Event, " boot"), place, 3.2 * u),
         EventKind::Message | EventKind::Op | EventKind::Local | EventKind::Written => {
-            let (name, r) = if sends { ("event sends", 3.6) } else { ("event", 2.8) };
+            let (detail, r) = if sends { (" sends", 3.6) } else { ("", 2.8) };
             // A sketch draws all events large.
             let r = if moment.trace.is_sketch() { 4.0 } else { r };
             // A larger dot stands out on a thick lane.
             let is_thick = status.is_some_and(|status| status.weight == Weight::Thick);
-            pen.circle(key, class(name), place, if is_thick { 4.4 * u } else { r * u })
+            pen.circle(key, class(Class::Event, detail), place, if is_thick { 4.4 * u } else { r * u })
         }
         EventKind::Timer => {
             let way = pen.way().glyph(place, TIMER, u);
-            pen.path(key, class("timer"), way)
+            pen.path(key, class(Class::Timer, ""), way)
         }
         EventKind::Crash | EventKind::Amnesia => {
             let way = pen.way().glyph(place, CROSS, 1.1 * u);
-            pen.path(key, class("crash"), way)
+            pen.path(key, class(Class::Crash, ""), way)
         }
         EventKind::Recover => {
-            let name =
-                if lost_its_disk(moment.trace, lane, id.index) { "recover amnesia" } else { "recover" };
-            pen.circle(key, class(name), place, 5.0 * u)
+            let detail = if lost_its_disk(moment.trace, lane, id.index) { " amnesia" } else { "" };
+            pen.circle(key, class(Class::Recover, detail), place, 5.0 * u)
         }
         EventKind::Clock => {
             let way = pen.way().glyph(place, "m0 3l5 8h-10z", u);
-            pen.path(key, class("clock-set"), way)
+            pen.path(key, class(Class::ClockSet, ""), way)
         }
         EventKind::Byzantine | EventKind::Honest => {
             // A half-empty diamond for turning Byzantine, and a solid one for turning honest.
             let two = event.kind == EventKind::Byzantine;
             let way = if two { "m0 -6l6 6l-6 6l-6 -6zm0 2v8l-4 -4z" } else { "m0 -5l5 5l-5 5l-5 -5z" };
             let way = pen.way().glyph(place, way, u);
-            pen.path(key, class("byzantine"), way)
+            pen.path(key, class(Class::Byzantine, ""), way)
         }
-        EventKind::Cut | EventKind::Heal => bar(pen, key, class("link-event"), place, 4.0 * u),
-        _ => bar(pen, key, class("pause-edge"), place, 7.0 * u),
+        EventKind::Cut | EventKind::Heal => {
+            bar(pen, key, format!("link-event{client}{more}"), place, 4.0 * u)
+        }
+        _ => bar(pen, key, class(Class::PauseEdge, ""), place, 7.0 * u),
     };
     shape
         .hue(rival_hue(moment.session, id).or(epoch))
@@ -152,14 +155,14 @@ fn bar(pen: &mut Pen, key: String, class: String, place: Place, half: f64) -> &m
 /// Draws a heart for folded heartbeats, or a looping arrow for folded retries. Both are paths, so they need no font.
 pub(crate) fn pulse_mark(pen: &mut Pen, moment: &Moment<'_>, pulse: &Pulse, place: Place, u: f64) {
     let stretch = &pulse.stretch;
-    let (class, glyph) = if pulse.is_retry { ("pulse again", AGAIN) } else { ("pulse", HEART) };
+    let (again, glyph) = if pulse.is_retry { (" again", AGAIN) } else { ("", HEART) };
     let way = pen.way().glyph(place, glyph, u);
-    let aside = if moment.focus.is_some() { ASIDE } else { "" };
-    if aside.is_empty() {
+    let aside = if moment.focus.is_some() { Emphasis::OutOfFocus.classes() } else { "" };
+    if moment.focus.is_none() {
         pen.circle(format!("{}-ground", stretch.first), "pulse-ground", place, 8.0 * u);
     }
     let client = if stretch.node.is_client() { " client" } else { "" };
-    pen.path(stretch.first.to_string(), format!("{class}{client}{aside}"), way)
+    pen.path(stretch.first.to_string(), format!("{}{again}{client}{aside}", Class::Pulse), way)
         .hue(stretch.epoch.map(hue))
         .target(Target::Message(stretch.first))
         .title(pulse_title(moment, pulse));

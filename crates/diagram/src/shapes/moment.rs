@@ -29,11 +29,38 @@ pub(crate) struct Moment<'a> {
     pub finished: Option<&'a RefCell<Cache>>,
 }
 
-pub(crate) const IN_FOCUS: &str = " in-focus";
+/// The strength with which a mark is drawn.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Emphasis {
+    Normal,
+    /// Outside the selection's light cones.
+    Unrelated,
+    InFocus,
+    OutOfFocus,
+    InStory,
+    OutOfStory,
+    /// A message in flight in a story.
+    OnItsWay,
+}
 
-pub(crate) const IN_STORY: &str = " in-story";
+impl Emphasis {
+    /// The CSS classes to append to those of the mark.
+    pub fn classes(self) -> &'static str {
+        match self {
+            Emphasis::Normal => "",
+            Emphasis::Unrelated => " dim",
+            Emphasis::InFocus => " in-focus",
+            Emphasis::OutOfFocus => " dim aside",
+            Emphasis::InStory => " in-story",
+            Emphasis::OutOfStory => " dim aside in-story",
+            Emphasis::OnItsWay => " dim aside in-story on-its-way",
+        }
+    }
 
-pub(crate) const ASIDE: &str = " dim aside";
+    pub fn is_strong(self) -> bool {
+        matches!(self, Emphasis::InFocus | Emphasis::InStory)
+    }
+}
 
 impl Moment<'_> {
     /// False if `at` lies in a hidden future.
@@ -92,36 +119,38 @@ impl Moment<'_> {
         self.has_happened(sender) && (arrow.over > now || Key::fate(arrow.over, to, arrow.id) > self.now)
     }
 
-    /// The CSS classes that dim an event outside the focus or the selection's light cones. A focus never dims faults.
-    pub fn dim_event(&self, lane: usize, id: EventId) -> &'static str {
+    /// Dims an event outside the focus or the selection's light cones. A focus never dims faults.
+    pub fn event_emphasis(&self, lane: usize, id: EventId) -> Emphasis {
         if let Some(focus) = self.focus {
             let is_fault = self.trace.event(id).is_some_and(|event| !event.kind.is_activation());
-            return if is_fault || focus.events.contains(&id) { "" } else { ASIDE };
+            return if is_fault || focus.events.contains(&id) {
+                Emphasis::Normal
+            } else {
+                Emphasis::OutOfFocus
+            };
         }
         match self.related {
-            Some(related) if !related.has_event(lane, id) => " dim",
-            _ => "",
+            Some(related) if !related.has_event(lane, id) => Emphasis::Unrelated,
+            _ => Emphasis::Normal,
         }
     }
 
-    /// The CSS classes that emphasize a message in focus, or dim one outside the focus or the selection's light cones.
-    pub fn dim_arrow(&self, arrow: &Arrow) -> &'static str {
+    /// Emphasizes a message in focus, and dims one outside the focus or the selection's light cones.
+    pub fn arrow_emphasis(&self, arrow: &Arrow) -> Emphasis {
         if let Some(focus) = self.focus {
             return match (focus.messages.contains(&arrow.id), focus.is_story) {
                 // Draw all messages in flight alike, so that their weight does not reveal which will lead to an
                 // outcome.
-                (_, true) if self.is_under_way(arrow) && !focus.is_authored => {
-                    " dim aside in-story on-its-way"
-                }
-                (true, true) => IN_STORY,
-                (true, false) => IN_FOCUS,
-                (false, true) => " dim aside in-story",
-                (false, false) => ASIDE,
+                (_, true) if self.is_under_way(arrow) && !focus.is_authored => Emphasis::OnItsWay,
+                (true, true) => Emphasis::InStory,
+                (true, false) => Emphasis::InFocus,
+                (false, true) => Emphasis::OutOfStory,
+                (false, false) => Emphasis::OutOfFocus,
             };
         }
         match self.related {
-            Some(related) if !related.has_arrow(arrow) => " dim",
-            _ => "",
+            Some(related) if !related.has_arrow(arrow) => Emphasis::Unrelated,
+            _ => Emphasis::Normal,
         }
     }
 }

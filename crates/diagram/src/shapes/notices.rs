@@ -6,6 +6,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 use lightcone_sim::sorted::Set;
 
+use crate::base::classes::Class;
 use crate::base::place::PlacedText;
 use crate::base::scene::Shape;
 use crate::base::text::{BOLD, bold_width, shorten, widest, wrap_evenly};
@@ -145,7 +146,11 @@ impl Notices {
         let lines = wrap_evenly(&violation.text, self.em * BOLD, self.width - self.em);
         if trace.event(violation.event).is_some_and(|event| event.key <= now) {
             self.desc += &format!("{} ", violation.text);
-            self.put("violation-text", (self.width - widest(&lines) * self.em * BOLD) / 2.0, &lines);
+            self.put(
+                Class::ViolationText.name(),
+                (self.width - widest(&lines) * self.em * BOLD) / 2.0,
+                &lines,
+            );
         }
         self.lines += lines.len();
     }

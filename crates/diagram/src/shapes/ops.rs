@@ -1,11 +1,12 @@
 //! Clients' operations as bars beside their lanes, from call to return.
 
+use crate::base::classes::Class;
 use crate::base::place::at;
 use crate::base::scene::Target;
 use crate::base::text::grouped;
 use crate::layout::bars::{Bar, Bars, words};
 use crate::layout::measures::CHUNK;
-use crate::shapes::moment::{ASIDE, Moment};
+use crate::shapes::moment::{Emphasis, Moment};
 use crate::shapes::pen::Pen;
 
 #[derive(Clone, Copy, Debug)]
@@ -54,7 +55,8 @@ fn together(pen: &mut Pen, moment: &Moment<'_>, bars: &[Bar], viewport: Viewport
         count += 1;
     }
     if count > 0 {
-        pen.path("together", "op", way).title(format!("{} operations; zoom in to see each", grouped(count)));
+        pen.path("together", Class::Op, way)
+            .title(format!("{} operations; zoom in to see each", grouped(count)));
     }
 }
 
@@ -66,9 +68,10 @@ pub(crate) fn is_open(moment: &Moment<'_>, bar: &Bar) -> bool {
 /// Draws one bar, with the class `open` if the call is pending or never returns.
 fn draw(pen: &mut Pen, moment: &Moment<'_>, bar: &Bar, viewport: Viewport) {
     let open = is_open(moment, bar);
-    let class = if open || bar.returned.is_none() { "op open" } else { "op" };
-    let class = if bar.is_thin() { "op line" } else { class };
-    let class = format!("{class}{}", if bar.is_aside { ASIDE } else { "" });
+    let form = if open || bar.returned.is_none() { " open" } else { "" };
+    let form = if bar.is_thin() { " line" } else { form };
+    let aside = if bar.is_aside { Emphasis::OutOfFocus.classes() } else { "" };
+    let class = format!("{}{form}{aside}", Class::Op);
     let words = words(moment.session.op(bar.id).as_ref(), open);
     let (from, to) = (at(bar.from, bar.near), at(end(bar, viewport), bar.far));
     pen.rect(bar.id.to_string(), class, from, to, viewport.text * 0.45)

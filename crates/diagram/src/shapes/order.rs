@@ -8,6 +8,7 @@ use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 
+use crate::base::classes::{Class, LayerKind};
 use crate::base::place::{PlacedText, at};
 use crate::base::scene::{Anchor, Geometry, Layer, Shape};
 use crate::base::text::width;
@@ -15,7 +16,7 @@ use crate::base::view::{Flow, Selected};
 use crate::content::related::Related;
 use crate::layout::Layout;
 use crate::layout::geometry::{Area, Line};
-use crate::shapes::cones::{CONES, cones};
+use crate::shapes::cones::cones;
 use crate::shapes::pen::Pen;
 
 /// The classes of the legend's swatches, each with the word that joins it to an event's name.
@@ -46,15 +47,15 @@ impl Layout {
         layers: &mut Vec<Layer>,
     ) {
         let Some(&(first, _)) = answer.names.first() else { return };
-        let Some(bands) = layers.iter_mut().find(|layer| layer.name == CONES) else { return };
+        let Some(bands) = layers.iter_mut().find(|layer| layer.is(LayerKind::Cones)) else { return };
         let Some(related) = Related::new(session.trace(), Selected::Event(first)) else { return };
         let mut pen = Pen::new(self.view.flow);
         cones(&mut pen, self, session.trace(), &related, now);
         bands.shapes = Rc::new(std::mem::take(&mut pen.shapes));
 
         // Remove the times below a story's columns, since the legend takes their row.
-        for headings in layers.iter_mut().filter(|layer| layer.name == "headings") {
-            Rc::make_mut(&mut headings.shapes).retain(|shape| shape.class != "axis-number");
+        for headings in layers.iter_mut().filter(|layer| layer.is(LayerKind::Headings)) {
+            Rc::make_mut(&mut headings.shapes).retain(|shape| !shape.has(Class::AxisNumber));
         }
 
         let em = self.view.text_px;
@@ -81,7 +82,7 @@ impl Layout {
     /// The legend of the bands of past and future, if `layers` have any. It stands within `window`, a span of the time
     /// axis, where it covers least. `answer` may name the bands' event.
     pub fn legend(&self, layers: &[Layer], window: (f64, f64), answer: Option<&Answer>) -> Option<Layer> {
-        layers.iter().find(|layer| layer.name == CONES && !layer.shapes.is_empty())?;
+        layers.iter().find(|layer| layer.is(LayerKind::Cones) && !layer.shapes.is_empty())?;
         let em = self.view.text_px;
         let flow = self.view.flow;
         let (from, to) = (window.0.max(0.0), window.1.min(self.length()));
@@ -145,7 +146,7 @@ impl Layout {
 fn obstacles(layers: &[Layer]) -> Vec<(Area, usize)> {
     let area = |shape: &Shape| match shape.geometry {
         Geometry::Circle { cx, cy, r } => Some((Area::upright(cx, cy, r, r), COVERED)),
-        Geometry::Line { x1, y1, x2, y2 } if shape.class.starts_with("arrow") => {
+        Geometry::Line { x1, y1, x2, y2 } if shape.has(Class::Arrow) => {
             Some((Area::along(Line { from: (x1, y1), to: (x2, y2) }), 1))
         }
         _ => Some((shape.text_area()?.padded(4.0, 0.0), COVERED)),

@@ -4,8 +4,9 @@ use std::fmt::Write;
 
 use lightcone_sim::decimal;
 
+use crate::base::classes::Class;
 use crate::base::place::{Place, PlacedText, px};
-use crate::base::scene::{FOR_AUTHOR, Geometry, Shape, Target};
+use crate::base::scene::{Geometry, Shape, Target};
 use crate::base::view::Flow;
 use crate::layout::placer::nearby::Label;
 
@@ -124,20 +125,20 @@ impl Pen {
         }
         if let Some(line) = label.leader {
             let [from, to] = [line.from, line.to].map(|(x, y)| self.flow.place(x, y));
-            self.line(format!("{key}~leader"), "leader", from, to);
+            self.line(format!("{key}~leader"), Class::Leader, from, to);
         }
     }
 
     /// Writes the note that `texts` have no room. Its tooltip lists them.
     pub fn left_out(&mut self, note: &PlacedText, texts: &[String]) -> &mut Shape {
-        self.words("left-out", "state-aside left-out", note)
+        self.words("left-out", format!("state-aside {}", Class::LeftOut), note)
             .title(format!("There is no room for: {}", texts.join("; ")))
     }
 }
 
 impl Shape {
     pub(crate) fn for_author(&mut self) -> &mut Shape {
-        self.class.insert_str(0, FOR_AUTHOR);
+        self.class = format!("{} {}", Class::ForAuthor, self.class);
         self
     }
 

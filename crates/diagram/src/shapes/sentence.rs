@@ -2,8 +2,9 @@
 
 use std::rc::Rc;
 
+use crate::base::classes::LayerKind;
 use crate::base::place::{PlacedText, at};
-use crate::base::scene::{Layer, Scene, TAIL};
+use crate::base::scene::{Layer, Scene};
 use crate::base::text::{LEADING, wrap_bold};
 use crate::base::view::Flow;
 use crate::layout::tail::EDGE;
@@ -36,7 +37,7 @@ impl Scene {
         if self.flow == Flow::TopToBottom {
             // A tail's first shape gives its size.
             pen.rect(class, "tail-ground", at(0.0, self.gutter), at(self.width, top + added), 0.0);
-            let tail = self.heads.pop_if(|layer| layer.name == TAIL);
+            let tail = self.heads.pop_if(|layer| layer.is(LayerKind::Tail));
             pen.shapes.extend(tail.iter().flat_map(|tail| tail.shapes.iter().cloned()));
         }
         for (number, line) in wrap_bold(text, em, wide - 2.0 * EDGE * em).into_iter().enumerate() {
@@ -47,7 +48,7 @@ impl Scene {
 
         let shapes = Rc::new(pen.shapes);
         if self.flow == Flow::TopToBottom {
-            self.heads.push(Layer { name: TAIL, chunk: 0, shapes });
+            self.heads.push(Layer { name: LayerKind::Tail.name(), chunk: 0, shapes });
         } else {
             self.height += added;
             self.heads.insert(0, Layer { name: class, chunk: 0, shapes });

@@ -3,6 +3,7 @@
 use lightcone_sim::order::Key;
 use lightcone_sim::words::clock;
 
+use crate::base::classes::Class;
 use crate::base::palette::hue_in;
 use crate::base::place::{PlacedText, at};
 use crate::base::scene::Anchor;
@@ -124,7 +125,7 @@ pub(crate) fn headings(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
             let below =
                 (layout.x_of(column.end.instant()) + time.width() / 2.0).max(column.from + time.width());
             let x = if layout.is_board() { x.min(below) } else { x };
-            pen.words(format!("{key}-time"), "axis-number", &PlacedText { x, ..time });
+            pen.words(format!("{key}-time"), Class::AxisNumber, &PlacedText { x, ..time });
         }
     }
 }
@@ -173,7 +174,7 @@ pub(crate) fn count(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
         let y = top + (1.2 + 1.1 * place as f64) * em;
         pen.words(
             format!("folded~{place}"),
-            "folded-count",
+            Class::FoldedCount,
             &PlacedText { x: 0.9 * em, y, ..PlacedText::unplaced(line, em, false) },
         )
         .title(format!("The story leaves out {messages}"));

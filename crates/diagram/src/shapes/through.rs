@@ -2,6 +2,7 @@
 
 use lightcone_sim::ids::NodeId;
 
+use crate::base::classes::Class;
 use crate::base::scene::Target;
 use crate::content::names::name_of;
 use crate::layout::measures::CHUNK;
@@ -35,9 +36,15 @@ pub(crate) fn draw(pen: &mut Pen, moment: &Moment<'_>, throughs: &[IndirectArrow
             name(one.to.node),
             name(one.last.node)
         );
-        pen.line(&key, "arrow through", shaft.from, shaft.after(tip - shaft.part(7.0 * unit)))
-            .target(Target::Message(one.last))
-            .title(title);
-        head(pen, &format!("{key}h"), "head open", shaft, tip, unit).target(Target::Message(one.last));
+        pen.line(
+            &key,
+            format!("{} through", Class::Arrow),
+            shaft.from,
+            shaft.after(tip - shaft.part(7.0 * unit)),
+        )
+        .target(Target::Message(one.last))
+        .title(title);
+        head(pen, &format!("{key}h"), &format!("{} open", Class::ArrowHead), shaft, tip, unit)
+            .target(Target::Message(one.last));
     }
 }

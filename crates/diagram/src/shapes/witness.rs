@@ -5,6 +5,7 @@
 
 use lightcone_sim::sorted::Set;
 
+use crate::base::classes::Class;
 use crate::base::place::{Place, PlacedText, at};
 use crate::base::scene::Shape;
 use crate::base::text::{BOLD, LEADING, widest, wrap_evenly};
@@ -167,7 +168,7 @@ impl Painter {
             let way = pen.way().to(curve[0]).curve(curve[1], curve[2]);
             pen.path(format!("edge-{number}"), "witness-edge", way).title(edge.title.clone());
             let head = head(pen, curve, self.em * 0.75);
-            pen.path(format!("head-{number}"), "witness-head", head);
+            pen.path(format!("head-{number}"), Class::WitnessHead, head);
 
             let [from, control, to] = curve.map(|place| pen.flow.xy(place));
             for piece in (Line { from, to }).bent(control) {

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::fmt::Write;
 
+use crate::base::classes::LayerKind;
 use crate::base::markup::escape_markup;
 use crate::base::palette::{Theme, css_of_either, plain_css};
 use crate::base::place::px;
@@ -36,10 +37,10 @@ pub fn css_of(scene: &Scene, theme: Theme) -> String {
 }
 
 fn more_css(scene: &Scene) -> &'static str {
-    let css = |layer: &Layer| match layer.name {
-        lit::LAYER => Some(lit::CSS),
-        "nodes" => Some(Cluster::CSS),
-        "witness" => Some(witness::CSS),
+    let css = |layer: &Layer| match layer.kind()? {
+        LayerKind::Lit => Some(lit::CSS),
+        LayerKind::Nodes => Some(Cluster::CSS),
+        LayerKind::Witness => Some(witness::CSS),
         _ => None,
     };
     scene.layers.iter().find_map(css).unwrap_or_default()
@@ -190,7 +191,8 @@ fn write_caption(out: &mut String, (width, height): (f64, f64), caption: Caption
 }
 
 fn write_mask(out: &mut String, scene: &Scene, [x, y, width, height]: [f64; 4]) {
-    let veil = scene.layers.iter().find(|layer| layer.name == "veil").and_then(|layer| layer.shapes.first());
+    let veil =
+        scene.layers.iter().find(|layer| layer.is(LayerKind::Veil)).and_then(|layer| layer.shapes.first());
     let Some(Geometry::Path(way)) = veil.map(|veil| &veil.geometry) else { return };
     let place = format!("x=\"{}\" y=\"{}\" width=\"{}\" height=\"{}\"", px(x), px(y), px(width), px(height));
     let _ = writeln!(

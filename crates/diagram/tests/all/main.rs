@@ -4,6 +4,7 @@
 
 mod audit;
 mod chart;
+mod classes;
 mod clocks;
 mod cluster;
 mod common;

@@ -6,7 +6,9 @@ mod outline;
 mod style;
 mod svg;
 
-use lightcone_diagram::{Anchor, Flow, Geometry, Layer, Scene, Shape, Sheet, Target, Theme, css_of};
+use lightcone_diagram::{
+    Anchor, Class, Flow, Geometry, Layer, LayerKind, Scene, Shape, Sheet, Target, Theme, css_of,
+};
 
 pub(crate) use self::outline::{Bounds, Point, Segment, bounds, path_data};
 pub(crate) use self::style::{Paint, Rgb, Style, StyleSheet};
@@ -29,6 +31,8 @@ pub(crate) struct Primitive {
     /// Consecutive marks with the same name here form a group, such as an arrow's line and head.
     pub group: String,
     pub name: String,
+    /// The first class of the shape that the mark comes from.
+    pub class: Option<Class>,
     pub form: Form,
     pub style: Style,
 }
@@ -147,22 +151,24 @@ impl Primitive {
             many => ("path", Form::Path(outline::parse(&many.as_path()?)?)),
         };
         let style = styles.style(layer.name, element, &shape.classes());
-        let group = match (shape.target, layer.name) {
-            (Some(Target::Message(id) | Target::Head(id)), "arrows" | "under-way") => format!("message {id}"),
-            (_, "heads") => "names".to_owned(),
-            (_, "tail") => "state".to_owned(),
-            (_, name) => name.replace('-', " "),
+        let group = match (shape.target, layer.kind()) {
+            (Some(Target::Message(id) | Target::Head(id)), Some(LayerKind::Arrows | LayerKind::UnderWay)) => {
+                format!("message {id}")
+            }
+            (_, Some(LayerKind::Heads)) => "names".to_owned(),
+            (_, Some(LayerKind::Tail)) => "state".to_owned(),
+            _ => layer.name.replace('-', " "),
         };
-        let kind = shape.class.split(' ').next().unwrap_or_default().replace('-', " ");
+        let kind = shape.first_class().replace('-', " ");
         let name = match (&form, &shape.title) {
             (Form::Text(text), _) => text.content.clone(),
             (_, Some(title)) => format!("{kind}: {title}"),
             _ => kind,
         };
         let is_visible = style.fill.or(style.stroke).is_some()
-            && !shape.class.starts_with("now-")
+            && !shape.has_any(&[Class::NowLine, Class::NowPill, Class::NowTime])
             && !shape.is_for_author();
-        is_visible.then_some(Primitive { group, name, form, style })
+        is_visible.then_some(Primitive { group, name, class: Class::named(shape.first_class()), form, style })
     }
 
     /// Scales the mark, then shifts it.

@@ -77,7 +77,13 @@ fn read(node: Node<'_, '_>) -> Option<Primitive> {
         }
         _ => return None,
     };
-    Some(Primitive { group: "chart".to_owned(), name: name.to_owned(), form, style: Style::of(inherited) })
+    Some(Primitive {
+        group: "chart".to_owned(),
+        name: name.to_owned(),
+        class: None,
+        form,
+        style: Style::of(inherited),
+    })
 }
 
 fn write(Primitive { form, style, .. }: &Primitive) -> String {

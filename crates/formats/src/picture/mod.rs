@@ -14,8 +14,8 @@ use std::fmt;
 use std::str::FromStr;
 
 use lightcone_diagram::{
-    AUTO_STATE, Caption, Column, Flow, Frame, Geometry, Layout, MIN_TEXT_PX, PRESENTER_TEXT_PX, Scene,
-    Selected, Sheet, Theme, View, lit, overview, shapes, svg_on, svg_with_caption,
+    AUTO_STATE, Caption, Column, Flow, Frame, Geometry, LayerKind, Layout, MIN_TEXT_PX, PRESENTER_TEXT_PX,
+    Scene, Selected, Sheet, Theme, View, lit, overview, shapes, svg_on, svg_with_caption,
 };
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
@@ -252,7 +252,7 @@ impl PictureLayout {
         let part = other.as_ref().map_or(self.part, |scene| (0.0, scene.width));
         let mut scene = other.unwrap_or_else(|| self.diagram(session, now));
         let hides_playhead = extras.hides_playhead || !session.has_own_times() && now >= self.ends.1;
-        scene.layers.retain(|layer| !hides_playhead || layer.name != "now");
+        scene.layers.retain(|layer| !hides_playhead || !layer.is(LayerKind::Now));
 
         let answer = screen::answer(session, extras.question, now);
         if let Some(answer) = answer.as_ref().filter(|_| extras.view.is_none() && !self.layout.is_overview())

@@ -4,7 +4,7 @@
 use std::rc::Rc;
 
 use lightcone_diagram::text::{bold_width, width};
-use lightcone_diagram::{Anchor, Flow, Layer, Scene};
+use lightcone_diagram::{Anchor, Class, Flow, Layer, LayerKind, Scene};
 use lightcone_sim::rules::{Card, Verdict};
 
 use super::views::Pen;
@@ -29,12 +29,12 @@ pub(super) fn append(scene: &mut Scene, card: Option<&Card>, length: f64, text_p
         let largest = text_px.max(14.0).min(length / 18.0).floor();
         draw(&mut pen, card, place(scene.gutter + state_px, length), text_px.min(MIN_TEXT_PX), largest);
     }
-    scene.heads.push(Layer { name: "tail", chunk: 0, shapes: Rc::new(pen.0) });
+    scene.heads.push(Layer { name: LayerKind::Tail.name(), chunk: 0, shapes: Rc::new(pen.0) });
 }
 
 /// Uses type of `largest` px if the whole card fits, and otherwise of `least` px.
 fn draw(pen: &mut Pen, card: &Card, [x, y, wide, high]: [f64; 4], least: f64, largest: f64) {
-    pen.rect("state-box gone", [x + 4.0, y + 4.0, wide - 8.0, high - 8.0]);
+    pen.rect(&format!("{} gone", Class::StateBox), [x + 4.0, y + 4.0, wide - 8.0, high - 8.0]);
 
     let column = |size: f64, folded: usize| {
         let mut column = Column {
@@ -117,7 +117,7 @@ impl Column {
     /// Writes the card without its `folded` least important rows. Among equally important rows, later ones are dropped
     /// first. A final line says how many were dropped.
     fn write_card(&mut self, card: &Card, folded: usize) {
-        self.write(&card.title, 0, Look::Bold("head-name"));
+        self.write(&card.title, 0, Look::Bold(Class::HeadName.name()));
         let mut rows = rows(card);
         if rows.is_empty() {
             self.write("No rule ran in this step.", 0, Look::Plain);

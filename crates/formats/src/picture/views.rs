@@ -5,7 +5,7 @@ use std::rc::Rc;
 use lightcone_diagram::palette::hue;
 use lightcone_diagram::text::{bold_width, width};
 use lightcone_diagram::{
-    Anchor, Flow, Frame, Geometry, Layer, LogEntry, LogRow, Notices, Scene, Shape, Sheet, Theme, View,
+    Anchor, Class, Flow, Frame, Geometry, Layer, LogEntry, LogRow, Notices, Scene, Shape, Sheet, Theme, View,
     cluster, has_logs, illustrate, lane_order, logs, longest_log, table,
 };
 use lightcone_sim::ids::EventId;
@@ -166,7 +166,8 @@ fn log_scene(
     for row in last_entries(count) {
         let [name, progress] = log_head(session, &row, now);
         let epoch = session.trace().status(row.node, now).and_then(|status| status.epoch);
-        pen.text("head-name", (size, top + size * 1.1), Anchor::Start, size, &name).epoch = epoch.map(hue);
+        pen.text(Class::HeadName.name(), (size, top + size * 1.1), Anchor::Start, size, &name).epoch =
+            epoch.map(hue);
         if lines > 1 {
             pen.text("state-aside", (size, top + size * 2.3), Anchor::Start, size, &progress);
         }
@@ -204,7 +205,7 @@ fn log_entry(pen: &mut Pen, entry: &LogEntry, place: [f64; 4], size: f64, epoch:
     let [x, top, wide, high] = place;
     let state = if entry.item.committed { "firm" } else { "tentative" };
     let hue = entry.item.epoch.map(hue);
-    pen.rect(&format!("state-box {state}"), place).epoch = hue;
+    pen.rect(&format!("{} {state}", Class::StateBox), place).epoch = hue;
 
     let baseline = if epoch.is_some() { high - size * 0.45 } else { high / 2.0 + size * 0.325 };
     let epoch = epoch.map(|(name, em)| (name, size * 1.05, em));
@@ -213,7 +214,7 @@ fn log_entry(pen: &mut Pen, entry: &LogEntry, place: [f64; 4], size: f64, epoch:
             .epoch = hue;
     }
     if entry.conflicts {
-        pen.rect("violation", place);
+        pen.rect(Class::Violation.name(), place);
     }
 }
 

@@ -152,6 +152,7 @@ impl TextBox {
         let mark = |((across, down), content): ((f64, f64), String)| Primitive {
             group: String::new(),
             name: String::new(),
+            class: None,
             form: Form::Text(Text {
                 at: (x + across, top + down + self.size),
                 anchor,

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use lightcone_diagram::{Fold, Geometry, Scene, Shape, Target, Telling, Theme, shapes};
+use lightcone_diagram::{Class, Fold, Geometry, Scene, Shape, Target, Telling, Theme, shapes};
 use lightcone_formats::drawing::Drawing;
 use lightcone_formats::picture::{PictureLayout, Screen};
 use lightcone_formats::slides::{MIN_TEXT_PX, Slide};
@@ -28,8 +28,8 @@ const MAX_EPISODES: usize = 3;
 const MAX_ARROWS: usize = 24;
 /// More messages in flight than these would hide the outcome.
 const MAX_IN_FLIGHT: usize = 4;
-/// The class that gives a message in flight its weight.
-const IN_FLIGHT: &str = " on-its-way";
+/// The classes of the shapes that emphasize the last event.
+const LAST_EVENT: [Class; 3] = [Class::LastRing, Class::LastArrow, Class::LastHead];
 
 pub(super) struct Pages<'a> {
     run: &'a dyn Session,
@@ -192,7 +192,7 @@ impl<'a> Pages<'a> {
     fn calm(&self, scene: &mut Scene, now: Key) {
         let is_at_event = self.kind_at(now).is_some();
 
-        let mut crowd = messages(shapes(scene).filter(|shape| shape.class.contains(IN_FLIGHT)));
+        let mut crowd = messages(shapes(scene).filter(|shape| shape.has(Class::OnItsWay)));
         if crowd.len() <= MAX_IN_FLIGHT || self.is_timeout(now) {
             crowd = Set::new();
         }
@@ -203,10 +203,10 @@ impl<'a> Pages<'a> {
 
         for layer in scene.layers.iter_mut().chain(&mut scene.heads) {
             let shapes = Rc::make_mut(&mut layer.shapes);
-            shapes.retain(|it| it.class != "folded-count" && (is_at_event || !it.class.starts_with("last-")));
+            shapes.retain(|it| !it.has(Class::FoldedCount) && (is_at_event || !it.has_any(&LAST_EVENT)));
             if !crowd.is_empty() {
                 shapes.retain(|it| !is_label(it) && !leaders.contains(&it.key));
-                shapes.iter_mut().for_each(|it| it.class = it.class.replace(IN_FLIGHT, ""));
+                shapes.iter_mut().for_each(|it| it.remove_class(Class::OnItsWay));
             }
         }
     }

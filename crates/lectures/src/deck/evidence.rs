@@ -2,16 +2,12 @@
 
 use std::rc::Rc;
 
-use lightcone_diagram::{Geometry, Scene, Shape, Target, shapes};
+use lightcone_diagram::{Class, Geometry, Scene, Shape, Target, shapes};
 use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 use lightcone_sim::sorted::Set;
 use lightcone_sim::trace::FateKind;
-
-fn has_class(shape: &Shape, class: &str) -> bool {
-    shape.class.split(' ').any(|own| own == class)
-}
 
 fn message_of(shape: &Shape) -> Option<MsgId> {
     if let Target::Message(id) | Target::Head(id) = shape.target? { Some(id) } else { None }
@@ -19,7 +15,7 @@ fn message_of(shape: &Shape) -> Option<MsgId> {
 
 /// The messages with a faint arrow, or those with a strong one.
 fn arrows(scene: &Scene, are_faint: bool) -> Set<MsgId> {
-    let wanted = shapes(scene).filter(|it| has_class(it, "arrow") && has_class(it, "aside") == are_faint);
+    let wanted = shapes(scene).filter(|it| it.has(Class::Arrow) && it.has(Class::Aside) == are_faint);
     wanted.filter_map(message_of).collect()
 }
 
@@ -42,14 +38,14 @@ pub(super) fn drop_needless(run: &dyn Session, scene: &mut Scene, now: Key, keep
     let strong = arrows(scene, false);
     let faint = arrows(scene, true);
     let labelled: Set<MsgId> =
-        shapes(scene).filter(|it| has_class(it, "label")).filter_map(message_of).collect();
+        shapes(scene).filter(|it| it.has(Class::Label)).filter_map(message_of).collect();
 
     // Equal replies share one label.
     let is_under_way = |id: &&MsgId| trace.message(**id).is_some_and(|it| it.is_under_way(now.instant()));
     let labels_in_flight: Set<_> = labelled.iter().filter(is_under_way).map(|&id| label(run, id)).collect();
 
     let mut causes = Set::new();
-    let subjects = shapes(scene).filter(|it| !has_class(it, "aside")).filter_map(event_of);
+    let subjects = shapes(scene).filter(|it| !it.has(Class::Aside)).filter_map(event_of);
     let mut open: Vec<EventId> = subjects.collect();
     while let Some(event) = open.pop() {
         let received = trace.received_at(event).filter(|id| faint.contains(id) && causes.insert(*id));
@@ -96,7 +92,7 @@ fn remove(run: &dyn Session, scene: &mut Scene, messages: &Set<MsgId>) {
         Rc::make_mut(&mut layer.shapes).retain(|shape| {
             let is_of_label =
                 shape.key.split_once('~').is_some_and(|(key, _)| keys.iter().any(|it| it == key));
-            let is_bare_dot = has_class(shape, "aside") && event_of(shape).is_some_and(is_bare);
+            let is_bare_dot = shape.has(Class::Aside) && event_of(shape).is_some_and(is_bare);
             !is_removed(shape) && !is_of_label && !is_bare_dot
         });
     }
@@ -106,7 +102,7 @@ fn remove(run: &dyn Session, scene: &mut Scene, messages: &Set<MsgId>) {
 pub(super) fn gaps(run: &dyn Session, scene: &Scene, hidden: &[NodeId]) -> Vec<String> {
     let label = |id| label(run, id);
     let labels: Set<String> =
-        shapes(scene).filter(|it| has_class(it, "label")).filter_map(message_of).filter_map(label).collect();
+        shapes(scene).filter(|it| it.has(Class::Label)).filter_map(message_of).filter_map(label).collect();
     let drawn: Set<MsgId> = shapes(scene).filter_map(message_of).collect();
 
     let mut gaps = Set::new();

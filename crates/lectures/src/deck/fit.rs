@@ -4,7 +4,7 @@
 
 use std::rc::Rc;
 
-use lightcone_diagram::{Flow, Geometry, Labels, Scene, Sheet, Stamps, Target, Theme, shapes};
+use lightcone_diagram::{Class, Flow, Geometry, Labels, Scene, Sheet, Stamps, Target, Theme, shapes};
 use lightcone_formats::drawing::Drawing;
 use lightcone_formats::picture::{PictureLayout, Screen, Size};
 use lightcone_formats::slides::{MIN_TEXT_PX, Slide};
@@ -174,7 +174,7 @@ impl Group<'_> {
             drop_repeated_calls(self.run, &mut scene, draft.now);
             // The slide's footer names the hidden lanes.
             for layer in &mut scene.heads {
-                Rc::make_mut(&mut layer.shapes).retain(|shape| shape.class != "hidden-lanes");
+                Rc::make_mut(&mut layer.shapes).retain(|shape| !shape.has(Class::HiddenLanes));
             }
 
             let mut slide = arrangement.slide(draft);

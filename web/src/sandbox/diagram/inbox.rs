@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use lightcone_diagram::text::width;
-use lightcone_diagram::{Flow, Layer, Layout, Shape, Target};
+use lightcone_diagram::{Class, Flow, Layer, Layout, Shape, Target};
 use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::scenario::Action;
 use lightcone_sim::session::{PendingItem, Session};
@@ -67,7 +67,7 @@ pub fn rows_px(text_px: f64) -> f64 {
 pub fn hide_held(session: &dyn Session, layers: &mut [Layer]) {
     let is_held = |shape: &Shape| match shape.target {
         Some(Target::Message(id)) => session.trace().message(id).is_some_and(|message| message.is_held()),
-        _ => shape.class.starts_with("held-") || shape.class.starts_with("ghost"),
+        _ => shape.has_any(&[Class::HeldGround, Class::HeldBars, Class::Ghost]),
     };
     for layer in layers.iter_mut().filter(|layer| layer.shapes.iter().any(is_held)) {
         Rc::make_mut(&mut layer.shapes).retain(|shape| !is_held(shape));

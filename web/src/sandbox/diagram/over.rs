@@ -282,7 +282,7 @@ fn stage(scene: &Scene, edges: &Edges) -> Html {
     let layer = |layer: &LayerData| {
         let key = format!("{} {}", layer.name, layer.chunk);
         // Tag each layer with its branch, because the ids of its marks refer to that branch's trace.
-        let side = if layer.name.starts_with("other-") { "second" } else { "first" };
+        let side = if layer.is_of_second_run() { "second" } else { "first" };
         html! { <g {key} data-side={side}><Layer layer={layer.clone()} /></g> }
     };
     html! {

@@ -22,7 +22,7 @@ use crate::layout::placer::costs::{
 };
 use crate::layout::placer::occupancy::{Kind, Occupancy};
 use crate::layout::placer::search::{Placement, Search};
-use crate::layout::texts::{About, Need, Owner, Text, Topic};
+use crate::layout::texts::{About, Need, Owner, Text, TextKind, Topic};
 
 /// The padding along and across a text, in em, so that two texts do not read as one.
 const AIR: (f64, f64) = (0.4, 0.2);
@@ -41,7 +41,7 @@ type Effort = (usize, usize);
 /// Texts that fit right at their marks go before those that need a leader line, which can stand anywhere. Sentences go
 /// early even so, because they need the largest gaps.
 const ROUNDS: [fn(&Text) -> Option<Effort>; 5] = [
-    |text| (text.class == "violation-text").then_some((1, 3 * TIED)),
+    |text| (text.kind == TextKind::Violation).then_some((1, 3 * TIED)),
     |text| text.is_required().then_some((1, TIED)),
     |text| (text.topic == Topic::Sentence).then_some((1, FLAW)),
     |text| (text.need == Need::Wanted).then_some((1 + usize::from(text.topic == Topic::Count), TIED)),

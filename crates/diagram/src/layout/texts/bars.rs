@@ -3,6 +3,7 @@
 use lightcone_sim::order::Key;
 use lightcone_sim::pictures::Form;
 
+use crate::base::classes::Class;
 use crate::base::palette::hue_in;
 use crate::base::place::{Place, at};
 use crate::base::scene::Target;
@@ -140,7 +141,7 @@ impl Collector<'_> {
                 target: Some(Target::Op(bar.id)),
                 from: bar.called,
                 about: About::Call { pending, returned },
-                ..Text::new(key, "op-text", topic, String::new(), owner)
+                ..Text::new(key, Class::OpText.name(), topic, String::new(), owner)
             });
         }
     }

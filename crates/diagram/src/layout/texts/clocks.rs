@@ -3,6 +3,7 @@
 use lightcone_sim::skew::{Skew, timestamp};
 
 use super::{Collector, Need, Owner, Text, Topic};
+use crate::base::classes::Class;
 use crate::base::place::at;
 use crate::base::scene::Target;
 use crate::base::text::{bold_width, brief};
@@ -40,7 +41,7 @@ impl Collector<'_> {
                     from: end.instant(),
                     ..Text::new(
                         key + "-scale",
-                        "axis-number",
+                        Class::AxisNumber.name(),
                         Topic::Duration,
                         words,
                         Owner::Bars(vec![corners]),

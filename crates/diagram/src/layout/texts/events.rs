@@ -13,6 +13,7 @@ use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Cause, EventKind, EventRecord};
 use lightcone_sim::words::earliness;
 
+use crate::base::classes::Class;
 use crate::base::palette::hue_in;
 use crate::base::place::at;
 use crate::base::scene::Target;
@@ -30,7 +31,7 @@ use crate::layout::event_layout::events_between;
 use crate::layout::measures::CHUNK;
 use crate::layout::numbers::digits_of;
 use crate::layout::tail::cells::{BOX, flow, length};
-use crate::layout::texts::{About, Collector, Need, Owner, Text, Topic};
+use crate::layout::texts::{About, Collector, Need, Owner, Text, TextKind, Topic};
 use crate::layout::ticks::ticks_of;
 
 /// The least font size of a sketch's timestamps, which are often its whole subject.
@@ -145,11 +146,15 @@ impl Collector<'_> {
             let key = format!("violation-{number}");
             let name = format!("“{}” is broken", violation.monitor);
             let wording = if is_brief { &name } else { &violation.text };
-            if let Some(text) = self.sentence(key, violation.event, "violation-text", wording) {
+            if let Some(text) = self.sentence(key, violation.event, Class::ViolationText.name(), wording) {
                 told.push(violation);
                 let mut headed = self.layout.columns().iter().filter(|column| !column.lines.is_empty());
                 let is_repeat = is_brief && headed.any(|column| column.event == Some(violation.event));
-                self.texts.extend((!is_repeat).then_some(Text { is_bold: true, ..text }));
+                self.texts.extend((!is_repeat).then_some(Text {
+                    kind: TextKind::Violation,
+                    is_bold: true,
+                    ..text
+                }));
             }
         }
     }
@@ -158,13 +163,13 @@ impl Collector<'_> {
     pub fn notes(&mut self) {
         for entry in &self.session.scenario().script {
             let Action::Note { event, text } = &entry.action else { continue };
-            let note = self.sentence(format!("note-{}", entry.id), *event, "note-text", text);
+            let note = self.sentence(format!("note-{}", entry.id), *event, Class::NoteText.name(), text);
             self.texts.extend(note.map(|note| Text { target: Some(Target::Entry(entry.id)), ..note }));
         }
 
         let remarks = self.layout.folds.focus.iter().flat_map(|focus| &focus.remarks);
         for (number, (event, text)) in remarks.enumerate() {
-            self.texts.extend(self.sentence(format!("remark-{number}"), *event, "remark", text));
+            self.texts.extend(self.sentence(format!("remark-{number}"), *event, Class::Remark.name(), text));
         }
     }
 

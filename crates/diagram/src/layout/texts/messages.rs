@@ -6,6 +6,7 @@ use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::sorted::Set;
 use lightcone_sim::trace::{Cause, FateKind};
 
+use crate::base::classes::Class;
 use crate::base::palette::hue;
 use crate::base::place::at;
 use crate::base::scene::Target;
@@ -16,25 +17,22 @@ use crate::content::focus::{Phase, edited};
 use crate::layout::Layout;
 use crate::layout::event_layout::Arrow;
 use crate::layout::pulses::pulses_in;
-use crate::layout::texts::{About, Collector, Need, Owner, Text, Topic};
-
-/// The class of the last message's label.
-const LAST: &str = "label last";
-/// The class of a label that says how its message was edited.
-const EDITED: &str = "label edited";
+use crate::layout::texts::{About, Collector, Need, Owner, Text, TextKind, Topic};
 
 impl Text {
     /// Gives a label the look of the arrow that carries it.
     pub fn on_arrow(self, layout: &Layout, place: u32) -> Text {
         let arrow = &layout.event_layout.arrows[place as usize];
-        if self.class.starts_with(LAST) {
+        if self.kind == TextKind::LastLabel {
             return self;
         }
         let class = match arrow.fate {
-            _ if self.class == EDITED => EDITED,
+            _ if self.kind == TextKind::EditedLabel => self.class,
             _ if arrow.client => "label client",
-            _ if arrow.is_in_fog || layout.told.is_some() || !layout.is_known(arrow.over) => "label",
-            FateKind::Delivered => "label",
+            _ if arrow.is_in_fog || layout.told.is_some() || !layout.is_known(arrow.over) => {
+                Class::Label.name()
+            }
+            FateKind::Delivered => Class::Label.name(),
             _ => "label lost",
         };
         Text {
@@ -125,7 +123,7 @@ impl Collector<'_> {
         let text = Text {
             is_bold: self.layout.folds.focus.is_some(),
             series: Some((wording.clone(), 1.0)),
-            ..Text::new(String::new(), "label", Topic::Message, wording, Owner::Arrows(places))
+            ..Text::new(String::new(), Class::Label.name(), Topic::Message, wording, Owner::Arrows(places))
         };
         text.on_arrow(self.layout, first)
     }
@@ -146,7 +144,8 @@ impl Collector<'_> {
 
         let wordings = vec![format!("{change}: {}", self.wording(place))];
         Some(Text {
-            class: EDITED,
+            class: "label edited",
+            kind: TextKind::EditedLabel,
             need: Need::Required,
             is_bold: true,
             series: None,
@@ -211,9 +210,16 @@ impl Collector<'_> {
         let place = self.layout.event_layout.place_of(trace, id)?;
         let arrow = self.layout.event_layout.arrow(trace, id).filter(|arrow| !arrow.hidden)?;
 
-        let class = if arrow.client { "label last client" } else { LAST };
+        let class = if arrow.client { "label last client" } else { "label last" };
         let label = Some(self.label(vec![place])).filter(|label| !label.wordings[0].trim().is_empty())?;
-        Some(Text { key: "last-label".to_owned(), class, is_bold: true, hue: arrow.epoch, ..label })
+        Some(Text {
+            key: "last-label".to_owned(),
+            class,
+            kind: TextKind::LastLabel,
+            is_bold: true,
+            hue: arrow.epoch,
+            ..label
+        })
     }
 
     /// The label of the first strong broadcast that an event sent.

@@ -23,6 +23,7 @@ pub(crate) struct Text {
     /// The key of its first line's shape. Further lines and the leader line add to it after a `~`.
     pub key: String,
     pub class: &'static str,
+    pub kind: TextKind,
     /// From long to short.
     pub wordings: Vec<String>,
     pub owner: Owner,
@@ -44,6 +45,16 @@ pub(crate) struct Text {
     pub series: Option<(String, f64)>,
     /// For a quorum count: the drawing that stands for each wording, with its width in em.
     pub figures: Vec<(f64, Vec<PlacedPiece>)>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum TextKind {
+    Plain,
+    Violation,
+    /// The label of the message that the last event handled.
+    LastLabel,
+    /// A label that says how its message was edited.
+    EditedLabel,
 }
 
 /// The mark that a text belongs to.
@@ -115,6 +126,7 @@ impl Text {
         Text {
             key,
             class,
+            kind: TextKind::Plain,
             wordings: vec![wording],
             owner,
             need: Need::Optional,

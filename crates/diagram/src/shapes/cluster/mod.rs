@@ -11,6 +11,7 @@ use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::session::Session;
 use lightcone_sim::trace::FateKind;
 
+use crate::base::classes::{Class, LayerKind};
 use crate::base::palette::hue_in;
 use crate::base::place::{Place, at};
 use crate::base::scene::{Layer, Target};
@@ -90,10 +91,10 @@ pub fn cluster(session: &dyn Session, view: &View, frame: &Frame, room: (f64, f6
     painter.layer("cuts", |painter, pen| painter.cuts(pen, &cuts));
     painter.layer("flights", |painter, pen| painter.flights(pen, &flights));
     painter.layer("cut-names", |painter, pen| painter.names_of_cuts(pen, &cuts));
-    painter.layer("nodes", |painter, pen| painter.nodes(pen));
+    painter.layer(LayerKind::Nodes.name(), |painter, pen| painter.nodes(pen));
     painter.layer("queues", |painter, pen| painter.queues(pen));
-    painter.layer("state", |painter, pen| painter.state(pen));
-    painter.layer("labels", |painter, pen| {
+    painter.layer(LayerKind::State.name(), |painter, pen| painter.state(pen));
+    painter.layer(LayerKind::Labels.name(), |painter, pen| {
         painter.labels(pen, &flights);
         painter.last_event_caption(pen);
         painter.note(pen);
@@ -247,14 +248,14 @@ impl Painter<'_> {
         if self.frame.selected == Some(Selected::Message(flight.id)) {
             pen.line(format!("{key}s"), "selected-line", shaft.from, here);
         }
-        pen.line(&key, format!("arrow {}{more}", flight.name()), shaft.from, here)
+        pen.line(&key, format!("{} {}{more}", Class::Arrow, flight.name()), shaft.from, here)
             .hue(epoch)
             .target(target)
             .title(self.tooltip(flight));
         if matches!(flight.state, State::UnderWay | State::Held) {
             pen.line(
                 format!("{key}g"),
-                format!("ghost{more}"),
+                format!("{}{more}", Class::Ghost),
                 here,
                 shaft.after(flight.reach.max(flight.part)),
             )
@@ -265,15 +266,17 @@ impl Painter<'_> {
         pen.circle(format!("{key}t"), "reach", here, 13.0 * unit).target(target).title(self.tooltip(flight));
         match flight.state {
             State::Held => {
-                pen.circle(format!("{key}o"), format!("held-ground{more}"), here, 8.0 * unit)
+                pen.circle(format!("{key}o"), format!("{}{more}", Class::HeldGround), here, 8.0 * unit)
                     .hue(epoch)
                     .target(target);
                 let bars = pen.way().glyph(here, PAUSE, unit * 1.15);
-                pen.path(format!("{key}p"), format!("held-bars{more}"), bars).hue(epoch).target(target);
+                pen.path(format!("{key}p"), format!("{}{more}", Class::HeldBars), bars)
+                    .hue(epoch)
+                    .target(target);
             }
             State::Lost(FateKind::Dropped | FateKind::Cut) => {
                 let way = pen.way().glyph(here, LOST, unit * 1.2);
-                pen.path(format!("{key}x"), "cross", way).target(target);
+                pen.path(format!("{key}x"), Class::Cross, way).target(target);
             }
             State::UnderWay | State::Landed | State::Lost(_) => {
                 let open = if matches!(flight.state, State::Lost(_)) { "open" } else { "solid" };
@@ -282,7 +285,7 @@ impl Painter<'_> {
                 head(
                     pen,
                     &format!("{key}h"),
-                    &format!("head {open}{more}"),
+                    &format!("{} {open}{more}", Class::ArrowHead),
                     shaft,
                     flight.part.max(least),
                     size,
@@ -314,7 +317,7 @@ impl Flight {
     fn name(&self) -> &'static str {
         match self.state {
             State::UnderWay => "in-flight",
-            State::Held => "held",
+            State::Held => Class::Held.name(),
             State::Landed => "delivered",
             State::Lost(fate) => fate.name(),
         }

@@ -5,6 +5,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::protocol::{Status, Weight};
 use lightcone_sim::session::Session;
 
+use crate::base::classes::Class;
 use crate::base::palette::hue_in;
 use crate::base::place::{Place, PlacedText, at};
 use crate::base::scene::{Anchor, Shape, Target};
@@ -24,6 +25,31 @@ struct Summary {
     condition: Condition,
     /// Empty for an accurate clock.
     clock_error: String,
+}
+
+/// A text in or beside a node.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum NodeText {
+    Name,
+    /// The name beside a node that has room for only a part of it.
+    WholeName,
+    Role,
+    Epoch,
+    Condition,
+    Clock,
+}
+
+impl NodeText {
+    fn key_and_class(self) -> (&'static str, &'static str) {
+        match self {
+            NodeText::Name => ("name", "node-name"),
+            NodeText::WholeName => ("whole-name", "state-name"),
+            NodeText::Role => ("role", "node-role"),
+            NodeText::Epoch => ("epoch", "node-epoch"),
+            NodeText::Condition => ("condition", "node-condition"),
+            NodeText::Clock => ("clock", "node-condition"),
+        }
+    }
 }
 
 /// The amount of text that fits inside a server.
@@ -75,11 +101,11 @@ impl Painter<'_> {
             let label = clock_label(&summary.clock_error);
             let is_long = bold_width(&label, self.view.text_px) > self.places.radius * 3.4;
             let clock = if is_long { &summary.clock_error } else { &label };
-            self.beside(pen, own, ("clock", "node-condition"), clock, summary);
+            self.beside(pen, own, NodeText::Clock, clock, summary);
             if let Some(status) =
                 summary.status.filter(|_| !own.0.is_client() && self.room() == DetailLevel::Name)
             {
-                self.beside(pen, own, ("role", "node-role"), &self.session.role_words(status), summary);
+                self.beside(pen, own, NodeText::Role, &self.session.role_words(status), summary);
             }
         }
     }
@@ -104,7 +130,7 @@ impl Painter<'_> {
             ring("node-acting", 4.0);
         }
         if self.has_violated(node) {
-            ring("violation", 10.0);
+            ring(Class::Violation.name(), 10.0);
         }
         let weight = match summary.status.map(|status| status.weight) {
             Some(Weight::Thick) => "thick",
@@ -115,10 +141,16 @@ impl Painter<'_> {
         let still = if summary.condition == Condition::Paused { " still" } else { "" };
         let epoch = hue_in(self.session, summary.status.and_then(|status| status.epoch));
         let client = if node.is_client() { " client" } else { "" };
-        self.outline(pen, (node, place), node.to_string(), format!("node {weight}{still}{client}"), 0.0)
-            .hue(epoch)
-            .target(Target::Lane(node))
-            .title(self.title(summary));
+        self.outline(
+            pen,
+            (node, place),
+            node.to_string(),
+            format!("{} {weight}{still}{client}", Class::Node),
+            0.0,
+        )
+        .hue(epoch)
+        .target(Target::Lane(node))
+        .title(self.title(summary));
         if summary.condition == Condition::Stale {
             self.outline(pen, (node, place), format!("{node}-stale"), "node-stale".to_owned(), 0.0)
                 .target(Target::Lane(node));
@@ -128,15 +160,9 @@ impl Painter<'_> {
             self.inside(pen, node, place, summary, epoch);
             let name = pen.shapes.get(first).and_then(Shape::words);
             if name.is_none_or(|name| name.content.replace(' ', "") != summary.name.replace(' ', "")) {
-                self.beside(pen, (node, place), ("whole-name", "state-name"), &summary.name, summary);
+                self.beside(pen, (node, place), NodeText::WholeName, &summary.name, summary);
             }
-            self.beside(
-                pen,
-                (node, place),
-                ("condition", "node-condition"),
-                summary.condition.words(),
-                summary,
-            );
+            self.beside(pen, (node, place), NodeText::Condition, summary.condition.words(), summary);
         }
     }
 
@@ -163,14 +189,14 @@ impl Painter<'_> {
 
     fn inside(&self, pen: &mut Pen, node: NodeId, place: Place, summary: &Summary, epoch: Option<u8>) {
         let (text, radius) = (self.view.text_px, self.places.radius);
-        let mut put = |key: &str, class: &str, contents: &[&str], down: f64, size: f64| {
+        let mut put = |part: NodeText, contents: &[&str], down: f64, size: f64| {
             let chord = (radius * radius - (down.abs() + size * 0.3).powi(2)).max(0.0).sqrt();
             let room = 2.0 * if node.is_client() { self.places.client.0 } else { chord } - text * 0.3;
             // Shrink a long name before truncating it.
-            let is_long = class == "node-name" && bold_width(contents[0], size) > room;
+            let is_long = part == NodeText::Name && bold_width(contents[0], size) > room;
             let size = if is_long { text } else { size };
             let fits = |content: &&&str| {
-                width(content, size * if class == "node-role" { 1.0 } else { BOLD }) <= room
+                width(content, size * if part == NodeText::Role { 1.0 } else { BOLD }) <= room
             };
             let whole = contents.iter().find(fits).map(|content| (*content).to_owned());
             let Some(content) = whole.or_else(|| shorten(contents.last()?, size * BOLD, room)) else {
@@ -179,32 +205,31 @@ impl Painter<'_> {
             let (x, y) = (place.along, place.across + down + size * 0.36);
             let words =
                 PlacedText { x, y, anchor: Anchor::Middle, ..PlacedText::unplaced(content, size, false) };
-            let epoch = if class == "node-name" { None } else { epoch };
+            let epoch = if part == NodeText::Name { None } else { epoch };
+            let (key, class) = part.key_and_class();
             pen.words(format!("{node}-{key}"), class, &words).hue(epoch).target(Target::Lane(node));
         };
         let size = self.room();
         if node.is_client() || size == DetailLevel::Name {
             return put(
-                "name",
-                "node-name",
+                NodeText::Name,
                 &[&summary.name],
                 0.0,
                 text * if node.is_client() { 1.1 } else { 1.25 },
             );
         }
         let up = if size == DetailLevel::All { (-1.05, 1.4) } else { (-0.75, 1.25) };
-        put("name", "node-name", &[&summary.name, &summary.name.replace(' ', "")], text * up.0, text * up.1);
+        put(NodeText::Name, &[&summary.name, &summary.name.replace(' ', "")], text * up.0, text * up.1);
         if let Some(status) = summary.status {
             let short = abbreviation(status.role);
             let epoch = status.epoch.map(|epoch| self.session.epoch_name(epoch)).unwrap_or_default();
             if size == DetailLevel::All {
-                put("role", "node-role", &[status.role, &short], text * 0.4, text);
-                put("epoch", "node-epoch", &[&epoch], text * 1.7, text * 1.05);
+                put(NodeText::Role, &[status.role, &short], text * 0.4, text);
+                put(NodeText::Epoch, &[&epoch], text * 1.7, text * 1.05);
             } else {
                 let both = [short.as_str(), " ", &epoch].concat();
                 put(
-                    "role",
-                    "node-role",
+                    NodeText::Role,
                     &[&self.session.role_words(status), both.trim_end(), &short],
                     text * 0.65,
                     text,
@@ -214,13 +239,13 @@ impl Painter<'_> {
         let mark = at(place.along, place.across + text * 0.9);
         if summary.is_down() {
             let way = pen.way().glyph(mark, CROSS, self.unit() * 1.3);
-            pen.path(format!("{node}-cross"), "crash", way).target(Target::Lane(node));
+            pen.path(format!("{node}-cross"), Class::Crash, way).target(Target::Lane(node));
         } else if summary.condition == Condition::Paused {
             let mark = at(place.along + radius * 0.72, place.across - radius * 0.72);
-            pen.circle(format!("{node}-held"), "held-ground", mark, 9.0 * self.unit())
+            pen.circle(format!("{node}-held"), Class::HeldGround, mark, 9.0 * self.unit())
                 .target(Target::Lane(node));
             let way = pen.way().glyph(mark, PAUSE, self.unit() * 1.3);
-            pen.path(format!("{node}-bars"), "held-bars", way).target(Target::Lane(node));
+            pen.path(format!("{node}-bars"), Class::HeldBars, way).target(Target::Lane(node));
         }
     }
 
@@ -237,7 +262,7 @@ impl Painter<'_> {
         &mut self,
         pen: &mut Pen,
         own: (NodeId, Place),
-        (key, class): (&str, &str),
+        part: NodeText,
         content: &str,
         summary: &Summary,
     ) {
@@ -246,7 +271,8 @@ impl Painter<'_> {
         }
         let (node, place) = own;
         let text = self.view.text_px;
-        let is_role = class == "node-role";
+        let (key, class) = part.key_and_class();
+        let is_role = part == NodeText::Role;
         let outward = (place.along - self.places.centre.along, place.across - self.places.centre.across);
         let toward = if self.room() == DetailLevel::Name { outward } else { (0.0, 1.0) };
         let near = if is_role { Near::optional } else { Near::required }(self.area_of(own), toward, text);

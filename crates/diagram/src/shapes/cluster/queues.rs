@@ -3,6 +3,7 @@
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::numbers::Reading;
 
+use crate::base::classes::Class;
 use crate::base::place::{PlacedText, at};
 use crate::base::scene::Target;
 use crate::base::text::{bold_width, grouped};
@@ -61,7 +62,7 @@ impl Painter<'_> {
         let text = self.view.text_px;
         let (left, top) = (area.x - area.half.0, area.y - area.half.1);
         let head = left + PLACES as f64 * PLACE * text;
-        pen.rect(format!("{node}-queue"), "queue", at(left, top), at(head, top + text * 1.1), 2.0)
+        pen.rect(format!("{node}-queue"), Class::Queue, at(left, top), at(head, top + text * 1.1), 2.0)
             .target(Target::Lane(node))
             .title(self.queue_words(node, (depth, busy)));
         let class = if depth > PLACES { "queued long" } else { "queued" };

@@ -5,6 +5,7 @@ use std::rc::Rc;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
 
+use crate::base::classes::{Class, LayerKind};
 use crate::base::place::{Place, at, px};
 use crate::base::scene::{Geometry, Layer, Scene, Shape, Target};
 use crate::base::text::grouped;
@@ -26,17 +27,18 @@ use crate::shapes::{arrows, axis, bands, describe, ops};
 
 const SIDES: [Side; 3] = [Side::Both, Side::First, Side::Second];
 
-/// A layer's name for a side. The prefix `other-` marks the layers whose ids refer to the second run.
+/// A layer's name for a side. [`Layer::is_of_second_run`] relies on the prefix `other-`.
 fn name(layer: Part, side: Side) -> &'static str {
     let names = match layer {
         Part::Bands => ["bands", "own-bands", "other-bands"],
         Part::Lanes => ["lanes", "own-lanes", "other-lanes"],
-        Part::Arrows => ["arrows", "own-arrows", "other-arrows"],
+        Part::Arrows => [LayerKind::Arrows.name(), "own-arrows", "other-arrows"],
         Part::Ops => ["ops", "own-ops", "other-ops"],
         Part::Marks => ["marks", "own-marks", "other-marks"],
-        Part::Labels => ["labels", "own-labels", "other-labels"],
-        Part::UnderWay => ["under-way", "own-under-way", "other-under-way"],
-        Part::LabelsAbove => ["said", "own-said", "other-said"],
+        Part::Labels => [LayerKind::Labels.name(), "own-labels", "other-labels"],
+        Part::UnderWay => [LayerKind::UnderWay, LayerKind::FirstRunUnderWay, LayerKind::SecondRunUnderWay]
+            .map(LayerKind::name),
+        Part::LabelsAbove => [LayerKind::LabelsAbove.name(), "own-said", "other-said"],
     };
     names[side as usize]
 }
@@ -76,7 +78,7 @@ impl Overlay {
         // Heads are drawn in screen coordinates.
         pen.flow = Flow::LeftToRight;
         heads::draw(&mut pen, two, [&self.first, &self.second], frame.now);
-        let heads = vec![Layer { name: "heads", chunk: 0, shapes: Rc::new(pen.shapes) }];
+        let heads = vec![Layer { name: LayerKind::Heads.name(), chunk: 0, shapes: Rc::new(pen.shapes) }];
         let (width, height) =
             self.first.view.flow.xy(at(self.first.event_layout.length, self.first.lanes.size));
         Scene {
@@ -135,7 +137,9 @@ impl Context<'_> {
         let presents =
             [PresentLine::new(layout, moment), PresentLine::new(&overlay.second, &self.moments[1])];
         for chunk in chunks.clone() {
-            stack.layer("axis", chunk, hides, &|pen| axis::numbers(pen, layout, (chunk, known)));
+            stack.layer(LayerKind::Axis.name(), chunk, hides, &|pen| {
+                axis::numbers(pen, layout, (chunk, known))
+            });
             stack.sides(Part::Bands, chunk, hides, &|pen, side| {
                 let (own, moment) = (self.own_bands(side), self.moment(side));
                 bands::draw(pen, moment, own, &overlay.layout(side).event_layout, chunk);
@@ -155,7 +159,7 @@ impl Context<'_> {
             stack.sides(Part::Marks, chunk, hides, &|pen, side| self.marks(pen, side, chunk));
         }
         let line = self.present();
-        stack.layer("veil", 0, true, &|pen| axis::veil_behind(pen, layout, moment, &line));
+        stack.layer(LayerKind::Veil.name(), 0, true, &|pen| axis::veil_behind(pen, layout, moment, &line));
         for chunk in chunks.clone() {
             let changes = hides
                 || presents.iter().any(|present| {
@@ -170,7 +174,7 @@ impl Context<'_> {
         stack.layer(if chosen == Side::Second { "other-selection" } else { "selection" }, 0, true, &|pen| {
             self.selection(pen, chosen);
         });
-        stack.layer("now", 0, true, &|pen| axis::now_along(pen, layout, moment, &line));
+        stack.layer(LayerKind::Now.name(), 0, true, &|pen| axis::now_along(pen, layout, moment, &line));
         stack.sides(Part::LabelsAbove, 0, true, &|pen, side| {
             for chunk in chunks.clone() {
                 self.labels(pen, side, &presents, chunk, Depth::Above);
@@ -183,7 +187,7 @@ impl Context<'_> {
         let layout = &*overlay.first;
         let hides = self.moments[0].hides_future;
         let viewport = ops::Viewport { known, text: layout.view.text_px };
-        stack.layer("breaks", chunk, hides, &|pen| axis::breaks(pen, layout, (chunk, known)));
+        stack.layer(LayerKind::Breaks.name(), chunk, hides, &|pen| axis::breaks(pen, layout, (chunk, known)));
         // Always redraw: whether a bar is open depends on the playhead.
         stack.sides(Part::Ops, chunk, true, &|pen, side| {
             let bars = &overlay.bars[side as usize];
@@ -395,7 +399,7 @@ impl Context<'_> {
                 pen.line("selected", "selected-line", shaft.from, end).target(Target::Message(id));
                 if !moment.is_under_way(arrow) {
                     let known = arrows::as_far_as_known(moment, &layout.event_layout, *arrow);
-                    arrows::whole(pen, moment, &layout.lanes, &known, arrows::Style { more: "", unit });
+                    arrows::whole(pen, moment, &layout.lanes, &known, arrows::Style::plain(unit));
                 }
             }
             None => {}
@@ -465,7 +469,7 @@ fn style_for_side(shapes: &mut [Shape], side: Side, names: [&str; 2]) {
         if let Some(title) = &mut shape.title {
             *title = format!("Only in {name}: {title}");
         }
-        let is_event = matches!(shape.target, Some(Target::Event(_))) && shape.class.starts_with("event");
+        let is_event = matches!(shape.target, Some(Target::Event(_))) && shape.has(Class::Event);
         if let Geometry::Circle { cx, cy, r } = shape.geometry
             && is_event
         {

@@ -3,6 +3,7 @@
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 
+use crate::base::classes::Class;
 use crate::base::place::{PlacedText, at};
 use crate::base::scene::{Anchor, Target};
 use crate::base::text::{shorten, width};
@@ -53,9 +54,11 @@ pub(super) fn draw(pen: &mut Pen, two: RunPair<'_>, layouts: [&Layout; 2], now: 
         let half = layout.lanes.gap / 2.0;
         let (from, to) = (at(0.0, across - half), at(layout.gutter, across + half));
         pen.rect(format!("{node}-hit"), "head-hit", from, to, 0.0).target(Target::Lane(node));
-        let name = ("head-name in-both", name);
+        let name_class = format!("{} in-both", Class::HeadName);
+        let name = (name_class.as_str(), name);
         for (place, (class, content)) in std::iter::once(name).chain(lines).enumerate() {
-            let Some(words) = words(layout, across, (place, class), &content) else { continue };
+            let has_sign = place > 0 && !is_same;
+            let Some(words) = words(layout, across, place, has_sign, &content) else { continue };
             pen.words(format!("{node}-{place}"), class, &words)
                 .target(Target::Lane(node))
                 .title(title.clone());
@@ -63,10 +66,10 @@ pub(super) fn draw(pen: &mut Pen, two: RunPair<'_>, layouts: [&Layout; 2], now: 
     }
 }
 
-/// Places one line of a head. `None` if it does not fit.
-fn words(layout: &Layout, across: f64, (place, class): (usize, &str), content: &str) -> Option<PlacedText> {
+/// Places one line of a head, where line 0 is the name. `None` if the line does not fit.
+fn words(layout: &Layout, across: f64, place: usize, has_sign: bool, content: &str) -> Option<PlacedText> {
     let text = layout.view.text_px;
-    let size = if class.starts_with("head-name") { text * 1.25 } else { text };
+    let size = if place == 0 { text * 1.25 } else { text };
     let (x, y, room, anchor) = match layout.view.flow {
         Flow::LeftToRight => {
             let y = across + text * (1.2 * place as f64 - 0.5);
@@ -79,7 +82,7 @@ fn words(layout: &Layout, across: f64, (place, class): (usize, &str), content: &
     };
     // Try dropping the space after the symbol before abbreviating.
     let whole = [content.to_owned(), content.replacen(' ', "", 1)];
-    let whole = whole.into_iter().take(if class.contains("only") { 2 } else { 1 });
+    let whole = whole.into_iter().take(if has_sign { 2 } else { 1 });
     let content = whole
         .into_iter()
         .find(|content| width(content, size) <= room)

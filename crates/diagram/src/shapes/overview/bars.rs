@@ -4,6 +4,7 @@ use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{FateKind, Instant, Lane};
 
+use crate::base::classes::Class;
 use crate::base::palette::{host_hue, hue};
 use crate::base::place::{Place, PlacedText, at};
 use crate::base::scene::Anchor;
@@ -178,10 +179,10 @@ pub(super) fn arrows(pen: &mut Pen, viewport: &Viewport<'_>) {
         }
     }
     for (hue, lines) in arrows.iter() {
-        pen.lines(format!("{hue:?}"), "arrow far", lines).hue(*hue);
+        pen.lines(format!("{hue:?}"), format!("{} {}", Class::Arrow, Class::Far), lines).hue(*hue);
     }
     if !lost.is_empty() {
-        pen.lines("lost", "arrow far lost", &lost);
+        pen.lines("lost", format!("{} {} lost", Class::Arrow, Class::Far), &lost);
     }
 }
 
@@ -219,7 +220,7 @@ pub(super) fn sums(pen: &mut Pen, viewport: &Viewport<'_>) {
             bold: false,
             content,
         };
-        pen.words(format!("sum {from}"), "axis-number sum", &words);
+        pen.words(format!("sum {from}"), format!("{} sum", Class::AxisNumber), &words);
     }
 }
 
@@ -241,7 +242,7 @@ pub(super) fn legend(pen: &mut Pen, layout: &Layout, scale: Scale) {
         true => words,
         false => PlacedText { content: "events".to_owned(), ..words },
     };
-    pen.words("what", "axis-number", &words)
+    pen.words("what", Class::AxisNumber, &words)
         .title("Zoomed out: bars count events. Zoom in or double-click to see each event.");
     let rows = [("count", scale.full[0]), ("count client", scale.full[1])];
     for (row, (class, full)) in rows.into_iter().filter(|(_, full)| *full > 0).enumerate() {
@@ -262,7 +263,7 @@ pub(super) fn legend(pen: &mut Pen, layout: &Layout, scale: Scale) {
             bold: false,
             content: scale.summary(full, ""),
         };
-        pen.words(format!("scale {row}"), "axis-number", &words)
+        pen.words(format!("scale {row}"), Class::AxisNumber, &words)
             .title(format!("A full bar stands for {scale}"));
     }
 }

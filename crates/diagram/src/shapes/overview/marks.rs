@@ -4,6 +4,7 @@ use lightcone_sim::ids::MsgId;
 use lightcone_sim::sorted::Map;
 use lightcone_sim::trace::{EventKind, Lane};
 
+use crate::base::classes::Class;
 use crate::base::palette::{host_hue, hue};
 use crate::base::place::{Place, at};
 use crate::base::scene::Target;
@@ -133,10 +134,10 @@ pub(super) fn faults(pen: &mut Pen, viewport: &Viewport<'_>) {
         for (fault, x) in marked_faults(viewport, lane) {
             let key = fault.id.to_string();
             let drawn = if fault.kind == EventKind::Recover {
-                pen.circle(key, "recover", at(x, across), 3.5 * unit)
+                pen.circle(key, Class::Recover, at(x, across), 3.5 * unit)
             } else {
                 let way = pen.way().glyph(at(x, across), CROSS, unit);
-                pen.path(key, "crash", way)
+                pen.path(key, Class::Crash, way)
             };
             let when = viewport.moment.trace.when(fault.at.0);
             drawn.target(Target::Event(fault.id)).title(format!(

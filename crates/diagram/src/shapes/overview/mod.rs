@@ -14,6 +14,7 @@ use std::rc::Rc;
 
 use lightcone_sim::session::Session;
 
+use crate::base::classes::LayerKind;
 use crate::base::place::at;
 use crate::base::scene::{Layer, Scene, Shape, Target};
 use crate::base::view::Frame;
@@ -77,24 +78,24 @@ pub fn overview(layout: &Layout, session: &dyn Session, frame: &Frame) -> Overvi
 
     let layer = |name: &'static str, draw: &dyn Fn(&mut Pen)| layer_of(layout, name, draw);
     let marks = vec![
-        layer(cones::CONES, &|pen| {
+        layer(LayerKind::Cones.name(), &|pen| {
             if let Some(related) = moment.related {
                 cones::cones(pen, layout, moment.trace, related, frame.now);
             }
         }),
-        layer("glow", &|pen| {
+        layer(LayerKind::Glow.name(), &|pen| {
             if let Some(cone) = &frame.glow {
                 cones::glow(pen, moment.trace, &layout.lanes, &layout.event_layout, cone);
             }
         }),
         layer("marks", &|pen| marks::faults(pen, &viewport)),
         layer("edges", &|pen| edges(pen, &viewport)),
-        layer("veil", &|pen| axis::veil(pen, layout, &moment)),
+        layer(LayerKind::Veil.name(), &|pen| axis::veil(pen, layout, &moment)),
         layer("selection", &|pen| marks::selected(pen, &viewport)),
-        layer("now", &|pen| axis::now(pen, layout, &moment)),
+        layer(LayerKind::Now.name(), &|pen| axis::now(pen, layout, &moment)),
         counted.violations,
     ];
-    let heads = layer("heads", &|pen| {
+    let heads = layer(LayerKind::Heads.name(), &|pen| {
         heads::heads(pen, layout, session, frame.now);
         bars::legend(pen, layout, counted.scale);
     });
@@ -147,7 +148,7 @@ fn counted(viewport: &Viewport<'_>) -> CachedWindow {
     let words = Words::place(viewport);
     let layer = |name: &'static str, draw: &dyn Fn(&mut Pen)| layer_of(layout, name, draw);
     let ground = vec![
-        layer("axis", &|pen| {
+        layer(LayerKind::Axis.name(), &|pen| {
             for chunk in viewport.chunks() {
                 // Keys may repeat across chunks, which is harmless on a canvas.
                 axis::numbers(pen, layout, (chunk, viewport.known));
@@ -155,15 +156,16 @@ fn counted(viewport: &Viewport<'_>) -> CachedWindow {
             bars::sums(pen, viewport);
         }),
         layer("bands", &|pen| bands_in(pen, viewport)),
-        layer("arrows", &|pen| {
+        layer(LayerKind::Arrows.name(), &|pen| {
             bars::arrows(pen, viewport);
             words.interrupt(&mut pen.shapes);
         }),
         layer("bars", &|pen| bars::draw(pen, viewport, &counts)),
         layer("lanes", &|pen| marks::lanes(pen, viewport)),
-        Layer { name: "labels", chunk: 0, shapes: Rc::new(words.labels.shapes) },
+        Layer { name: LayerKind::Labels.name(), chunk: 0, shapes: Rc::new(words.labels.shapes) },
     ];
-    let violations = Layer { name: "said", chunk: 0, shapes: Rc::new(words.violations.shapes) };
+    let violations =
+        Layer { name: LayerKind::LabelsAbove.name(), chunk: 0, shapes: Rc::new(words.violations.shapes) };
     let counted =
         CachedWindow { window: viewport.window, until, ground, violations, scale: counts.scale(viewport) };
     layout.cache.borrow_mut().overview = Some(counted.clone());

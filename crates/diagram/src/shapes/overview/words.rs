@@ -2,6 +2,7 @@
 
 use lightcone_sim::protocol::Weight;
 
+use crate::base::classes::Class;
 use crate::base::palette::hue;
 use crate::base::place::{PlacedText, at, px};
 use crate::base::scene::{Geometry, Shape, Target};
@@ -82,14 +83,14 @@ impl<'a> Words<'a> {
         let target = Target::Event(violation.event);
         let centre = self.violations.flow.place(area.x, area.y);
         self.violations
-            .circle(format!("violation {first}"), "violation", centre, area.half.0)
+            .circle(format!("violation {first}"), Class::Violation, centre, area.half.0)
             .target(target)
             .title(violation.text.clone());
 
         if first == 0 {
             match self.label(Near::required(area, (0.0, 1.0), self.em()), &violation.text) {
                 Some(label) => {
-                    self.violations.label("sentence", "violation-text", &label, None, Some(target))
+                    self.violations.label("sentence", Class::ViolationText.name(), &label, None, Some(target))
                 }
                 None => self.left_out.push(violation.text.clone()),
             }
@@ -100,7 +101,7 @@ impl<'a> Words<'a> {
         {
             self.violations.label(
                 &format!("violation {first} words"),
-                "violation-text",
+                Class::ViolationText.name(),
                 &label,
                 None,
                 Some(target),

@@ -12,8 +12,9 @@ use lightcone_sim::pictures::Form;
 use lightcone_sim::session::Session;
 use lightcone_sim::sorted::sort_by_key;
 
+use crate::base::classes::LayerKind;
 use crate::base::place::{at, px};
-use crate::base::scene::{Anchor, Geometry, Layer, TAIL, Target};
+use crate::base::scene::{Anchor, Geometry, Layer, Target};
 use crate::base::text::width;
 use crate::base::view::{Flow, Frame};
 use crate::content::names::name_of;
@@ -70,7 +71,7 @@ impl Layout {
             .for_each(|row| self.progress(&mut signs, (session, now), row));
         self.name_folded(&mut signs, session, &folded);
         pen.shapes.extend(signs.shapes());
-        Some(Layer { name: TAIL, chunk: 0, shapes: Rc::new(pen.shapes) })
+        Some(Layer { name: LayerKind::Tail.name(), chunk: 0, shapes: Rc::new(pen.shapes) })
     }
 
     /// Whether a slide leaves out a further picture, because no node has anything in it at `now`.

@@ -2,6 +2,7 @@
 
 use lightcone_sim::pictures::{Item, Standing};
 
+use crate::base::classes::Class;
 use crate::base::place::{PlacedText, at, px};
 use crate::base::scene::{Anchor, Shape, Target};
 use crate::base::view::Flow;
@@ -116,7 +117,7 @@ impl Signs {
             );
         }
         let (wide, half) = extent(placed);
-        self.rect("state-cell", (x, y), (wide, 2.0 * half), 0.0).title(title);
+        self.rect(Class::StateCell.name(), (x, y), (wide, 2.0 * half), 0.0).title(title);
     }
 
     /// Lets the reader point at the last cell, to ask about `target`.
@@ -163,7 +164,7 @@ impl Signs {
             Standing::Refused => ("refused", None),
             _ => ("firm", None),
         };
-        self.rect(&format!("state-box {standing}"), (x, y), (wide, BOX), 0.35).hue(hue);
+        self.rect(&format!("{} {standing}", Class::StateBox), (x, y), (wide, BOX), 0.35).hue(hue);
         self.text(&format!("state-value {standing}"), (x + wide / 2.0, y), Anchor::Middle, &item.text)
             .hue(ink);
         if item.standing == Standing::Gone {

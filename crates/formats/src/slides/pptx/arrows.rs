@@ -1,5 +1,7 @@
 //! Joins each arrow's line and head, so that PowerPoint gets one connector whose end can be dragged.
 
+use lightcone_diagram::Class;
+
 use crate::drawing::{Form, Point, Primitive, Segment};
 
 /// The diagram draws the last message twice, the second time in a heavier line. Two arrows with the same start count as
@@ -26,7 +28,7 @@ pub(super) fn joined(marks: &[Primitive]) -> Vec<Piece> {
         };
         marks.next();
 
-        if mark.name == "last arrow"
+        if mark.class == Some(Class::LastArrow)
             && let Some(below) = pieces.iter().position(|piece| piece.is_covered_by(&arrow))
         {
             arrow.mark.name = pieces.remove(below).mark.name;
@@ -51,7 +53,8 @@ fn arrow(line: &Primitive, head: &Primitive) -> Option<Piece> {
         return None;
     };
     let length = distance(tip, corner);
-    if distance(to, tip) > length || !head.name.contains("head") {
+    let is_head = matches!(head.class, Some(Class::ArrowHead | Class::LastHead | Class::WitnessHead));
+    if distance(to, tip) > length || !is_head {
         return None;
     }
 

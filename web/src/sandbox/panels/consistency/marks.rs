@@ -6,7 +6,7 @@ use gloo::timers::callback::Timeout;
 use gloo::utils::document;
 use lightcone_check::{Model, Point, Relation, Verdict};
 use lightcone_diagram::witness::{Before, CSS, Effect, Extent, Ground, Ring, Witness, reach, witness};
-use lightcone_diagram::{Flow, Layer as LayerData, Shape};
+use lightcone_diagram::{Flow, Layer as LayerData, LayerKind, Shape};
 use lightcone_sim::ids::OpId;
 use lightcone_sim::order::Key;
 use lightcone_sim::sorted::Map;
@@ -96,7 +96,7 @@ fn effects(points: &[Point], along: Option<&dyn Fn(u32) -> Option<f64>>) -> Vec<
 }
 
 pub fn layer(shapes: Vec<Shape>) -> Html {
-    let layer = LayerData { name: "witness", chunk: 0, shapes: Rc::new(shapes) };
+    let layer = LayerData { name: LayerKind::Witness.name(), chunk: 0, shapes: Rc::new(shapes) };
     html! { <Layer {layer} /> }
 }
 
