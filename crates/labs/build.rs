@@ -56,12 +56,13 @@ fn main() -> io::Result<()> {
     fs::write(out.join("lab_runs.tsv"), lab_runs)
 }
 
-/// The first step, and each step whose block `scenario` differs from the lab's earlier ones.
+/// The steps that begin a new run: the first step, and each step whose `scenario` block differs from all earlier ones
+/// in the lab.
 fn runs_of(lab: &Summary, text: &str) -> Vec<Run> {
     let text = summary::tidied(text);
     let body = text.split_once("\n+++\n").map_or("", |(_, body)| body);
 
-    // By step: its changes to the head's scenario.
+    // For each step, its overrides of the scenario in the lab's front matter.
     let mut changes: Vec<Option<toml::Table>> = Vec::new();
     let mut with_differences = Vec::new();
     let mut events = Parser::new(body);

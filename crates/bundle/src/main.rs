@@ -52,7 +52,8 @@ fn bind(module: &Path, folder: &Path, bindgen: &mut Bindgen) -> Result<()> {
     bindgen.input_path(module).out_name("program").typescript(false);
     bindgen.remove_name_section(true).remove_producers_section(true);
 
-    // A draft has 400,000 functions. Freeing them takes seconds, and the program is about to end.
+    // Never drop the output: a draft build of the page has 400,000 functions, freeing them takes seconds, and this
+    // program is about to exit.
     let mut output = ManuallyDrop::new(bindgen.generate_output()?);
     Ok(output.emit(folder)?)
 }

@@ -54,8 +54,8 @@ impl<'a> Judge<'a> {
         if weak != Model::Valid {
             return map::implies(strong, weak);
         }
-        // Linearizability implies validity only if all operations have a key or none has. If only some do, the set and
-        // counter rules treat the whole history as one object.
+        // Linearizability implies the workload's own rule (`Model::Valid`) only if all operations have a key or none
+        // has. If only some do, the set and counter rules treat the whole history as one object.
         let mut keys = self.history.operations.iter().map(|operation| operation.key.is_some());
         strong == Model::Linearizable && keys.next().is_none_or(|first| keys.all(|other| other == first))
     }

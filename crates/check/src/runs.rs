@@ -40,9 +40,9 @@ pub fn history_of(session: &dyn Session, now: Key) -> RunHistory {
     history_after(&[], session, now)
 }
 
-/// Like [`history_of`], but begins with the calls that produced the run's given initial state. Judge this history:
-/// without those calls, clients would read values that nobody wrote. Each such call has a process of its own, and no
-/// answer.
+/// Like [`history_of`], but begins with the calls that produced the initial state that the scenario gives its servers.
+/// Use this history for consistency checks: without those calls, clients would read values that nobody wrote. Each such
+/// call has a process of its own, and no answer.
 pub fn whole_history_of(session: &dyn Session, now: Key) -> RunHistory {
     let earlier = session.promises().map(|promises| promises.earlier_calls).unwrap_or_default();
     history_after(&earlier, session, now)

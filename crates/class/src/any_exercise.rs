@@ -37,7 +37,8 @@ impl AnyExercise {
         }
     }
 
-    /// The words beside the solved picture.
+    /// The answer key that is shown beside the solved picture. For a question on a protocol, it is the rule that
+    /// applies.
     pub fn key(&self) -> String {
         match self {
             AnyExercise::Sketch(exercise) => exercise.key(),
@@ -68,7 +69,7 @@ impl AnyExercise {
         }
     }
 
-    /// A sketch or a text of moves, with the question and its key in comments.
+    /// The exercise as source text: its sketch or its moves, followed by the question and the answers as `#` comments.
     pub fn text(&self, version: u64) -> String {
         let (source, comments): (String, Vec<String>) = match self {
             AnyExercise::Sketch(Exercise { sketch, blanks, .. }) => (

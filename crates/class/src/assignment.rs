@@ -9,7 +9,8 @@ use lightcone_sim::hash::PortableHasher;
 use crate::Homework;
 use crate::hand_in::tidy;
 
-/// Begins the id of a programming exercise, which is also its route in the page of the labs.
+/// The prefix of a programming exercise's id, as in `program/abd`. That id is also the exercise's route on the labs
+/// page.
 pub(crate) const PROGRAM: &str = "program/";
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -52,7 +53,7 @@ pub(crate) fn lines(text: &str) -> impl Iterator<Item = (usize, String, &str)> {
     })
 }
 
-/// The rest of a line in lower case, with single spaces and without its comment.
+/// Normalizes the text after a line's keyword: lower case, single spaces, and no trailing comment.
 pub(crate) fn bare(rest: &str) -> String {
     tidy(rest.split('#').next().unwrap_or_default()).to_lowercase()
 }

@@ -197,13 +197,13 @@ fn path(events: &[Event], trace: &Trace, first: &Event, last: &Event) -> String 
     names.join(" → ")
 }
 
-/// Builds the question for the cut at `times`. Returns `None` if the cut is straight, no message crosses it, or its
-/// consistency differs from `is_yes`.
+/// Builds the question for the cut that crosses each lane at its entry in `times`. Returns `None` if the three times
+/// are equal, no message crosses the cut, or its consistency differs from `is_yes`.
 fn cut(events: &[Event], trace: &Trace, times: [usize; 3], is_yes: bool) -> Option<Blank> {
     let holds = |place: usize| place < times[events[place].lane];
     let count =
         |lane| (0..events.len()).filter(|&place| events[place].lane == lane && holds(place)).count() as u32;
-    // A straight cut is always consistent.
+    // A cut that crosses all lanes at the same time is always consistent.
     if trace.is_consistent(&[0, 1, 2].map(count)) != is_yes || times.iter().all(|&time| time == times[0]) {
         return None;
     }

@@ -15,7 +15,7 @@ const MAX_ARCHIVE_BYTES: usize = 512 << 20;
 const MAX_FILES: usize = 20_000;
 /// The nesting limit. Allows a student's archive inside the class's archive, which was then zipped again.
 const MAX_DEPTH: usize = 3;
-/// Follows the student's name and id in Moodle's paths.
+/// In the name of a student's Moodle folder, this text follows the student's name and id.
 const MOODLE: &str = "_assignsubmission_";
 const ARCHIVE_TOO_LARGE: &str = "is too large: an archive can hold 512 MiB and 20,000 files";
 
@@ -88,7 +88,7 @@ impl Room {
 struct Unpacked {
     files: Vec<Upload>,
     bytes: usize,
-    /// Whether something was left out for lack of room.
+    /// Whether files were left out because they exceeded the limit on the number of files or on unpacked bytes.
     is_cut: bool,
 }
 

@@ -28,8 +28,8 @@ const ORDERING: u64 = 250;
 /// The gzip magic number (RFC 1952, section 2.3.1).
 const GZIP: [u8; 2] = [0x1f, 0x8b];
 
-/// Opens `content` as a log, followed by the files in `args.more`, or else as a history. Returns `None` if it is
-/// neither.
+/// Opens `content` as a log, with the files in `args.more` appended. If it is not a log, opens it as a client history.
+/// Returns `None` if it is neither.
 pub(crate) fn document(
     content: &str,
     args: &SourceArgs,

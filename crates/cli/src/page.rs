@@ -29,7 +29,8 @@ pub(crate) fn find(folder: Option<&Path>) -> Result<Files, Failure> {
     pages.next().map_or_else(|| missing(None), |folder| Ok(folder.into()))
 }
 
-/// Reads the single-script build of the page. `place` is the script or its folder; without it, `find` locates the page.
+/// Reads the build of the page that consists of a single script. `place` is that script or its folder. If `place` is
+/// `None`, `find` locates the page.
 pub(crate) fn script(place: Option<&Path>) -> Result<String, Failure> {
     let path = match place {
         Some(file) if file.is_file() => file.to_owned(),

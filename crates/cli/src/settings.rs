@@ -52,7 +52,7 @@ pub(crate) fn apply(
         };
         let (path, value) = (path_in(key, &usual), lightcone_hunt::setting_value(value));
         let Some(name) = path.strip_prefix("params.").and_then(|path| path.split('.').next()) else {
-            // Like `--nodes`, apply this both before and after `entry.fit`.
+            // Like `--nodes`, apply `--set nodes=…` both before and after `entry.fit`, which may overwrite it.
             if path == "nodes" {
                 set(scenario, entry, setting, &path, value.clone())?;
             }
@@ -76,7 +76,8 @@ pub(crate) fn apply(
         }
         set(scenario, entry, setting, &path, value)?;
     }
-    // A sketch has been fitted to its text already. Fitting it again would undo `--until`.
+    // `fit` updates the parts of a scenario that follow from its parameters. A sketch has been through it already, and
+    // a second call would undo `--until`.
     if !lightcone_sim::recorded::is_sketch(scenario) {
         (entry.fit)(scenario);
     }

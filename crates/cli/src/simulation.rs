@@ -24,7 +24,7 @@ use crate::source::Source;
 const SHARE: u64 = 70;
 /// The maximum number of events between memory checks.
 const PORTION: u64 = 1_024;
-/// The number of messages between memory checks, if every event sends one to every node.
+/// The number of messages between memory checks, assuming that every event sends a message to every node.
 const MESSAGES: u64 = 65_536;
 
 /// Whether the address space has room for the vectors that may double in size within the next `events` events. If all
@@ -36,7 +36,7 @@ fn can_grow(trace: &Trace, events: usize) -> bool {
             + growth(lane.timers.capacity() - lane.timers.len(), size_of_val(&lane.timers[..]))
             + growth(lane.messages.capacity() - lane.messages.len(), size_of_val(&lane.messages[..]))
     });
-    // The payloads and the clocks grow along with the records.
+    // Add half for the payloads and the clocks, which grow along with these vectors.
     let bytes = lanes.sum::<u64>() * 3 / 2;
     bytes < 1 << 20 || memory::unmapped().is_none_or(|free| bytes < free)
 }
@@ -63,7 +63,7 @@ impl<'a> Simulation<'a> {
         let is_shortened = is_shortened || until < document.scenario.until;
         let mut session = (entry.start)(document.scenario.clone())?;
         if until < document.scenario.until {
-            // Drop the seal, which may cover events after `until`.
+            // Drop the saved checksum (`sealed`), which may cover events after `until`.
             (document.scenario.until, document.sealed) = (until, None);
         }
         let (memory_limits, mut left, mut is_full) = (MemoryLimits::new(SHARE), budget.max_events, false);
@@ -128,7 +128,8 @@ impl<'a> Simulation<'a> {
         Key::end_of(self.until())
     }
 
-    /// The failure that the link or file names, unless a flag has changed its run.
+    /// Returns the failure that is stored in the link or file. Returns `None` if a flag has changed the scenario, or
+    /// the run ends before the failure.
     pub(crate) fn evidence(&self) -> Option<Evidence> {
         let evidence = Evidence::read(&self.document.view)?;
         let is_reached = evidence.symptom.at <= self.until().min(self.session.trace().reached());

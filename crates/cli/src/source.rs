@@ -28,7 +28,8 @@ pub(crate) struct Source<'a> {
     pub(crate) is_shortened: bool,
 }
 
-/// A document, and the entries of its script that still need the ids of their targets.
+/// A document, and those entries of its script that describe their target, such as a message, but do not have its id
+/// yet.
 type Draft = (Document, NamedEntries);
 
 fn complete(document: Document) -> Draft {
@@ -63,7 +64,7 @@ pub(crate) fn open<'a>(
     let before = document.scenario.clone();
     settings::apply(&mut document.scenario, &mut described, entry, args)?;
     if document.scenario != before {
-        // Drop the seal, because it describes the run before the flags changed it.
+        // Drop the saved checksum (`sealed`), because it is that of the run before the flags changed it.
         document.sealed = None;
     }
     let is_shortened = document.scenario.until < before.until;
@@ -96,7 +97,8 @@ fn with_moves(
     Ok(scenario.map_err(|bad| Failure::BadInput(bad.to_string()).about(named(args)))?.into())
 }
 
-/// Plays the moves again after flags have changed the scenario. An end that the user has chosen stays.
+/// Plays the moves again after flags have changed the scenario. If the user has chosen the run's end time, keeps that
+/// time.
 fn replayed(
     [before, scenario]: [&Scenario; 2],
     entry: &ProtocolEntry,
@@ -171,7 +173,7 @@ fn find(
 
 /// Whether a file is a protocol in JavaScript.
 pub(crate) fn is_program(file: &str) -> bool {
-    // A pipe can be read only once.
+    // Do not look into a pipe: the bytes read here would be missing when the input is read later.
     if !Path::new(file).is_file() {
         return false;
     }
@@ -180,7 +182,7 @@ pub(crate) fn is_program(file: &str) -> bool {
     lightcone_protocols::own::is_program_file(file, &String::from_utf8_lossy(&head[..len]))
 }
 
-/// The scenario of a `.js` file: that of its exercise, if it names one.
+/// Returns the scenario in which to run a `.js` file. If the file names an exercise, this is the exercise's scenario.
 pub(crate) fn program_scenario(
     entry: &ProtocolEntry,
     text: &str,

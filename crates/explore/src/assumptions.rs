@@ -93,7 +93,7 @@ pub struct Budgets {
     pub timers: Option<u8>,
 }
 
-/// The kinds of [`Budgets`], in the order in which a state counts them.
+/// The kinds of faults that [`Budgets`] limits, in the order of their counters within a state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Kind {
     Drop,

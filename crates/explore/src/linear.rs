@@ -13,7 +13,7 @@ use lightcone_sim::ids::EventId;
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::run::Run;
 
-/// A call: its client, and its number.
+/// A call: the number of its client, and a number by which `Perform` looks up its operation.
 pub(crate) type Call = (u16, u32);
 
 /// Applies a call to the object, and returns the interned result.

@@ -59,7 +59,7 @@ fn order(space: &mut StateSpace, found: &Counterexample) -> Counterexample {
         let is_ready = |&deed: &usize| {
             !order.contains(&deed) && (0..deed).all(|on| !depends(deed, on) || order.contains(&on))
         };
-        // Prefer the action with the most recent cause, then the original order.
+        // Prefer the action that depends on the latest action in `order`. Break ties by the original order.
         let led_by = |deed: usize| order.iter().rposition(|&on| depends(deed, on));
         let next =
             (0..moves.len()).filter(is_ready).max_by_key(|&deed| (led_by(deed), std::cmp::Reverse(deed)));

@@ -39,8 +39,8 @@ pub use crate::compat::story::*;
 const STEP: Ns = Ns::ms(20);
 /// The time between the parts of one step, such as a duplication or an immediate delivery.
 const PART: Ns = Ns::ms(1);
-/// With discrete clocks, `STEP` and `PART` are divided by this factor. The nearly stopped clocks then drift by less
-/// than 1 ns in total, and read the same as in the search.
+/// If the search used discrete clocks, `STEP` and `PART` are divided by this factor. Between ticks the replay's clocks
+/// are nearly stopped, so they then advance by less than 1 ns in total, and read the same as in the search.
 const WHILE_CLOCKS_STAND: u64 = 1_000;
 /// Clock drifts in ppm: `STAND` nearly stops a clock, and `RUN` makes it 1,000 times as fast as true time.
 const STAND: i64 = MIN_DRIFT_PPM;

@@ -1,4 +1,6 @@
-//! The cached facts about a protocol's node states, messages and steps, indexed by interned number.
+//! The cached facts about a protocol's node states, messages and steps, indexed by interned number. Here an *outcome*
+//! is one possible result of a step, and a *milestone* is a fact that is remembered for ever once a state makes it
+//! true.
 //!
 //! The typed values live in the `Model`. The search's inner loop uses these tables instead.
 

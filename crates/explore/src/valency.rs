@@ -196,8 +196,9 @@ impl Game {
         Ok(schedule)
     }
 
-    /// Builds the `Stop` for `state`, with its enabled actions oldest first. Those already in `before` keep their
-    /// order. Newly enabled actions go last, as does `done` if it is still enabled.
+    /// Builds the `Stop` for `state`, with its enabled actions oldest first. Those in `before`, the previous state's
+    /// list, keep their order. Newly enabled actions go last, as does `done`, the action just taken, if it is still
+    /// enabled.
     fn stop(
         space: &mut StateSpace,
         state: Vec<u32>,

@@ -80,7 +80,7 @@ impl Evidence {
         self.fingerprint == fingerprint(scenario)
     }
 
-    /// The “Why not?” of an unanswered call.
+    /// The question “Why not?” about the call that got no answer, if there is such a call.
     pub fn question(&self) -> Option<Question> {
         self.unanswered.map(|call| Question::Why(Subject::Event(call)))
     }
@@ -91,7 +91,7 @@ impl Evidence {
     }
 }
 
-/// Unlike a run's hash, this covers the program's text, and is known before the run is computed.
+/// A hash of the scenario. Unlike a run's hash, it covers the program's text, and is known before the run is computed.
 fn fingerprint(scenario: &Scenario) -> u32 {
     let program = [program::SOURCE, program::VALUES].map(|name| scenario.params.get(name));
     let world = Scenario { until: Ns::ZERO, params: Map::new(), ..scenario.clone() };

@@ -118,7 +118,8 @@ impl Document {
     }
 }
 
-/// Removes a scenario's script and random faults, and has its workload make no call. The workload keeps its operations.
+/// Removes a scenario's script and random faults, and sets its workload's number of calls to 0. The workload's list of
+/// operations stays.
 pub fn quiet(mut scenario: Scenario) -> Scenario {
     scenario.script.clear();
     scenario.forget_moves();
@@ -208,7 +209,8 @@ impl<F: Fn(&str) -> Option<Scenario>> Names for F {
 pub fn to_fragment(document: &Document, names: impl Names) -> String {
     // Always pack a recorded log: it would not be readable in a URL anyway.
     let scenario = &document.scenario;
-    // A program is packed too, unless it is the usual one: percent-encoded, it would be four times as long.
+    // Pack a program too, unless it is the protocol's default program. Percent-encoded, a program would be four times
+    // as long.
     let is_usual = |source| {
         names.scenario(&scenario.protocol, None).is_some_and(|usual| program::source(&usual) == Some(source))
     };

@@ -1,4 +1,6 @@
-//! A block of runs that share coverage information.
+//! A block of runs that share coverage information. A *system* is a randomly drawn configuration: size, options,
+//! clients, network and clocks. A *situation* is a pattern of roles, epochs and messages that a run can reach: see
+//! `coverage.rs`.
 //!
 //! Runs come in chains. A chain begins with a freshly drawn system, or at a situation that few runs have reached. Each
 //! later run replays the previous one up to some moment, and adds faults there. A fault cannot affect earlier events,
@@ -31,8 +33,8 @@ pub const BLOCK: u64 = 2_000;
 /// bugs.
 const LAST_EVENT: usize = 1_200;
 
-/// The number of seeds at the start of a block that give only a timed run, without a fault storm. Failures with few
-/// faults shrink better.
+/// The number of seeds at the start of a block that give only a timed run, and never a storm (seconds of back-to-back
+/// faults). Failures with few faults shrink better.
 const CALM_RUNS: u64 = 200;
 
 /// After the first `CALM_RUNS` seeds, every `SCALED_EVERY`-th seed also gives a scaled run (see `scaled.rs`).
@@ -44,8 +46,8 @@ const LASTING: u64 = 8;
 /// The maximum number of runs kept per situation, each from a different system.
 const SYSTEMS: usize = 4;
 
-/// A new run replaces the one kept for the same situation and system, unless it takes more than this much longer to
-/// reach the situation.
+/// The block stores one run per situation and system. A new run replaces the stored one, unless it reaches the
+/// situation more than this much later.
 const LATER: Ns = Ns::ms(30);
 
 /// A hunt gives up once this many runs of a program count as endless (see `count_endless`), provided that they are more
@@ -57,10 +59,11 @@ const MAX_ENDLESS: u64 = 5;
 pub struct Tally {
     /// The number of seeds that were tried.
     pub runs: u64,
-    /// The number of those seeds that gave a run without time.
+    /// The number of those seeds that gave a run without time, in which the fuzzer chooses the order of messages and
+    /// timers.
     pub untimed_runs: u64,
     pub events: u64,
-    /// The work of slow steps, counted in events: see [`Session::effort`].
+    /// The extra cost of slow handlers, as an equivalent number of events: see [`Session::effort`].
     pub effort: u64,
     /// The number of runs that could not be fully judged, by reason.
     pub unjudged: BTreeMap<String, u64>,
@@ -107,8 +110,8 @@ struct Link {
 }
 
 impl Link {
-    /// Whether the attack on this situation has many random choices. If so, a chain tries it several times, and runs
-    /// that merely reach the situation do not count as visits.
+    /// Whether the faults that are added in this situation involve many random choices. If so, a chain tries several
+    /// times from the same point, and runs that merely reach the situation do not count in `Reached::visits`.
     fn needs_many_tries(&self) -> bool {
         matches!(self.situation, Some(Situation::Rejoined(_) | Situation::TwoLeaders(_)))
     }
@@ -119,7 +122,8 @@ struct Plan {
     /// The start times of the first and the last added fault.
     times: [Ns; 2],
     left: u64,
-    /// Whether this run only sets up a stale read, which the next run then attempts.
+    /// Whether this run only sets up a stale read, by having a client answered while a deposed leader still acts as
+    /// leader. The next run then tries to read at that leader.
     is_prepared: bool,
     /// If set, the next run retries from this point instead of continuing from this run.
     again: Option<Link>,
@@ -154,7 +158,8 @@ pub struct Block {
     first_seed: u64,
     tally: Tally,
     endless_runs: u64,
-    /// Whether the hunted scenario reaches a limit even without its faults. `None` until that matters.
+    /// Whether the hunted scenario reaches a limit even without its faults. `None` until `count_endless` first needs to
+    /// know.
     is_endless_when_calm: Option<bool>,
     reached: BTreeMap<Situation, Reached>,
     /// The latest run of the present chain, and how many more runs the chain has.
@@ -244,8 +249,8 @@ impl Block {
         finding
     }
 
-    /// Classifies a run that hit a limit. It counts as endless only if the program ran away, or if the scenario also
-    /// hits a limit without faults. Otherwise it counts as overloaded.
+    /// Classifies a program's run that hit a limit. It counts as endless only if its messages or timers multiply or
+    /// loop without end, or if the scenario also hits a limit without faults. Otherwise it counts as overloaded.
     fn count_endless(&mut self, trial: &Trial) {
         let hunt = &self.hunt;
         let try_calm = || {
@@ -342,7 +347,8 @@ impl Block {
             return None;
         }
         let weight = |(situation, reached): (&Situation, &Reached)| {
-            // Most situations are receipts, so give more weight to the kinds that take several faults to reach.
+            // Most situations are message arrivals (`Receipt`), so give more weight to the kinds that take several
+            // faults to reach.
             let factor: u64 = match situation {
                 Situation::Receipt { is_from_last_reign: false, .. } => 1,
                 Situation::Receipt { .. } => 5,
@@ -361,7 +367,8 @@ impl Block {
         reached.visits += 1;
         let mut link = dice.pick(&reached.links)?.clone();
         link.mix.draw_kinds(dice);
-        // One run is enough after replaying old messages, since the deposed leader then soon learns of its successor.
+        // If this chain replays a deposed leader's old messages, give it only one run: that leader then soon learns of
+        // its successor.
         let is_last = matches!(link.situation, Some(Situation::Rivals { old_message: Some(_), .. }));
         let length = if is_last { 1 } else { dice.between(1, 3) };
         let length = if link.needs_many_tries() { 2 * length } else { length };

@@ -14,7 +14,7 @@ use crate::deadline;
 use crate::service::{GRACE, is_working, running};
 use crate::trial::Evidence;
 
-/// The time without messages after which servers count as quiet.
+/// Servers count as having stopped sending if none has sent a message to a server for this long.
 const SILENCE: Ns = Ns::ms(1_500);
 
 /// Returns evidence if two servers still differ in `field` at the end of a run, although faults and writes have been
@@ -56,7 +56,8 @@ pub(crate) fn violation(
     Some((scenario.named_of_all(text), until, None))
 }
 
-/// Finds a message between servers shortly before `at`, if all are up and they promise to fall quiet.
+/// Finds a message between servers that was sent within `SILENCE` before `at`. Returns `None` if a server is down, or
+/// if the protocol does not promise that converged servers stop sending.
 pub(crate) fn last_traffic(session: &dyn Session, promises: &Promises, at: Ns) -> Option<MsgId> {
     let trace = session.trace();
     if !promises.falls_quiet || running(trace, at).len() < usize::from(trace.nodes().servers) {

@@ -1,5 +1,6 @@
-//! Coverage of a run: the combinations of role, epoch and message that it reaches, and the moments at which a fault
-//! might matter.
+//! Coverage of a run: the *situations* (combinations of role, epoch and message) that it reaches, and the moments at
+//! which a fault might matter. An *epoch* is a protocol's term, ballot or view. A *deposed* leader still acts as leader
+//! although another server leads in a newer epoch.
 
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
@@ -55,7 +56,8 @@ pub(crate) enum Situation {
     Overtaken(&'static str),
     /// A restarted server leaves its initial role on receiving a message of this kind.
     Rejoined(&'static str),
-    /// A new and a deposed leader coexist, in a protocol that declares `rare_ops`. Holds the number of servers.
+    /// A new and a deposed leader coexist, in a protocol that declares `rare_ops`, such as changes of membership. Holds
+    /// the number of servers.
     TwoLeaders(u16),
     /// A server begins to lead, or a client is answered, while a server of an older epoch still leads.
     Rivals {
@@ -86,7 +88,8 @@ pub(crate) struct Moments {
     pub rejoins: Vec<Moment>,
     /// Message arrivals, grouped by kind so that rare kinds are drawn as often as common ones.
     pub receipts: BTreeMap<&'static str, Vec<Moment>>,
-    /// The situations reached after this run diverged from its parent, each with its first moment.
+    /// The situations reached after this run diverged from the run that it extends, each with the first moment at which
+    /// it occurred.
     pub situations: BTreeMap<Situation, Moment>,
 }
 

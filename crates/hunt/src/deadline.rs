@@ -16,16 +16,17 @@ use crate::{script, service};
 /// even after the fault.
 const EXCUSES: [Hazard; 3] = [Hazard::Jump, Hazard::Drift, Hazard::SlowDisk];
 
-/// A call is held to the deadline only if at most one write, counting the call itself, begins within this time of its
-/// start.
+/// A call must meet the deadline only if at most one write, counting the call itself, begins in this span after the
+/// call's start.
 const ALONE: Ns = Ns::s(1);
 
-/// Whether a call has the verb of one of `reads`.
+/// Whether the call `op` has the same first word, such as `get`, as one of the calls in `reads`.
 pub(crate) fn is_read(op: &str, reads: &[String]) -> bool {
     reads.iter().any(|read| read.split(' ').next() == op.split(' ').next())
 }
 
-/// The last time at which one of these calls began or ended, apart from the protocol's reads.
+/// The last time at which a write among `calls` began or ended. Every call that is not one of `promises.reads` counts
+/// as a write.
 pub(crate) fn last_write<'a>(
     session: &dyn Session,
     promises: &Promises,
@@ -53,7 +54,7 @@ pub(crate) fn has_passed(session: &dyn Session, scenario: &Scenario, promises: &
 
 /// Returns evidence if a call after the deadline gets no final answer from a running server.
 pub(crate) fn violation(session: &dyn Session, scenario: &Scenario, promises: &Promises) -> Option<Evidence> {
-    // The first call of a burst may have to wait for the others.
+    // Exempt a call at the start of a burst of writes, because it may have to wait for those writes.
     let is_alone = |at: Ns| {
         let soon = session
             .trace()
@@ -68,8 +69,8 @@ pub(crate) fn violation(session: &dyn Session, scenario: &Scenario, promises: &P
     Some(evidence)
 }
 
-/// Lists the calls since `from` that go to a running server, and end with no answer or with an interim one. Each comes
-/// with the time at which it began.
+/// Lists the scripted calls since `from` that go to a running server, and end with no answer or with one of
+/// `promises.interim_answers`, which no read may get after the deadline. Each comes with the time at which it began.
 pub(crate) fn unanswered(
     session: &dyn Session,
     scenario: &Scenario,

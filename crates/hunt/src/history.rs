@@ -33,7 +33,8 @@ pub(crate) fn violation(session: &dyn Session, model: &str, until: Ns) -> Result
 }
 
 impl Failure {
-    /// The calls that the verdict of a consistency model names. Empty for any other failure.
+    /// The calls that the consistency checker gives as evidence for this failure. Empty unless the failure violates a
+    /// consistency model.
     pub fn calls(&self, session: &dyn Session) -> Vec<OpId> {
         let Guarantee::Model(model) = self.guarantee else { return Vec::new() };
         verdict(session, model, self.at).ok().flatten().map(|(_, calls)| calls).unwrap_or_default()

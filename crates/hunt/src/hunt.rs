@@ -74,7 +74,7 @@ pub struct Hunt {
     pub(crate) strategy: Strategy,
     /// Whether the user supplied the script or the workload. If so, runs build on them.
     pub(crate) is_own: bool,
-    /// Whether to avoid storms and random loss, duplication and reordering.
+    /// Whether to avoid storms (seconds of back-to-back faults) and random loss, duplication and reordering.
     pub(crate) is_sparing: bool,
     pub(crate) sets_client_clocks: bool,
     pub(crate) fails_runaways: bool,
@@ -98,7 +98,8 @@ fn answers_depend_on_client_clocks(entry: &ProtocolEntry, scenario: &Scenario) -
     answers(0).zip(answers(Ns::s(1).0 as i64)).is_some_and(|(usual, ahead)| usual != ahead)
 }
 
-/// Fails if a scenario's given state breaks an invariant. Every run would fail, through no fault of the protocol.
+/// Fails if the initial state that a scenario gives its servers already breaks an invariant. Every run would fail,
+/// through no fault of the protocol.
 pub(crate) fn check_given(entry: &ProtocolEntry, scenario: &Scenario) -> Result<(), BadScenario> {
     if Given::of(scenario).is_none() {
         return Ok(());
@@ -154,7 +155,8 @@ impl Hunt {
         Hunt { scope: Scope { is_beyond, ..self.scope }, ..self }
     }
 
-    /// With `true`, a run in which a program runs away is a finding. Otherwise it stays unjudged.
+    /// With `true`, a run in which a program's messages or timers multiply or loop without end is a finding. Otherwise
+    /// it stays unjudged.
     pub fn fail_runaways(self, fails_runaways: bool) -> Hunt {
         Hunt { fails_runaways, ..self }
     }
@@ -167,7 +169,8 @@ impl Hunt {
         Hunt { strategy, ..self }
     }
 
-    /// Whether a hunted promise of safety tolerates any delay of messages and timers. If not, all runs are timed.
+    /// Whether the hunt checks a safety promise that holds under any delay of messages and timers, so that it may try
+    /// them in any order. If not, all runs are timed.
     pub fn can_ignore_time(&self) -> bool {
         untimed::applies(self)
     }

@@ -15,27 +15,27 @@ use crate::service::{self, GRACE};
 use crate::trial::{Failure, Finding, Judgement, Trial};
 use crate::{convergence, coverage, deadline, model_name, script};
 
-/// A run is cut short after this work, and judged as far as it got.
+/// A run is cut short after this many events, with a slow handler counted as several. It is judged as far as it got.
 const MAX_WORK: u64 = 25_000;
 
-/// A draft may be rerun with another cluster of faults as long as its runs total fewer events than this.
+/// A draft may be rerun with a few more faults (`Draft::add_cluster`) as long as its runs total fewer events than this.
 const DRAFT_EVENTS: usize = 800;
 
-/// The time before a reading, if the protocol names no deadline.
+/// The time from the last call or fault to the reading, if the protocol names no deadline.
 const USUAL_WAIT: Ns = Ns::ms(600);
 
-/// The time for the last write to end, before the deadline begins.
+/// The time allowed for the last write to complete. The protocol's deadline counts from the end of this time.
 const LAST_WRITE: Ns = Ns::ms(200);
 
 #[derive(Default)]
 pub(crate) struct Scaled {
-    /// The draft to go on with, its latest run, and the number of events of its runs.
+    /// The draft that the next run may extend, its latest run, and the total number of events in its runs so far.
     parent: Option<(Draft, Trial, usize)>,
 }
 
 impl Scaled {
     pub fn try_run(&mut self, hunt: &Hunt, seed: u64, tally: &mut Tally) -> Option<Finding> {
-        // The other runs of the same seed must not get the same system.
+        // Scramble the seed, so that this run draws a different configuration than the other runs of the same seed.
         let dice = &mut Dice::new(seed.rotate_left(16) ^ 2);
         let (draft, spent) = match self.parent.take().filter(|_| dice.percent(75)) {
             Some((mut draft, parent, spent)) => {
@@ -73,8 +73,9 @@ fn play(hunt: &Hunt, mut draft: Draft, dice: &mut Dice, tally: &mut Tally) -> Op
     .ok()?;
     tally.add_work(&*trial.session);
 
-    // Random network faults never end, so service and convergence are never judged. If the run has not settled, turn
-    // those faults into script entries that end with the other faults, and rerun.
+    // Random network faults never end, so service and convergence are never judged under them. If clients are still
+    // unserved or servers have not converged, turn those faults into script entries that end with the other faults, and
+    // rerun.
     let is_lossy =
         |scenario: &Scenario| trial.promises.hazards_of_network(&scenario.network) != Hazards::NONE;
     if judgement.failure.is_none()
@@ -93,7 +94,7 @@ fn play(hunt: &Hunt, mut draft: Draft, dice: &mut Dice, tally: &mut Tally) -> Op
 struct Reading {
     clients: Vec<NodeId>,
     begins: Ns,
-    /// The time by which all its calls have begun.
+    /// The time by which all calls of the reading have begun.
     sent: Ns,
 }
 

@@ -9,7 +9,8 @@ use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::FateKind;
 
-/// The copy number of a random network duplicate. A scripted duplicate has this number plus its entry's id.
+/// The copy number in the id of a message that the network duplicated at random. A scripted duplicate has this number
+/// plus its entry's id.
 const CHANCE_COPY: u32 = 2;
 
 /// The script entries of one fault, in time order: for example a crash and its restart, or all actions on one message.

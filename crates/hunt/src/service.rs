@@ -137,7 +137,8 @@ pub(crate) fn is_healed(trace: &Trace, scenario: &Scenario, promises: &Promises,
     is_working(trace, scenario, promises, from) && running(trace, from).len() == usize::from(scenario.nodes)
 }
 
-/// Whether the system is free of faults from time `from` on, apart from crashes that its survivors must cope with.
+/// Whether the system is free of faults from time `from` on. If the protocol promises to work while some servers stay
+/// down (`binds_survivors`), that many crashed servers are allowed.
 pub(crate) fn is_working(trace: &Trace, scenario: &Scenario, promises: &Promises, from: Ns) -> bool {
     let spare = if promises.binds_survivors { quorum::most_faulty(promises, scenario.nodes) } else { 0 };
     is_steady(trace, scenario, promises, from)

@@ -150,7 +150,8 @@ fn headlines(session: &dyn Session, failure: &Failure) -> Vec<Line> {
     lines
 }
 
-/// Quotes the notes of the events that prove the failure, and tells what their nodes had forgotten in a restart.
+/// Quotes the notes of the events that prove the failure. Also describes each restart that lost state and happens
+/// before one of those events.
 fn deciding_events(session: &dyn Session, failure: &Failure) -> Vec<Line> {
     let trace = session.trace();
     let violation = trace.violations().iter().find(|violation| Some(violation.event) == failure.event);

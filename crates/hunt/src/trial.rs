@@ -17,7 +17,8 @@ use crate::{convergence, history, model_name, script, service};
 
 const MAX_EVENTS: u64 = 200_000;
 
-/// The least work between two searches for the onset of a runaway.
+/// The minimum number of events that `play_to_onset` simulates between two checks for the start of a runaway (messages
+/// or timers that multiply or loop without end).
 const PORTION: u64 = 200;
 
 /// A run is computed in slices of this length, so that it can end soon after a failure.
@@ -82,7 +83,7 @@ impl Failure {
 pub struct Finding {
     pub scenario: Scenario,
     pub failure: Failure,
-    /// The steps of a run without time, for the shrinker.
+    /// If this is a run without time (see `untimed`), its steps, which the shrinker needs.
     pub(crate) steps: Option<Steps>,
 }
 
@@ -264,7 +265,8 @@ impl Trial {
         (self, judgement)
     }
 
-    /// Plays only until a known runaway shows again, so that the shrinker's attempts are cheap.
+    /// Plays a run only until a runaway (messages or timers that multiply or loop without end) begins to show. This
+    /// keeps each attempt cheap when the shrinker shrinks a runaway.
     fn play_to_onset(mut self) -> (Trial, Judgement) {
         loop {
             let work = self.work();
@@ -338,7 +340,8 @@ impl Trial {
             (calm, service::GRACE)
         };
         let until = least.max(since + grace).min(MAX_UNTIL);
-        // Convergence is due only after the last call, and the workload may go on after the last fault.
+        // Allow extra time if convergence is promised: it is due only after the last call, and the workload may go on
+        // after the last fault.
         let converges =
             hunt.promises.list.iter().any(|one| model_name::converging_field(one.guarantee).is_some());
         let until = if converges { (until + service::GRACE).min(MAX_UNTIL) } else { until };

@@ -26,9 +26,9 @@ pub use crate::compat::chapter::*;
 /// run_paxos + connections: paxos::Paxos => explored,
 /// ```
 ///
-/// A line begins with the name of the protocol's chunk, which is `run_` and the protocol's name. With `+ connections`, a
-/// scenario may carry its messages over connections. With `=> explored`, `lightcone explore` knows its small system
-/// ([`Searched`]).
+/// A line begins with the name of the protocol's chunk, which is `run_` and the protocol's name. With `+ connections`,
+/// a scenario may carry its messages over connections. With `=> explored`, `lightcone explore` can search the
+/// protocol's model, a small configuration of it ([`Searched`]).
 ///
 /// The crate gets the functions `protocols` and `models`. They are not generic, so each protocol is compiled once, here.
 #[macro_export]
@@ -39,7 +39,7 @@ macro_rules! chapter {
             const { &[$($crate::listed!($chunk, $protocol $(, $connections)?)),*] }.to_vec()
         }
 
-        /// For programs of earlier releases.
+        /// Each protocol's summary. Kept for programs that were written against earlier releases.
         #[doc(hidden)]
         pub fn summaries() -> Vec<&'static str> {
             protocols().iter().map(|line| line.entry.summary).collect()
@@ -52,7 +52,7 @@ macro_rules! chapter {
     };
 }
 
-/// Starts and configures a protocol by its type.
+/// Functions to start and configure a protocol whose Rust type is known. Every protocol implements this trait.
 pub trait Registered: Protocol {
     fn start_run(scenario: Scenario) -> Result<Run<Self>, BadScenario> {
         Run::start(scenario)

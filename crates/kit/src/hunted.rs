@@ -1,4 +1,5 @@
-//! Fault models and workloads for `lightcone hunt`, shared by several protocols.
+//! Fault models and workloads for `lightcone hunt`, shared by several protocols. In a workload's operations, `{c}`
+//! becomes the client's number and `{n}` its count of operations.
 
 use lightcone_sim::promise::{Hazard, Hazards};
 use lightcone_sim::time::Ns;
@@ -28,19 +29,20 @@ pub fn with_lease(lease: Ns) -> Hazards {
 
 pub const REGISTERS: &[&str] = &["put x {c}00{n}", "get x", "get x", "put y {c}00{n}", "get y"];
 
-/// Reads, writes and appends. An append reveals a command that is executed twice.
+/// Reads, writes and appends. An append that is executed twice leaves its text in the value twice, so a read reveals
+/// it.
 pub const STORE: &[&str] = &["put x {c}.{n}", "append x {c}.{n}", "get x", "get x", "put y {c}.{n}", "get y"];
 
 /// Proposals for consensus. The values have no dot, so that nobody takes them for ballots such as `1.A`.
 pub const PROPOSALS: &[&str] = &["propose v{c}_{n}"];
 
-/// Transactions to commit, some of them with a vote against.
+/// Transactions for the atomic commit protocols. In some of them, B votes no.
 pub const COMMITS: &[&str] = &["run", "run", "run", "run no=B"];
 
 /// Messages to broadcast.
 pub const NEWS: &[&str] = &["news {c}.{n}"];
 
-/// Transactions over two lists.
+/// Transactions that read and append to two lists, `x` and `y`.
 pub const TRANSACTIONS: &[&str] = &[
     "txn r x, append y {c}{n}",
     "txn r y, append x {c}{n}",

@@ -62,7 +62,8 @@ mod tests {
         Hybrid { wall, count }
     }
 
-    /// Figure 6 of the paper: node 0 is ahead, and its readings travel with messages.
+    /// Figure 6 of the paper: node 0's wall clock is ahead, and its messages carry that time into the other nodes'
+    /// timestamps.
     #[test]
     fn readings_follow_the_wall_clock_and_never_go_behind_what_was_heard() {
         let sent = at(0, 0).tick(10);

@@ -121,7 +121,8 @@ impl<P: OneLog> Monitor<P> for NothingLost {
     }
 }
 
-/// Returns a milestone (a permanent fact) for each entry that the server has executed, and one for a leader's progress.
+/// Returns the explorer's milestones (facts that no later state may contradict): one for each entry that the server has
+/// executed. A leader gets one more, for its last executed entry together with its epoch.
 pub fn milestones<P: OneLog>(me: NodeId, local: &Local<P>) -> Vec<Milestone> {
     let Some(shown) = P::shown(local.state.as_ref(), &local.stable) else { return Vec::new() };
     let executed = |index: u64| {

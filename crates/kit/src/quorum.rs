@@ -91,7 +91,8 @@ pub fn reached<T: Ord>(voters: &Set<NodeId>, value: impl Fn(NodeId) -> T) -> Opt
 pub fn always_meet(one: (&Set<NodeId>, usize), other: (&Set<NodeId>, usize)) -> bool {
     let ((one, size), (other, other_size)) = (one, other);
     let shared = one.iter().filter(|server| other.contains(*server)).count();
-    // In the worst case, each quorum uses as few shared servers as possible.
+    // `needed` is the fewest servers that a quorum must take from those in both groups. Two quorums always intersect if
+    // together they need more such servers than there are.
     let needed = |group: &Set<NodeId>, size: usize| size.saturating_sub(group.len() - shared);
     needed(one, size) + needed(other, other_size) > shared
 }

@@ -55,8 +55,8 @@ impl<T: Clone + PartialOrd> RealTime<T> {
         self.of(client).before.push_back(before);
     }
 
-    /// Records that a client has `told` answers, the latest with value `last`. If that answer is new, returns the
-    /// greatest value acknowledged before its operation began.
+    /// Records that the client of `event` has received `told` answers in all, the latest with value `last`. If that
+    /// answer is new, returns the greatest value acknowledged before its operation began.
     pub fn acknowledged(&mut self, event: EventId, told: u32, last: &T) -> Option<(T, EventId)> {
         let client = self.of(event.node);
         if told <= client.told {

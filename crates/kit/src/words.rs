@@ -26,7 +26,7 @@ impl<I: Iterator<Item: Display>> JoinOr for I {
     }
 }
 
-/// `A, B and D`, or `4 servers`.
+/// Names a group of servers: `A, B and D` for up to three, or a count such as `4 servers`.
 pub fn servers<'a>(group: impl IntoIterator<Item = &'a NodeId>) -> String {
     match &group.into_iter().collect_vec()[..] {
         [] => "no server".to_owned(),
@@ -36,7 +36,7 @@ pub fn servers<'a>(group: impl IntoIterator<Item = &'a NodeId>) -> String {
     }
 }
 
-/// `A and B promise`, or `A promises`.
+/// Names a group of servers, followed by `verb` in the singular or plural: `A promises`, `A and B promise`.
 pub fn doing<'a>(group: impl IntoIterator<Item = &'a NodeId>, verb: &str) -> String {
     let group = group.into_iter().copied().collect_vec();
     format!("{} {verb}{}", servers(&group), if group.len() <= 1 { "s" } else { "" })

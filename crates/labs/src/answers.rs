@@ -12,7 +12,7 @@ use crate::head::PredictionBlock;
 use crate::lab::{Prediction, Selection};
 use crate::scene::Scenes;
 
-/// Stored as the first answer of a reader who gives up, so that looking earns no point.
+/// Stored as the first answer of a reader who gives up, so that seeing the right answer earns no point.
 pub const GAVE_UP: &str = "I don't know";
 
 /// The way in which a reader answers a question.
@@ -40,7 +40,7 @@ pub(crate) struct Answers {
     kind: AnswerKind,
     unit: String,
     otherwise: String,
-    /// For each choice, the inputs that stand for it.
+    /// For each choice, the typed or pointed-at answers that count as picking it.
     inputs: Vec<Vec<String>>,
     /// For each choice, its texts in earlier versions of the lab.
     former_texts: Vec<Vec<String>>,
@@ -84,7 +84,7 @@ impl Answers {
         self.kind == AnswerKind::Choice
     }
 
-    /// Describes the right form, if `input` does not have it.
+    /// If `input` is malformed for this kind of answer, returns a description of the expected format.
     fn expected_form(&self, input: &str) -> Option<&'static str> {
         let (is_valid, form) = match self.kind {
             AnswerKind::Node => (input.parse::<NodeId>().is_ok(), "a node, such as A"),
@@ -156,7 +156,7 @@ fn nearest<'a>(word: &str, known: impl Iterator<Item = &'a String>) -> Option<&'
     near.min_by_key(|&(distance, _)| distance).map(|(_, known)| known)
 }
 
-/// Removes case, spaces, quotes, a final full stop, and the name in `x = 1`.
+/// Lowercases an input, and removes spaces, quotes and a final full stop. Of `x = 1`, only `1` remains.
 fn normalized(input: &str) -> String {
     let value = input.split_once('=').map_or(input, |(_, value)| value).trim().trim_end_matches('.');
     let is_noise = |sign: char| sign.is_whitespace() || "\"'“”‘’".contains(sign);

@@ -18,19 +18,22 @@ use crate::runs::with;
 use crate::scene::{ALL, EFFECT, Scene, Scenes, all_found, evidence, stop, within, without_remarks};
 use crate::sequel::Sequel;
 
-/// Headings take some of the reader's attention, so a board labels fewer groups of messages than a scene.
+/// The most groups of messages that are labelled on a board. This is fewer than on a time axis, because the board's
+/// headings take some of the reader's attention.
 const MAX_ON_BOARD: usize = 8;
 
-/// A run that is too long for the board is drawn as a scene, whose many faint arrows leave little room for labels.
+/// The most groups of messages that are labelled if a run is too long for the board. It is then drawn on a time axis,
+/// whose many faint arrows leave little space for labels.
 const MAX_IN_CROWD: usize = 4;
 
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Attempt {
     pub scene: Scene,
-    /// The outcomes in the picture, in the story's words. `None` if the story has nothing to tell of them.
+    /// A summary of the outcomes in the picture, made from the story's headings. `None` if the story has no outcome to
+    /// report.
     pub summary: Option<String>,
-    /// The moment at which the reader can add to their changes.
+    /// The moment to return to when the reader wants to make a further change: the time of their latest change, if any.
     pub resumes_at: Key,
     /// Whether the reader's changes are only a part of the solution, and the first missing change is due before the
     /// outcome.
@@ -131,7 +134,8 @@ impl Judge<'_> {
         Attempt { scene, summary, resumes_at, is_unfinished }
     }
 
-    /// The facts about the run that decide the goal, and those of which the author's feedback speaks.
+    /// The facts of the task's goal and, if the task is unsolved, of the first `Miss` that applies. Omits the facts
+    /// that only restate the reader's edit, such as a node being down.
     fn facts_of_attempt<'p>(&self, task: &'p Task, is_solved: bool) -> Vec<Fact<'p>> {
         let now = end(self.session);
         let miss = task.misses.iter().map(|miss| &miss.when).find(|when| !is_solved && self.holds(when, now));
@@ -161,7 +165,8 @@ impl Judge<'_> {
     }
 }
 
-/// Whether a step is about durations, rates or clocks, or has a view of its own.
+/// Whether a step needs a time axis and not the board: it is about durations, rates or clocks, or its `look` chooses a
+/// view.
 fn needs_axis(step: &Step, facts: &[Fact<'_>]) -> bool {
     let is_timed = |fact: &Fact<'_>| match fact.predicate {
         Predicate::Operation(call) => call.within.is_some(),

@@ -66,7 +66,8 @@ impl Filter {
         }
     }
 
-    /// A text that has only directions stays whole: a slide needs its question or goal.
+    /// Removes the directions for the page from a question or a goal. If nothing would remain, the text stays whole,
+    /// because the slide needs it.
     fn shorten(&mut self, text: &mut String, marked: &MarkedTexts) {
         let count = self.directions.len();
         match self.rest(text, marked) {
@@ -113,7 +114,7 @@ impl Filter {
             self.directions.push(plain(&direction).trim().to_owned());
             self.has_guesses |= inline == Markup::GuessedDirection.inline();
 
-            // A link without words is a pause or a fold.
+            // Keep the links without words that were inside the direction: they stand for pauses and folds.
             direction.retain(|inline| matches!(inline, Inline::Link { content, .. } if content.is_empty()));
             content.extend(direction);
             if is_after_space && let Some(Inline::Text(next)) = inlines.peek_mut() {

@@ -10,7 +10,7 @@ use crate::look::Flag;
 use crate::scene::{Room, Scene};
 
 impl Step {
-    /// The key `board` of the step's own `look`.
+    /// The value of the key `board` in the step's own `look` block, if the author has set it.
     pub(crate) fn board(&self) -> Option<bool> {
         self.has_flag(Flag::Board).then_some(true).or(self.has_flag(Flag::NoBoard).then_some(false))
     }

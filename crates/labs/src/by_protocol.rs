@@ -8,7 +8,8 @@ pub struct LabRuns {
     pub title: &'static str,
     /// The index and the title of each step that begins another run of the protocol.
     pub steps: Vec<(usize, &'static str)>,
-    /// The indices of those steps that list how the model differs from its paper. Their titles name no run.
+    /// The indices of the steps in `steps` that list how the model differs from its paper. Their titles do not describe
+    /// their runs.
     pub differences: Vec<usize>,
 }
 

@@ -8,7 +8,8 @@ use crate::prose::{Block, Inline, Target, plain};
 
 /// The number of characters in two lines of a slide.
 const SHORT: usize = 200;
-/// The same for three lines. A caption takes them only to reach a sentence about the picture, or its text's end.
+/// The number of characters in three lines. A caption may be this long only if it then ends with a sentence that links
+/// into the run, or with the text's last sentence.
 const LONG: usize = 300;
 
 #[derive(Default)]
@@ -47,8 +48,8 @@ impl Step {
         opening(&all[start.unwrap_or(linked)..], SHORT)
     }
 
-    /// The sentences that lead to the step's table: from the first that names it, or else a last paragraph that is not
-    /// about the picture.
+    /// The sentences that introduce the step's table. They start at the first sentence that mentions the table, or else
+    /// at the last paragraph if that has no link into the run.
     pub fn table_introduction(&self) -> String {
         let all = self.sentences(&self.prose);
         let last = all.iter().rposition(|sentence| sentence.opens_paragraph);
@@ -88,10 +89,10 @@ fn opening(all: &[Sentence], usual: usize) -> String {
     let fits = |&count: &usize| {
         let last = &all[count - 1];
         let most = if last.is_linked || count == all.len() { LONG } else { usual };
-        // A colon announces a block that the caption lacks.
+        // Do not end on a colon: it would announce a list or a code block that the caption lacks.
         count == 1 || (length(&all[..count]) <= most && !last.text.ends_with(':'))
     };
-    // A class cannot run a command, and the sentences after it tell of its output.
+    // Stop before the first terminal command. A class cannot run it, and the sentences after it describe its output.
     let usable = all.iter().take_while(|sentence| !sentence.has_command).count();
     let count = (1..=usable).rev().find(fits).unwrap_or(0);
     all[..count].iter().map(|sentence| sentence.text.as_str()).collect::<Vec<_>>().join(" ")

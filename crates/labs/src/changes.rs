@@ -53,7 +53,8 @@ pub(crate) fn subject(entry: &Entry) -> Option<String> {
     })
 }
 
-/// The entries in order, without notes. Of those that retime one message, only the first stays.
+/// The entries in time order, without notes. If several entries change the arrival time of the same message, only the
+/// first is kept.
 fn gestures<'a>(entries: impl Iterator<Item = &'a Entry>) -> Vec<&'a Entry> {
     let mut entries: Vec<&Entry> =
         entries.filter(|entry| !matches!(entry.action, Action::Note { .. })).collect();

@@ -114,7 +114,7 @@ fn checked(lab: &Lab, registry: &[ProtocolEntry], is_strict: bool) -> CheckRepor
     checked
 }
 
-/// A fault for each `ask` of a step that has no answer in its scene.
+/// An error message for each `ask` key of a step whose question has no answer in the step's scene.
 fn unanswered(scenes: &Scenes<'_>, step: &Step, place: usize) -> Vec<String> {
     let of_answer = step.prediction.as_ref().and_then(|prediction| prediction.outcome.question);
     let fault = |(beat, question): (StepBeat, Option<Question>)| {
@@ -128,7 +128,7 @@ fn unanswered(scenes: &Scenes<'_>, step: &Step, place: usize) -> Vec<String> {
         .collect()
 }
 
-/// The fault of a step's `without`, if it has one.
+/// An error message if the step's `without` key is invalid, or is combined with a question or a task.
 fn bad_endings(step: &Step, scenario: &Scenario) -> Option<String> {
     let patch = step.look.before()?;
     if step.prediction.is_some() || step.task.is_some() {

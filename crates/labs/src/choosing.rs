@@ -1,4 +1,5 @@
-//! Tells a reader's changes from mere steps in *Choose the next message*.
+//! Decides which of a reader's script entries in the mode *Choose the next message* count as changes. A *step* here is
+//! an entry that the mode writes.
 //!
 //! The mode writes a script entry whenever the reader switches it on or off, delivers a message or fires a timer.
 //! Entries that keep the run's original order of events do not count as changes. If the lab itself holds all messages,
@@ -68,11 +69,13 @@ impl Judge<'_> {
             late.extend(overtaken);
         }
 
-        // A message that waits for three others is one change, and so is one that overtakes three.
+        // Take the smaller count, so that delaying one message past three others is one change, and so is moving one
+        // message ahead of three.
         early.min(late.len())
     }
 
-    /// The messages and timers that would have come before a step, and still wait after it.
+    /// The messages and timers that `step` overtakes: they were due before the one that it delivers or fires, and still
+    /// wait afterwards.
     fn overtaken(&self, step: &Entry) -> Vec<PendingItem> {
         let trace = self.session.trace();
         let mut waiting = self.waiting(instant(step));
@@ -98,7 +101,7 @@ impl Judge<'_> {
         waiting.into_iter().filter(|&(_, due)| Some(due) < turn).map(|(item, _)| item).collect()
     }
 
-    /// The messages and timers that only the mode holds at `now`, each with the time at which it was due.
+    /// The messages and timers that wait at `now` only because the mode is on, each with the time at which it was due.
     fn waiting(&self, now: Instant) -> Vec<(PendingItem, Ns)> {
         let trace = self.session.trace();
         let is_scripted =

@@ -21,7 +21,8 @@ impl Judge<'_> {
             |given: &Entry| made.script.contains(given) || self.added().any(|own| replaces(own, given));
 
         let (kept, deleted): (Vec<Entry>, Vec<Entry>) = self.given.iter().cloned().partition(is_kept);
-        // A solution can only add entries, so a task without one may well ask for a deletion.
+        // The author's `solution` can only add entries. So a task that has no solution may be meant to be solved by a
+        // deletion.
         if deleted.is_empty() || task.solution.is_empty() {
             return false;
         }

@@ -155,7 +155,8 @@ fn add_named_tools(step: &mut Step) {
     task.outcome.tools.extend(named);
 }
 
-/// *Crash and lose disk* and *Crash inside this event* are other controls than *Crash*.
+/// Whether `text` names the button `label`. *Crash and lose disk* and *Crash inside this event* do not count as naming
+/// *Crash*.
 fn names_button(text: &str, label: &str) -> bool {
     text.split(label).skip(1).any(|rest| !rest.starts_with(" and lose") && !rest.starts_with(" inside"))
 }

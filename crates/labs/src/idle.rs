@@ -56,7 +56,8 @@ impl Scenes<'_> {
         let idle: Vec<NodeId> =
             clients.filter(|node| !busy.contains(node) && !is_named(node, &text)).collect();
 
-        // If only the answer's clients stayed, their lanes would give it away.
+        // Hide no client if the text after the answer names an idle one. Keeping just that client's lane would give the
+        // answer away.
         if idle.is_empty() || idle.iter().any(|node| is_named(node, &later_text)) {
             return None;
         }
@@ -145,7 +146,7 @@ fn touched_nodes(trace: &Trace, entry: &Entry) -> Vec<NodeId> {
     }
 }
 
-/// Whether the node has a picture or a field that the scene names.
+/// Whether the scene's list of state to show names one of the node's state pictures or fields, or the clock.
 fn shows_state(scene: &Scene, node: NodeId) -> bool {
     let is_named = |name: &str| scene.view.state.iter().flatten().any(|it| it == name);
     let view = scene.run.node(node, scene.playhead).and_then(|it| it.view).unwrap_or_default();

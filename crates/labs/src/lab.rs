@@ -113,7 +113,7 @@ pub struct AnswerView {
     pub at: Option<Ns>,
     #[serde(skip)]
     pub(crate) question: Option<Question>,
-    /// `None` follows the step's `look`.
+    /// Whether to draw the answer or solution on the board. `None` follows the step's `look`.
     #[serde(skip)]
     pub(crate) board: Option<bool>,
     /// Whether the choices keep the author's order instead of being shuffled (the question's `ordered` key). Stored

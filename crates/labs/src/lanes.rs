@@ -8,7 +8,8 @@ use crate::lab::Step;
 use crate::scene::{Scene, Scenes};
 
 impl Scenes<'_> {
-    /// The step's `View::order`: by the sides of its partitions, or else by the network's places.
+    /// The order of lanes (`View::order`) for all scenes of a step. It groups nodes by the sides of the step's
+    /// partitions, or else by the network's sites (`places`).
     pub(crate) fn lane_order(&self, step: usize) -> Vec<NodeId> {
         if let Some(order) = self.lane_orders.borrow().get(&step) {
             return order.clone();
@@ -52,7 +53,8 @@ impl Scenes<'_> {
         scenes
     }
 
-    /// The scenarios in which one of the step's switches is moved.
+    /// The scenarios that result from changing one of the step's switches, with all other controls at their initial
+    /// settings.
     fn switched(&self, step: usize, of: &Step) -> Vec<Scenario> {
         let mut scenarios = Vec::new();
         for (place, switch) in of.controls.iter().enumerate().filter(|(_, control)| !control.is_slider) {

@@ -61,7 +61,8 @@ impl Look {
         self.view.as_deref().filter(|_| self.question().is_none() && self.before().is_none())
     }
 
-    /// The [patch](lightcone_sim::ask::patch_between) of the key `without`.
+    /// The [patch](lightcone_sim::ask::patch_between) that removes the script entries listed in the key `without`, if
+    /// the step has that key.
     pub fn before(&self) -> Option<Value> {
         serde_json::from_str(self.view.as_deref()?).ok()
     }

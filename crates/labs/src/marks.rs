@@ -1,4 +1,5 @@
-//! An author's marks: `<page>…</page>` around a direction, and `<!-- fold: limits -->` before an aside.
+//! An author's marks. `<page>…</page>` surrounds a *direction*: text that tells the reader how to work the page, such
+//! as "Click A". `<!-- fold: limits -->` precedes an *aside*, which the page folds away.
 //!
 //! In parsed prose a mark is a link without words, as a pause is, so renderers show nothing for it. A variant of its
 //! own would break code that matches on [`Inline`].
@@ -30,7 +31,7 @@ const STRAY_FOLD: &str =
 #[derive(Clone, Copy)]
 pub(crate) enum Markup {
     Direction,
-    /// The start of a direction that format 1 has found by its words.
+    /// The start of a direction that was guessed from its wording, in a lab of format 1, which has no marks.
     GuessedDirection,
     DirectionEnd,
     Fold(Aside),
@@ -51,7 +52,7 @@ impl Markup {
     }
 }
 
-/// The texts of a question or a task that have directions: the plain text, and the same with its marks.
+/// For each text of a question or a task that contains directions, maps the plain text to the same text with its marks.
 pub(crate) type MarkedTexts = BTreeMap<String, Vec<Inline>>;
 
 /// Reads the marks among a lab's Markdown events. Positions are byte offsets in the Markdown.
@@ -182,7 +183,8 @@ impl Step {
         }
     }
 
-    /// Stores the marks that `find` gives for the texts of the question and the task, and leaves those texts plain.
+    /// Calls `find` on each text of the question and the task. If the result marks a direction, stores it among the
+    /// marked texts, and replaces the text with its plain form.
     pub(crate) fn mark_texts(&mut self, find: impl Fn(&str) -> Option<Vec<Inline>>) {
         self.each_text(|text, marked| {
             if let Some(content) = find(text).filter(|it| it.contains(&Markup::DirectionEnd.inline())) {

@@ -9,8 +9,9 @@ use crate::predicate::{ConsistentCut, HappensBefore, Predicate};
 use crate::scene::{Scene, Scenes, all_found};
 
 impl Scenes<'_> {
-    /// The scene of a wrong answer to a step's question: its own run, its cut, its two events, or the mark that the
-    /// reader pointed at. `None` if the answer is right, or names nothing to draw.
+    /// The scene that illustrates a wrong answer to a step's question. Depending on the answer, it shows the run that
+    /// the answer would lead to, the cut or the two events that it names, or the mark that the reader pointed at.
+    /// `None` if the answer is right, or names nothing to draw.
     pub fn mistake(&self, step: usize, answer: &str) -> Option<Scene> {
         let question = self.lab.steps.get(step)?.prediction.as_ref()?;
         let right = self.right(step).ok()?;

@@ -45,7 +45,8 @@ impl Step {
 }
 
 impl Scenes<'_> {
-    /// The scene at a step's pause, or with `None` at the end of its text. It plays from the pause before.
+    /// The scene at the step's pause with this index, or at the end of the step's text if `pause` is `None`. Its
+    /// animation starts at the previous pause.
     pub fn until(&self, step: usize, pause: Option<usize>) -> Result<Scene, String> {
         let mut scene = self.at(step, StepBeat::Tell)?;
         let pauses = self.lab.steps[step].pauses();
@@ -67,7 +68,8 @@ impl Scenes<'_> {
         Ok(scene)
     }
 
-    /// Reports a pause outside the step's picture. After the playhead, it could give an answer away.
+    /// Reports a pause whose time lies outside the step's picture. A pause later than the playhead could give an answer
+    /// away.
     pub(crate) fn stray_pause(&self, step: usize) -> Option<String> {
         self.lab.steps[step].pauses().iter().find_map(|Pause { at, .. }| {
             let scene = self.at(step, StepBeat::Tell).ok()?;

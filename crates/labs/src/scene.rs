@@ -53,7 +53,7 @@ pub struct Scene {
     pub is_board: bool,
     /// Whether the board has headings. They could give an answer away.
     pub has_headings: bool,
-    /// The time range searched for focus subjects.
+    /// The time range in which the focus's subjects, such as `RequestVote from B`, are matched against the run.
     pub(crate) span: (Ns, Ns),
 }
 
@@ -271,8 +271,8 @@ impl<'a> Scenes<'a> {
         Ok(self.without_idle_clients(step, scene))
     }
 
-    /// Whether a subject means the same in a changed run as in the step's own. The id of an event or a message may have
-    /// passed to another one.
+    /// Whether a focus subject means the same in a changed run as in the step's own. After a change, an id such as
+    /// `C:4` or `C#7` may belong to a different event or message.
     fn keeps_meaning(&self, step: usize, changed: &dyn Session, subject: &str) -> bool {
         let last_word = split_remark(subject).0.split_whitespace().next_back().unwrap_or_default();
         let Ok(mark) = last_word.parse::<Selection>() else { return true };

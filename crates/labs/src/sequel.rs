@@ -62,9 +62,9 @@ impl<'a> Sequel<'a> {
         self.episodes(now).next().is_none()
     }
 
-    /// Up to two episodes that sum up the attempt until `now`, in order. The second is the last episode in the wave of
-    /// the decisive event, or else the last notable one. The first is the highest-ranked earlier episode that the
-    /// unedited run lacks.
+    /// Up to two episodes that sum up the attempt until `now`, in order. The second is the last episode set off by the
+    /// same call, timer or boot as the `decisive` event, or else the last notable episode. The first is the
+    /// highest-ranked earlier episode that the unedited run lacks.
     fn highlights(&self, now: Key) -> Vec<Episode<'a>> {
         let mut all: Vec<Episode<'a>> = self.episodes(now).collect();
         let decides =
@@ -85,7 +85,8 @@ impl<'a> Sequel<'a> {
         all.into_iter().rev().max_by_key(|it| it.rank()).into_iter().chain([last]).collect()
     }
 
-    /// Focus subjects for the episodes of the summary, the last first. A board writes its own headings.
+    /// Returns subjects for `Focus::on` that name the summary's episodes, latest first. They include each heading,
+    /// unless `is_board` is set: a board draws headings by itself.
     pub fn subjects(&self, now: Key, is_board: bool) -> Vec<String> {
         let mut subjects = Vec::new();
         for episode in self.highlights(now).into_iter().rev() {
@@ -101,8 +102,9 @@ impl<'a> Sequel<'a> {
         subjects
     }
 
-    /// Focus subjects that show why the attempt gets no further than its last outcome up to `now`: the refusals in that
-    /// episode's waves, the messages that the outcome's event sends, and the latest reply to them.
+    /// Focus subjects that show why the attempt gets no further than its last outcome up to `now`. They are the
+    /// refusals set off by the same calls or timers as that outcome's episode, the messages that the outcome's event
+    /// sends, and the latest reply to those messages.
     pub fn obstacles(&self, now: Key) -> Vec<String> {
         let Some(episode) = self.highlights(now).pop() else { return Vec::new() };
         let trace = self.run.trace();
@@ -142,7 +144,8 @@ impl<'a> Sequel<'a> {
     }
 }
 
-/// The episodes up to `now` whose headings come true after `start`.
+/// The episodes up to `now` whose main outcome, the one in the heading, happens after `start`. At most `MAX_COMPARED`
+/// are returned.
 fn between<'a>(
     run: &'a dyn Session,
     story: &'a Story,

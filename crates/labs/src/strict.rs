@@ -212,13 +212,14 @@ fn screens(step: &Step) -> [(&'static str, Room); 2] {
     [("1280×720", step.desk()), ("390×844", step.phone())]
 }
 
-/// Reports a board that gives way to the time axis on a desktop. On a phone, that is no fault.
+/// Reports a scene that asks for the board, but has to be drawn on a time axis even on a desktop. On a phone, that
+/// fallback is allowed.
 fn no_board(step: &Step, scene: &Scene) -> Option<String> {
     let why = scene.board(step.desk()).err()?;
     Some(format!("{why}, so the picture keeps its time axis. Change the step, or set `board = false`"))
 }
 
-/// Reports subjects of which a scene's board draws nothing.
+/// Reports a focus if the scene's board draws none of its marks.
 fn off_board(step: &Step, scene: &Scene, focus: &Focus) -> Option<String> {
     let board = scene.board(step.desk()).ok()??;
     let marks = find(&*scene.run, focus).ok().filter(|it| it.entries.is_empty() && !it.events.is_empty())?;

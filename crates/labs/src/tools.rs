@@ -13,7 +13,7 @@ pub struct Tool {
     pub name: &'static str,
     /// The label of its button below the diagram.
     pub button: Option<&'static str>,
-    /// Directions to a tool that has no such button.
+    /// For a tool without a button, a sentence that tells the reader how to reach it.
     pub directions: Option<&'static str>,
     /// The kinds of script entry that it writes.
     pub kinds: &'static [&'static str],

@@ -15,7 +15,8 @@ use serde_json::Value;
 use crate::Item;
 use crate::read::excerpt;
 
-/// The most beats between a run's first and last: in a story, and among all messages. A busy run has hundreds.
+/// The most beats between a run's first and last, if it is shown as a story. `MAX_PLAIN_BEATS` is the limit if all
+/// messages are shown. A busy run has hundreds of beats.
 const MAX_STORY_BEATS: usize = 24;
 const MAX_PLAIN_BEATS: usize = 8;
 const MAX_EVENTS: u64 = 200_000;
@@ -86,7 +87,8 @@ fn stop(document: &Document, at: Key) -> Stop {
 
 fn of_lesson(lesson: &Lesson, registry: &[ProtocolEntry]) -> Result<Story, String> {
     let mut document = Document::from(lesson.scenario(registry)?);
-    // The rule that a lesson leaves out is the answer to its question.
+    // Hide the notice that names the rule which the lesson switches off: that rule is the answer to the lesson's
+    // question.
     if document.scenario.params.contains_key(VARIANT) {
         document.view.insert("sign".to_owned(), Value::Bool(false));
     }

@@ -39,7 +39,7 @@ fn leading_number(text: &str) -> &str {
     text.split(|c| !matches!(c, '0'..='9' | '-' | '+' | '.' | 'e' | 'E')).next().unwrap_or_default()
 }
 
-/// Converts each marked decimal back to a JSON float, provided that no digit is lost.
+/// Converts each decimal that is stored as a string with `MARK` back to a JSON float, provided that no digit is lost.
 fn unmark_floats(value: &mut Value) {
     let digits = |number: &str| {
         let mantissa = number.split(['e', 'E']).next().unwrap_or_default();
@@ -59,7 +59,7 @@ fn unmark_floats(value: &mut Value) {
     }
 }
 
-/// The text of a marked number.
+/// Returns the number's text if `value` is a number that is stored as a string with `MARK`.
 pub(crate) fn long(value: &Value) -> Option<&str> {
     let number = value.as_str()?.strip_prefix(MARK)?;
     (leading_number(number) == number && number.parse::<f64>().is_ok()).then_some(number)

@@ -6,7 +6,7 @@ use lightcone_sim::time::Ns;
 /// Each power of two has 2⁷ buckets, so a bucket is at most 0.8 % wide.
 const BITS: u32 = 7;
 
-/// A representative request behind a measured value.
+/// A request that is shown as an example of a measured value, such as a request that took the p99 latency.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Example {
     pub call: Option<OpId>,

@@ -3,8 +3,9 @@
 use lightcone_sim::numbers::{Gauge, Reading};
 use lightcone_sim::time::Ns;
 
-/// A gauge's accumulators: (integral over nanoseconds, 0) for a level, (increase, 0) for a total, and the increases of
-/// (part, whole) for a share.
+/// A gauge's two accumulators. For a `Reading::Level`, the first is its integral over nanoseconds. For a `Total`, the
+/// first is its increase. For a `Share`, they are the increases of the numerator and of the denominator. An unused one
+/// is 0.
 pub(crate) type Sums = (f64, f64);
 
 #[derive(Default)]
@@ -13,7 +14,7 @@ pub(crate) struct Meters {
     gauges: Vec<Gauge>,
     sums: Vec<Sums>,
     since: Ns,
-    /// The sums of gauges from before a crash or a change of role.
+    /// The sums accumulated before the node's list of gauges changed, as it can with a crash or a change of role.
     retired: Vec<(Gauge, Sums)>,
 }
 

@@ -182,7 +182,8 @@ impl Plan {
         ))
     }
 
-    /// A warning if the script hits different servers in different runs, as it does when a sweep changes a tier's `count`.
+    /// A warning if the script's faults hit different servers in different runs. That happens when a sweep changes a
+    /// tier's `count`, which shifts the node ids.
     pub fn moved_target(&self) -> Option<String> {
         let pairs = self.cases.windows(2).filter(|pair| pair[0].variant == pair[1].variant);
         let pairs = pairs.map(|pair| (&pair[0].scenario, &pair[1].scenario));

@@ -12,7 +12,7 @@ use crate::query::{Quantity, name_of};
 use crate::recorder::{Readings, Sample, Series};
 
 const BINS: f64 = 40.0;
-/// A line with fewer windows is drawn as steps.
+/// A line with fewer time windows than this is drawn as a step chart.
 const FEW_WINDOWS: usize = 25;
 /// Scripted calls are marked on a chart only if there are at most this many.
 const MARKED_CALLS: usize = 3;

@@ -14,7 +14,7 @@ use lightcone_sim::time::Ns;
 
 const OTHERS: usize = 300;
 
-/// Replays a run to collect the spans around the request behind a chart point.
+/// Replays a run to collect the spans of a chart point's example request, and of other calls in the same period.
 pub struct Stretch {
     run: Measured,
     collector: SpanCollector,

@@ -104,7 +104,7 @@ pub(crate) struct Tally {
     is_at_servers: bool,
     servers: Members,
     clients: Members,
-    /// For each class, whether its calls count.
+    /// For each class of calls (the operation's first word, such as `get`), whether the query counts its calls.
     classes: Vec<bool>,
     /// The longest duration of a request that has ended.
     slowest: Ns,
@@ -189,7 +189,8 @@ impl Tally {
         if quantity.is_duration() {
             return cell.durations.add(duration, request.example);
         }
-        // The example is the first request that was retried or, if none was, the first that adds to the sum.
+        // Choose the cell's example request: the first one that was retried or, if none was, the first that adds to the
+        // sum.
         let is_first_retry = amount > 1 && cell.sum == cell.count as f64;
         if amount > 0 && cell.example.is_none() || is_first_retry {
             cell.example = Some(request.example);
@@ -240,7 +241,7 @@ impl Tally {
             Some(By::Outcome) => outcome.map(Group::Outcome),
             _ => Some(origin),
         };
-        // A call that has only just begun is in no group yet.
+        // When grouping by version or outcome, a call that has no outcome yet belongs to no group.
         group
             .or(outcome.map(|_| Group::Unknown))
             .filter(|_| keys.version.is_none() || keys.version == version)

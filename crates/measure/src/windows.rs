@@ -15,7 +15,7 @@ pub struct Windows {
     from: Ns,
     to: Ns,
     width: Ns,
-    /// Rates leave out the time before this.
+    /// The time before this moment does not count in the duration by which a rate is divided.
     idle_until: Ns,
 }
 

@@ -25,8 +25,8 @@ const ONLY_VOTES: Narrowed<Raft> = Narrowed {
     },
 };
 
-/// The question that [`ask_election`] answers. A candidate needs at most two time-outs: its first election tells it the
-/// highest term, and nobody has voted in the term after that.
+/// The question that [`ask_election`] answers. It allows two time-outs, which is all that a candidate needs: it learns
+/// the highest term from the replies in its first election, and nobody has voted in the term after that.
 pub fn election_question(limits: Limits) -> RunQuestion {
     RunQuestion {
         at: None,
@@ -52,7 +52,8 @@ pub fn ask_election(scenario: &Scenario, candidate: NodeId, limits: Limits) -> R
     setup(&scenario, &election_question(limits), &[], &[]).query(model, None, Some(ONLY_VOTES.words))
 }
 
-/// The servers that refuse `candidate` their vote because of its log. Empty if [`ask_election`] refuses the scenario.
+/// The servers that would not vote for `candidate` because its log is less up to date than theirs. Empty if the
+/// scenario's Raft parameters are invalid.
 pub fn refusers(scenario: &Scenario, candidate: NodeId) -> Vec<NodeId> {
     validate::protocol::<Raft>(scenario).map(|raft| raft.refusers(candidate)).unwrap_or_default()
 }

@@ -73,7 +73,8 @@ pub fn askable(protocol: &str) -> Option<Capabilities> {
     Some(Capabilities { properties, has_object, network: model.network, timers, calls, grows })
 }
 
-/// Like [`askable`], with the properties that a scenario's program declares.
+/// Like [`askable`]. If the scenario runs a program, the properties and `has_object` are those that the program
+/// declares.
 pub fn askable_in(scenario: &Scenario) -> Option<Capabilities> {
     let usual = askable(&scenario.protocol)?;
     let own = program::source(scenario).map(|_| lightcone_protocols::own::capabilities(scenario));
@@ -199,7 +200,8 @@ fn query(scenario: &Scenario, question: &RunQuestion, is_synchronous: bool) -> R
     Ok(Query { assumed: assumed(question, query.assumed), ..query })
 }
 
-/// `waiting` tells whether each client has a pending call.
+/// Builds the configuration of a search from a scenario. `waiting[i]` is true if client `i` has a pending call when the
+/// search starts.
 pub(crate) fn setup(
     scenario: &Scenario,
     question: &RunQuestion,

@@ -5,14 +5,14 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::{Action, Entry, Scenario};
 use lightcone_sim::time::Ns;
 
-/// A given state, with a question to ask about it.
+/// An initial state of the servers, with a question for the reader about it.
 #[derive(Debug, PartialEq, Eq)]
 pub struct PreparedState {
     pub protocol: &'static str,
     pub title: &'static str,
     pub question: &'static str,
     fields: &'static [&'static str],
-    /// One row of `fields` for each server.
+    /// One row for each server, with a value for each name in `fields`.
     servers: &'static [&'static [&'static str]],
     down: Option<NodeId>,
     /// A call of the first client, and the server that it asks.
@@ -62,7 +62,7 @@ const BLANK: PreparedState = PreparedState {
     call: None,
     switches: &[],
 };
-/// The leaders in the paper's figures append no no-op.
+/// The defaults for Raft's prepared states. `noop` is off, because the leaders in the paper's figures append no no-op.
 const RAFT: PreparedState = PreparedState {
     protocol: "raft",
     fields: &["log", "term", "vote", "role", "commit"],

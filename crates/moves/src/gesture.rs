@@ -1,4 +1,5 @@
-//! Turns what a person does at the playhead into a move, or into a change of one.
+//! Turns a *gesture*, something that a person does at the playhead, into a new move or into a change of an existing
+//! one. `model.rs` defines a move's *reach* and *exceptions*, and *late* messages.
 
 use lightcone_sim::ids::{EntryId, MsgId, NodeId};
 use lightcone_sim::order::Key;
@@ -17,7 +18,7 @@ use crate::text::Language;
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
 pub enum Gesture {
-    /// A call at a server, or by a client.
+    /// Calls this operation. The node is the server to call or, if it is a client, the caller.
     Call(String, NodeId),
     /// The move that does the same as this script entry.
     Act(Action),
@@ -30,7 +31,7 @@ pub enum Gesture {
     Reach(NodeId),
     /// Time passes after the last move, up to the next outcome.
     Wait,
-    /// Takes back the move or the exception that has made this entry.
+    /// Undoes the move or the exception from which this script entry was compiled.
     Remove(EntryId),
 }
 
@@ -40,11 +41,11 @@ pub struct Edit {
     pub scenario: Scenario,
     /// For an added move: the moment at which its first messages are in flight, where the playhead should wait.
     pub opening: Option<Key>,
-    /// Names a later move that does not apply, or is replaced. The scenario ends before it.
+    /// A message about a later move that the edit has replaced or made impossible. The scenario ends before that move.
     pub obstacle: Option<String>,
 }
 
-/// A run of moves, to be changed.
+/// A scenario that was compiled from moves, together with those moves, for editing.
 #[derive(Clone)]
 pub struct Demo<'a> {
     entry: &'a ProtocolEntry,
@@ -53,7 +54,7 @@ pub struct Demo<'a> {
     moves: Vec<Move>,
 }
 
-/// The messages that have been sent by `now`, and will arrive by themselves.
+/// The messages that are in flight at `now` and are neither held back nor going to be lost.
 pub fn under_way(session: &dyn Session, now: Key) -> Vec<MsgId> {
     let trace = session.trace();
     let coming = trace.messages().filter(|&(id, it)| {
@@ -72,7 +73,7 @@ impl<'a> Demo<'a> {
         Ok(Demo { entry, scenario: scenario.clone(), played, moves })
     }
 
-    /// Plays the moves with the scenario's settings, and removes all other entries.
+    /// Plays the moves again with the scenario's settings, and removes the script entries that belong to no move.
     pub fn replay(self) -> Result<Edit, String> {
         Demo { scenario: bare(self.scenario), ..self }.play(0, 0)
     }
@@ -273,7 +274,8 @@ impl<'a> Demo<'a> {
         Ok(Some(open.place))
     }
 
-    /// Gives some messages a fate, and then makes a move.
+    /// Sets the fate of each of `messages` by an exception in the move that sent it, and then adds `deed` as a new
+    /// move.
     fn add_after(
         mut self,
         (messages, fate): (Vec<MsgId>, Fate),
@@ -358,7 +360,8 @@ impl<'a> Demo<'a> {
         }
     }
 
-    /// Removes a move. If the next move overlapped it, that move may inherit its `Start`.
+    /// Removes a move. The next move inherits its `Start` if the next move started `Together`, or if the removed one
+    /// started `Afterwards`.
     fn remove(&mut self, place: usize) {
         let removed = self.moves.remove(place);
         if let Some(next) = self.moves.get_mut(place)
@@ -369,8 +372,8 @@ impl<'a> Demo<'a> {
     }
 }
 
-/// The first moment by which every open move has sent its first messages. For a client's call at a server, the server's
-/// messages count, not the request.
+/// The first moment by which the latest move, and those that overlap it, have all sent their first messages. For a
+/// client's call at a server, the server's messages count, not the request.
 fn opening(player: &Player<'_>, played: &[PlayedMove]) -> Key {
     let of_move = |open: &OpenMove| match open.messages.first() {
         Some(&request) if request.node.is_client() && open.actor.is_some_and(|it| !it.is_client()) => {

@@ -33,7 +33,7 @@ use self::text::{Language, Lines};
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct BadMoves {
-    /// From 1.
+    /// The line number, counted from 1.
     pub line: usize,
     pub text: String,
 }
@@ -52,7 +52,7 @@ pub fn read(text: &str, registry: &[ProtocolEntry]) -> Result<Scenario, BadMoves
     read_over(text, registry, None)
 }
 
-/// Compiles a text for the system of `base`, which supplies what a text cannot say, such as a program.
+/// Like `read`, but takes from `base` the settings that a text cannot express, such as a program's source.
 pub fn read_over(
     text: &str,
     registry: &[ProtocolEntry],

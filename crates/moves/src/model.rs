@@ -1,4 +1,6 @@
-//! A move: an action, its reach and its exceptions.
+//! A move: an action (its *deed*), its *reach* and its *exceptions*. The reach lists the servers that get the acting
+//! node's messages. An exception makes certain messages of the move arrive, be lost, or be *late*: held back until a
+//! later move delivers or loses them.
 
 use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::scenario::Action;
@@ -11,7 +13,8 @@ pub(crate) struct Move {
     pub start: Start,
     /// The servers that hear the acting node. `None` means all.
     pub reach: Option<Vec<NodeId>>,
-    /// A later exception overrides an earlier one, and any overrides the reach.
+    /// Messages of this move that get a fate of their own. If several exceptions match a message, the last one applies.
+    /// Any exception overrides `reach`.
     pub exceptions: Vec<(Messages, Fate)>,
 }
 
@@ -19,7 +22,7 @@ pub(crate) struct Move {
 pub(crate) enum Deed {
     /// Without a `client`, an idle one calls. Without a `server`, the client chooses. With neither, the leader is called.
     Call { op: String, server: Option<NodeId>, client: Option<NodeId> },
-    /// Without a `name`, the node's time-out fires: a timer that waits for a message.
+    /// Fires the node's timer with this `name`. Without a name, fires its time-out: a timer that waits for a message.
     Timer { node: NodeId, name: Option<String> },
     /// A script entry that names no message or timer.
     Fault(Action),
@@ -31,7 +34,7 @@ pub(crate) enum Deed {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Start {
-    /// Once the messages of all earlier moves have ended.
+    /// Once all messages of the earlier moves have arrived, are lost or are late.
     Afterwards,
     /// At the same time as the previous move or, if that move is a wait, as soon as the wait ends.
     Together,
@@ -44,12 +47,12 @@ pub(crate) enum Start {
 #[non_exhaustive]
 pub enum Fate {
     Arrives,
-    /// The message waits at its receiver.
+    /// The message is held back until a later move delivers or loses it.
     Late,
     Lost,
 }
 
-/// A description of messages. An absent part matches all.
+/// A filter that selects messages. A field that is `None` or empty matches all messages.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Messages {
     pub from: Option<NodeId>,
@@ -65,7 +68,7 @@ impl Move {
         Move { deed, start: Start::Afterwards, reach: None, exceptions: Vec::new() }
     }
 
-    /// The fate of one of the move's `messages`.
+    /// The fate that the move's reach and exceptions give the message `id`. `messages` lists the move's messages.
     pub fn fate_of(
         &self,
         session: &dyn Session,

@@ -14,7 +14,8 @@ use crate::text::{duration, exact, in_digits, quoted, split_head, split_outside_
 
 /// A latency as within a data centre, so that a move ends long before a timer is due.
 pub(crate) const LATENCY: Ns = Ns(100_000);
-/// The latency for scenarios with a wrong clock. They teach timestamps, so those of two moves must differ by whole ms.
+/// The latency for scenarios in which a node's clock is wrong. Such scenarios teach timestamps, so the timestamps of
+/// two moves must differ by whole ms.
 const STAMPED_LATENCY: Ns = Ns::ms(20);
 const RANDOM_DELAYS: Latency = Latency::Uniform { min: Ns(50_000), max: Ns(150_000) };
 
@@ -24,7 +25,8 @@ pub fn tidy(scenario: Scenario, entry: &ProtocolEntry) -> Result<Scenario, Strin
     player.map(|player| player.scenario()).map_err(|stuck| stuck.why)
 }
 
-/// `None` unless the run has the tidy network.
+/// Whether the run has the random delays of `with_random_delays` rather than the constant `LATENCY`. `None` if it has
+/// neither.
 pub fn has_random_delays(scenario: &Scenario) -> Option<bool> {
     let latency = &scenario.network.latency;
     [Latency::Constant(LATENCY), RANDOM_DELAYS].contains(latency).then_some(*latency == RANDOM_DELAYS)
@@ -59,7 +61,8 @@ fn with_tidy_network(mut scenario: Scenario, entry: &ProtocolEntry) -> Scenario 
     scenario
 }
 
-/// The run that a text gets unless its first line says otherwise. A program brings its own settings.
+/// The default scenario for a text of moves, which the text's first line may then change. For a program, the settings
+/// come from `base`.
 fn usual(entry: &ProtocolEntry, nodes: Option<u16>, base: Option<&Scenario>) -> Scenario {
     if let Some(base) = base.filter(|_| entry.is_program()) {
         let network = if base.has_moves() { Network::default() } else { base.network.clone() };
@@ -188,7 +191,7 @@ fn all_params(scenario: &Scenario, entry: &ProtocolEntry) -> Map<String, Value> 
     all
 }
 
-/// Whether the first line says all of the scenario's network, clocks and names.
+/// Whether the scenario's network, clocks and node names survive being written as a text's first line and read back.
 pub(crate) fn is_all_written(scenario: &Scenario, entry: &ProtocolEntry) -> bool {
     let program = Some(scenario).filter(|_| entry.is_program());
     read(&write(scenario, entry), &[*entry], program).is_ok_and(|(_, read)| {

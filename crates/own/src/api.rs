@@ -51,10 +51,10 @@ pub(crate) const NAMES: [&str; 30] = [
     "protocol",
 ];
 
-/// The fuel of a message, a timer or a note. The engine keeps each for the whole run.
+/// The fuel that a message, a timer or a note costs. They cost extra because the engine stores each for the whole run.
 const EFFECT: usize = 40;
 const MAX_DECLARED: usize = 100;
-/// The most conditions that an inspected step reports.
+/// The maximum number of `if` conditions that a step reports when it is replayed to explain it to the reader.
 const MAX_CONDITIONS: usize = 300;
 /// The longest answer to a client, in bytes.
 const LONGEST_ANSWER: usize = 100_000;
@@ -63,11 +63,12 @@ pub(crate) enum Effects<'a, 'c> {
     Real(&'a mut Ctx<'c, Own>),
     /// The step is only tried, and its effects are dropped.
     Dropped,
-    /// The function only looks at state. Holds the name of its kind, for errors.
+    /// The function, such as an invariant, may only read state. Holds the API name that declared it, for error
+    /// messages.
     Forbidden(&'static str),
 }
 
-/// The declarations of a top level that is running.
+/// The handlers, properties and settings that the program's top-level code has declared so far.
 #[derive(Default)]
 pub(crate) struct Declarations {
     pub declared: Vec<Declared>,
@@ -79,7 +80,7 @@ pub(crate) struct Declarations {
 
 pub(crate) struct Api<'a, 'c> {
     world: &'a World,
-    /// `None` in a function that looks at the whole system.
+    /// The server that runs the code. `None` in a function that looks at the whole system, such as an invariant.
     me: Option<NodeId>,
     pub effects: Effects<'a, 'c>,
     pub declarations: Option<Declarations>,
@@ -89,13 +90,14 @@ pub(crate) struct Api<'a, 'c> {
     lists: [Option<Value>; 2],
     reported_lines: BTreeSet<u32>,
     conditions: usize,
-    /// The headlines that are held back until the disk changes before them are written, since a crash may prevent that
-    /// write.
+    /// The program's calls of `headline` and `toward` that have not been reported yet. Each waits until the earlier
+    /// changes to the disk are written, since a crash may prevent that write.
     headlines: Vec<Headline>,
     has_called_toward: bool,
 }
 
-/// A word of a call or of a timer's name. Numbers and `nil` become values.
+/// Converts one word of a client's call (`put x 1`) or of a timer's name into an argument for its handler. A number
+/// becomes a number, `nil` becomes `null`, and any other word a string.
 pub(crate) fn word(heap: &mut Heap, word: &str) -> Result<Value> {
     let number = word.parse::<f64>().ok().filter(|number| number.is_finite()).map(Value::Number);
     match number {
@@ -114,7 +116,7 @@ pub(crate) fn node_name(node: NodeId) -> Value {
     }
 }
 
-/// The first argument of a call's handler.
+/// Builds `{ id, client, number }`, the first argument of an `onCall` handler.
 pub(crate) fn call_object(heap: &mut Heap, client: NodeId, serial: u32) -> Result<Value> {
     let id = Value::Text(eco_format!("{client}.{serial}"));
     heap.object(&[("id", id), ("client", node_name(client)), ("number", Value::Number(serial.into()))])
@@ -162,7 +164,8 @@ impl<'a, 'c> Api<'a, 'c> {
         Ok(self.lists[place].clone().unwrap_or_default())
     }
 
-    /// The context for an effect; `None` if effects are dropped.
+    /// Returns the engine's context, through which the API function `function` has its effect. Returns `None` if
+    /// effects are dropped, and an error if they are forbidden.
     fn ctx(&mut self, function: &str) -> Result<Option<&mut Ctx<'c, Own>>> {
         match &mut self.effects {
             Effects::Real(ctx) => Ok(Some(ctx)),
@@ -370,8 +373,8 @@ impl<'a, 'c> Api<'a, 'c> {
         Ok((quarter * PLACES + place) as f64 / (4 * PLACES) as f64)
     }
 
-    /// The initial value of the server's count of its starts, which is part of each request's id. It is random after
-    /// the disk is lost, so that ids from before are not repeated.
+    /// Each request's id contains a counter of the server's starts. Returns the counter's initial value: 0, or a random
+    /// number if the disk was lost, so that the ids from before the loss are not repeated.
     fn first_start_number(&mut self) -> Result<f64> {
         let ctx = self.ctx("rpc")?.filter(|ctx| !ctx.is_first_step() && ctx.stable().stored.disks == 0);
         Ok(ctx.map_or(0, |ctx| ctx.sample(&Latency::Uniform { min: Ns(1 << 20), max: Ns(1 << 40) }).0) as f64)

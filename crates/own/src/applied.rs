@@ -20,15 +20,15 @@ use crate::watch::mistake;
 pub(crate) const SAME_ENTRIES: &str = "state machine safety";
 const FUNCTION: &str = "reportApplied";
 
-/// The length of an entry in a sentence, in characters.
+/// The maximum number of characters of an entry to quote in a violation's message.
 const SHOWN: usize = 120;
 
-/// A server's report.
+/// The applied entries that one server's `reportApplied` function has returned.
 #[derive(Default)]
 struct Entries {
     /// One for each entry: see `Heap::item_hashes`.
     hashes: Vec<Option<u64>>,
-    /// The place and the text of each entry that may differ from an earlier report.
+    /// The index and the text of each entry that is new, or may have changed, since the server's previous report.
     fresh: Vec<(usize, String)>,
 }
 
@@ -63,7 +63,7 @@ fn clause(server: NodeId, place: usize, entry: &str) -> String {
     format!("{server} has applied {} as entry {}", shorten(entry, SHOWN), place + 1)
 }
 
-/// A sentence about a list that has shrunk, if it has.
+/// Returns a violation's message if a server's list of applied entries has become shorter.
 fn shrinkage(server: NodeId, before: usize, after: usize) -> Option<String> {
     (after < before).then(|| {
         format!("{server} loses an entry that it has applied: its list shrinks from {before} to {after}.")
@@ -75,7 +75,8 @@ impl Own {
         self.watched(Purpose::Applied).next().is_some()
     }
 
-    /// The error is a sentence about a mistake in the program's function.
+    /// Calls the server's `reportApplied` function. `earlier` holds the hashes of its previous report. If the function
+    /// fails, the error is a message for the program's author.
     fn applied(
         &self,
         server: &Server,
@@ -111,7 +112,7 @@ impl Own {
         Ok(self.applied(server, disk, &[])?.fresh.into_iter().map(milestone).collect())
     }
 
-    /// For the explorer: a sentence about a step that shortens a server's list, if it does.
+    /// For the explorer: returns a violation's message if a step has shortened the server's list of applied entries.
     pub(crate) fn lost_entries(&self, before: (&Server, &Disk), after: (&Server, &Disk)) -> Option<String> {
         if before == after || after.0.failure.is_some() {
             return None;
@@ -124,7 +125,7 @@ impl Own {
 
 #[derive(Clone, Default)]
 pub(crate) struct SameEntries {
-    /// The first entry that any server has applied at each place, and the event at which it did.
+    /// For each log index, the entry that was applied there first, by any server, and the event that applied it.
     first: EcoVec<(EcoString, EventId)>,
     /// The state of each running server at its latest report, and that report's hashes.
     servers: BTreeMap<NodeId, (Snapshot, Vec<Option<u64>>)>,
@@ -132,7 +133,8 @@ pub(crate) struct SameEntries {
 }
 
 impl SameEntries {
-    /// Takes a server's report. Returns a sentence and the earlier event that it contradicts, if something is wrong.
+    /// Reads a server's applied entries, and compares them with all earlier reports. On a violation, returns its
+    /// message and the earlier event that is contradicted, if there is one.
     fn conflict(&mut self, seen: &Seen<'_, Own>, server: &Server) -> Option<(String, Option<EventId>)> {
         let snapshot = Snapshot::new(Some(server), seen.stable);
         let earlier = match self.servers.get(&server.me) {

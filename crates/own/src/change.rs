@@ -12,7 +12,7 @@ use crate::js::{Heap, Value};
 use crate::protocol::{Own, State};
 use crate::server::Script;
 
-/// The number of a server's events that are searched.
+/// The search looks back over at most this many of the server's events.
 const SEARCHED_EVENTS: u32 = 5_000;
 /// The most bytes of one value's text that are compared. `MAX_COMPARED` limits the total for one search.
 const COMPARED: usize = 200_000;
@@ -26,8 +26,8 @@ pub struct Change {
     pub line: Option<u32>,
 }
 
-/// The last change up to `now` of a variable of a server's view. `None` if the session runs no program, the program has
-/// no such variable, or the change is too far back.
+/// Finds the last change, up to `now`, of the variable `name` that the page shows for `server`. Returns `None` if the
+/// session runs no program, the program has no such variable, or the change is too far back.
 pub fn last_change(
     session: &dyn Session,
     server: NodeId,
@@ -54,7 +54,7 @@ pub fn last_change(
         let (state, disk) = cursor.state(run, server)?;
         let has_changed = match state.and_then(State::server) {
             Some(up) => probe.has_changed(&Heap::of(up.graph(&disk.stored)), &up.values),
-            // A step can write the disk and then crash.
+            // The server is down, but its step may have written the disk before it crashed.
             None if heap.is_disk(&current.values[probe.slot]) && disk.stored.disks > 0 => {
                 probe.has_changed(&Heap::of(&disk.stored), &current.values)
             }
@@ -65,7 +65,8 @@ pub fn last_change(
     }
     let event = changed.filter(|event| (first == 1 || event.index > first) && !probe.is_spent())?;
 
-    // Asking for an event's lines runs its handler again, with the probe in place.
+    // Install a fresh probe. `session.marks` then runs the event's handler again, and the probe records the line of the
+    // change.
     *own.world.probe.lock().ok()? = Some(unused);
     session.marks(event);
     let probe = own.world.probe.lock().ok()?.take()?;
@@ -79,7 +80,7 @@ pub(crate) struct Probe {
     field: Option<String>,
     /// The line of the variable's declaration.
     declared: u32,
-    /// The latest value's hash, if it has one, and its text.
+    /// The value that the probe saw last: its hash, if that is known, and its text.
     value: Option<(Option<u64>, String)>,
     /// The line of the latest change within a step.
     line: Option<u32>,
@@ -129,7 +130,7 @@ impl Probe {
         has_changed
     }
 
-    /// Follows a step, after each of its expressions.
+    /// Called after each expression of the replayed step. Records `line` if the expression has changed the variable.
     pub fn follow(&mut self, heap: &Heap, values: &[Value], line: u32, may_write: bool) {
         if self.value.is_some() {
             if may_write && self.has_changed(heap, values) {

@@ -16,7 +16,8 @@ pub(crate) const REFUSED: &str = "refused";
 
 /// The time after which a client gives up a call.
 const PATIENCE: Ns = Ns::s(1);
-/// With `retries`: the time after which a client repeats a call, and its pause after a refusal without a hint.
+/// With `retries`: the time after which a client repeats an unanswered call. `PAUSE` is its wait after a refusal that
+/// names no other server to try.
 const RETRY: Ns = Ns::ms(300);
 const PAUSE: Ns = Ns::ms(50);
 
@@ -24,7 +25,7 @@ const PAUSE: Ns = Ns::ms(50);
 pub enum Ret {
     /// The text of the program's `reply`.
     Reply(EcoString),
-    /// The reply `undefined` to a `get`. It is shown as `ok`, but is not that value.
+    /// The program answered a `get` with `undefined`. This is displayed as `ok`, but differs from the reply `"ok"`.
     NoValue,
     Refused,
     NoAnswer,
@@ -46,7 +47,7 @@ pub struct Client {
     pub(crate) calls: Calls<Op>,
     /// The number of the latest call. It is on disk too, so a restart repeats no number.
     pub(crate) serial: u32,
-    /// The end of the previous call. Kept only if the program has a `judge`.
+    /// The result of the client's previous call. Stored only if the program has a `judge`.
     pub(crate) ended: Option<Ending>,
 }
 

@@ -74,7 +74,7 @@ pub(crate) enum Purpose {
 pub(crate) struct Declared {
     pub purpose: Purpose,
     pub name: EcoString,
-    /// For `every`.
+    /// The timer's period, if the function was declared with `every`.
     pub period: Option<Ns>,
 }
 
@@ -94,13 +94,13 @@ pub(crate) struct Settings {
     pub faulty: Option<u16>,
     pub retries: bool,
     pub timeout: Option<Ns>,
-    /// The kinds of messages that the diagram may fold away.
+    /// The kinds of messages, such as heartbeats, that the diagram may collapse.
     pub routine: Vec<String>,
-    /// A call that all servers must answer alike in the end.
+    /// A call, such as `get x`, to which all servers must eventually give the same answer.
     pub converges: Option<String>,
-    /// The settings that only the hunter reads. The list of promises inside this value is not used.
+    /// The settings that only a hunt reads, such as `moreCalls`. The list of promises inside this value is not used.
     pub hunted: Promises,
-    /// Each parameter's usual value.
+    /// The default value of each parameter that the program declares with `param`.
     pub params: serde_json::Map<String, serde_json::Value>,
 }
 
@@ -126,7 +126,7 @@ impl Default for Settings {
     }
 }
 
-/// A time in milliseconds, up to an hour.
+/// Converts a number of milliseconds, from 0 to an hour, into a duration. `what` names the value in the error.
 pub(crate) fn time(heap: &Heap, value: &Value, what: &str) -> Result<Ns> {
     match value.as_number().filter(|ms| (0.0..=3_600_000.0).contains(ms)) {
         Some(ms) => Ok(Ns((ms * 1e6) as u64)),

@@ -8,7 +8,7 @@ use crate::js::{Heap, Result, Value, refuse};
 use crate::protocol::{Own, State};
 use crate::system::Snapshot;
 
-/// The most keys of a ring, and vertices of a tree.
+/// The maximum number of keys in a ring, and of vertices in a tree.
 const MOST: usize = 64;
 
 pub(crate) fn kind(own: &Own) -> Option<Kind> {
@@ -94,7 +94,8 @@ fn ring(heap: &mut Heap, value: &Value, servers: u16) -> Result<Ring> {
     Ok(ring)
 }
 
-/// A vertex comes after its parent. One whose parent is not in the list is a root.
+/// Reads the `vertices` of a tree. The program must list a parent before its children: a vertex whose parent has not
+/// been listed yet becomes a root.
 fn tree(heap: &mut Heap, value: &Value) -> Result<Vec<Vertex>> {
     let given = heap.field(value, "vertices").and_then(|vertices| heap.spread(&vertices))?;
     if given.len() > MOST {

@@ -9,7 +9,7 @@ pub(crate) struct Envelope {
 }
 
 impl Envelope {
-    /// `None` for a message of `send`.
+    /// Unwraps a message of `rpc` or `quorum`. Returns `None` for a message of `send`, which has no wrapper.
     pub fn open(program: &Program, heap: &mut Heap, body: &Value) -> Option<Envelope> {
         program.library_function("takeRequest")?;
         let field =
@@ -17,7 +17,8 @@ impl Envelope {
         Some(Envelope { is_reply: field == "$reply", contents: heap.field(body, "m").ok()? })
     }
 
-    /// The part of a live message that the program wrote.
+    /// Returns a message's body as the program wrote it, without the wrapper of `rpc` or `quorum`. `body` must be
+    /// thawed.
     pub fn contents(program: &Program, heap: &mut Heap, body: Value) -> Value {
         Envelope::open(program, heap, &body).map_or(body, |envelope| envelope.contents)
     }

@@ -6,11 +6,11 @@ use lightcone_sim::protocol::{Ctx, Rank};
 use crate::js::{Heap, Result, Value, refuse, shorten};
 use crate::protocol::Own;
 
-/// A longer heading ends in an ellipsis.
+/// The maximum number of characters in a heading. A longer one is cut, and ends in an ellipsis.
 const LONGEST_HEADING: usize = 200;
 
 pub(crate) struct Headline {
-    /// `None` for `toward`.
+    /// `None` if the program called `toward` rather than `headline`.
     rank: Option<Rank>,
     topic: EcoString,
     text: EcoString,

@@ -1,6 +1,8 @@
-//! The engine's names of roles, fields and invariants live for ever. This pool makes such names from a program's words.
+//! The engine needs the names of roles, fields and invariants as `&'static str`. This pool leaks a program's strings to
+//! make such names.
 //!
-//! It takes only words that stand in a program's text, and it is capped, so a run cannot fill the memory with names.
+//! The pool takes only strings and identifiers that occur in a program's source, and its size is capped, so a run
+//! cannot fill the memory with names.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, OnceLock, PoisonError};
@@ -32,7 +34,7 @@ pub(crate) fn lasting_list(names: Vec<&'static str>) -> &'static [&'static str] 
     pooled(&LISTS, names.into()).unwrap_or_default()
 }
 
-/// The words of one program. Each enters the pool when it is first needed.
+/// The strings and identifiers in one program's source. Each enters the pool when it is first needed.
 #[derive(Default)]
 pub(crate) struct Words(BTreeMap<EcoString, OnceLock<&'static str>>);
 
@@ -43,7 +45,8 @@ impl Words {
         )
     }
 
-    /// `None` for a text that the program has computed.
+    /// Returns the pool's copy of `word`. Returns `None` if it is not in the source, as for a string computed at run
+    /// time.
     pub fn get(&self, word: &str) -> Option<&'static str> {
         self.0.get(word).map(|name| *name.get_or_init(|| lasting(word)))
     }

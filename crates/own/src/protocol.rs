@@ -27,7 +27,7 @@ use crate::names::lasting;
 use crate::server::{Script, Server};
 use crate::{drawing, scenario, show, watch};
 
-/// The fuel that counts as one event of a compiled protocol, in limits on the length of a run.
+/// Limits on a run's length count events. This much fuel counts as one event of a protocol that is written in Rust.
 const FUEL_PER_EVENT: u64 = 200;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -43,7 +43,8 @@ pub struct Params {
     pub(crate) watch: Watch,
 }
 
-/// The name of one of the course's exercises, or the texts of another. A run does not depend on it.
+/// The exercise that the program is for: a name if it is one of the course's, and otherwise its name, task and starter
+/// code. A run does not depend on it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Exercise(Json);
 
@@ -53,7 +54,7 @@ impl Default for Exercise {
     }
 }
 
-/// The program's own properties that are watched beside an exercise's rules.
+/// Selects which of the program's own properties are still checked when an exercise supplies the `rules`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum Watch {
@@ -68,7 +69,7 @@ pub(crate) enum Watch {
 pub struct Own {
     pub(crate) world: World,
     pub(crate) script: Script,
-    /// A second program, whose settings and judges replace those of the first.
+    /// An exercise's rules: a second program, whose settings and judges replace those of `script`.
     rules: Option<Script>,
     watch: Watch,
     pseudocode: OnceLock<String>,
@@ -86,7 +87,7 @@ pub(crate) struct World {
 
 impl World {
     pub fn new(nodes: Nodes, values: Map<String, Json>) -> World {
-        // Count at least one client: a trial call, whose effects are dropped, addresses its answer to the first client.
+        // Count at least one client: `would_answer` tries out a call in the name of the first client.
         World {
             servers: nodes.servers,
             clients: nodes.clients.max(1),
@@ -117,12 +118,12 @@ impl State {
 pub struct Disk {
     /// The results of the program's calls of `durable`.
     pub(crate) stored: Graph,
-    /// The server that wrote `stored`. Its pictures need its name while it is down.
+    /// The server that wrote `stored`. Its name is needed to compute its pictures while it is down.
     pub(crate) owner: Option<NodeId>,
     /// The number of each client's latest call.
     calls: BTreeMap<NodeId, u32>,
-    /// A client's latest call, and the server that it asks. Judges read it here, because a client can crash in the step
-    /// that sends it. Kept only if the program has a `judge`.
+    /// On a client's disk: its latest call, and the server that the call went to. Judges read this from the disk,
+    /// because the client can crash in the step that sends the call. Stored only if the program has a `judge`.
     pub(crate) asked: Option<(Op, NodeId)>,
 }
 
@@ -145,7 +146,7 @@ pub enum Msg {
     Peer { kind: EcoString, body: Value },
 }
 
-/// A verb and its words, with single spaces between them.
+/// A client's call, such as `put x 1`: a verb and its arguments, separated by single spaces.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Op(pub(crate) EcoString);
 
@@ -169,7 +170,8 @@ impl fmt::Display for Op {
 }
 
 impl Own {
-    /// The program whose settings and properties count.
+    /// The program whose settings and judges apply: the exercise's rules if there are any, otherwise the program
+    /// itself.
     pub(crate) fn rules(&self) -> &Script {
         self.rules.as_ref().unwrap_or(&self.script)
     }

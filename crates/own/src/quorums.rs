@@ -1,7 +1,7 @@
-//! Tells the story how far a server's calls of `quorum` have got.
+//! Reports to the story how many answers each of a server's calls of `quorum` has collected.
 //!
-//! The counts are read from the memory of `programs/library/requests.js`. If that file reported them, it would burn a
-//! program's fuel, and the voters would enter the hashes of its states.
+//! This module reads the counts from the variables of `programs/library/requests.js`. If that JavaScript reported them
+//! itself, it would burn the program's fuel, and the list of voters would become part of the state's hash.
 
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
@@ -41,7 +41,8 @@ struct Quorum {
 }
 
 impl Quorum {
-    /// Returns `before` itself if no answer has come since, and `None` for a request of `rpc`.
+    /// Reads a quorum's progress from one of the library's open requests. Returns `before`, the previous result, if no
+    /// answer has arrived since. Returns `None` if the request was made by `rpc`.
     fn read(heap: &Heap, request: &Value, before: Option<&Arc<Quorum>>) -> Option<Arc<Quorum>> {
         let field = |name| heap.peek_field(request, name);
         let silent = field("silent")?;
@@ -49,7 +50,7 @@ impl Quorum {
             return before.cloned();
         }
 
-        // Only a quorum has a second timer, with which it asks again.
+        // A request of `quorum` has a second timer, for resending. A request of `rpc` has none.
         heap.peek_item(field("timers")?, 1)?;
         let Value::Number(needed) = field("need")? else { return None };
         let silent: Vec<NodeId> =
@@ -74,7 +75,7 @@ impl Quorum {
 }
 
 impl Quorums {
-    /// The quorums at the end of a step that began with these.
+    /// Returns the quorums that are open at the end of a step. `self` holds those that were open at its start.
     pub fn after_step(&self, program: &Program, heap: &Heap, globals: &[Value]) -> Quorums {
         let Some(requests) = program.open_requests_slot().and_then(|slot| globals.get(slot)) else {
             return Quorums::default();

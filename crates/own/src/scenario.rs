@@ -35,9 +35,9 @@ pub(crate) fn examples() -> Vec<(&'static str, Scenario)> {
     programs.into_iter().map(|(title, source)| (title, scenario(source))).collect()
 }
 
-/// Copies to the scenario those settings of `protocol({…})` that have changed since the last call, so that the reader's
-/// own edits of the other settings stay. A hand-written scenario keeps its servers, and its calls if it has any. A
-/// scenario that is marked as `new` gets all settings.
+/// Copies to the scenario those settings of `protocol({…})` that have changed since `fit` last ran on it, so that the
+/// reader's edits of the other settings survive. A hand-written scenario, which `fit` has never seen, keeps its number
+/// of servers, and its calls if it has any. A scenario that is marked as `new` gets all settings.
 pub(crate) fn fit(scenario: &mut Scenario) {
     if scenario.params.get(USUAL).is_some_and(|usual| usual["new"] == true) {
         (scenario.nodes, scenario.until, scenario.workload.start) = (3, Ns::s(3), Ns::ms(20));

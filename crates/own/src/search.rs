@@ -18,14 +18,16 @@ use crate::protocol::{Op, Own, Params, State};
 use crate::system::Snapshot;
 use crate::watch::{NO_EXCEPTION, exception};
 
-/// A client that gives up learns nothing, and each time-out would multiply the states.
+/// Leaves the clients' time-outs out of the search. A client that gives up learns nothing, and each time-out would
+/// multiply the states.
 const PATIENT: Narrowed<Own> = Narrowed {
     words: "clients never time out",
     fires: |_, me, _, _| !me.is_client(),
     arrives: |_, _, _, _| true,
 };
 
-/// Returns the properties that a search of a scenario's program can check, and whether linearizability is one more.
+/// Returns the properties that the explorer can check for a scenario's program, and whether it can also check
+/// linearizability.
 pub fn capabilities(scenario: &Scenario) -> (&'static [&'static str], bool) {
     let Ok(own) = validate::protocol::<Own>(scenario) else { return (Own::PROPERTIES, false) };
     let names = [NO_EXCEPTION]

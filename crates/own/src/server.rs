@@ -14,7 +14,7 @@ use crate::names::Words;
 use crate::protocol::{Msg, Own, World};
 use crate::quorums::Quorums;
 
-/// The roles whose lanes are thick.
+/// A server's lane is drawn as a thick line while it has one of these roles.
 const LEADING: [&str; 5] = ["leader", "primary", "coordinator", "master", "sequencer"];
 
 const PLAIN: Status = Status { role: "node", weight: Weight::Thin, epoch: None };
@@ -28,12 +28,13 @@ pub struct Server {
     pub(crate) status: Status,
     /// The exception that has stopped the server. It ignores all events until it restarts.
     pub(crate) failure: Option<Arc<Problem>>,
-    /// The working disk and the shared objects; `None` if nothing is shared, so that the stable disk can stand for them.
+    /// The objects that `values` refer to: the in-memory copy of the disk, and the objects with several owners. `None`
+    /// if there are no shared objects, because the graph on the node's disk then serves instead.
     shared: Option<Graph>,
     quorums: Quorums,
 }
 
-/// A parsed program, with the result of a trial start.
+/// A parsed program, with the settings and the state that result from running its top-level code once, without effects.
 pub(crate) struct Script {
     pub program: Arc<Program>,
     pub words: Arc<Words>,
@@ -48,7 +49,7 @@ impl Server {
         Server { status: Status { role: "failed", ..PLAIN }, failure: Some(Arc::new(problem)), ..self }
     }
 
-    /// The graph that `values` refer into.
+    /// Returns the graph into which the references in `values` point.
     pub(crate) fn graph<'a>(&'a self, disk: &'a Graph) -> &'a Graph {
         self.shared.as_ref().unwrap_or(disk)
     }
@@ -72,7 +73,8 @@ impl Machine<'_> {
         self.call(&function, arguments)
     }
 
-    /// Calls the handler of a client's call or a timer: the first word selects it, and the others follow `arguments`.
+    /// Calls the handler for `text`, which is a client's call such as `put x 1`, or a timer's name. The first word
+    /// selects the handler. The handler gets `arguments`, and then the remaining words.
     fn call_by_words(
         &mut self,
         server: &Server,
@@ -141,7 +143,8 @@ impl Script {
         Ok(script)
     }
 
-    /// Runs the top level on a disk. Returns the server, its disk and its settings.
+    /// Starts a server: runs the program's top-level code, with `stored` as the disk's contents. Returns the server,
+    /// its disk and the program's settings.
     pub fn start<'a>(
         &self,
         world: &'a World,
@@ -171,7 +174,8 @@ impl Script {
         (self.with_role(world, server, &disk), disk, settings)
     }
 
-    /// Ends a step: writes the disk, and freezes the variables. After an exception, keeps them as they were at that point.
+    /// Ends a step: writes the disk, and freezes the variables. If the step threw an exception, the variables keep the
+    /// values that they had when it was thrown.
     fn finish(
         &self,
         world: &World,
@@ -182,7 +186,8 @@ impl Script {
     ) -> Server {
         let quorums = before.quorums.after_step(&self.program, heap, &values);
 
-        // Freezing has fuel of its own, so that the state after an endless loop can be seen.
+        // Reset the fuel before freezing, so that the reader can see the state even after an endless loop has used it
+        // all up.
         world.spend(std::mem::take(&mut heap.burnt));
         let (graph, unkept) = heap.freeze_memory(&mut values, &before.values, &self.program);
         let spent = std::mem::take(&mut heap.burnt);
@@ -228,8 +233,8 @@ impl Script {
         let has_changed_shared = server.shared.as_ref().is_some_and(|graph| heap.has_changed_shared(graph));
         let after = self.finish(world, &mut api, (&mut heap, values), server.clone(), problem);
         if has_changed_shared {
-            // The step changed an object with several owners. Release c14cffc changed only one owner's copy, so its
-            // runs may differ.
+            // The step changed an object with several owners. Release c14cffc changed only one owner's copy, so a run
+            // that it saved may have had different states from here on.
             ctx.mark_revised();
         }
         *server = self.with_role(world, after, &ctx.stable().stored);
@@ -250,7 +255,8 @@ impl Script {
         result.map_err(|problem| Problem { text: format!("in `{kind}`: {}", problem.text), ..problem })
     }
 
-    /// The words that a server would answer to a call at once, in sorted order; `None` if it gives no answer.
+    /// Tries out a client's call without effects, and returns the server's answer as text, with the items of an array
+    /// or a set sorted. Returns `None` if the server does not answer within the same step.
     pub fn would_answer(&self, world: &World, server: &Server, disk: &Graph, call: &str) -> Option<String> {
         let mut api = Api::new(world, Some(server.me), Effects::Dropped);
         let mut machine =

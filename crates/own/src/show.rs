@@ -1,4 +1,5 @@
-//! Shows a program's state and messages: fields, pictures, labels, and its text for the rule's card.
+//! Turns a program's state and messages into what the page shows: fields, pictures and labels. Also formats its source
+//! as pseudocode.
 
 use std::fmt::Write;
 
@@ -15,23 +16,25 @@ use crate::names::lasting;
 use crate::protocol::{Disk, Msg, Own, State};
 use crate::server::Server;
 
-/// The lengths of a field, of an item of a picture and of a label, in characters.
+/// The maximum lengths, in characters, of a field's value (`FIELD`), an item of a picture (`ITEM`) and a message's
+/// label (`LABEL`).
 const FIELD: usize = 200;
 const ITEM: usize = 24;
 const LABEL: usize = 32;
 const MAX_FIELDS: usize = 100;
 const MAX_WAITING: usize = 8;
-/// The most items of a picture. A set says how many more it has, and a log shows its end.
+/// The maximum number of items in a picture. A larger set ends in "N more", and a longer log shows only its last
+/// entries.
 const MAX_ITEMS: usize = 24;
 /// The fields of a message or a log entry that set its colour.
 const EPOCHS: [&str; 5] = ["term", "ballot", "epoch", "view", "round"];
 
-/// The name of the field that holds a server's answer to the call `converges`.
+/// The name of the field that shows a server's answer to the call that the setting `converges` names.
 pub(crate) fn answer_field(own: &Own) -> Option<String> {
     own.rules().settings.converges.as_ref().map(|call| format!("answer to {call}"))
 }
 
-/// Shortens a text so that different texts stay different.
+/// Shortens a long text and appends its hash, so that different texts stay different.
 fn digest(text: &str) -> String {
     let short = shorten(text, FIELD);
     if short == text { short } else { format!("{short} #{:08x}", Value::text(text).summary().hash as u32) }
@@ -89,8 +92,8 @@ pub(crate) fn view(own: &Own, state: &State, disk: &Disk) -> View {
         fields.push(("await", waiting.join("; "), false));
     }
 
-    // The hunter compares all fields that are named like a converging value. So drop a variable's field of that name,
-    // and show only the converging value.
+    // A hunt checks `converge(name, …)` by comparing all fields called `name`. So if a variable has that name too, drop
+    // its field, and show only the value from `converge`.
     fields.retain(|field| !own.watched(Purpose::Converge).any(|name| name == field.0));
     view.fields.extend(fields.into_iter().map(|(name, value, durable)| Field { name, value, durable }));
     for name in own.watched(Purpose::Converge) {
@@ -108,7 +111,8 @@ pub(crate) fn view(own: &Own, state: &State, disk: &Disk) -> View {
     view
 }
 
-/// Computes the pictures and converging values of the first state, so that a mistake in them is reported at once.
+/// Runs the program's functions for pictures and for `converge` on the initial state, so that an error in them is
+/// reported at once.
 pub(crate) fn try_pictures(own: &Own) -> std::result::Result<(), Problem> {
     let (server, disk) = (&own.script.sample, &own.script.sample_disk);
     server
@@ -117,7 +121,7 @@ pub(crate) fn try_pictures(own: &Own) -> std::result::Result<(), Problem> {
     own.watched(Purpose::Converge).try_for_each(|name| converging(own, server, disk, name).map(drop))
 }
 
-/// A server that is down has the pictures that read its disk.
+/// Returns a server's pictures. For a server that is down, returns only those whose function reads the disk.
 pub(crate) fn pictures(own: &Own, state: Option<&State>, disk: &Disk) -> Vec<Picture> {
     let restarted = (state.is_none() && disk.stored.disks > 0).then(|| {
         own.script
@@ -161,7 +165,7 @@ fn epoch(heap: &mut Heap, value: &Value) -> Option<u64> {
     EPOCHS.iter().find_map(|name| heap.field(value, name).ok()?.as_index()).map(|epoch| epoch as u64)
 }
 
-/// The values of an object's fields but its epoch, or the value itself.
+/// Formats a value briefly. For an object, lists only its fields' values, and omits the fields named in `EPOCHS`.
 fn brief(heap: &mut Heap, value: &Value, limit: usize) -> Result<String> {
     if heap.kind(value) != Some(Kind::Object) {
         return Ok(heap.show_bare(value, limit));
@@ -308,7 +312,7 @@ pub(crate) fn describe(own: &Own, msg: &Msg) -> MsgView {
     }
 }
 
-/// The kind, the first two numbers or strings of the message, and its first two booleans.
+/// The default label of a message: its kind, then its first two numbers or strings, then its first two booleans.
 fn usual_label(heap: &mut Heap, kind: &str, body: &Value) -> String {
     let entries = heap.entries(body).unwrap_or_default();
     let fields = || entries.iter().map(|(_, value)| value).chain([body]);

@@ -1,7 +1,7 @@
 //! Runs the functions that belong to no server: invariants, judges, drawings and labels.
 //!
-//! They run in the memory of `Script::sample`, which is server A after its first start. They see only those of its
-//! variables that are never assigned, are no disk, and are equal at all running servers.
+//! These functions run in the memory of `Script::sample`, which is server A after its first start. They can read a
+//! top-level variable only if it is never assigned, is not a result of `durable`, and is equal at all running servers.
 
 use lightcone_sim::ids::NodeId;
 
@@ -39,7 +39,8 @@ pub(crate) struct Loaded<'a> {
 }
 
 impl Script {
-    /// Prepares a machine for the sample's function in `slot`, which `look` then calls.
+    /// Prepares a machine to run the function in `slot` of `Script::sample`, with the states of all `servers` loaded.
+    /// `look` then calls that function.
     pub fn observe_system<T>(
         &self,
         (world, kind): (&World, &'static str),
@@ -73,7 +74,8 @@ impl Script {
             }
         }
 
-        // A function in a block can also reach state through the variables that it has captured.
+        // A function that captures no variable needs no further check. A closure could reach one server's state through
+        // its captured variables, so these must be equal at all running servers too.
         if matches!(globals[slot], Value::Function(_)) {
             return Ok(());
         }
@@ -90,7 +92,8 @@ impl Script {
         )
     }
 
-    /// Calls an invariant or a judge. Its changes of variables would be lost, so they are refused.
+    /// Calls an invariant or a judge. Fails if that function changes a variable outside itself, because the change
+    /// would be lost before its next call.
     pub fn call_property(
         &self,
         machine: &mut Machine<'_>,
@@ -114,8 +117,9 @@ impl Script {
         Ok(result)
     }
 
-    /// The argument of an invariant: an object for each server, with `me`, `up` and its variables. A server that is down
-    /// has only its disk, or that of a first start if it has lost it.
+    /// Builds the argument of an invariant: an object for each server, with `me`, `up` and the server's variables. A
+    /// server that is down has only the variables that hold its disk. If it has lost its disk, they have their initial
+    /// values.
     pub fn nodes_value(&self, heap: &mut Heap, servers: &[Loaded<'_>]) -> Result<Value> {
         let mut nodes = Vec::new();
         for (number, &Loaded { server, disks, base }) in (0..).zip(servers) {

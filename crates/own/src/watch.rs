@@ -20,7 +20,7 @@ use crate::system::Snapshot;
 pub(crate) const NO_EXCEPTION: &str = "no exception";
 const PROPERTY_ERROR: &str = "The property itself fails";
 
-/// A judge sees this many calls of a run, so that its work stays within a step's fuel.
+/// A judge sees no further calls once a run has exceeded this number, so that its work stays within a step's fuel.
 const JUDGED_CALLS: usize = 200;
 
 pub(crate) fn monitors(own: &Own) -> Vec<Box<dyn Monitor<Own>>> {
@@ -62,7 +62,8 @@ pub fn is_property_error(violation: &Violation) -> bool {
 }
 
 impl Own {
-    /// The properties that are made of milestones.
+    /// The names of the properties that are checked by comparing milestones: each `agree`, and the built-in checks of
+    /// leaders and of applied entries.
     pub(crate) fn agreements(&self) -> impl Iterator<Item = &'static str> {
         let leaders = self.rules().settings.promises.iter().copied().filter(|&name| name == ONE_LEADER);
         let built_in = leaders.chain(self.watches_applied().then_some(SAME_ENTRIES));
@@ -70,7 +71,8 @@ impl Own {
         self.watched(Purpose::Agree).map(lasting).filter(move |name| !taken.contains(name)).chain(built_in)
     }
 
-    /// The milestones of one property that a server's state establishes, or a sentence about a mistake in it.
+    /// Returns the milestones of `property` that hold in a server's state. If the property's function fails, the error
+    /// is a message for the program's author.
     pub(crate) fn reached(
         &self,
         property: &'static str,
@@ -173,7 +175,8 @@ impl Monitor<Own> for Exceptions {
 #[derive(Clone)]
 struct Agreement {
     name: &'static str,
-    /// The first milestone of each subject, and the event that reached it.
+    /// For each value of `Milestone::about`, such as a term: the first milestone that was reached, and the event that
+    /// reached it.
     first: BTreeMap<u64, (Milestone, EventId)>,
     is_reported: bool,
 }
@@ -222,7 +225,7 @@ impl Monitor<Own> for Invariant {
             return;
         }
         self.servers.insert(node, (snapshot, seen.event));
-        // An exception has a monitor of its own.
+        // Do not check the invariant after an exception: another monitor reports that.
         let has_failed = seen.state.and_then(State::server).is_some_and(|server| server.failure.is_some());
         if self.servers.len() < report.nodes().servers.into() || has_failed {
             return;
@@ -294,7 +297,7 @@ impl Judge {
         self.calls.iter().rposition(|call| (call.client, call.serial) == (client, serial))
     }
 
-    /// Returns the judge's sentence about the call at a place, if it finds fault.
+    /// Runs the judge on `self.calls[place]`. Returns its complaint, if it has one.
     fn verdict(&self, own: &Own, place: usize) -> Option<String> {
         let slot = own.rules().sample.slot(Purpose::Judge, self.name)?;
         let servers: Vec<Snapshot> = self.servers.values().cloned().collect();

@@ -50,8 +50,8 @@ pub async fn fetch(scenario: &Scenario) -> Result<(), NotFetched> {
     load(missing(scenario)).await
 }
 
-/// Fetches the code that resumes a run of Raft after an edit. Without it, each run is computed from its beginning, which
-/// is enough for short runs.
+/// Fetches the code that resumes a run of Raft after an edit. Without that code, every edit recomputes the run from its
+/// beginning, which is fast enough for short runs.
 pub async fn fetch_resuming() -> Result<(), NotFetched> {
     load(chunk(Raft::NAME)).await
 }

@@ -65,7 +65,7 @@ pub fn listed() -> Vec<ChapterEntry> {
     of_all_chapters!(protocols)
 }
 
-/// The small systems of all chapters, for the explorer.
+/// The explorer's models (small configurations of a protocol) from all chapters.
 pub fn models() -> Vec<Model> {
     of_all_chapters!(models)
 }

@@ -8,7 +8,8 @@ use lightcone_sim::scenario::{Network, Scenario, Timing};
 use lightcone_sim::time::Ns;
 use serde_json::Value;
 
-/// Times below this probably lack a unit, unless the protocol's default network is that fast.
+/// A time below this was probably written without its unit, and so read as nanoseconds. That does not hold for a
+/// protocol whose default network latency is this short too.
 const SHORT: Ns = Ns(10_000);
 
 /// Returns a warning for each time that seems to lack its unit, for a network that seems to be left out, and for
@@ -53,8 +54,9 @@ pub fn warnings(scenario: &Scenario, entry: &ProtocolEntry) -> Vec<String> {
     times.warnings
 }
 
-/// Warns if the scenario has the general default network, as a file without `network` does, but the protocol is set up
-/// for another. It is only a warning, because released files rely on that default.
+/// Warns if the scenario has the latency and timing of `Network::default()`, as a file without `network` does, although
+/// the protocol needs its `own` default network. This is not an error, because files from earlier releases rely on
+/// `Network::default()`.
 fn general_network(scenario: &Scenario, own: &Network) -> Option<String> {
     let general = Network::default();
     if scenario.network.latency != general.latency || scenario.network.timing != general.timing {
@@ -62,7 +64,7 @@ fn general_network(scenario: &Scenario, own: &Network) -> Option<String> {
     }
 
     let expected = match own.timing {
-        // The file itself describes the services, with their timeouts.
+        // No warning for `services`: the user's file defines the services and their timeouts.
         _ if scenario.protocol == Services::NAME => return None,
         Timing::Asynchronous if own.latency.usual() >= general.latency.usual() => return None,
         Timing::Asynchronous => format!("a `latency` of {}", own.latency),

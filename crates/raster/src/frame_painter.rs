@@ -13,8 +13,8 @@ const EDGE_PX: i32 = 2;
 /// Two areas are merged if their bounding box is at most this many times their combined size.
 const SLACK: f64 = 1.3;
 
-/// The bounding box of each measured shape, keyed by its group's SVG line and then its own. `None` if the shape is not
-/// visible.
+/// The bounding box of each measured shape. The outer key is the SVG line of the shape's group, and the inner key is
+/// the shape's own line. `None` if the shape is not visible.
 type Places = BTreeMap<String, BTreeMap<String, Option<IntRect>>>;
 
 /// A repainted area of a frame, with its top left corner.
@@ -178,8 +178,9 @@ fn overlap(one: &IntRect, other: &IntRect) -> bool {
         && other.top() < one.bottom()
 }
 
-/// Removes the clip around the body if it cuts nothing off, that is, if the body is shown from its start to the
-/// picture's edge. A clip triples the rendering time.
+/// Turns off the clipping of the nested `<svg>` element that holds the diagram, because clipping triples the rendering
+/// time. Does so only if the clip cuts nothing off: its `viewBox` starts at the origin, and it reaches the picture's
+/// right and bottom edges.
 pub(crate) fn without_clip(svg: &str) -> Cow<'_, str> {
     let number = |tag: &str, name: &str| -> Option<f64> {
         tag.split_once(&format!(" {name}=\""))?.1.split_once('"')?.0.parse().ok()
@@ -199,7 +200,8 @@ pub(crate) fn without_clip(svg: &str) -> Cow<'_, str> {
     }
 }
 
-/// Whether an SVG line is the veil that fades the future. Only its moving edge needs repainting.
+/// Whether an SVG line is the veil: the translucent shape that fades the diagram after the playhead. Only its moving
+/// edge needs repainting.
 fn is_veil(line: &str) -> bool {
     line.contains("class=\"veil\"")
 }
@@ -220,7 +222,7 @@ fn between(one: &IntRect, other: &IntRect) -> Vec<IntRect> {
 /// One line of SVG: a shape, or a group's opening or closing tag.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Shape<'svg> {
-    /// The most recent group tag.
+    /// The nearest line, at or above this one, that opens or closes a group.
     group: &'svg str,
     line: &'svg str,
 }

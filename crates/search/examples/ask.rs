@@ -1,4 +1,5 @@
-//! Prints the first three hits for each question on standard input, in the order of the page's groups.
+//! Prints the first three hits for each question on standard input. Hits are sorted as the page groups them: labs,
+//! lessons, scenarios, protocols.
 
 use std::io;
 

@@ -6,8 +6,8 @@ use pulldown_cmark::{Event, HeadingLevel, Options, Parser, Tag, TagEnd};
 
 use crate::Target;
 
-/// Each example's protocol, title and situation. They are listed in a file, because reading them from the protocols
-/// would make the page download every protocol's code.
+/// One line for each example scenario: its protocol, its title, and a description to search. They are listed in a file,
+/// because reading them from the protocols would make the page download every protocol's code.
 const SCENARIOS: &str = include_str!("scenarios.tsv");
 const PLAIN_WORDS: &str = include_str!("plain_words.txt");
 
@@ -15,7 +15,7 @@ const PLAIN_WORDS: &str = include_str!("plain_words.txt");
 pub(crate) enum Field {
     Title,
     Keyword,
-    /// Searched but not shown, such as a lab's claim, which would give the ending away.
+    /// Text that is searched but not shown. For example, a lab's claim would give away how the lab ends.
     Background,
     Heading,
     Prose,
@@ -23,7 +23,7 @@ pub(crate) enum Field {
 
 pub(crate) struct Sentence {
     pub field: Field,
-    /// Counted from 0. `None` outside a lab's steps.
+    /// The lab's step that contains the sentence, counted from 0. `None` outside a lab's steps.
     pub step: Option<usize>,
     pub text: String,
 }

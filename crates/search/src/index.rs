@@ -22,7 +22,7 @@ const RARITY_EXPONENT: f32 = 1.3;
 const SENTENCE_WEIGHT: f32 = 0.15;
 /// Favours the labs of the short course, which introduce their subjects.
 const SHORT_COURSE_FACTOR: f32 = 1.12;
-/// The share of the best score that a hit needs.
+/// A document is a hit only if its score exceeds this fraction of the best score.
 const MIN_SHARE: f32 = 0.33;
 
 struct IndexedSentence {
@@ -123,7 +123,8 @@ impl Index {
         query.unknown_words >= query.subject.len().max(1) && !has_subject
     }
 
-    /// Empty for a term that only the synonyms know.
+    /// The indices of the sentences that contain `term`. Empty for a term that occurs in no document, such as one that
+    /// is only in `synonyms.txt`.
     fn sentences_with(&self, term: Term) -> &[usize] {
         self.postings.get(term).map_or(&[], Vec::as_slice)
     }
@@ -172,7 +173,8 @@ impl Index {
         best
     }
 
-    /// The number of occurrences that a match in this sentence is worth.
+    /// The weight of one match in this sentence, in BM25's term frequency. For example, a match in a title counts as
+    /// six occurrences.
     fn count_of_match(&self, sentence: &IndexedSentence) -> f32 {
         match sentence.source.field {
             Field::Title => 6.0,
@@ -189,7 +191,8 @@ impl Index {
     fn hit(&self, document: &IndexedDocument, query: &Query, scores: &Scores) -> Hit<'_> {
         let mut hit = Hit::whole(document.target);
 
-        // A reader who types a lab's name wants its beginning.
+        // If the title contains all of the query's words, link to the document's beginning: a reader who types a lab's
+        // name wants to start there.
         let title = &self.sentences[document.sentences.start].terms;
         if !query.subject.is_empty() && query.subject.iter().all(|term| title.contains(term)) {
             return hit;
@@ -200,7 +203,7 @@ impl Index {
             let sentence = &self.sentences[place].source;
             let score = match sentence.field {
                 Field::Prose => scores.sentences[place],
-                // A sentence says more than a heading with the same words.
+                // Prefer to show prose: it tells the reader more than a heading with the same words.
                 Field::Heading => scores.sentences[place] * 0.8,
                 Field::Title | Field::Keyword | Field::Background => continue,
             };
@@ -222,7 +225,8 @@ fn rarity(counts: &[f32]) -> f32 {
     inverse_frequency.powf(RARITY_EXPONENT)
 }
 
-/// Near 1 for a phrase that some document is about, and lower for one that is rare only by chance, such as "today".
+/// A weight from a phrase's highest count in any document. It is near 1 if some document uses the phrase often, and
+/// lower for a phrase that is only mentioned in passing, such as "today".
 fn prominence(counts: &[f32]) -> f32 {
     let most = highest(counts);
     most / (most + 2.0)

@@ -2,7 +2,8 @@
 
 use crate::words::{self, Term, Vocabulary};
 
-/// Words that frame a question. They count little, except in a pair such as "happens before".
+/// Common words that say little about a question's subject. They get a low weight, except in a pair that has synonyms,
+/// such as "happens before".
 const FILLERS: &str = "actually after all also always another anyway bad before best better between big come deal \
     difference different each even ever exactly example explain get give go good handle happen help instead just keep \
     know like look make many matter mean much need no not one only other out over people point possible problem real \
@@ -11,12 +12,12 @@ const FILLERS: &str = "actually after all also always another anyway bad before 
 const FILLER_WEIGHT: f32 = 0.25;
 const PAIR_WEIGHT: f32 = 0.4;
 const SYNONYM_WEIGHT: f32 = 0.55;
-/// The fewest letters of an unfinished word that are completed.
+/// An unfinished word is completed only if it has at least this many letters.
 const SHORTEST_START: usize = 2;
 
 pub(crate) type Phrase = Vec<Term>;
 
-/// Phrases that stand for each other. A text scores with the best of them.
+/// Alternative phrases with the same meaning. A text gets the score of the one that it matches best.
 pub(crate) struct Clue {
     pub phrases: Vec<Phrase>,
     pub weight: f32,
@@ -56,7 +57,8 @@ impl QueryReader {
         QueryReader { vocabulary, fillers, synonyms }
     }
 
-    /// A mistyped or unfinished word becomes the candidate with the highest `frequency`.
+    /// Parses a question into a query. A mistyped or unfinished word may match several known terms: the one with the
+    /// highest `frequency` is used.
     pub fn read(&self, question: &str, frequency: impl Fn(Term) -> usize) -> Query {
         let mut words = words::split(question);
         words.retain(|word| !self.vocabulary.is_stop_word(word));
@@ -105,7 +107,8 @@ impl QueryReader {
         clues
     }
 
-    /// A pair that has synonyms, such as "time out", is a term of the field. It counts as much as a word.
+    /// The weight of two adjacent words. A pair that has synonyms, such as "time out", is a technical term, and weighs
+    /// as much as a single word.
     fn pair_weight(&self, pair: &[Term]) -> f32 {
         let mut triggers = self.synonyms.iter().flat_map(|synonyms| &synonyms.triggers);
         if triggers.any(|trigger| trigger == pair) {

@@ -125,7 +125,7 @@ impl Measured {
         index.map_or(Vec::new(), |index| machine.gauges(machine.memory(index)))
     }
 
-    /// The requests that a node has not finished yet. Their `outcome` is meaningless.
+    /// The requests that a node has not finished yet. Ignore their field `outcome`, since they have none yet.
     pub fn unfinished(&self, node: NodeId) -> Vec<Served> {
         self.scenario().node_set().index(node).map_or(Vec::new(), |index| match &self.run {
             Run::Untraced(run) => run.unfinished(index),

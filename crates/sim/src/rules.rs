@@ -14,7 +14,7 @@
 //!
 //! | word | meaning |
 //! |---|---|
-//! | `name` | a label that a fact passes to `Teller::line` or `Teller::condition`. It lights the line and those that enclose it |
+//! | `name` | a label that a fact passes to `Teller::line` or `Teller::condition`. It highlights the line and those that enclose it |
 //! | `-variant` | the line is struck out if the parameter `variant` has this value |
 //! | `+variant` | the line exists only in this variant |
 //! | `if:name`, `unless:name` | the line exists only if this parameter is set to `true`, or only if it is not |
@@ -43,7 +43,7 @@ pub fn sign(session: &dyn Session) -> Option<String> {
     session.missing_rule(variant(session.scenario())).map(|rule| format!("Rule off: “{rule}”"))
 }
 
-/// Whether any line of the pseudocode has a [`Switch`].
+/// Whether the pseudocode marks any line as part of a rule that a variant leaves out: see [`Switch`].
 pub fn has_switches(session: &dyn Session) -> bool {
     let lines = session.pseudocode().unwrap_or_default().lines().filter_map(|line| line.split_once("| "));
     lines.flat_map(|(head, _)| signed(head, '-')).any(|name| session.missing_rule(name).is_some())
@@ -67,16 +67,16 @@ pub struct Mark {
     pub condition: Option<(String, bool)>,
     /// The number of the step's effects that precede the line.
     pub(crate) effects: u32,
-    /// Whether the step stops at its next effect, for a crash or a slow write.
+    /// Whether a crash or a slow disk write stops the step at the first effect after this line.
     pub(crate) is_at_stop: bool,
-    /// The sentence of the fact that has reported the line.
+    /// The explanation of the line: the first sentence of the fact that reported it.
     pub(crate) decision: Option<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Card {
-    /// `The rule that B follows`, or `The rules` if no line is lit.
+    /// `The rule that B follows`, or `The rules` if no line is highlighted.
     pub title: String,
     pub sections: Vec<Section>,
     /// The earlier event that explains a refusal or a timeout.
@@ -87,7 +87,7 @@ pub struct Card {
 #[non_exhaustive]
 pub struct Section {
     pub title: String,
-    /// The place in the paper.
+    /// The part of the paper that this section comes from: `Paxos Made Simple, §2.2`.
     pub source: String,
     /// The lines of each handler or procedure.
     pub rules: Vec<Vec<Line>>,
@@ -107,7 +107,7 @@ pub struct Line {
     /// The rules that this line is part of, and that can be switched off.
     pub switches: Vec<Switch>,
     pub verdict: Option<Verdict>,
-    /// The index of the line's first mark among those of the event.
+    /// The line's position in the order of execution: the index of its first `Mark` in the event's list of marks.
     order: Option<usize>,
 }
 
@@ -120,7 +120,8 @@ pub struct Verdict {
 }
 
 impl Card {
-    /// Replays `event`, and lights its lines. Returns `None` if the protocol has no pseudocode.
+    /// Replays `event`, and returns the pseudocode with the lines that it ran highlighted. Returns `None` if the
+    /// protocol has no pseudocode.
     pub fn at(session: &dyn Session, event: Option<EventId>) -> Option<Card> {
         let (text, scenario) = (session.pseudocode()?, session.scenario());
         let marks = event.map_or_else(Vec::new, |event| session.marks(event));
@@ -164,7 +165,8 @@ impl Card {
     }
 }
 
-/// The field of the node's view that explains `decision`: the `?field` of a pseudocode line that ran for it.
+/// The field of the node's state that explains the sentence `decision`. It is named by `?field` on a pseudocode line
+/// that ran for that decision.
 pub(crate) fn deciding_field<'a>(
     session: &'a dyn Session,
     event: EventId,
@@ -173,7 +175,8 @@ pub(crate) fn deciding_field<'a>(
     field_of(session, &marks_behind(session, event, decision))
 }
 
-/// The marks of the lines that `event` ran, except those reported by a fact whose sentence is not `decision`.
+/// The marks of the pseudocode lines that `event` ran, without those whose explanation is a sentence other than
+/// `decision`.
 fn marks_behind(session: &dyn Session, event: EventId, decision: &str) -> Vec<Mark> {
     let mut marks = session.marks(event);
     marks.retain(|mark| mark.decision.clone().is_none_or(|own| session.scenario().named(own) == decision));

@@ -31,12 +31,14 @@ pub trait Session {
     /// Advances the run to `until`, or by about `max_events` events if that comes first. Earlier events do not change.
     fn run_until(&mut self, until: Ns, max_events: u64) -> Progress;
 
-    /// The work that slow steps have added to the run's events: see [`Protocol::effort`](crate::protocol::Protocol::effort).
+    /// The extra work of steps that took long to compute, in units of one ordinary event: see
+    /// [`Protocol::effort`](crate::protocol::Protocol::effort).
     fn effort(&self) -> u64 {
         0
     }
 
-    /// The reason why the last call of `run_until` stopped a program before its budget was spent. Another call goes on.
+    /// The reason why the last call of `run_until` stopped a program early, before `until` and `max_events`. Calling
+    /// `run_until` again continues the run.
     fn runaway(&self) -> Option<Runaway> {
         None
     }
@@ -105,7 +107,8 @@ pub trait Session {
         None
     }
 
-    /// The lines of pseudocode that an event ran, in order. After a slow write, these are the step's lines so far.
+    /// The lines of pseudocode that an event ran, in order. If a slow disk splits a step into several events, these are
+    /// all lines from the start of the step up to this event.
     fn marks(&self, _event: EventId) -> Vec<Mark> {
         Vec::new()
     }
@@ -241,15 +244,16 @@ pub struct CutLine {
     pub flaw: Option<String>,
 }
 
-/// A mark in a sketch that is no event, and ticks no logical clock.
+/// An element of a sketch that is drawn, but is not an event and ticks no logical clock.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Annotation {
-    /// A box around all events of a time span, such as a branch of an `alt`.
+    /// A box around all events of a time span, such as one branch of a sequence diagram's `alt` block.
     Frame { kind: String, from: Ns, to: Ns, label: String },
     /// A stretch of one lane, such as a transaction.
     Span { node: NodeId, from: Ns, to: Ns, label: String },
-    /// A node's own clock: its reading at time 0, and its gain in one unit of the sketch's time, both in tenths.
+    /// A node's own clock. `start` is its reading at time 0, and `rate` is how far it advances in one unit of the
+    /// sketch's time. Both are stored in tenths: 15 means 1.5.
     Clock { node: NodeId, start: u32, rate: u32 },
 }
 

@@ -1,4 +1,4 @@
-//! Wrong clocks: which they are, by how much, and their readings in words.
+//! Finds the nodes whose clocks are wrong, measures their errors, and describes them in words.
 
 use crate::ids::NodeId;
 use crate::order::Key;
@@ -22,7 +22,8 @@ pub struct Skew {
 }
 
 impl Skew {
-    /// `None` if the clock is within 10 ms and 1 % of true time. A clock with an error bound is right within that bound.
+    /// A node's clock error at `now`. `None` if the clock's drift is below 1 %, and its reading is within 10 ms of true
+    /// time or within the clock's own error bound.
     pub fn of(trace: &Trace, node: NodeId, now: Key) -> Option<Skew> {
         let ahead = reading(trace, node, now)?.saturating_sub_unsigned(now.at.0);
         let clock = &trace.lane(node)?.clock;
@@ -46,7 +47,8 @@ impl Skew {
         trace.nodes().iter().any(|node| Skew::onset(trace, node).is_some_and(|onset| onset.at <= now.at))
     }
 
-    /// Whether the node's timers are wrong too. They use the monotonic clock, which no offset moves.
+    /// Whether the clock drifts by 1 % or more. Only then are the node's timers wrong too: they use the monotonic
+    /// clock, which an offset does not affect.
     pub fn drifts(self) -> bool {
         self.drift_ppm.unsigned_abs() >= MIN_DRIFT_PPM
     }

@@ -1,5 +1,5 @@
-//! Records the effects that each call of [`after_effects`](crate::fact::Teller::after_effects) skips, so that a test
-//! can check the call's `count` against the effects that the handler really has.
+//! Records which effects each call of [`after_effects`](crate::fact::Teller::after_effects) skips, that is, the
+//! handler's next `count` effects. A test can then check `count` against the effects that the handler really has.
 
 use std::cell::RefCell;
 use std::collections::BTreeSet;
@@ -27,7 +27,8 @@ pub fn during(play: impl FnOnce()) -> Skipped {
     RECORD.take().unwrap_or_default()
 }
 
-/// Takes the calls of a finished step. A step that was cut short or inspected does not count.
+/// Moves a finished step's `after_effects` calls into the record. Ignores a step that was cut short, or replayed for a
+/// reader.
 pub(crate) fn take_from(step: &mut AnyCtx) {
     let is_whole = step.effects.len() == step.effect_count as usize;
     let kind = |place: u32| match step.effects.get(place as usize) {

@@ -199,7 +199,8 @@ mod tests {
     use crate::scratch::Scratch;
     use std::fs;
 
-    /// A folder with a page, a module in a sub-folder and a hidden file, beside a secret that no request may reach.
+    /// Creates a site whose folder holds a page, a module in a sub-folder and a hidden file. `secret.txt` lies just
+    /// outside that folder, and no request may reach it.
     fn site(name: &str, prefix: &str) -> (Site, Scratch) {
         let around = Scratch::new(&format!("site-{name}"));
         let folder = around.join("dist");

@@ -1,10 +1,10 @@
-//! Tells a value from a status in the results of a sketch's calls.
+//! Decides whether the result of a sketch's call, such as `failed`, is a stored value or the call's status.
 
 use lightcone_sim::call::Request;
 
 use crate::model::{Item, Sketch};
 
-/// Sketches say `read` and `write` for the `get` and `put` of scripts.
+/// Translates a sketch's request into the words of a script: `read` becomes `get`, and `write` becomes `put`.
 pub(crate) fn as_scripted(request: &str) -> String {
     match request.split_once(' ') {
         Some(("read", rest)) => format!("get {rest}"),
@@ -14,11 +14,12 @@ pub(crate) fn as_scripted(request: &str) -> String {
 }
 
 impl Sketch {
-    /// Whether `text`, as the result of `read`, is a value and not a status. It is one if some call stores it under the
-    /// same key.
+    /// Whether `text`, as the result of `read`, is a value and not a status. It is a value if some call can store
+    /// `text` under the key that is read.
     pub(crate) fn may_return(&self, read: &Request, text: &str) -> bool {
         match read {
-            // A sketch's read always names its value, so `ok` is no acknowledgement there.
+            // In a sketch, a read always states the value that it returns. So `ok` is that value, not an
+            // acknowledgement.
             Request::Get { .. } if text == "ok" => return true,
             Request::Get { .. } | Request::Other { .. } => {}
             _ => return false,

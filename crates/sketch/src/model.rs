@@ -95,7 +95,7 @@ pub enum Item {
         /// `ok`, or the value read. Empty if the operation never returns.
         result: String,
     },
-    /// A cut and its label. It holds each node's events up to that node's point.
+    /// The points of a cut, and its label. The cut contains each node's events up to that node's point.
     Cut(Vec<Point>, String),
     /// No message passes between the sides.
     Partition {
@@ -215,7 +215,8 @@ impl Sketch {
         Ok(())
     }
 
-    /// Inserts an annotation at `place` in the list. It does not move the implicit times of later lines.
+    /// Inserts an annotation at index `place` of `annotations`. An annotation does not affect the default times of the
+    /// lines after it.
     pub(crate) fn annotate(&mut self, place: usize, annotation: Annotation) -> Result<(), String> {
         if self.annotations.len() == MAX_ANNOTATIONS {
             return Err(format!("a sketch has at most {MAX_ANNOTATIONS} frames, spans and clocks"));

@@ -2,7 +2,8 @@
 
 use crate::model::{Remark, excerpt};
 
-/// The opening mark, the characters that Unicode has a small form of, and those forms.
+/// For subscripts, then superscripts: the opening markup, the characters that Unicode can write in that position, and
+/// their Unicode forms.
 const SCRIPTS: [(&str, &str, &str); 2] = [
     ("_{", "0123456789+-=()aehijklmnoprstuvx", "₀₁₂₃₄₅₆₇₈₉₊₋₌₍₎ₐₑₕᵢⱼₖₗₘₙₒₚᵣₛₜᵤᵥₓ"),
     ("^{", "0123456789+-=()in", "⁰¹²³⁴⁵⁶⁷⁸⁹⁺⁻⁼⁽⁾ⁱⁿ"),
@@ -21,15 +22,16 @@ pub(crate) fn convert(text: &str) -> (String, Vec<Remark>) {
     (converted, warnings)
 }
 
-/// Lowers `group` if `mark` is `_`, and raises it if it is `^`. Where Unicode cannot, writes `2^k` or `x_(new)`.
+/// Writes `group` as a subscript if `mark` is `_`, and as a superscript if `mark` is `^`. If Unicode lacks a needed
+/// character, writes `2^k` or `x_(new)` instead.
 pub(crate) fn shift(mark: char, group: &str, following: &str) -> String {
-    // `g^a b` must not read as `g^ab`.
+    // Add a space before a following letter or digit, so that `g^{a}b` becomes `g^a b` and not `g^ab`.
     let gap = if following.starts_with(char::is_alphanumeric) { " " } else { "" };
     let (_, plain, small) = SCRIPTS[usize::from(mark == '^')];
     small_form(group, plain, small).unwrap_or_else(|| format!("{mark}{}{gap}", bracketed(group)))
 }
 
-/// Puts brackets around more than one character.
+/// Puts `group` in parentheses if it has more than one character.
 pub(crate) fn bracketed(group: &str) -> String {
     if group.chars().count() > 1 { format!("({group})") } else { group.to_owned() }
 }

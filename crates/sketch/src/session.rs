@@ -43,7 +43,7 @@ pub(crate) struct Playback {
 struct Lane {
     /// The node's events in order, with their descriptions.
     events: Vec<(Point, String)>,
-    /// Indices into `Sketch::items`, as are `calls`.
+    /// `messages` and `calls` both hold indices into `Sketch::items`.
     messages: Vec<usize>,
     calls: Vec<usize>,
 }
@@ -159,7 +159,7 @@ fn describe(sketch: &Sketch, event: &Event) -> String {
     }
 }
 
-/// Adds the notes and partitions of the text to the script, and returns the links that are cut.
+/// Adds the sketch's notes and partitions to the script. Returns a span for each link that a partition cuts.
 fn add_entries(scenario: &mut Scenario, sketch: &Sketch, lanes: &[Lane]) -> Vec<CutSpan> {
     let mut cuts = Vec::new();
     for ((_, item), id) in sketch.items.iter().zip((FIRST_ENTRY..).map(EntryId)) {

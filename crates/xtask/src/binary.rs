@@ -14,7 +14,7 @@ use crate::project::Project;
 pub enum Binary {
     Bundler,
     Splitter,
-    /// The command line, which draws the labs' figures.
+    /// The `lightcone` command-line program, which draws the labs' figures.
     Lightcone,
 }
 
@@ -31,7 +31,8 @@ impl Binary {
         project.target().join("debug").join(self.name()).with_extension(env::consts::EXE_EXTENSION)
     }
 
-    /// Runs the program as it was last compiled. `cargo run` would wait for any build in the background.
+    /// Returns a command that runs the binary as it was last compiled. It avoids `cargo run`, which would wait for any
+    /// build in the background.
     pub fn command(self, project: &Project) -> Command {
         let mut command = Command::new(self.path(project));
         command.current_dir(project.root());
@@ -39,7 +40,8 @@ impl Binary {
     }
 }
 
-/// Returns the command that compiles the programs. It names no package, because that would change their libraries' features.
+/// Returns the command that compiles `binaries`. It has no `-p`, because selecting a package would change the features
+/// of the libraries, and cargo would compile them again.
 pub fn compiler(project: &Project, binaries: &[Binary]) -> Command {
     let mut cargo = command::cargo();
     cargo.args(["build", "--locked", "--features", "lightcone-sim/planted"]);
@@ -47,7 +49,7 @@ pub fn compiler(project: &Project, binaries: &[Binary]) -> Command {
     cargo
 }
 
-/// Compiles the command line, and runs it in the current folder.
+/// Compiles the `lightcone` binary, and runs it with the arguments `words` in the current folder.
 pub fn run_command_line(
     project: &Project,
     words: impl Iterator<Item = OsString>,
@@ -56,7 +58,7 @@ pub fn run_command_line(
 
     let mut lightcone = Command::new(Binary::Lightcone.path(project));
     lightcone.args(words);
-    // As with `cargo run`, the program takes this process over, so that it gets its signals.
+    // As `cargo run` does, replace this process with `lightcone`, so that signals go straight to `lightcone`.
     #[cfg(unix)]
     let status: io::Result<ExitStatus> = Err(std::os::unix::process::CommandExt::exec(&mut lightcone));
     #[cfg(not(unix))]

@@ -19,7 +19,8 @@ const UNBUILT: &str = "data-course=\"unbuilt\"";
 /// The placeholder in the labs' `index.html` for the list of lab ids.
 const NAMELESS: &str = "data-labs=\"\"";
 
-/// Puts the labs and the manual into dist/labs, and tells both pages where they are.
+/// Writes the labs and the manual into dist/labs, and writes their folder's path into the sandbox page and the labs
+/// page.
 pub fn write(project: &Project) -> Result<(), Failure> {
     let mut files = manual::files(project)?;
     let labs = labs(project)?;
@@ -40,7 +41,7 @@ pub fn write(project: &Project) -> Result<(), Failure> {
     write_course_path(&project.dist(), &format!("labs/{folder}"))
 }
 
-/// Returns a lab's Markdown without its head and its fenced blocks, which the search does not read.
+/// Returns a lab's Markdown without its `+++` front matter and its fenced blocks, which the search does not read.
 fn prose(lab: &str) -> String {
     let mut prose = String::new();
     let mut is_fenced = false;
@@ -100,7 +101,7 @@ pub fn id(path: &Path) -> String {
     words.join("/").trim_end_matches(".md").to_owned()
 }
 
-/// The folder's name, which changes with any change of any file.
+/// Returns the name of the course's folder: `course-` and a hash of all `files`.
 fn folder(files: &[impl Hash]) -> String {
     let mut hasher = DefaultHasher::new();
     files.hash(&mut hasher);

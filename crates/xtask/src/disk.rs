@@ -46,7 +46,7 @@ pub fn remove(folders: impl IntoIterator<Item = PathBuf>) {
     }
 }
 
-/// Removes a folder whose leftovers would get into a build.
+/// Removes a folder, and fails if it cannot. Use this instead of `remove` where leftover files would end up in a build.
 pub fn clear(folder: &Path) -> Result<(), Failure> {
     if !folder.exists() {
         return Ok(());

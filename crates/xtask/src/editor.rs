@@ -1,4 +1,5 @@
-//! Bundles the editor of programs (web/editor) with CodeMirror. That takes npm; without it, the page has a plain field.
+//! Bundles the code editor (web/editor) with CodeMirror. Bundling needs npm. Without npm, the page gets a plain text
+//! field instead.
 
 use std::fs;
 use std::path::Path;
@@ -39,7 +40,7 @@ pub fn bundle(project: &Project) -> Result<String, Failure> {
     fs::read_to_string(&path).map_err(|source| Failure::File { doing: "read", path, source })
 }
 
-/// Refuses a built page without the editor.
+/// Fails if the page in the folder `page` was built without the editor.
 pub fn require(page: &Path) -> Result<(), Failure> {
     if page.join(LICENCES).is_file() {
         return Ok(());

@@ -42,7 +42,7 @@ pub fn scripts(project: &Project) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Puts the figures into dist/. Draws them only if the command line was compiled since they were last drawn.
+/// Puts the labs' figures into dist/. Redraws them only if the `lightcone` binary is newer than the last drawn ones.
 pub fn figures(project: &Project) -> Result<(), Failure> {
     let drawn = drawn_figures(project);
     if !binary::is_newer(&drawn, &Binary::Lightcone.path(project)) {

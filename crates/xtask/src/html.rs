@@ -45,9 +45,9 @@ pub fn write(project: &Project, program: &Program) -> Result<OneScript, Failure>
     let code = one::code(project, program, &sheet, &(sheets + &editor))?;
     let checksums: Vec<_> =
         program.files().map(|(part, bytes)| (part, bytes.len(), checksum(bytes))).collect();
-    // Leave `code` out of the hash: it contains the labs, and editing a lab should not make browsers download the
-    // program again. To get the current single-script build, web/early.js adds the build's version to its URL as a
-    // query.
+    // Leave `code`, the single-script build's JavaScript, out of the hash: it contains the labs, and editing a lab
+    // should not make browsers download the program again. So that script can change while its name stays the same.
+    // web/early.js adds the build's version to its URL as a query, to get the current one.
     let name = format!("{}-{}", page::NAME, hash(&(&module, &editor, checksums)));
     for (part, bytes) in program.files() {
         write_file(dist, &part_name(&name, part), bytes)?;
@@ -89,7 +89,7 @@ fn write_page(source: &Path, dist: &Path, links: &str) -> Result<(), Failure> {
     write_file(dist, INDEX, page.as_bytes())
 }
 
-/// Returns the file name of a part of the program. Must match `start.js` and `module.js`.
+/// Returns the name of one of the program's WebAssembly files. Must match `start.js` and `module.js`.
 fn part_name(name: &str, part: &str) -> String {
     if part == "main" { format!("{name}_bg.wasm") } else { format!("{name}-{part}.wasm") }
 }

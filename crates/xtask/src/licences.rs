@@ -28,7 +28,8 @@ const IN_CHECKOUT: [(&str, &str); 4] = [
     ("The font DejaVu Sans", "crates/raster/fonts/LICENSE"),
 ];
 
-/// Lists the crates that are linked into the program or the page. `cargo metadata` alone would add the tests' features.
+/// The cargo arguments that list the crates linked into the `lightcone` binary or the page. `cargo metadata` alone
+/// would also include the features that only tests enable.
 const TREE: &str = "tree --locked -p lightcone-cli -p lightcone-web-page --all-features --target all \
                     --edges normal,no-proc-macro --prefix none --color never";
 const METADATA: &str = "metadata --locked --all-features --format-version 1";
@@ -82,7 +83,7 @@ fn label(package: &Value) -> String {
     format!("{} v{}", field(package, "name"), field(package, "version"))
 }
 
-/// Returns a list of the crates, and then each distinct text once, under the crates that have it.
+/// Returns a list of the crates, and then each distinct licence text once, headed by the crates that use it.
 fn crate_sections(packages: &[Value]) -> Result<String, Failure> {
     let mut list = String::new();
     let mut crates_by_text: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
@@ -106,7 +107,8 @@ fn crate_sections(packages: &[Value]) -> Result<String, Failure> {
     Ok(sections)
 }
 
-/// Reads a crate's licence files, including those of borrowed code below `src`.
+/// Reads a crate's licence files: those in its top folder, and those below `src`, which cover code copied from other
+/// projects.
 fn licence_texts(folder: &Path) -> Result<Vec<String>, Failure> {
     let unread = |source| Failure::File { doing: "read", path: folder.to_owned(), source };
     let is_licence = |path: &&String| {

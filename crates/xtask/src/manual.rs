@@ -8,7 +8,7 @@ use serde_json::json;
 use crate::failure::Failure;
 use crate::project::Project;
 
-/// The parts of `docs/` that the page shows, in the order of the search's results.
+/// The folders and files of `docs/` that the page shows. The page's search lists its results in this order.
 const SHOWN: [&str; 3] = ["guide/", "reference/", "README.md"];
 
 /// Returns `manual.json`, and the pictures that no live diagram replaces.

@@ -22,7 +22,7 @@ const UNBUILT: &str = "data-build=\"unbuilt\"";
 /// The files that the service worker caches.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Keep {
-    /// The pages and their parts.
+    /// The HTML pages, and the files with hashed paths that they load.
     All,
     /// No files. Used for drafts, so that the browser does not cache a large build after each edit.
     Nothing,
@@ -85,7 +85,8 @@ impl Build {
         let mut pages: BTreeMap<_, _> = folders.map(|folder| (folder.to_owned(), Vec::new())).collect();
         // Do not cache unhashed files, or the single-script build, which duplicates the whole page.
         for name in names().filter(|name| has_hash(name) && !name.ends_with(one::ENDING)) {
-            // The file belongs to the innermost enclosing page, whose folder sorts last.
+            // Assign the file to the page in the deepest folder that contains it. Of the folders that contain it, that
+            // one sorts last.
             let mut around = pages.iter_mut().rev();
             let owner = around.find_map(|(folder, parts)| Some((name.strip_prefix(folder.as_str())?, parts)));
             if let Some((part, parts)) = owner {

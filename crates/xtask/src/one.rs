@@ -50,7 +50,7 @@ impl OneScript {
     }
 }
 
-/// Returns all of the script that follows the WebAssembly.
+/// Returns the script's JavaScript, which comes after the inlined WebAssembly.
 pub fn code(project: &Project, program: &Program, sheet: &str, scripts: &str) -> Result<String, Failure> {
     let labs = course::labs(project)?.into_iter().map(|(path, text)| (course::id(&path), text));
     let parts = [

@@ -52,7 +52,8 @@ pub fn write(project: &Project, version: &str) -> Result<(), Failure> {
     sources::record_built(project, version)
 }
 
-/// Writes the site around an optimised program into dist/.
+/// Writes the whole site into dist/: the pages with the optimised `program`, the assets for other sites, and gzipped
+/// copies.
 pub fn write_release(project: &Project, program: &Program) -> Result<(), Failure> {
     write_without_assets(project, program, Quality::Release)?;
     hosts::write(project)?;
@@ -96,8 +97,8 @@ fn write_pages(project: &Project, program: &Program) -> Result<OneScript, Failur
     Ok(one_script)
 }
 
-/// Compiles the page, the programs that bundle it, and `more`. They build in parallel, because the page's last steps leave a core
-/// idle.
+/// Compiles the page, the binaries that bundle it, and the binaries in `more`. The binaries compile in parallel with
+/// the page, because the page's last steps leave a core idle.
 pub fn compile(project: &Project, quality: Quality, more: &[Binary]) -> Result<(), Failure> {
     compile_with(project, quality, more, command::run)
 }
@@ -142,7 +143,7 @@ impl Quality {
         cargo.args(["build", "--locked", "--profile", self.profile(), "--target", WASM, "-p", PACKAGE]);
         if self == Quality::Release {
             cargo.args(["--features", "split"]);
-            // Hashing a run is cheap, so prefer the smaller SHA-2 implementation.
+            // The page spends little time on hashing runs, so choose the SHA-2 implementation with the least code.
             let small = ["--cfg", "sha2_backend_soft=\"compact\""];
             cargo.env("CARGO_ENCODED_RUSTFLAGS", flags(project.root(), &sources(), &small));
         }

@@ -21,9 +21,9 @@ const WORKER: &str = include_str!("worker.js");
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
-    /// For a page, in one piece.
+    /// For a page, as one WebAssembly module without chunks.
     Whole,
-    /// For a page, with code that the first view does not need split into chunks.
+    /// For a page, as a main module and chunks. The chunks hold the code that the first view does not need.
     Split,
     Node,
 }

@@ -13,13 +13,13 @@ use crate::project::Project;
 /// The uncommitted changes, or the last commit's if the working tree is clean.
 #[derive(Debug, Default)]
 pub struct Changes {
-    /// The packages with a changed file, except for those of the page.
+    /// The packages that have a changed file, except the packages that use Yew, which are in `page`.
     pub packages: BTreeSet<String>,
     /// The changed modules of each package. An empty set means that all of its tests must run.
     pub modules: BTreeMap<String, BTreeSet<String>>,
     /// The native packages that depend on `packages`, directly or transitively. Dev-dependencies do not count.
     pub dependents: BTreeSet<String>,
-    /// The packages of the page with a changed file.
+    /// The packages that use Yew and have a changed file.
     pub page: BTreeSet<String>,
     pub scripts: Vec<PathBuf>,
 }
@@ -139,7 +139,7 @@ fn modules(file: &Path) -> Option<Vec<String>> {
     (!names.is_empty()).then_some(names)
 }
 
-/// Whether the package uses Yew. The quick check only lints those.
+/// Whether the package uses Yew. The quick check lints such a package, but does not run its tests.
 fn is_of_page(package: &str) -> bool {
     package.starts_with("lightcone-web") && package != "lightcone-web-state"
 }

@@ -64,7 +64,7 @@ fn start(site: Site, port: Option<u16>) -> Result<Server, Failure> {
     Ok(server)
 }
 
-/// Scripts wait for this line: it means that the page works.
+/// Prints the server's address. Scripts wait for this line, and take it to mean that the page works.
 fn announce(server: &Server) {
     println!("Lightcone is at {}  (Ctrl+C stops it)", server.address());
 }
@@ -133,7 +133,8 @@ fn follow_edits(project: &Project, served: &Served, address: &str, mut version: 
             let built = show_edit(project, served, &version);
             if report(built, "The draft before this edit is still served.") {
                 println!("The draft is ready after {} s. Reload to see it.", start.elapsed().as_secs());
-                // The receiver is dropped once the figures are drawn.
+                // Ignore the error: sending fails once the figures are drawn, because the thread that draws them then
+                // drops the receiver.
                 let _ = shown.send(());
             }
         }

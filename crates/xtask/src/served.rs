@@ -85,7 +85,7 @@ mod tests {
     use super::*;
     use crate::scratch::Scratch;
 
-    /// Writes a page, a part that only this build has, and a figure. Each holds the build's name.
+    /// Writes `index.html`, a file that only this build has, and a figure. Each file contains the name `build`.
     fn write(folder: &Path, build: &str) -> Result<(), Failure> {
         fs::create_dir_all(folder).unwrap();
         for name in ["index.html", &format!("{build}.txt"), "figure.svg"] {

@@ -1,4 +1,5 @@
-//! Collects the stylesheets that stand beside the page's components. `web/src/base/style.rs` installs them by name.
+//! Collects the CSS files that lie next to the source files of the page's components. `web/src/base/style.rs` installs
+//! them by name.
 
 use serde_json::{Map, Value};
 

@@ -18,7 +18,7 @@ const HEADLESS_SHELL: &str = "chromium-headless-shell";
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Program {
     Chromium,
-    /// Headless Chromium, which opens a page in half the time.
+    /// Chromium's headless shell, which opens a page in half the time that full Chromium takes.
     HeadlessShell,
     /// Drives Chromium for the tests compiled to WebAssembly.
     Chromedriver,
@@ -254,7 +254,8 @@ pub fn install_libraries(folder: &Path, npm: &Path) -> Result<(), Failure> {
     );
     let mut install = Command::new(npm);
     install.args(["ci", "--ignore-scripts", "--no-audit", "--no-fund"]).current_dir(folder);
-    // When npm runs this build for our package, `npm ci` inherits that npm's options. Override these two.
+    // When npm runs this build to install our package, `npm ci` inherits the outer npm's options. Turn off `--global`
+    // and `--dry-run`, so that the libraries are really installed into `folder`.
     command::run(install.args(["--global=false", "--dry-run=false"]))?;
     fs::write(&installed, wanted).map_err(|source| Failure::File { doing: "write", path: installed, source })
 }

@@ -57,7 +57,8 @@ pub enum Stage {
 /// The package that checks runs against their golden hashes.
 const DETERMINISM: &str = "lightcone-determinism";
 
-/// A package without tests. Selecting it beside others makes cargo reuse the libraries of plain `cargo test`.
+/// A package without tests, whose manifest enables the library features of a plain `cargo test`. Adding it to a
+/// selection with `-p` lets cargo reuse the libraries that `cargo test` has compiled.
 const FEATURES: &str = "lightcone-features";
 
 /// The browser tests that run in Firefox by default: keyboard input, stepping and editing a run, and frames in slides.
@@ -70,7 +71,7 @@ const DRAFT_STORIES: [&str; 3] = ["raft", "stories", "story"];
 /// The browser test that computes the golden runs in the page.
 const GOLDEN: &str = "golden";
 
-/// The environment variable that makes browser tests take only a sample.
+/// The environment variable that makes browser tests run only a sample of their cases.
 const SAMPLE: &str = "LIGHTCONE_SAMPLE";
 
 impl Stage {
@@ -162,7 +163,7 @@ impl Stage {
         }
     }
 
-    /// The stage that builds the page which this stage uses.
+    /// The earlier stage that builds the page that this stage tests; `None` if this stage needs no such stage.
     fn page_builder(self) -> Option<Stage> {
         match self {
             Stage::Stories => Some(Stage::Draft),
@@ -420,7 +421,7 @@ fn summarise(report: &Report) -> ExitCode {
 fn fmt_stage(project: &Project) -> StageResult {
     StageResult::of_step(tools::component("rustfmt", "fmt").and_then(|()| {
         command::run(command::cargo().args(["fmt", "--all", "--check"]).current_dir(project.root()))?;
-        // A macro lists these modules, so cargo does not find them.
+        // A macro declares the modules in this folder, so `cargo fmt` does not find them.
         let folder = project.root().join("crates/sim/src/scenario/kinds");
         let files =
             folder.read_dir().map_err(|source| Failure::File { doing: "list", path: folder, source })?;

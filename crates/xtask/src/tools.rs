@@ -16,7 +16,8 @@ const TEST_RUNNER: &str = "wasm-bindgen-test-runner";
 /// Must match `Trunk.toml`.
 const TRUNK_VERSION: &str = "0.21.14";
 
-/// Fully optimised, each tool would take a quarter of an hour to compile.
+/// Overrides of cargo's release profile for installing tools. Fully optimised, each tool would take a quarter of an
+/// hour to compile.
 const QUICK_PROFILE: [(&str, &str); 4] = [
     ("CARGO_PROFILE_RELEASE_LTO", "off"),
     ("CARGO_PROFILE_RELEASE_CODEGEN_UNITS", "16"),
@@ -50,7 +51,8 @@ pub fn path_with_trunk(project: &Project) -> Result<OsString, Failure> {
     })
 }
 
-/// The version must exactly match the library's. Unoptimised, these programs are three times slower.
+/// The package of wasm-bindgen's programs. Its version must exactly match that of the `wasm-bindgen` library in the
+/// lock file. It is built at `opt-level` 1, because unoptimised its programs are three times slower.
 fn wasm_bindgen(project: &Project) -> Result<Package, Failure> {
     Ok(Package { name: "wasm-bindgen-cli", version: project.locked_version("wasm-bindgen")?, opt_level: "1" })
 }

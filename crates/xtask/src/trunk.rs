@@ -1,4 +1,5 @@
-//! The hook of `Trunk.toml`. Trunk compiles and binds the program, and the hook writes the whole site around it.
+//! The build hook that `Trunk.toml` runs. Trunk compiles the page's WebAssembly and generates its JavaScript bindings.
+//! The hook then writes the rest of the site.
 
 use std::{env, fs};
 
@@ -23,7 +24,8 @@ pub fn complete(project: &Project) -> Result<(), Failure> {
         return page::write_release(project, &program);
     }
 
-    // Figures that lag behind an edit are better than a minute's wait after each edit.
+    // Reuse the figures that were drawn earlier, even if an edit has outdated them: redrawing would add a minute to
+    // every edit.
     page::write_draft_of(project, &program)?;
     if hosts::drawn_figures(project).is_dir() {
         return hosts::copy_figures(project);

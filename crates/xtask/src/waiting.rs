@@ -16,12 +16,12 @@ use crate::project::Project;
 /// The README's picture.
 const PICTURE: &str = "docs/pictures/story.png";
 
-/// Answers every request to a site, until it is dropped.
+/// While this value exists, the site answers every request with the waiting page.
 pub struct WaitingPage {
     site: Site,
     /// The page, with a placeholder for the status.
     template: String,
-    /// The last compiler's output, from its first error on.
+    /// The output of the last cargo run, from its first error on.
     errors: String,
 }
 
@@ -40,7 +40,8 @@ impl WaitingPage {
 
     /// Runs cargo, and shows its progress both here and in the terminal.
     pub fn compile(&mut self, cargo: &mut Command) -> Result<(), Failure> {
-        // Only cargo's progress bar tells the total, and cargo leaves it out when it writes to a pipe.
+        // Force cargo's progress bar, the only output that gives the total to build. By default, cargo omits the bar
+        // when it writes to a pipe.
         cargo.env("CARGO_TERM_PROGRESS_WHEN", "always").env("CARGO_TERM_PROGRESS_WIDTH", "79");
         let is_terminal = io::stderr().is_terminal();
         if is_terminal && ["NO_COLOR", "CARGO_TERM_COLOR"].iter().all(|name| env::var_os(name).is_none()) {

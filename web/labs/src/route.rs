@@ -10,12 +10,13 @@ use crate::reader::way::Course;
 pub const HOMEWORK: &str = "homework";
 pub const PROGRAM: &str = "program/";
 pub const LECTURES: &str = "lectures";
-/// These begin the addresses of a topic's drill, of its missed cases, and of one fixed question.
+/// The route prefixes for a topic's drill (`PRACTICE`), its missed cases (`REVIEW`), and one fixed question
+/// (`QUESTION`).
 pub const PRACTICE: &str = "practice";
 pub const REVIEW: &str = "review";
 pub const QUESTION: &str = "question";
 
-/// A page with parts of its own, such as the manual, gets the whole `path` and reads the rest of it.
+/// A page under `labs/`. One with subpages, such as the manual, gets the whole `path` and parses it itself.
 pub enum Route<'a> {
     /// The list of labs.
     Home,

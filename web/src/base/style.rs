@@ -1,8 +1,8 @@
-//! Installs the stylesheets, which live beside their components. The build puts them into the program's script
-//! (`crates/xtask/src/sheets.rs`), so that an edit of one compiles nothing.
+//! Installs the stylesheets, which live beside their components. The build puts them into the page's JavaScript
+//! (`crates/xtask/src/sheets.rs`), so that editing one recompiles no Rust.
 //!
-//! The page's content security policy forbids `<style>` elements and `style` attributes. So sheets are adopted, and
-//! inline styles are set as a property (`~style={…}`).
+//! The page's content security policy forbids `<style>` elements and `style` attributes. So sheets are added through
+//! `adoptedStyleSheets`, and inline styles are set as a property (`~style={…}`).
 
 use std::cell::RefCell;
 
@@ -28,7 +28,7 @@ const FIRST: [&str; 8] = [
 /// Installs the typeface, and the stylesheets of the initial view and the diagram.
 pub fn begin() {
     for face in &FACES {
-        // If the browser refuses the face, a fallback takes its place.
+        // If the browser rejects this font, it uses a fallback font.
         let _ = add_face(face);
     }
     let (light, dark) = (variables(Theme::Light), variables(Theme::Dark));
@@ -42,7 +42,7 @@ pub fn adopt_file(name: &'static str) {
     }
 }
 
-/// Installs the rules that a library gives, once.
+/// Installs CSS that is given as a string, such as a library crate's, once.
 pub fn adopt(rules: &'static str) {
     if is_first_use(rules) {
         put(rules);
@@ -69,7 +69,7 @@ fn file(name: &str) -> String {
     })
 }
 
-/// A face that is made from bytes needs no request, so it also works offline and in a saved file.
+/// Registers a font from its embedded bytes. That needs no request, so it also works offline and in a saved file.
 fn add_face(face: &Face) -> Result<JsValue, JsValue> {
     let descriptors = Object::new();
     Reflect::set(&descriptors, &"weight".into(), &face.weight.into())?;

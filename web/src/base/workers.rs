@@ -4,7 +4,7 @@
 //! and again to work for a moment. Each answer is the piece's whole state, as JSON. So a piece can begin again
 //! elsewhere: if a worker fails, or none can start, the page's own thread tries the same pieces in short slices.
 //!
-//! A worker runs the page's program a second time (`crates/xtask/src/worker.js`).
+//! Each worker runs another instance of the page's WebAssembly program (`crates/xtask/src/worker.js`).
 
 use std::cell::{Cell, RefCell};
 use std::future::pending;
@@ -25,13 +25,14 @@ use crate::base::lazy::Part;
 
 /// The time for which a worker works before it answers.
 const WORKER_SLICE_MS: f64 = 100.0;
-/// The same for the page's own thread, which takes no input meanwhile.
+/// The length of a slice on the page's own thread, which handles no input meanwhile.
 const OWN_SLICE_MS: f64 = 32.0;
-/// A browser fires a hidden tab's timers at most once a second, so short slices would leave it idle.
+/// The length of a slice in a hidden tab. Browsers fire its timers at most once a second, so with short slices it would
+/// mostly be idle.
 const HIDDEN_SLICE_MS: f64 = 900.0;
 const WATCH_INTERVAL_MS: u32 = 150;
-/// The time in which a worker must have fetched its code. A silent network would otherwise hold up work that the page
-/// can do alone.
+/// The timeout for a worker to fetch its code. Without it, a stalled download would hold up work that the page can do
+/// alone.
 const START_LIMIT_MS: u32 = 10_000;
 
 /// A computation, as the page sees it.
@@ -65,7 +66,7 @@ pub trait Piece: Sized + 'static {
     fn state(&self) -> Self::State;
 }
 
-/// A kind of piece, by its name.
+/// The name of a kind of piece, and the chunk that starts such pieces.
 pub type Chunk = (&'static str, &'static Part<String, Starting>);
 
 /// A piece whose type is erased. It takes the length of a slice and [`Plan::is_cancelled`], and returns JSON.
@@ -74,7 +75,7 @@ pub type Starting = std::pin::Pin<Box<dyn Future<Output = Option<Slicer>>>>;
 
 #[derive(Serialize, Deserialize)]
 struct Request {
-    /// The kind and the input of a piece that replaces the present one.
+    /// If set, the worker drops its current piece and starts this one: the name of its kind, and its input as JSON.
     begins: Option<(String, String)>,
     is_cancelled: bool,
 }
@@ -111,7 +112,8 @@ pub async fn answer(request: &str, chunks: &[Chunk]) -> Option<String> {
     }
 
     let Request { begins, is_cancelled } = serde_json::from_str(request).ok()?;
-    // The first answer comes at once, so that the page can tell a slow start from a slow step.
+    // Answer a piece's first request without doing any work, so that the page's `START_LIMIT_MS` applies only to
+    // starting, and not to a slow step.
     let ms = if begins.is_some() { 0.0 } else { WORKER_SLICE_MS };
     if let Some((kind, input)) = begins {
         PIECE.take();

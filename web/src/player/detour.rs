@@ -1,4 +1,5 @@
-//! A detour from a presented beat: the beat's run in the sandbox's own presentation, until the lecturer returns.
+//! A *detour*: the lecturer leaves a lecture's prepared beats to experiment with the current run. The sandbox presents
+//! that run with its own tools, until the lecturer returns to the beat.
 
 use std::cell::RefCell;
 use std::rc::Rc;

@@ -1,5 +1,5 @@
-//! The numbered steps of an embedded run: a first moment, and each event or each main beat of the story after it.
-//! They follow the reader's edits.
+//! The numbered steps of an embedded run: its starting moment, and then each event, or in a story each main beat. The
+//! steps are recomputed when the reader edits the run.
 //!
 //! Other people's slides refer to these steps by number, so the numbering must not change, even where *Next* stops
 //! elsewhere.
@@ -29,7 +29,8 @@ struct Moments {
     run: Run,
     /// The playhead's position at each step. Never empty.
     keys: Vec<Key>,
-    /// Whether the network holds all messages and something is pending. Releasing it is one more step.
+    /// Whether the network holds all messages, and a message or timer is pending. Letting it happen counts as one more
+    /// step.
     is_held: bool,
 }
 

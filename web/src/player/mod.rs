@@ -28,12 +28,13 @@ use crate::state::config::{Config, StageProps};
 use crate::state::doc::{DocumentAction, OpenDocument};
 use crate::state::lecture::{Lecture, PlayerCommand};
 
-/// The configuration that every route adds to: the sandbox's keys and buttons move through the run on the screen.
+/// The base `Config` that every route extends. With it, the sandbox's keys and buttons move the playhead of the
+/// displayed run.
 pub fn config() -> Config {
     Config { player: Callback::from(|(actions, command)| execute(&actions, command)), ..Config::default() }
 }
 
-/// The presenter of whichever run is on the screen.
+/// Returns the `Config::presenter` that presents the displayed run, with its caption and overlays.
 pub fn presenter() -> Callback<StageProps, Html> {
     Callback::from(|props| html! { <Lazy key="stage" part={STAGE.with(props)} /> })
 }
@@ -42,7 +43,7 @@ pub fn presenter() -> Callback<StageProps, Html> {
 fn execute(actions: &Actions, command: PlayerCommand) {
     let (lecture, doc) = (*actions.lecture.get(), &actions.doc);
 
-    // These menus would cover what the move shows.
+    // Close the menus for clock skew and for a message, which would cover the events that the playhead advances to.
     if matches!(command, PlayerCommand::Beat(_) | PlayerCommand::Step)
         && matches!(*actions.pop.get(), Some(Pop::Skew | Pop::Message(..)))
     {
@@ -96,8 +97,8 @@ pub trait Sequence {
     /// Puts a position on the screen. `index` is less than the count.
     fn show(&self, actions: &Actions, index: usize);
 
-    /// Whether the reader's edits survive `show`. If not, a move past either end does nothing, so that one press too
-    /// many loses no work.
+    /// Whether the reader's edits survive `show`. If not, trying to go past either end of the sequence does nothing, so
+    /// that one press too many loses no work.
     fn keeps_edits(&self) -> bool;
 }
 

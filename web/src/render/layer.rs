@@ -44,7 +44,7 @@ pub fn Layer(props: &LayerProps) -> Html {
     let edges = use_context::<Edges>();
     let (group, ..) = &*use_memo((props.layer.name, edges), |(name, edges)| {
         let group = Rc::new(RefCell::new(Group::new(props.layer.clone(), edges.clone())));
-        // Scrolling patches the group, and renders no component.
+        // On scrolling, update the SVG group directly, without re-rendering a Yew component.
         let scrolled = group.clone();
         let released = group.clone();
         let hold = shows_state(LayerKind::named(name))

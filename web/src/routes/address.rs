@@ -180,8 +180,8 @@ fn state_number() -> Option<u32> {
     history().state().ok()?.as_f64().map(|number| number as u32)
 }
 
-/// The number of the document that the page starts with. Chromium forgets the history's state if the address is replaced
-/// while a reload is under way.
+/// The number of the document that the page starts with, from `history.state`. After a reload, falls back on
+/// `REPLACED`, because Chromium loses that state if the URL is replaced while the reload is under way.
 fn number_at_start() -> Option<u32> {
     state_number().or_else(|| keep::get(REPLACED).filter(|_| dom::is_reloaded())?.parse().ok())
 }
@@ -237,7 +237,8 @@ fn write(address: &mut Address) {
         keep::keep_history(doc.number, doc.history());
         address.history = Some((doc.number, doc.history().clone()));
     }
-    // Branches rarely change, and an unchanged list keeps its pointer.
+    // Store the branches only if they have changed. That is rare, and cheap to detect, because an unchanged list keeps
+    // its pointer.
     let is_kept = |kept: &Branches| Rc::ptr_eq(&kept.list, &doc.branches.list) && *kept == doc.branches;
     if !doc.branches.list.is_empty() && !address.branches.as_ref().is_some_and(is_kept) {
         keep::keep_branches(doc.number, &doc.branches);
@@ -248,7 +249,8 @@ fn write(address: &mut Address) {
 /// Handles Back, Forward, and an address that was changed by hand.
 fn navigate(actions: &Actions) {
     if welcome::is_requested() {
-        // Forget the documents, or leaving the page would write one into the welcome's address.
+        // Forget the documents. Otherwise, unloading the page would overwrite the welcome page's URL with a document's
+        // link.
         drop(ADDRESS.take());
         let _ = window().location().reload();
         return;

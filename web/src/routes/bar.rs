@@ -1,4 +1,4 @@
-//! The bar of the routes that are pages of text.
+//! The top bar, with the site's links and search, for the routes that are pages of text.
 
 use yew::prelude::*;
 

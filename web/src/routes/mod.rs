@@ -1,4 +1,4 @@
-//! Each route reads its address and mounts the parts. The routes of the labs are in `web/labs`.
+//! The routes. Each parses its URL and mounts its components. The routes of the labs are in `web/labs`.
 
 pub mod address;
 pub mod app;

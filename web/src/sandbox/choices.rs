@@ -62,7 +62,7 @@ pub fn focus_choice(is_down: bool) {
         ".sheet .inbox-choice:enabled",
         ".inbox-choice:enabled",
         ".next-choice:enabled",
-        // The panel is hidden while presenting.
+        // The buttons of the *Next* panel. Skip them during a presentation, which hides that panel.
         ".page:not(.presenting) .waits .next-acts > :first-child:enabled",
     ];
     let mut lists = lists.into_iter().filter_map(|selector| document().query_selector_all(selector).ok());

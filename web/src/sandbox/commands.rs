@@ -44,7 +44,7 @@ pub(crate) fn execute(actions: &Actions, command: Command) {
     let to_player = |command| actions.command(command);
     let dispatch = |action| actions.doc.dispatch(action);
     let toggle = |other: Pop| actions.pop.set((pop.as_ref() != Some(&other)).then_some(other));
-    // The import sheet hides the run, so ignore commands for it.
+    // The import sheet hides the run, so ignore commands that act on the run.
     if matches!(pop, Some(Pop::Files(..))) && !matches!(command, Command::Escape | Command::Large) {
         return;
     }
@@ -108,7 +108,7 @@ pub(crate) fn execute(actions: &Actions, command: Command) {
             }
         }
         Command::Escape => {
-            // Each press dismisses one thing, from the open menu down to the presentation.
+            // Each press of Escape dismisses only the first of these that applies.
             if pop.is_some() {
                 actions.pop.set(None);
             } else if pick.is_some() {

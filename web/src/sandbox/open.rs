@@ -89,7 +89,7 @@ impl Actions {
     }
 
     /// Clears the selection when an edit removes the selected event or message. Also applies a scene's initial
-    /// selection once playback reaches its stop.
+    /// selection once the playhead reaches `opens.stop`, where the scene's playback ends.
     pub(super) fn track_selection(&self) -> Subscription {
         let (actions, before) = (self.clone(), RefCell::new(self.doc.get()));
         self.doc.subscribe(move || {
@@ -106,7 +106,7 @@ impl Actions {
         })
     }
 
-    /// Puts a started document on the screen.
+    /// Puts a document whose run has been started on the screen.
     pub(crate) fn replace(&self, (doc, view_state): (OpenDocument, ViewState)) {
         self.next_request(false);
         // An open menu belongs to the previous document, or would cover a run that starts to play.

@@ -89,7 +89,8 @@ pub fn Views(props: &ViewsProps) -> Html {
     let editor = if has_room && view_state.has_text && doc.scenario.has_moves() {
         super::moves::editor()
     } else {
-        // A lecturer draws logical clocks in front of the class.
+        // A sketch with logical clocks keeps its editor in a presentation, because a lecturer draws such sketches in
+        // front of the class.
         let has_clocks = matches!(view_state.view.stamps, Stamps::Lamport | Stamps::Vector);
         sketch::editor(&actions.config, with, has_room || props.is_bare && has_clocks)
     };

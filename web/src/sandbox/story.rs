@@ -1,4 +1,4 @@
-//! The choice between the story, its states and all messages.
+//! Switches between three pictures of a run: the story, the story's states, and all messages.
 
 use yew::prelude::*;
 
@@ -13,7 +13,8 @@ impl Actions {
         !self.config.arranges_views && self.preferences.get().story
     }
 
-    /// Chooses the view of a document that names none. The choice is made once, so that no edit turns the story on.
+    /// Decides between the story and all messages, if the document does not say. The result is stored in the view
+    /// state, so that a later edit cannot switch to the story.
     pub(crate) fn with_usual_view(&self, doc: &OpenDocument, view_state: ViewState) -> ViewState {
         let is_usual = || self.prefers_story() && doc.suits_story();
         ViewState { story: Some(view_state.story.unwrap_or_else(is_usual)), ..view_state }
@@ -32,7 +33,8 @@ impl Actions {
         [self.view_state.subscribe(copy.clone()), self.doc.subscribe(copy)]
     }
 
-    /// Shows the story, and ends everything that needs all messages.
+    /// Shows the story. Clears the selection, the chosen verdict and the highlight of the last edit, which may need all
+    /// messages to be drawn.
     pub(super) fn show_story(&self) {
         self.pick.set(None);
         self.chosen.set(None);

@@ -39,7 +39,7 @@ pub struct Actions {
     pub pop: Store<Option<Pop>>,
     /// The consistency verdict that is drawn on the diagram.
     pub chosen: Store<Option<Chosen>>,
-    /// The consistency models whose violation a lab's step is about.
+    /// The consistency models that the current lab step claims its run violates.
     pub claimed_models: Store<Vec<Model>>,
     pub focus_links: Store<FocusLinks>,
     /// Takes the clicks on the diagram while a lab asks the reader to point at a mark.
@@ -69,7 +69,8 @@ pub enum Pop {
     Span(NodeId, Ns, Ns, (f64, f64)),
     /// A message's menu, and its position in the window.
     Message(MsgId, (f64, f64)),
-    /// The menu of the messages that wait for a node (`None`: those that would change nothing), and its position.
+    /// The menu of the held messages to a node, and its position. With `None`, it lists the held messages whose
+    /// delivery would change nothing.
     Inbox(Option<NodeId>, (f64, f64)),
     /// The menu of the waiting timers, and its position in the window.
     Timers((f64, f64)),
@@ -78,7 +79,7 @@ pub enum Pop {
     Call(Verb),
     TimeOut,
     Crash,
-    /// Asks what becomes of the messages of a node that crashes.
+    /// Asks whether the in-flight messages of a node that is about to crash still arrive, or are lost.
     CrashWithMessages(NodeId),
     /// Asks whether to deliver or lose the messages that the reader has held back as “Late”.
     Late,
@@ -139,7 +140,7 @@ impl Actions {
         }
     }
 
-    /// Has a spare client call `op` at `server`, and closes the open menu.
+    /// Has a client, preferably an idle one, call `op` at `server`. Closes the open menu.
     pub fn call(&self, op: String, server: NodeId) {
         self.pop.set(None);
         self.doc.dispatch(DocumentAction::Call { op, server, is_still: matches(STILL) });

@@ -19,12 +19,13 @@ pub struct Config {
     pub arranges_views: bool,
     /// Whether each scene starts its run afresh, and so looks the same however the reader reached it.
     pub restarts_scenes: bool,
-    /// The endings of the dropped files that the route opens itself.
+    /// The extensions, such as `.md`, of the dropped files that the route opens itself, and that the sandbox therefore
+    /// ignores.
     pub own_files: &'static [&'static str],
     /// Carries out the commands of the sandbox's keys and buttons.
     pub player: Callback<(Actions, PlayerCommand)>,
-    /// Draws a presentation's part between the diagram and the transport. `None` if the route has no presentation, or
-    /// draws its own around the sandbox.
+    /// Renders a presentation's caption and overlays, between the diagram and the playback controls. `None` if the
+    /// route has no presentation, or draws its own around the sandbox.
     pub presenter: Option<Callback<StageProps, Html>>,
     /// Called before the reader copies a link, so that the route can bring its address up to date.
     pub oncopy: Callback<()>,

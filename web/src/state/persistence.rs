@@ -17,7 +17,8 @@ thread_local! {
     static ANSWER: OnceCell<Option<Promise>> = const { OnceCell::new() };
 }
 
-/// Asks once in each tab, because Firefox passes the question on to the reader. `None` if the browser cannot be asked.
+/// Requests persistent storage. Does so only once in each tab, because Firefox prompts the reader. `None` if the
+/// browser cannot be asked.
 pub fn ask() -> Option<Promise> {
     let request = || {
         let storage = window().navigator().storage();
@@ -25,7 +26,8 @@ pub fn ask() -> Option<Promise> {
         keep::set(ASKED, "yes");
         let answer = answer.ok()?;
 
-        // A sandboxed frame rejects the request, and most callers do not wait for it.
+        // Await the promise here, so that a rejection is never unhandled: a sandboxed iframe rejects it, and most
+        // callers ignore it.
         let handled = JsFuture::from(answer.clone());
         spawn_local(async move { _ = handled.await });
         Some(answer)

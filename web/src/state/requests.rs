@@ -10,7 +10,7 @@ use crate::base::hooks::latest::use_latest;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Request {
-    /// Shows all panels, unless the named one is among those shown.
+    /// If the named panel is not among those shown, switches to showing all panels.
     ListPanel(&'static str),
     /// Brings the named panel to the front, and unfolds it.
     UnfoldPanel(&'static str),
@@ -23,9 +23,10 @@ pub enum Request {
     Answer(usize),
     /// Applies the partition in the open editor.
     Cut,
-    /// Names the node at which to call, crash or skew.
+    /// Passes a clicked node to the open tool that is waiting for one, such as a call, a crash or the partition editor.
     Aim(NodeId),
-    /// Goes to the last change of a program's variable, by its place among the fields of the node's view.
+    /// Goes to the last change of a program's variable on this node. The number is the variable's index among the
+    /// fields of the node's view.
     LastChange(NodeId, usize),
     /// Goes to the next or the previous difference between two branches.
     Difference {

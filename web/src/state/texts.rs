@@ -1,8 +1,8 @@
 //! The texts that the reader has typed, in the storage that all tabs share.
 //!
-//! Texts of one kind form a family, such as the attempts at one exercise. The family's name is the key of its main text,
-//! and the others add `~` and a number. An editor overwrites only a text that it has shown. Any other text, such as one
-//! that a second tab has changed, stays beside the new one.
+//! Texts of one kind form a *family*, such as the attempts at one exercise. The family's main text is stored under the
+//! family's name, and each other text under that name plus `~` and a number. An editor overwrites only a text that it
+//! has shown. If a second tab has changed that text, for example, the editor stores its own under a new key.
 
 use std::cell::Cell;
 use std::cmp::Reverse;
@@ -41,7 +41,7 @@ impl Kept {
         get(&self.key).as_ref() == Some(&self.text)
     }
 
-    /// Does nothing if another tab has changed the text.
+    /// Deletes the text from storage, unless another tab has changed it.
     pub fn remove(&self) {
         if let Some(storage) = keep::browser().filter(|_| self.is_current()) {
             let _ = storage.remove_item(&self.key);
@@ -122,7 +122,8 @@ pub struct Keeper {
 }
 
 impl Keeper {
-    /// Continues the stored text that equals `text`. If there is none, the first change adds one.
+    /// Creates a keeper that overwrites the family's stored text that equals `text`. If there is none, the first change
+    /// adds a new one.
     pub fn new(family: String, text: &str) -> Keeper {
         let mut keeper =
             Keeper { family, own: None, typed: text.to_owned(), is_apart: false, has_failed: false };
@@ -163,7 +164,7 @@ impl Keeper {
         }
     }
 
-    /// Makes `text` the family's main text. The former one stays beside it.
+    /// Makes `text` the family's main text. The former main text is kept under a new key.
     pub fn make_main(&mut self, text: &str) {
         self.has_failed = self.move_to(self.family.clone(), text, get(&self.family)).is_none();
     }
@@ -177,7 +178,8 @@ impl Keeper {
         self.move_to(key, text, spare)
     }
 
-    /// Writes both texts or neither.
+    /// Stores `text` under `key`, and the backup copy `spare` under a new key. If either write fails, neither is
+    /// stored.
     fn move_to(&mut self, key: String, text: &str, spare: Option<String>) -> Option<()> {
         let spare = match spare {
             Some(spare) => Some(write(new_key(&self.family), &spare)?),

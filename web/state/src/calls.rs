@@ -19,7 +19,8 @@ pub struct Verb {
     pub template: String,
 }
 
-/// The first two kinds of call, or three if the workload needs them, as for lock, write and unlock.
+/// The kinds of call that get a button. Unless the protocol declares them, these are the first two kinds, or three if
+/// the workload has that many, such as lock, write and unlock.
 pub fn verbs(scenario: &Scenario) -> Vec<Verb> {
     if scenario.workload.clients == 0 {
         return Vec::new();
@@ -57,7 +58,7 @@ pub fn suggestions(scenario: &Scenario) -> Vec<String> {
     }
 }
 
-/// A program has no samples: its workload names its operations.
+/// The protocol's sample operations. A program has none, because its workload names its operations.
 fn samples(scenario: &Scenario) -> &'static [&'static str] {
     protocol(&scenario.protocol).filter(|entry| !entry.is_program()).map_or(&[], |entry| entry.ops)
 }
@@ -96,13 +97,14 @@ impl Verb {
         let scenario = session.scenario();
         let mut used: Set<String> =
             session.trace().ops().filter_map(|call| Some(session.op(call.id)?.0)).collect();
-        // A run may spell a call differently from its script.
+        // Include the script's calls too, because the trace may format an operation differently from the script.
         used.extend(scenario.script.iter().filter_map(|entry| match &entry.action {
             Action::Op { op, .. } => Some(op.clone()),
             _ => None,
         }));
 
-        // Tea and coffee are easier to tell apart than v1 and v2.
+        // For proposals and sends, prefer the protocol's sample values: "tea" and "coffee" are easier to tell apart
+        // than "v1" and "v2".
         let takes_words = matches!(self.name.as_str(), "Propose" | "Send");
         let worded = samples(scenario).iter().filter(|op| takes_words && name_of(scenario, op) == self.name);
         let counted = (1..=used.len() as u32 + 1).map(|number| numbered(&self.template, number));

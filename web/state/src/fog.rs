@@ -7,14 +7,15 @@ use crate::run::Run;
 use crate::view_state::ViewState;
 
 impl ViewState {
-    /// The node as which the reader sees the run.
+    /// The node from whose point of view the run is shown, if any.
     pub fn viewer(&self) -> Option<NodeId> {
         self.question?.viewer()
     }
 }
 
 impl OpenDocument {
-    /// The document with `knowledge` in place of its run. It is only for drawing.
+    /// A copy of the document, only for drawing, whose run is replaced by `knowledge`: the part of the run that one
+    /// node can know.
     pub fn in_fog(&self, knowledge: Run) -> OpenDocument {
         let mut doc = self.clone();
         doc.wants_story = self.is_story();

@@ -23,8 +23,8 @@ pub fn here(session: &dyn Session, script: &[Entry], now: Key) -> Instant {
     (now.at, event.max(entry).map_or(0, |rank| rank.saturating_add(1)))
 }
 
-/// Returns the instant for an action at a chosen time: before that time's events, but after the crash or pause that it
-/// ends.
+/// Returns the instant for an action at a chosen time: before that time's events. A `Recover` or `Resume` instead comes
+/// after its node's events at that time, so that it follows the crash or pause that it ends.
 pub fn at(trace: &Trace, at: Ns, action: &Action) -> Instant {
     let (Action::Recover { node } | Action::Resume { node }) = *action else { return (at, 0) };
     let last = trace.event(EventId { node, index: trace.node_count_until(node, Key::end_of(at)) });
@@ -61,7 +61,7 @@ pub fn pending(session: &dyn Session, now: Key) -> Vec<Pending> {
     pending
 }
 
-/// The cuts that stand at `now`.
+/// The link cuts that are in force at `now`.
 pub fn cuts(trace: &Trace, now: Key) -> impl Iterator<Item = &CutSpan> {
     trace.cuts().iter().filter(move |span| (span.from..span.to).contains(&now.instant()))
 }

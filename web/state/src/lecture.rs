@@ -42,7 +42,7 @@ pub enum PlayerCommand {
     Notes,
     /// Starts or ends the presentation.
     Present,
-    /// Leaves a presented beat for the sandbox's tools.
+    /// Starts a detour: lets the lecturer experiment with the presented run, using the sandbox's tools.
     Detour,
     /// Returns from a detour, or else ends the presentation.
     Back,
@@ -64,8 +64,8 @@ impl Caption {
         }
     }
 
-    /// Replaces the caption with the document's notice, or else with the invitation. A notice keeps the
-    /// invitation's advice.
+    /// Replaces the caption with the document's notice, or else with `invitation`, the prompt for an untouched run.
+    /// With both, the invitation's advice is appended to the notice.
     #[must_use]
     pub fn with_notice(self, doc: &OpenDocument, invitation: Option<Invitation>) -> Caption {
         if let Some(notice) = &doc.notice {

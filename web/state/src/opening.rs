@@ -33,7 +33,7 @@ pub struct Scenes {
     pub is_loading: bool,
 }
 
-/// A lecturer's excursion from a presented beat.
+/// The state kept while a lecturer experiments with a presented beat's run in the sandbox.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Detour {
     /// The beat's playhead.

@@ -13,7 +13,8 @@ pub enum Pick {
 }
 
 impl Pick {
-    /// The same mark in a trace that may be one node's knowledge. `None` if the mark is in the fog.
+    /// Translates this selection to `trace`, which may be only the part of the run that one node can know. `None` if
+    /// that part lacks the mark.
     pub fn in_sight(self, trace: &Trace) -> Option<Pick> {
         match self {
             Pick::Event(id) => trace.id_in_sight(id).map(Pick::Event),

@@ -12,7 +12,7 @@ use crate::doc::OpenDocument;
 use crate::search::Search;
 use crate::view_state::{Opens, ViewKind, ViewState};
 
-/// The lanes of more nodes do not fit into one view.
+/// The maximum number of nodes in a story. With more, the lanes do not fit into one view.
 pub const MAX_NODES: usize = 32;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -122,7 +122,7 @@ impl ViewState {
         is_chosen && is_usual && !is_framed && !is_searched && !self.is_inspecting
     }
 
-    /// Returns this view state with all that `wants_story` asks for.
+    /// Returns this view state with the story chosen, and with every option reset that would make `wants_story` false.
     #[must_use]
     pub fn into_story(self) -> ViewState {
         let view = View {

@@ -34,9 +34,11 @@ const PORTION: u64 = 1_024;
 const GROWTH: usize = 4;
 /// The event limit of `Run::whole`.
 const LONGEST: u64 = 200_000;
-/// Up to this many events, the checksum of `Run::seal` follows the playhead.
+/// While the playhead is within this many events of the start, `Run::seal` hashes the run only up to about the
+/// playhead.
 const FEW_EVENTS: usize = 500;
-/// The checksum follows the playhead in strides of this many events, so that most steps hash nothing.
+/// `Run::seal` rounds the playhead down to a multiple of this many events, so that most steps reuse the cached
+/// checksum.
 const SEAL_STRIDE: usize = 50;
 
 pub fn protocol(name: &str) -> Option<&'static ProtocolEntry> {
@@ -67,7 +69,7 @@ pub fn is_same_run(one: &Scenario, other: &Scenario) -> bool {
 
 /// A run's event count, and the time that it has reached.
 type Extent = (usize, Ns);
-/// A story, and the extent of the run from which it was cut.
+/// A story, and the run's extent when the story was computed.
 type CachedStory = Option<(Extent, Rc<Story>)>;
 /// The cached result of `Run::endings`, with its patch and the run's version. The weak pointer keeps it only while a
 /// component shows it.
@@ -272,7 +274,7 @@ impl Run {
         Ref::map(self.session.borrow(), |session| &**session)
     }
 
-    /// The run's episodes, at least as far as it is drawn. They are cut once for each redraw.
+    /// The run's story, covering at least the part that is drawn. It is computed at most once for each redraw.
     pub fn story(&self) -> Rc<Story> {
         let mut cached = self.story.borrow_mut();
         cached.take_if(|(extent, _)| *extent < self.seen);
@@ -280,7 +282,8 @@ impl Run {
         cached.get_or_insert_with(cut).1.clone()
     }
 
-    /// Both endings of the edit that `patch` takes back.
+    /// Compares the run with and without one edit, for *Both endings*. `patch` is the change to the scenario that
+    /// undoes that edit.
     pub fn endings(&self, patch: &Value) -> Result<Rc<Endings>, String> {
         let mut cached = self.endings.borrow_mut();
         let (known, version, endings) = &*cached;

@@ -10,7 +10,7 @@ pub struct Search {
     pub text: IString,
     /// The results. `None` if the query is empty or invalid.
     pub found: Option<Found>,
-    /// The number of requests to move between results, and whether the last one was backward.
+    /// Counts the reader's jumps to the next or previous result. The flag is whether the last jump was backward.
     pub steps: (u32, bool),
     /// The number of `steps` already handled.
     pub gone: u32,

@@ -48,7 +48,8 @@ pub fn members(scenario: &Scenario, now: Key) -> Option<Vec<NodeId>> {
     Some((0..scenario.nodes).map(NodeId::server).filter(is_member).collect())
 }
 
-/// If `op` adds the server after the last one: the scenario in which that server waits outside the cluster.
+/// If `op` adds the first server that the scenario lacks, such as D after A to C: the scenario with that server
+/// present, but not yet a member of the cluster.
 pub(super) fn with_joining_server(scenario: &Scenario, op: &str) -> Option<Scenario> {
     if !named(op, ADD).contains(&NodeId::server(scenario.nodes)) {
         return None;
@@ -60,7 +61,8 @@ pub(super) fn with_joining_server(scenario: &Scenario, op: &str) -> Option<Scena
     Some(larger)
 }
 
-/// A quiet run with the same set-up and `nodes` servers, if the set-up allows that many.
+/// A scenario with the same settings and `nodes` servers, whose workload makes no calls. `None` if the settings do not
+/// allow that many servers.
 pub fn resized(scenario: &Scenario, nodes: u16) -> Option<Scenario> {
     let mut resized = quiet(Scenario { nodes, ..scenario.clone() });
     resized.params.remove("start");

@@ -7,7 +7,7 @@ use lightcone_diagram::{Layout, TimeScale};
 use lightcone_sim::order::Key;
 use lightcone_sim::time::Ns;
 
-/// The most simulated time that one playback frame skips in a break of the axis.
+/// The maximum simulated time that one playback frame skips where the time axis compresses an idle period.
 const LEAP: Ns = Ns::ms(250);
 
 #[derive(Clone)]
@@ -54,7 +54,8 @@ impl Shown {
         passed.max(Ns(evenly.0 / 3 + 1))
     }
 
-    /// Adjusts the simulated time `passed` in one playback frame, to speed through breaks in the axis.
+    /// Increases the simulated time `passed` in one playback frame, to speed through idle periods that the time axis
+    /// compresses.
     pub fn pace(&self, now: Key, passed: Ns) -> Ns {
         let shown = self.0.borrow();
         let Some((Plan(layout), px_per_s)) = shown.as_ref() else { return passed };

@@ -13,7 +13,8 @@ use crate::doc::OpenDocument;
 use crate::run::protocol;
 use crate::{calls, gesture};
 
-/// The protocols whose illustration tells more than their messages. `ViewState::of` opens any run of `services` as tiers.
+/// The protocols that an illustration, such as a ring, explains better than a diagram of messages. `services` is not
+/// listed, because `ViewState::of` already opens all its runs with the illustration of tiers.
 const ILLUSTRATED: [&str; 3] = ["sharding", "plumtree", "itc"];
 
 /// The caption of a run that the reader has not touched yet.
@@ -71,7 +72,8 @@ impl OpenDocument {
             && session.pending(self.now).iter().any(|it| is_time_out(it.what))
     }
 
-    /// `None` unless a quiet run stands at its start.
+    /// The caption that invites the reader's first action. `None` unless the run is quiet and unedited, and the
+    /// playhead is at its start.
     pub fn invitation(&self) -> Option<Invitation> {
         if !self.is_untouched() {
             return None;

@@ -7,7 +7,7 @@ use std::rc::{Rc, Weak};
 pub trait Reducer {
     type Action;
 
-    /// Returns the next value. Returning `self` tells subscribers nothing.
+    /// Returns the next value. If that is `self`, subscribers are not notified.
     fn reduce(self: Rc<Self>, action: Self::Action) -> Rc<Self>;
 }
 

@@ -82,11 +82,14 @@ pub struct ViewState {
     pub is_inspecting: bool,
     /// The question that the picture answers.
     pub question: Option<Question>,
-    /// The patch to the scenario before an edit, while the picture shows both endings. Excludes a `question`.
+    /// While *Both endings* is shown: the patch that turns the scenario into the one before the edit. Never set
+    /// together with `question`.
     pub before: Option<Value>,
-    /// The failure that a test has found. It may be of the run before an edit: see [`ViewState::failure_of`].
+    /// The failure that a test of the reader's program has found. An edit may have made it stale: see
+    /// [`ViewState::failure_of`].
     pub failure: Option<Rc<Evidence>>,
-    /// The illustration that the document opened with, or the cut that the reader made. It outlasts a change of view.
+    /// The illustration that the document opened with, or the cut across the lanes that the reader has drawn. It is
+    /// kept when the reader switches views.
     pub illustration: Option<IllustrationView>,
     /// The diagram's options. `view.flow` applies only if `turned` is set.
     pub view: View,
@@ -106,14 +109,14 @@ pub struct ViewState {
     pub charts: Option<Vec<Value>>,
     /// Whether to show the protocol's pseudocode. `None` follows `panels` and the window's width.
     pub rule: Option<bool>,
-    /// Whether a sign names the rule that is switched off, if one is.
+    /// Whether to show a notice that names the rule that a variant switches off.
     pub sign: bool,
-    /// Whether a focus is drawn on the board, and whether that has headings.
+    /// Whether a focus is drawn in the style of a story's board. `headings` says whether that board shows headings.
     pub board: bool,
     pub headings: bool,
     /// Whether the reader has toggled the panels away from the default of the document or the hosting page.
     pub other_panels: bool,
-    /// Whether a run of moves has its text beside it. Links do not keep this.
+    /// Whether the moves are also shown as text beside the diagram. Not saved in links.
     pub has_text: bool,
     /// The name of the open lesson, whose notes appear above the diagram.
     pub lesson: Option<String>,
@@ -177,14 +180,14 @@ impl Default for ViewState {
 pub enum ViewAction {
     Replace(Box<ViewState>),
     See(ViewKind),
-    /// Shows the story, and resets the options that it cannot follow.
+    /// Shows the story, and resets the options that are incompatible with it, such as the zoom.
     Story,
     States(bool),
     AllMessages,
     Inspect(bool),
     /// Asks a question, or closes the answer.
     Ask(Option<Question>),
-    /// Shows both endings of the edit that this patch takes back. `Ask` closes them.
+    /// Compares the run with and without the edit that this patch undoes (*Both endings*). `Ask` closes the comparison.
     Endings(Value),
     Failure(Rc<Evidence>),
     Illustrate(IllustrationView),
@@ -255,7 +258,8 @@ impl ViewState {
         view_state
     }
 
-    /// The two events whose order is asked. They are the same until the reader has chosen the second.
+    /// The two events whose causal order the reader has asked about. Both are the same event until the reader has
+    /// chosen the second.
     pub fn pair(&self) -> Option<(EventId, EventId)> {
         let Some(Question::Order(one, other)) = self.question else { return None };
         Some((one, other))
@@ -285,7 +289,7 @@ impl ViewState {
         view_state
     }
 
-    /// The failure, for as long as its program and its run are unchanged.
+    /// Returns `failure`, unless the program or the run has changed since the test found it.
     pub fn failure_of(&self, doc: &OpenDocument) -> Option<Rc<Evidence>> {
         self.failure.clone().filter(|failure| failure.is_of(&doc.scenario))
     }
@@ -470,7 +474,7 @@ impl Reducer for ViewState {
                 view_state = ViewState { replaced: self.replaced + 1, other_panels, ..*other };
             }
             ViewAction::See(sight) => {
-                // Only the space-time diagram has fog.
+                // Only the space-time diagram can show the run as one node sees it, so other views end that mode.
                 view_state
                     .question
                     .take_if(|question| question.viewer().is_some() && sight != ViewKind::SpaceTime);
@@ -515,7 +519,7 @@ impl Reducer for ViewState {
             ViewAction::Unfold(event) => drop(view_state.view.unfolded.insert(event)),
             ViewAction::Order(order) => view_state.view.order = order,
             ViewAction::Zoom(factor) => {
-                // Otherwise the story would come back whenever the zoom passes 1.
+                // Turn the story off explicitly. Otherwise it would reappear whenever the zoom is exactly 1 again.
                 view_state.story = Some(false);
                 view_state.zoom = (view_state.zoom * factor).clamp(ZOOM.0, ZOOM.1);
                 view_state.fitted = None;

@@ -49,7 +49,8 @@ pub fn violation(violation: &Violation) -> String {
     format!("{}. This violates “{}”.", violation.text.trim_end_matches('.'), violation.monitor)
 }
 
-/// A [`violation`] in two lines: with as many of its sentences and clauses as fit. *Why?* tells all of it.
+/// A [`violation`] shortened to about two lines, by dropping sentences and clauses from its end. *Why?* shows the full
+/// text.
 pub fn violation_caption(violation: &Violation) -> String {
     const MAX_CHARS: usize = 160;
     let text = violation.text.trim_end_matches('.');

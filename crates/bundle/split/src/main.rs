@@ -1,5 +1,5 @@
-//! Cuts a compiled page into a main module and chunks. This is apart from `lightcone-bundle`, so that a draft, which is in one
-//! piece, does not wait for these libraries to compile.
+//! Cuts a compiled page into a main module and chunks. This is a separate program from `lightcone-bundle`, so that a
+//! draft build of the page, which has no chunks, need not wait for the splitter's libraries to compile.
 //!
 //! The output folder gets `main.wasm` for `lightcone-bundle`, `NAME.wasm` for each chunk, files with code that several chunks
 //! use, and `chunks.json`, which lists the files of each chunk.

@@ -1,4 +1,5 @@
-//! Joins the pieces of one file into one module.
+//! Joins several pieces into one module, which becomes one output file. A piece is a small WebAssembly module from the
+//! splitter.
 //!
 //! The splitter makes a piece for each set of chunks that share code. A lab needs hundreds of them, and a browser takes
 //! far longer to start those than to start one module with the same code.
@@ -83,7 +84,8 @@ impl<'a> Merged<'a> {
         Ok(())
     }
 
-    /// Gives each function of a piece its index. Returns the bodies that the merged module lacks.
+    /// Assigns each function of `piece` its index in the merged module. Returns the bodies that the merged module
+    /// lacks.
     fn declare_functions(&mut self, piece: &'a [u8], indices: &mut Indices) -> Result<Vec<FunctionBody<'a>>> {
         let mut types = Vec::new();
         let mut bodies = Vec::new();
@@ -167,7 +169,8 @@ mod tests {
 
     use super::*;
 
-    /// Each function is given as its place in the table and its only instruction.
+    /// Builds a piece for a test. Each of `functions` is an index in the function table, and the function's only
+    /// instruction.
     fn module(globals: &[&str], functions: &[(i32, Instruction<'_>)]) -> Vec<u8> {
         let (mut all, mut module) = (Merged::default(), Module::new());
         all.types.ty().function([], [ValType::I32]);

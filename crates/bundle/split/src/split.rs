@@ -1,4 +1,5 @@
-//! Cuts a program at its split points (`#[wasm_split]`) into a main module and chunks.
+//! Cuts a program at its split points (`#[wasm_split]`) into a main module and chunks. The splitter first makes many
+//! small WebAssembly modules, called pieces. This file groups the pieces into output files.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -13,14 +14,16 @@ use crate::merge::merge;
 const SHARED: &str = "shared";
 /// A group of pieces shared by the same chunks gets its own file if it has at least this many bytes.
 const LARGE: usize = 60_000;
-/// This chunk uses the code of most others. It fetches their files, and is ignored when shared pieces are grouped.
+/// A chunk that uses the code of most other chunks. It fetches their files, and does not count as a user of a piece
+/// that another chunk also uses.
 const GREEDY: &str = "explore";
 /// The chunks that the first view needs. Their shared pieces get small files of their own, so that the first view need
 /// not fetch `SHARED`. At 9 Mbit/s, this cuts the welcome page's time to its first picture by a quarter.
 const EARLY: [&str; 2] = ["welcome", "rule_card"];
-/// Name prefixes of three families of chunks: the labs, the protocols, and the audit of a run's calls. The remaining
-/// small pieces go into one file per combination of families that use them. So opening a lab or making a first call
-/// does not fetch pieces that only the sandbox's panels need.
+/// Name prefixes of three families of chunks: the labs, the protocols, and the audit of a run's calls. Small shared
+/// pieces that no `EARLY` chunk uses go into one file per combination of families that use them, such as
+/// `shared-labs-run`. So opening a lab or making a first call does not fetch pieces that only the sandbox's panels
+/// need.
 const FAMILIES: [&str; 3] = ["labs", "run", "audit"];
 
 /// Writes the main module and the chunks into `folder`.
@@ -80,7 +83,7 @@ fn files<'a>(chunks: &Chunks, code: &'a BTreeMap<String, Vec<u8>>) -> BTreeMap<S
             FAMILIES.into_iter().filter(|family| users.iter().any(|user| user.starts_with(family)));
         let name = match () {
             () if users.len() > 1 && !early.is_empty() => format!("{SHARED}-{}", early.join("-")),
-            // Windows limits the length of a path, so a name cannot list all users.
+            // Windows limits the length of a path, so the file's name cannot list all the chunks that use it.
             () if users.len() > 2 && size >= LARGE => format!("{}-group-{number}", users[0]),
             () if users.len() == 1 || size >= LARGE => users.join("-"),
             () => iter::once(SHARED).chain(families).collect::<Vec<_>>().join("-"),

@@ -51,7 +51,8 @@ pub(super) enum Constraints {
     Nothing,
     /// A cycle of constraints, and all the calls needed to derive those constraints.
     Circle(Vec<Link>, Vec<u32>),
-    /// For each call and chain, the number of that chain's calls that must precede the call.
+    /// For each call and chain (a sequence of non-overlapping calls), the number of that chain's calls that must
+    /// precede the call.
     Order(Vec<u32>),
 }
 
@@ -73,7 +74,8 @@ struct Deduction {
     nodes: Vec<Node>,
     /// The write nodes in order, grouped by object and then by chain.
     writes: BTreeMap<u32, BTreeMap<usize, Vec<usize>>>,
-    /// For each node and chain, the number of that chain's calls that precede the node, counting the node itself.
+    /// For each node and chain, the number of that chain's calls that precede the node, counting the node itself. A
+    /// *chain* is a sequence of non-overlapping calls.
     first: Vec<u32>,
     width: usize,
     fifo: Fifo,

@@ -110,7 +110,8 @@ pub(super) fn first_end(
     spent: u64,
     whole: Budget,
 ) -> u32 {
-    // Each round of the bisection may pass through all calls, however cheap the verdict was.
+    // Add to the budget in proportion to the number of calls: each round of the bisection may pass through all of them,
+    // however cheap the verdict was.
     let budget = price(spent.saturating_add(16 * calls.len() as u64), whole);
     Trial { steps, calls, begin, budget }.first_end()
 }
@@ -132,8 +133,8 @@ pub(super) fn smallest(
 ) -> Smallest {
     let mut trial = Trial { steps, calls, begin, budget: price(spent, whole) };
     let mut required: Vec<bool> = calls.iter().map(|call| call.with_answer.is_some()).collect();
-    // Verify that the core alone is still impossible. Its cycle may rely on a value never being dequeued, which depends
-    // on calls outside the core.
+    // Verify that the core (the calls that cause the cycle) has no valid order on its own. The cycle may rely on a
+    // value never being dequeued, which depends on calls outside the core.
     if let Some(core) = trial.core(&required).filter(|core| trial.is_impossible(core)) {
         required = core;
     }

@@ -133,7 +133,8 @@ impl Needs {
             if is_open {
                 kept.wanted.push((state, number));
             }
-            // If resulting states are not known in advance, assume that some call can always produce this one.
+            // If the states that this object's calls produce are not known in advance, assume that some call can always
+            // produce this state.
             self.spots.push(StateDemand { needed: 0, makers: u32::from(is_open) });
             number
         })

@@ -52,7 +52,8 @@ pub(super) enum SearchResult {
     TooLarge,
 }
 
-/// Partitions the required calls into chains of non-overlapping calls.
+/// Partitions the required calls into *chains*: sequences of non-overlapping calls from one ordering group
+/// (`Call::line`). A call is *required* if the order must include it, with its result.
 pub(super) fn chains(calls: &[Call], required: &[bool]) -> Vec<Vec<u32>> {
     let mut chains: Vec<Vec<u32>> = Vec::new();
     let mut by_line: BTreeMap<u32, Vec<usize>> = BTreeMap::new();
@@ -115,7 +116,7 @@ pub(super) struct Search<'a> {
     left: usize,
     needs: Needs,
     has_several: bool,
-    /// For each `line`, the earliest end among the required calls not yet applied.
+    /// For each ordering group (`Call::line`), the earliest end among the required calls not yet applied.
     first_end: Vec<u32>,
     /// For each call and chain, the number of that chain's calls that must be applied first. Empty if no constraints
     /// were derived.

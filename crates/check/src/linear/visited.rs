@@ -7,10 +7,11 @@ use super::table::hash_of;
 /// Marks the end of a linked list in `Visited::spent`.
 const END: u32 = u32::MAX;
 
-/// The visited configurations (`places`), each with the optional calls spent on reaching it.
+/// The search configurations (`places`) visited so far, each with the counts of optional calls that were applied to
+/// reach it. An optional call is one that may or may not have taken effect.
 ///
-/// Spending fewer optional calls only leaves more choices. So a visit is redundant if an earlier one reached the same
-/// configuration with a subset of its optional calls.
+/// Applying fewer optional calls only leaves more choices for later. So a visit is redundant if an earlier one reached
+/// the same configuration with a subset of its optional calls.
 pub(super) struct Visited {
     /// The lengths of one `place` slice and one `spent` slice.
     width: (usize, usize),

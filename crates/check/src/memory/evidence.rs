@@ -85,7 +85,8 @@ fn smallest(registers: &Registers, rule: Rule, mut operations: BTreeSet<u32>) ->
     registers.only(&operations)
 }
 
-/// Rotates a cycle so that it ends with the impossible observation, and merges consecutive session steps.
+/// Rotates a cycle so that it ends with the edge that a wrong read result implies, and merges consecutive edges of
+/// session order.
 fn together(mut circle: Vec<OrderEdge>) -> Vec<OrderEdge> {
     let ends = |why: Reason| match why {
         Reason::Session => 0,

@@ -1,4 +1,5 @@
-//! A precedence graph whose edges record their reasons.
+//! A precedence graph whose edges record their reasons. Its edges are also called *steps*. A node's *past* is the set
+//! of operations that precede it.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -167,8 +168,8 @@ impl Graph {
         pasts.news.insert(step.from);
     }
 
-    /// Propagates tentative steps to the pasts of operations up to `last`. Later operations are deferred, to batch
-    /// their updates. Returns whether the past of any operation up to `looked` changed.
+    /// Propagates the effects of tentative edges from the nodes with an index up to `last`. Later nodes are deferred,
+    /// to batch their updates. Returns whether the past of any operation with an index up to `looked` changed.
     pub fn settle(
         &self,
         last: u32,

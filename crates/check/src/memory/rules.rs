@@ -195,7 +195,7 @@ impl<'a> ResolvedHistory<'a> {
         steps
     }
 
-    /// Builds the contradiction for a step that closes a cycle in `graph`.
+    /// Builds the contradiction for an edge (`step`) that closes a cycle in `graph`.
     fn closes(
         &self,
         step: OrderEdge,
@@ -372,8 +372,8 @@ impl<'a> ResolvedHistory<'a> {
     fn implied(&self, guarantees: Guarantees) -> Graph {
         let Guarantees { monotonic_reads, monotonic_writes, read_your_writes, writes_follow_reads } =
             guarantees;
-        // Read-your-writes needs only the order of the reader's own writes. Keeping the other clients' write orders too
-        // adds no contradiction.
+        // Read-your-writes needs only the reading client's own writes to stay in session order. Keeping every client's
+        // writes in session order adds no contradiction.
         let keeps_writes = monotonic_writes || read_your_writes;
         let count = self.registers.accesses.len();
         let mut graph = Graph::new(count, 2 * count);

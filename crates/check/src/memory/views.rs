@@ -97,8 +97,9 @@ impl Views<'_> {
         Ok(None)
     }
 
-    /// Collects the choices that may have caused a conflict among `operations`: every choice in the view of one of
-    /// these operations, and every choice for one of their reads in `view`, the view that failed.
+    /// Collects the choices of a read's source that may have caused a conflict among `operations`. These are all
+    /// choices in the view of any of `operations`, and the choices for the reads among `operations` in `view`, the view
+    /// that failed.
     fn blame(&self, operations: BTreeSet<u32>, view: Option<u32>) -> Conflict {
         let is_used = |choice: &ReadInView| {
             operations.contains(&choice.at) || Some(choice.at) == view && operations.contains(&choice.read)

@@ -78,7 +78,8 @@ pub(super) fn key(value: Value) -> String {
     spelling
 }
 
-/// Appends a value's spelling to `to`. Nested keys are not quoted again, or each level would double their length.
+/// Appends a value's EDN spelling to `to`. A map key that is already such a spelling is not quoted again, or each level
+/// of nesting would double its length.
 fn spell(value: &Value, to: &mut String) {
     let spell_text = |text: &str, to: &mut String| match text.strip_prefix(MARK) {
         Some(spelling) if !spelling.starts_with('"') => to.push_str(spelling),

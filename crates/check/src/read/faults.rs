@@ -139,7 +139,8 @@ const ENDINGS: [(&str, &[&str]); 7] = [
     ("reconnect", &["disconnect"]),
 ];
 
-/// Whether a fault lasts until another event ends it, given the names of all events.
+/// Whether the fault named `f` lasts until another event ends it, rather than being instantaneous. `names` lists the
+/// names of the file's fault events.
 fn lasts(f: &str, names: &[&str]) -> bool {
     let is_ended = names.iter().any(|other| ends(other, f));
     let is_ending = names.iter().any(|other| ends(f, other));

@@ -10,8 +10,9 @@ use crate::history::{History, OpStatus, Operation};
 /// Splits `[key value]` pairs into key and value, if every operation has such a pair. Returns a warning if only some
 /// do.
 ///
-/// A file does not say whether `[1 2]` is a key and a value. It counts as such if every operation begins with a pair,
-/// reads included, and either the answers repeat the key or a read asks for `[key nil]`.
+/// A file does not say whether `[1 2]` is a key with a value, or just a list. It counts as a key with a value if every
+/// invocation, reads included, carries a pair, and either the responses repeat the key or a read's argument is `[key
+/// nil]`.
 pub(super) fn split(history: &mut History) -> Option<String> {
     let operations = &mut history.operations;
     let Some(without) = operations.iter().find(|operation| key(operation).is_none()) else {

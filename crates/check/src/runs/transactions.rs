@@ -136,9 +136,10 @@ impl<'a> Uses<'a> {
     }
 }
 
-/// Infers the values of computed writes (`w x +10`) that got no result. The first choice is a value that was read but
-/// has no writer. The second is a value that this write could have computed, and that was read before its known write
-/// or after being overwritten. If there is neither, drops the write.
+/// Infers the value of each computed write (`w x +10`) that got no result. Prefers a value that was read but has no
+/// known writer. Failing that, takes a value that this write could have computed and whose known writer does not
+/// explain a read of it: the read came before that write, or after the value was overwritten. If there is neither,
+/// drops the write.
 fn guess(operations: &mut [Operation]) {
     if !all_steps(operations).any(is_computed) {
         return;

@@ -77,7 +77,8 @@ impl Orders<'_> {
         Ok(())
     }
 
-    /// Updates `known` with the arcs from index `arcs` on. Returns false if it must be recomputed instead.
+    /// Updates `known` with the graph's arcs from index `arcs` on. Returns false if `known` must be recomputed from
+    /// scratch instead.
     fn learn(&mut self, known: &mut Reachability, arcs: usize) -> Result<bool, Clash> {
         if self.graph.arcs.len() - arcs > FEW {
             return Ok(false);

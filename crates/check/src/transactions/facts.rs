@@ -119,7 +119,7 @@ struct Observation<'a> {
     is_stray: bool,
 }
 
-/// The source of each element in a list, and the positions of its first anomalies.
+/// For a list that was read: the write that appended each element, and the position of the first anomaly of each kind.
 #[derive(Debug, Default)]
 struct ListSources {
     /// Each element's index in `Facts::written`, or `None` if it was never written.

@@ -28,7 +28,7 @@ pub(super) enum Certainty {
     Seen,
     /// The opposite order would close a cycle.
     Derived,
-    /// One of two possible orders was tried.
+    /// Assumed: the search tried one of the two possible orders.
     Tried,
     /// Inferred from a read by this transaction: the earlier writer was visible to it, yet it read the later writer's
     /// version.

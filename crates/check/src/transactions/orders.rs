@@ -54,7 +54,7 @@ pub(super) struct Orders<'f> {
     /// The anti-dependencies at `Level::View`, kept outside the graph because a forbidden cycle has at most one.
     pub(super) missed: Vec<Arc>,
     pub(super) pairs: Vec<Pair>,
-    /// The indices of the settled pairs, in the order in which they were settled.
+    /// The indices into `pairs` of the pairs whose order is no longer open, in the order in which they were settled.
     pub(super) settled: Vec<usize>,
     /// Each node's tie-breaking key for the topological sort.
     pub(super) ranks: Vec<(bool, u32)>,

@@ -55,9 +55,9 @@ impl Orders<'_> {
         }
     }
 
-    /// Restates a cycle from the reader's point of view, if it has no anti-dependency and relies on a write order
-    /// inferred from a read. The new cycle shows the reader missing a visible write, which matches both the anomaly's
-    /// name and the client's observation.
+    /// Restates a cycle from the point of view of a reading transaction, if the cycle has no anti-dependency and relies
+    /// on a write order inferred from that transaction's read. The new cycle shows the transaction missing a write that
+    /// is visible to it, which matches both the anomaly's name and the client's observation.
     fn missing(&self, circle: Vec<Arc>) -> Vec<Arc> {
         let is_missed = |arc: &Arc| matches!(arc.why, Reason::Key { relation: Relation::ReadWrite, .. });
         let mut concluded = circle.iter().filter_map(|arc| match arc.why {

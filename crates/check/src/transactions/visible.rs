@@ -31,7 +31,8 @@ impl Orders<'_> {
         let sorted = match observed.sorted(&leaving, &self.ranks) {
             Ok(sorted) => sorted,
             Err(core) => {
-                // `leaving` indexes the arcs of `observed`, and `circle` looks them up in `self.graph`.
+                // Replace the graph, because `circle` looks arcs up in `self.graph`, and the indices in `leaving` refer
+                // to `observed`.
                 self.graph = observed;
                 return SearchResult::Circle(self.circle(&leaving, &core));
             }
@@ -144,7 +145,8 @@ fn shortest(graph: &Graph, leaving: &OutArcs, late: &[Arc], work: u64) -> Option
         }
     }
     best.map(|(_, circle)| circle).or_else(|| {
-        // Each of these arcs proves a violation, so one search must finish even if the work has run out.
+        // The bounded search found no cycle before `work` ran out. Every arc in `late` proves a violation, so search
+        // for the first arc's cycle without a limit.
         let arc = *late.first()?;
         let (_, way) = Paths::new(graph, leaving, u64::MAX).shortest(arc.to, arc.from, u32::MAX)?;
         Some([arc].into_iter().chain(way).collect())

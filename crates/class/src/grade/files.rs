@@ -22,7 +22,7 @@ impl Grader {
         }
     }
 
-    /// `path` lacks its ending.
+    /// Reads a program as a hand-in. `path` is the file's path without its extension.
     fn read_program(&self, path: &str, bytes: &[u8]) -> Result<HandIn, String> {
         if bytes.len() > MAX_BYTES {
             return Err(TOO_LARGE.to_owned());
@@ -67,7 +67,7 @@ impl Grader {
     }
 }
 
-/// The path without its ending, if the file is a program. Editors and mail programs may add `.txt`.
+/// The path without its extension, if the file is a program. Editors and mail programs may add `.txt` after `.js`.
 fn program_path<'a>(path: &'a str, bytes: &[u8]) -> Option<&'a str> {
     let strip = |path: &'a str, ending: &str| {
         path.rsplit_once('.').filter(|(_, found)| found.eq_ignore_ascii_case(ending)).map(|(rest, _)| rest)
@@ -80,13 +80,13 @@ fn program_path<'a>(path: &'a str, bytes: &[u8]) -> Option<&'a str> {
     script.filter(|_| !Upload::is_for_tools(path)).or_else(|| script.or(text).filter(|_| is_marked()))
 }
 
-/// The words of a name, each between spaces.
+/// Lowercases a name, replaces punctuation with spaces, and adds a space at each end: `Ada_abd` becomes `" ada abd "`.
 fn words(name: &str) -> String {
     format!(" {} ", name.to_lowercase().replace(|c: char| !c.is_alphanumeric(), " "))
 }
 
-/// The student's name for a row of the table: from the name of Moodle's folder, or else the last piece of the path that
-/// is not the exercise's name.
+/// Derives the student's name from a file's path, for the table of marks. Uses the name in Moodle's folder, or else the
+/// last path component that is not the exercise's name.
 fn student(path: &str, exercise: &str) -> String {
     let mut pieces = path.rsplit(['/', '\\']);
     let of_moodle =

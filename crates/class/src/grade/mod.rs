@@ -149,7 +149,7 @@ impl Grader {
     }
 
     fn add_exercise(&mut self, practice: Practice, points: Option<Points>) -> Result<(), String> {
-        // A registry without the protocol's code must not cost students their marks.
+        // Fail now if the registry lacks the protocol's code. Otherwise students would lose marks for it later.
         practice.topic().map(|topic| Question::new(topic, 1, &self.registry)).transpose()?;
 
         let kind = practice.name();
@@ -195,7 +195,8 @@ impl Grader {
         Ok(())
     }
 
-    /// Tests programs with other random runs than the students' *Check*, which has the seed 1.
+    /// Sets the seed of the random runs that test programs, so that they can differ from those of the students' *Check*
+    /// button, which uses seed 1.
     #[must_use]
     pub fn with_seed(self, seed: u64) -> Grader {
         Grader { seed, checked: RefCell::default(), ..self }
@@ -211,7 +212,8 @@ impl Grader {
         self.problems.values().map(Problem::withheld).sum()
     }
 
-    /// The reason why this copy of the assignment cannot grade, with advice.
+    /// An error message with advice if this is the students' copy of the assignment, which cannot grade because it
+    /// lacks the hidden cases.
     pub fn refusal(&self) -> Option<&'static str> {
         (self.withheld() > 0).then_some(
             "This is the students' copy of the assignment, which lacks the hidden cases. Grade with your own file",
@@ -320,8 +322,8 @@ impl Grader {
             });
         }
         let judge = Judge::new(&*session, &given.script);
-        // A hand-in may reach the goal by holding every message for ever. `feedback` would judge such a run as it goes
-        // on, so first judge it exactly as it was handed in.
+        // A hand-in may reach the goal by holding every message for ever. `feedback` would release those messages
+        // before it judges, so first judge the run exactly as it was handed in.
         if judge.holds(&task.when, end(&*session)) && !judge.rests_on_deletion(task, &self.registry) {
             return Ok(Mark::Right);
         }

@@ -38,11 +38,11 @@ impl Job<'_> {
     }
 }
 
-/// The result of a check. It reveals only the name and the result of each hidden case, because marks and runs get
-/// passed on.
+/// The result of a check. Students may see it, so of each hidden case it reveals only the name and whether it passed.
 pub(super) struct Checked {
     pub(super) cell: Cell,
-    /// Without runs, since each would hold a copy of the program and of the exercise.
+    /// The check's report. Its failures lack their runs, since each run would hold a copy of the program and of the
+    /// exercise.
     pub(super) report: Report,
 }
 
@@ -60,7 +60,7 @@ impl std::fmt::Debug for Marking<'_> {
 }
 
 impl Marking<'_> {
-    /// Tries one run. Returns whether more are to come.
+    /// Advances the check by one run. Returns `false` once the check is over and the grader has cached its result.
     pub fn step(&mut self) -> bool {
         let is_over = self.check.step().is_some();
         if is_over {
@@ -69,7 +69,8 @@ impl Marking<'_> {
         !is_over
     }
 
-    /// The check, for a caller that tries its pieces elsewhere. [`Marking::step`] then keeps the result.
+    /// The check, for a caller that runs its pieces (named scenarios and rounds of random runs) itself, such as in web
+    /// workers. A later [`Marking::step`] caches the result in the grader.
     pub fn check_mut(&mut self) -> &mut Check {
         &mut self.check
     }
@@ -100,7 +101,8 @@ impl Grader {
         self.check_programs_with(works, threads, |_, _| {});
     }
 
-    /// Like [`Grader::check_programs`]. After each program, `progress` gets the number of those done, and of all.
+    /// Like [`Grader::check_programs`]. After each program, calls `progress` with the number of programs checked so far
+    /// and their total number.
     pub fn check_programs_with(
         &self,
         works: &[HandIn],

@@ -34,7 +34,8 @@ impl Grader {
         self.points.values().copied().sum()
     }
 
-    /// The parts of a program that have points of their own, before any is earned.
+    /// The parts of a programming exercise, each with its possible points and none earned. Empty for other items, and
+    /// in an assignment of version 1.
     pub fn parts(&self, item: &Item) -> Vec<PartScore> {
         self.blank_report(item).map(|report| self.unearned_parts(item, &report)).unwrap_or_default()
     }
@@ -93,7 +94,8 @@ impl Grader {
     }
 }
 
-/// The quoted names of the undecided cases in parts that earn their points.
+/// The names, in quotation marks, of the cases that the check could not decide. Skips the parts that have failed, since
+/// those earn no points anyway.
 fn undecided_cases(report: &Report) -> Vec<String> {
     let cases = report.parts.iter().filter(|part| !part.has_failed()).flat_map(|part| &part.cases);
     let undecided = cases.filter(|case| matches!(case.verdict, Verdict::Undecided(_)));

@@ -1,4 +1,5 @@
-//! The files that an assignment carries: a line such as `file lock/task.toml`, then lines that begin with `|`.
+//! Blocks: the files that are embedded in an assignment's text. Each is a line such as `file lock/task.toml`, then
+//! lines that begin with `|`.
 
 use crate::BadLine;
 use crate::assignment::{bare, lines};

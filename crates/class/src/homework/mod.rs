@@ -13,7 +13,7 @@ use crate::{Assignment, BadLine, Part, Points};
 pub struct Homework {
     pub assignment: Assignment,
     pub version: u32,
-    /// The points that each part's line names.
+    /// For each of the assignment's parts, the points that its line in the file gives, if it gives any.
     pub(crate) points: Vec<Option<Points>>,
     /// The lecturer's own exercises.
     pub(crate) own: Vec<Problem>,
@@ -41,7 +41,7 @@ impl Homework {
         Homework { assignment, version: 1, points, own: Vec::new(), public_text: String::new() }
     }
 
-    /// Finds errors in the rules, scenarios and solutions of the own exercises.
+    /// Finds errors in the rules, scenarios and solutions of the lecturer's own exercises.
     pub fn validate(&self, registry: &[ProtocolEntry]) -> Result<(), String> {
         for problem in &self.own {
             let entry =
@@ -73,7 +73,8 @@ impl Homework {
         self.own.iter().map(Problem::withheld).sum()
     }
 
-    /// The text without hidden cases, mistakes and solutions. Version 2 also loses its comments.
+    /// The assignment's text for students: without hidden cases, solutions, or the sample mistakes made from them. In
+    /// version 2, comments are removed too.
     pub fn for_students(&self) -> String {
         let mut text = self.public_text.clone();
         for problem in &self.own {
@@ -98,7 +99,8 @@ impl Homework {
         fragment
     }
 
-    /// Edits a text, which may be unfinished, so that it assigns an exercise and carries these files of it.
+    /// Returns an assignment's `text` with a line that assigns the exercise `name`, and with `files` embedded in place
+    /// of that exercise's earlier files. The text need not be valid yet.
     pub fn with_exercise(text: &str, name: &str, files: &[String; 4]) -> String {
         let is_assigned = lines(text)
             .any(|(_, keyword, rest)| keyword == "program" && bare(rest).split(' ').next() == Some(name));
@@ -124,7 +126,7 @@ impl Homework {
         format!("{}\n{program}{other_files}{}", head.trim_end(), blocks::write(name, files))
     }
 
-    /// Whether a text, which may be unfinished, carries files.
+    /// Whether an assignment's text has files embedded in it. The text need not be valid yet.
     pub fn carries_files(text: &str) -> bool {
         lines(text).any(|(_, keyword, _)| blocks::owns(&keyword))
     }

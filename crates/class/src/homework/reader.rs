@@ -160,7 +160,8 @@ impl Reader<'_> {
         Ok(Part::Lab(format!("{PROGRAM}{name}")))
     }
 
-    /// The files of an own exercise: those that the text carries, or else those of its folder.
+    /// The files of one of the lecturer's own exercises: those embedded in the assignment's text, or else those in the
+    /// exercise's folder.
     fn files(&mut self, name: &str) -> Result<Option<[String; 4]>, String> {
         if self.homework.version == 1 {
             return Ok(None);

@@ -7,7 +7,8 @@ use lightcone_sim::registry::ProtocolEntry;
 use super::{CHECK_WORK, Check, Outcome, Problem};
 
 impl Problem {
-    /// Refuses an exercise that would give wrong marks, or give its solution away. It does not hunt, so it is quick.
+    /// Rejects an exercise that would give wrong marks, or give its solution away. This is quick, because it tries no
+    /// random runs.
     pub(crate) fn validate_solution(&self, entry: &ProtocolEntry) -> Result<(), String> {
         if self.solution.trim().is_empty() {
             return Ok(());

@@ -9,7 +9,7 @@ use lightcone_sim::session::{Progress, Session};
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
-/// The most work of one named scenario.
+/// The limit on the work of running one named scenario.
 const CASE_WORK: u64 = 100_000;
 
 pub(super) struct Failure {
@@ -28,10 +28,10 @@ pub(super) struct Case {
     pub part: String,
     #[serde(default, rename = "hidden")]
     pub is_hidden: bool,
-    /// Changes of the exercise's scenario, as in a lab.
+    /// Overrides of the exercise's scenario, in the syntax of a lab's `scenario` block.
     #[serde(default)]
     scenario: toml::Table,
-    /// The moves of a case without time. Such a case has no script.
+    /// The moves of an untimed case, which has them instead of a script.
     #[serde(default)]
     pub moves: Vec<String>,
     /// The expected answer of each call, in the script's order: alternatives with `|` between them, `*` for any answer,
@@ -43,7 +43,7 @@ pub(super) struct Case {
     pub leader: Vec<NodeId>,
     /// The time after which servers must send nothing more.
     quiet: Option<String>,
-    /// A sentence that follows a wrong answer.
+    /// The author's explanation, which is appended to the message about a failure such as a wrong answer.
     #[serde(default)]
     why: String,
 }
@@ -126,7 +126,8 @@ impl Case {
         let runaway = is_endless.then(|| lightcone_hunt::Failure::of_runaway(session)).flatten();
         let has_run_away = runaway.is_some();
 
-        // A wrong answer has the author's explanation, so it goes before a missed deadline.
+        // Report a wrong answer in preference to a missed deadline, because the author has written an explanation for
+        // it.
         let missed = broken.take_if(|failure| failure.is_of_liveness());
         let found = broken
             .or(runaway)
@@ -171,7 +172,8 @@ fn missing_leader(session: &dyn Session, case: &Case) -> Option<(Ns, String)> {
     Some((until, sentence.trim_end().to_owned()))
 }
 
-/// An answer with the items of a list in sorted order. Judges look at their order where it matters.
+/// Sorts the items of an answer such as `[b a]`, so that lists compare equal in any order. Where the order matters, the
+/// consistency checkers test it.
 fn sorted(answer: &str) -> Vec<&str> {
     let mut items: Vec<&str> = answer
         .strip_prefix('[')

@@ -14,7 +14,8 @@ use serde::{Deserialize, Serialize};
 
 use super::WATCH;
 
-/// The limit on the work of replaying a run. Reading the run's pictures may take as much again.
+/// The limit on the work of replaying a run. Reading the servers' state pictures in that run may take as much work
+/// again.
 pub(super) const WORK: u64 = 100_000;
 
 /// The first event that is known to be wrong. The mistake in the program may have acted earlier still.
@@ -31,8 +32,8 @@ pub struct Cause {
 /// An event, and a sentence about it.
 type Sign = (EventId, String);
 
-/// Takes a run that fails at `at`. Returns the run to open, which watches all of the program's properties unless they
-/// are too slow, and the cause, if the run shows one.
+/// Looks for the cause of the failure at time `at`. Returns the scenario to show the student, and the cause if one is
+/// found. That scenario monitors all of the program's own properties, unless that makes the run too slow.
 pub fn find_cause(entry: &ProtocolEntry, failing: Scenario, at: Ns) -> (Scenario, Option<Cause>) {
     let play = |scenario: &Scenario| {
         let mut session = (entry.start)(scenario.clone()).ok()?;
@@ -47,8 +48,8 @@ pub fn find_cause(entry: &ProtocolEntry, failing: Scenario, at: Ns) -> (Scenario
     }
 }
 
-/// Finds the earliest sign of the failure at `at`. The two sessions have the same events, but `watched` may have more
-/// violations.
+/// Finds the earliest sign of the failure at `at`. `judged` is the run that failed. `watched` has the same events, but
+/// may monitor more of the program's properties, and so have more violations.
 fn first_sign(judged: &dyn Session, watched: &dyn Session, at: Ns) -> Option<Cause> {
     let key = |event| judged.trace().event(event).map(|event| event.key);
     let shown = symptom(judged, at);
@@ -136,7 +137,7 @@ fn damaged_log(session: &dyn Session) -> Option<Sign> {
     None
 }
 
-/// The history of one picture at all servers.
+/// Tracks one state picture that shows a log, at all servers, as the run goes on.
 #[derive(Default)]
 struct PicturedLog {
     /// Whether an entry was ever uncommitted. A plain array, such as a queue, is drawn as committed throughout.

@@ -14,7 +14,8 @@ use super::piece::{Kind, Piece, PieceRun, PieceState, Stage};
 use super::rounds::{self, Counted, Rounds};
 use super::{Case, Cause, Problem, Report, Verdict};
 
-/// The work of a hunt, in events and their equivalent in fuel. `docs/contributing/performance.md` has its time.
+/// The work budget of a hunt. It counts events, and counts a program's slow steps as several.
+/// `docs/contributing/performance.md` says how long it takes to spend.
 pub const CHECK_WORK: u64 = 1_800_000;
 pub const GRADING_WORK: u64 = CHECK_WORK;
 
@@ -22,7 +23,7 @@ const IN_THE_HUNT: &str = "With random faults";
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum Outcome {
-    /// Says what was tried.
+    /// Holds a sentence that says which scenarios and how many random runs were tried.
     Passed(String),
     Failed(Box<Failed>),
 }
@@ -30,7 +31,7 @@ pub enum Outcome {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Failed {
-    /// The named scenario, or the number of the hunt's run.
+    /// The run that failed: a named scenario's name, or the number of a run in the hunt.
     pub place: String,
     pub sentence: String,
     /// The run that shows the failure, and its time. `None` if the program cannot start.
@@ -45,7 +46,8 @@ impl Failed {
     }
 }
 
-/// A check under way. It counts the results of its [pieces](Piece) in their order, wherever they were tried.
+/// A check in progress. Its [pieces](Piece) may run on any thread or worker, but their results are always counted in
+/// the pieces' order.
 pub struct Check {
     entry: ProtocolEntry,
     setup: Setup,
@@ -53,7 +55,7 @@ pub struct Check {
     report: Report,
     /// The index of the first case without a verdict. The hunt comes after the last named scenario.
     present: usize,
-    /// Whether the program has run away in a named scenario.
+    /// Whether the program's messages or timers multiplied or looped without end (a runaway) in a named scenario.
     has_run_away: bool,
     rounds: Rounds,
     /// The states of the pieces that have begun and are not counted in full, by number.
@@ -109,8 +111,9 @@ impl Check {
         }
     }
 
-    /// A check for grading. It is more lenient than *Check*: it ignores the entries that the program reports as
-    /// applied, does not judge a random run that is a runaway, and passes a program on which the hunt is undecided.
+    /// A check for grading. It is more lenient than the students' *Check* button. It ignores the entries that the
+    /// program reports as applied. It does not judge a random run in which messages or timers multiply without end (a
+    /// runaway). It passes a program on which the hunt is undecided.
     pub(crate) fn for_grading(problem: &Problem, source: &str, entry: &ProtocolEntry, seed: u64) -> Check {
         let mut check = Check::new(problem, source, entry, seed, GRADING_WORK);
         check.setup.base = Scenario { seed, ..problem.graded_scenario(entry, source) };
@@ -129,7 +132,7 @@ impl Check {
         &self.report
     }
 
-    /// Lets a check that has passed go on.
+    /// Adds `work` to the budget, so that a check that has passed goes on with more random runs.
     pub fn extend(&mut self, work: u64) {
         self.budget = self.budget.saturating_add(work);
         if let Some(hunt) = self.report.cases_mut().last().filter(|hunt| hunt.verdict.failure().is_none()) {
@@ -200,7 +203,7 @@ impl Check {
         self.outcome()
     }
 
-    /// The numbers of the pieces that may still count. It is `0..0` once the outcome is known.
+    /// The numbers of the pieces whose results may still be needed. Returns `0..0` once the outcome is known.
     pub fn open_pieces(&self) -> Range<usize> {
         if self.is_over() {
             return 0..0;
@@ -233,7 +236,7 @@ impl Check {
         self.present + self.rounds.number as usize
     }
 
-    /// Enters the verdicts that are known, in the order of the report.
+    /// Writes the verdicts into the report in order, up to the first case whose verdict is not known yet.
     fn count(&mut self) {
         while !self.is_over() {
             let is_hunt = self.present == self.setup.cases.len();
@@ -278,7 +281,7 @@ impl Check {
             || !self.setup.tries_all && self.report.first_failure().is_some()
     }
 
-    /// `None` while pieces are open.
+    /// The check's outcome, or `None` while it still needs the result of a piece.
     pub fn outcome(&self) -> Option<Outcome> {
         let of_hunt = &self.report.cases().last()?.verdict;
         if let Some(failed) = self.report.first_failure() {
@@ -306,7 +309,8 @@ impl Check {
         };
 
         let sentence = format!("Too many runs could not be judged: {reason}.");
-        // A program that is proved wrong elsewhere must not earn points by running away.
+        // An undecided hunt keeps its points. So if the program has failed another case, fail the hunt too: runs that
+        // never end must not earn points for a program that is known to be wrong.
         match self.report.first_failure() {
             Some(_) => failed_hunt(sentence),
             None => Verdict::Undecided(sentence),

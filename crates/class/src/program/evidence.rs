@@ -30,16 +30,16 @@ const MAX_INDIRECT: usize = 4;
 /// The most calls that are drawn: the latest.
 const MAX_CALLS: usize = 5;
 
-/// If a run has more clients than these, only those with evidence get a lane.
+/// If a run has more clients than this, only the clients with an event in the evidence get a lane.
 const MAX_CLIENTS: u16 = 6;
 
 /// The number of steps that are drawn of a long call.
 const MAX_STEPS: usize = 12;
 
-/// An open call that is younger than this is merely under way.
+/// A call that has waited for less than this counts as still in progress, and not as lacking its answer.
 const MIN_WAIT: Ns = Ns::ms(300);
 
-/// The time without service after which the hunter reports a client.
+/// A hunt reports a failure if a client has had no answer for this long.
 const GRACE: Ns = Ns::s(10);
 
 impl Failed {
@@ -107,7 +107,8 @@ pub fn find_evidence(session: &dyn Session, sentence: &str, at: Ns, cause: Optio
     evidence
 }
 
-/// Adds the changes that the `wrong` steps depend on, and then `calls`, for as long as there is room.
+/// Adds to `kept` the state changes that the `wrong` steps depend on, and then the events of `calls`, as far as they
+/// fit within `MAX_EVENTS`.
 fn add_causes(kept: &mut Set<EventId>, slicer: &Slicer<'_>, wrong: &[EventId], calls: &[OpRecord]) {
     let mut add = |events: &[EventId]| {
         let fits = kept.len() + events.iter().filter(|&event| !kept.contains(event)).count() <= MAX_EVENTS;
@@ -143,7 +144,8 @@ fn add_causes(kept: &mut Set<EventId>, slicer: &Slicer<'_>, wrong: &[EventId], c
     }
 }
 
-/// The first sign, the failure's own event, a violation's evidence and the named calls' answers, with the way to each.
+/// The steps that show the failure: its first sign, the event at which it fails, the events that a violation cites, and
+/// the answers to the `named` calls. Each comes with the chain of steps that triggered it.
 fn wrong_steps(slicer: &Slicer<'_>, cause: Option<&Cause>, named: &[OpRecord]) -> Vec<EventId> {
     let trace = slicer.session.trace();
     let last = trace.last_event(slicer.end).filter(|&event| slicer.time_of(event) == slicer.end.at);
@@ -194,7 +196,8 @@ fn unanswered_call(slicer: &Slicer<'_>, judged: Option<&Failure>) -> Option<OpRe
     unanswered.find(waits).filter(|_| judged.is_none() && !is_violation)
 }
 
-/// The first recent call of the first client that has had no recent answer.
+/// Finds the first client that waits for an answer and has had none within the last `GRACE`. Returns its earliest
+/// unanswered call.
 fn unserved_call(slicer: &Slicer<'_>) -> Option<OpRecord> {
     let mut recent = slicer.calls();
     recent.retain(|call| slicer.end_of(call).is_none_or(|end| slicer.time_of(end) + GRACE > slicer.end.at));

@@ -29,7 +29,7 @@ pub use self::report::{CaseReport, PartReport, Report, Verdict};
 /// The files of an exercise's folder.
 pub const FILES: [&str; 4] = ["task.toml", "rules.js", "start.js", "solution.js"];
 
-/// Begins the line by which a file names its exercise.
+/// The prefix of the comment line that says which exercise a program's file is for.
 const MARK: &str = "// Lightcone exercise: ";
 
 /// The parameter that selects which of the program's own properties are watched. Without it, all are.
@@ -168,7 +168,8 @@ impl Problem {
         Ok(())
     }
 
-    /// The scenario of *Check*: the entries that the program applies are judged, but not its own invariants.
+    /// The scenario that the *Check* button runs. It judges the entries that the program reports as applied, but not
+    /// the program's own invariants.
     pub(crate) fn checked_scenario(&self, entry: &ProtocolEntry, source: &str) -> Scenario {
         let mut scenario = self.scenario(entry, source);
         scenario.params.insert(WATCH.to_owned(), "applied".into());
@@ -182,7 +183,8 @@ impl Problem {
         scenario
     }
 
-    /// A program as a file that names this exercise. The name comes last, so that the lines keep their numbers.
+    /// Appends a comment line that names this exercise, unless `source` has one. The comment goes last, so that the
+    /// program's lines keep their numbers.
     pub fn file(&self, source: &str) -> String {
         let is_named = Problem::name_in_file(source) == Some(&self.name);
         if is_named { source.to_owned() } else { format!("{source}\n{MARK}{}\n", self.name) }

@@ -4,9 +4,9 @@ use serde::Deserialize;
 
 use super::{CaseReport, PartReport, Problem, Report, Verdict};
 
-/// The part of all named scenarios, in an exercise that declares none.
+/// The name of the part that holds all named scenarios, if the exercise declares no parts for them.
 const SCENARIOS: &str = "Named scenarios";
-/// The part of the hunt.
+/// The name of the part that holds the hunt.
 const RANDOM: &str = "Random faults";
 
 const MAX_POINTS: u32 = 1000;
@@ -34,7 +34,8 @@ impl Part {
 }
 
 impl Problem {
-    /// Adds the parts that need no declaration, and sorts the cases by their parts.
+    /// Adds the default parts, `SCENARIOS` and `RANDOM`, where they are needed. Then sorts the cases in the order of
+    /// their parts.
     pub(super) fn arrange_parts(&mut self) {
         let has_cases = !self.cases.is_empty() || !self.withheld.is_empty();
         if has_cases && self.parts.iter().all(|part| part.name == RANDOM) {

@@ -11,8 +11,8 @@ use super::{Case, Failed, Verdict, find_cause, rounds};
 
 const SHRINKING_WORK: u64 = 400_000;
 
-/// The smaller budget for shrinking a runaway. A unit of work takes several times as long while hundreds of JavaScript
-/// promises are pending.
+/// The smaller budget for shrinking a runaway: a run in which messages or timers multiply without end. A unit of work
+/// takes several times as long while hundreds of JavaScript promises are pending.
 const RUNAWAY_SHRINKING_WORK: u64 = 80_000;
 
 /// A named scenario or a round of random runs, with the program. It is serialised for a worker of the same build, and
@@ -43,7 +43,7 @@ pub struct PieceState {
     /// its budget ends.
     pub(super) tallies: Vec<Tally>,
     pub(super) stage: Stage,
-    /// Whether the program has run away in a named scenario.
+    /// Whether the piece is a named scenario that ended in a runaway.
     pub(super) has_run_away: bool,
 }
 
@@ -81,7 +81,7 @@ pub struct PieceRun {
     entry: ProtocolEntry,
     state: PieceState,
     round: Option<(Hunt, Block)>,
-    /// The place of a failure, and its shrinker.
+    /// While a failing run is being shrunk: the words that identify the run in the report, and the shrinker.
     shrinking: Option<(String, Shrinker)>,
 }
 
@@ -144,7 +144,8 @@ impl PieceRun {
     fn begin_round(&mut self, number: u64, sizes: &[u16]) -> Result<Stage, String> {
         let hunt_on = |nodes| self.hunt_of(Scenario { nodes, ..self.piece.base.clone() });
         if number == 0 {
-            // A program that cannot start on some size fails, however few rounds the budget allows.
+            // Try every number of servers now. A program that cannot start with one of them must fail, even if the
+            // budget ends before a round uses that number.
             sizes.iter().try_for_each(|&nodes| hunt_on(nodes).map(drop))?;
         }
 
@@ -167,7 +168,7 @@ impl PieceRun {
 
         let mut finding = shrinker.finish();
         if finding.failure.is_runaway() {
-            // The rest of the run would be slow to open.
+            // End the scenario at the failure, since the rest of a runaway would be slow to open.
             finding.scenario.until = finding.failure.at;
         }
         self.failure(place, finding.failure.text, (finding.scenario, finding.failure.at))

@@ -32,7 +32,7 @@ pub struct CaseReport {
 #[derive(Clone, Debug, PartialEq)]
 pub enum Verdict {
     Waiting,
-    /// Says what the hunt tried. Empty for a named scenario.
+    /// For the hunt, holds a sentence that says how many runs were tried. For a named scenario, the text is empty.
     Passed(String),
     Failed(Box<Failed>),
     /// Says why the hunt could not judge a program that passed all else. Such a program keeps its points.

@@ -17,7 +17,7 @@ const STRATEGIES: [Strategy; 6] = {
     [Timed, Untimed, Scaled, Untimed, Scaled, Untimed]
 };
 
-/// Every n-th round, if it is untimed, uses short runs of moves instead.
+/// One round in this many uses short runs of moves, if its strategy would otherwise be `Untimed`.
 const MOVES_EVERY: u64 = 8;
 
 pub(super) fn work(tally: &Tally) -> u64 {
@@ -62,9 +62,9 @@ pub(super) struct Rounds {
 
 /// The reason why counting has stopped.
 pub(super) enum Counted {
-    /// The round has no further run yet.
+    /// All runs that the current round has made so far are counted, but the round is not over.
     AllSoFar,
-    /// The round has passed, and the next one is the present one.
+    /// The round has passed, and counting moves on to the next round.
     Round,
     /// The round has failed within the budget.
     Failure,
@@ -78,7 +78,7 @@ impl Rounds {
         tally
     }
 
-    /// The most rounds that can still begin within the budget, with the present one.
+    /// An upper bound on the number of rounds that fit in the rest of the budget, including the current round.
     pub fn most_left(&self, budget: u64) -> u64 {
         budget.saturating_sub(work(&self.earlier)).div_ceil(ROUND_WORK).max(1)
     }

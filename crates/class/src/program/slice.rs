@@ -13,13 +13,14 @@ use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{EventKind, FateKind, OpRecord};
 
-/// The most steps on the way to one event.
+/// The maximum length of the chain of triggering steps that `way_to` returns for one event.
 const MAX_HOPS: usize = 8;
 
 /// The number of a run's last events in which changes are searched. Each costs a replay.
 const SEARCHED_EVENTS: usize = 3_000;
 
-/// If a step's lines name more changed variables than this, only the last change of each is used to explain the step.
+/// If the source lines that a step ran mention more changed variables than this, only the last change of each variable
+/// is used to explain the step.
 const FEW_VARIABLES: usize = 2;
 
 /// A run up to the moment `end`.
@@ -105,7 +106,8 @@ impl<'a> Slicer<'a> {
         self.events().filter(|step| steps.contains(step)).collect()
     }
 
-    /// The server's earlier steps that changed a variable which the lines of `step` name, latest first.
+    /// The earlier steps of the same server that changed a variable mentioned in the source lines that `step` ran.
+    /// Latest first.
     pub fn changes_before(&self, step: EventId) -> Vec<EventId> {
         let source: Vec<&str> =
             program::source(self.session.scenario()).unwrap_or_default().lines().collect();
@@ -126,8 +128,8 @@ impl<'a> Slicer<'a> {
         named.into_iter().map(|(change, _)| change).collect()
     }
 
-    /// For each other server: its last step that sent a message, other than a routine one, which was lost on its way to
-    /// the server of `step` before `step`.
+    /// Finds the messages from other servers to the server of `step` that were lost before `step`. For each sender,
+    /// returns the step that sent its last such message. Routine messages, such as heartbeats, are ignored.
     pub fn losses_before(&self, step: EventId) -> Vec<EventId> {
         let trace = self.session.trace();
         let now = self.key_of(step).unwrap_or(self.end).instant();

@@ -37,7 +37,8 @@ impl Problem {
         table.to_string()
     }
 
-    /// The value of a scenario's parameter `exercise`: a name of the course, or else the students' copy.
+    /// The value of a scenario's parameter `exercise`: the exercise's name if it belongs to the course, or else an
+    /// object with its name, the students' copy of its task, and its starter program.
     pub(super) fn as_param(&self) -> Json {
         if self.is_of_course() {
             return self.name.as_str().into();

@@ -81,8 +81,9 @@ impl Cases {
         self.case.iter().chain(repeats).collect()
     }
 
-    /// The case for a seed. Consecutive seeds form blocks as long as the weighted list. Each block shuffles that list
-    /// anew, so that a sheet's number gives no answer away. Seed 1 has the first case.
+    /// The case for a seed. Seeds are grouped into blocks with as many seeds as the `weighted` list has entries. Each
+    /// block shuffles that list anew, so that the version number on a sheet does not give its answer away. Seed 1
+    /// always gets the first case.
     pub fn of_seed(&self, seed: u64) -> &Case {
         let mut cases = self.weighted();
         let count = cases.len() as u64;
@@ -148,7 +149,8 @@ struct Writer {
     names: Vec<NodeId>,
     /// The values that no move has used yet.
     values: Vec<String>,
-    /// The writer has separate dice, so that a change to a sequel changes no later draw.
+    /// A random number generator of the writer's own, so that editing a case's `sequel` does not change the numbers
+    /// that the caller draws afterwards.
     dice: Dice,
 }
 

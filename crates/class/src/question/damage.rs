@@ -30,8 +30,9 @@ impl fmt::Debug for Damage {
 }
 
 impl Question {
-    /// Plays the case in its broken variant. Returns `None` unless that run reaches the same question, `answers` has
-    /// the variant's first wrong answer, and an invariant then breaks.
+    /// Plays the case in its broken variant. Returns `None` unless three things hold: that run reaches the same
+    /// question, the student's `answers` agree with the variant in the first part that the variant gets wrong, and an
+    /// invariant then breaks.
     pub fn damage(&self, answers: &[String], registry: &[ProtocolEntry]) -> Option<Damage> {
         let played = Played::new(&self.draw.broken_text()?, registry).ok()?;
         let trace = played.session.trace();

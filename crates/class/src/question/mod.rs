@@ -1,8 +1,10 @@
 //! Questions on a protocol: what does this node do, or what follows from these servers' states?
 //!
-//! `cases.rs` draws a run of moves from a table in `cases/`. `observe.rs` reads one step or the last state from that run,
-//! and the protocol's file turns it into rows and parts. A reaction's answer is what the real handler did. A judgement's
-//! answer comes from a rule, whose proof stands beside it. `docs/contributing/practice-cases.md` says how to add a case.
+//! `cases.rs` draws a run of moves from a table in `cases/`. `observe.rs` reads one step or the last state from that
+//! run. The protocol's file turns that into *rows*, which the student is given, and *parts*, which the student answers.
+//! A *reaction* asks what a node does, and its answer is what the real handler did. A *judgement* asks about the
+//! servers' states, and its answer comes from a rule whose proof is in a comment beside it.
+//! `docs/contributing/practice-cases.md` says how to add a case.
 
 mod cases;
 mod damage;
@@ -42,10 +44,11 @@ pub struct Question {
     /// Whether the rows are the servers, and not one node's state and its input.
     pub is_judgement: bool,
     pub prompt: &'static str,
-    /// The choices in which textbooks differ.
+    /// Tells the student which conventions the question assumes where textbooks differ, such as how ballots are
+    /// ordered.
     pub convention: &'static str,
     pub parts: Vec<Part>,
-    /// The sentences of the handler, or of the judgement.
+    /// The sentences that explain the answer: the handler's own notes on its step, or the reasons for a judgement.
     pub reasons: Vec<String>,
     pub rule: &'static str,
     /// The pseudocode that the step ran.
@@ -63,7 +66,8 @@ pub struct Row {
     pub fields: Vec<(&'static str, String)>,
     /// A list of entries, with its name.
     pub log: Option<(&'static str, Vec<LogItem>)>,
-    /// Whether the student sees it, but the node that the student plays does not.
+    /// Whether the row shows something that the node which the student plays cannot see, such as the log of a crashed
+    /// server.
     pub is_hidden: bool,
 }
 

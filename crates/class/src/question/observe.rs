@@ -35,10 +35,11 @@ pub(super) trait Practised: Protocol {
     /// The rows of a judgement.
     fn overview(servers: &[Server<Self>]) -> Vec<Row>;
 
-    /// With `you`, leaves out the parts that are about other nodes.
+    /// The parts of a question about the servers' states. If `you` names the node that the student plays, leaves out
+    /// the parts about other nodes.
     fn judge(run: &Run<Self>, servers: &[Server<Self>], you: Option<NodeId>) -> Vec<Part>;
 
-    /// A further judgement, which makes sense only for a state that moves have led to.
+    /// An extra part for `judge`, which makes sense only if the state was reached by playing moves.
     fn judge_played(_run: &Run<Self>, _servers: &[Server<Self>]) -> Option<Part> {
         None
     }
@@ -46,7 +47,7 @@ pub(super) trait Practised: Protocol {
 
 pub(super) struct Server<P: Protocol> {
     pub id: NodeId,
-    /// `None` while it is down.
+    /// `None` while the server is down.
     pub state: Option<P::State>,
     pub disk: P::Stable,
 }
@@ -85,7 +86,7 @@ impl Played {
         Ok(Played { document, session })
     }
 
-    /// `None` for a judgement.
+    /// The step that the question asks about. `None` if it asks about the run's last state instead (a judgement).
     pub fn asked_event(&self, draw: &Draw) -> Result<Option<EventId>, String> {
         if draw.cases.judges.is_some() {
             return Ok(None);

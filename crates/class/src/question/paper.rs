@@ -49,7 +49,8 @@ impl Question {
         scene
     }
 
-    /// Servers with the same fields get a line each. A state and a message get a column each.
+    /// The cells of the table. If all rows have the same fields, as servers do, each becomes a line. Otherwise, as with
+    /// a state and a message, each becomes a column.
     fn grid(&self) -> Vec<Vec<String>> {
         let all = self.rows.iter().map(|row| row.values(self.draw.cases.prints_commands)).collect_vec();
         let titles = self.rows.iter().map(|row| row.title.clone());

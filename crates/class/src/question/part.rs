@@ -17,7 +17,7 @@ pub struct Part {
     pub takes_several: bool,
     /// The right choices in their order, as hand-ins store them.
     pub answer: String,
-    /// A judgement's sentences.
+    /// The sentences that explain the answer, if the part asks about the servers' states (a judgement).
     pub reasons: Vec<String>,
     /// Whether the judgement's rule cannot decide the answer. Such a part is never asked.
     pub is_open: bool,

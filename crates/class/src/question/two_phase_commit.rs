@@ -63,7 +63,7 @@ impl Practised for TwoPhaseCommit {
         let outcome = match decision(after, txn) {
             Some(Decision::Commit) => committed,
             None if latest(after) == Some(txn) => open,
-            // Work that a crash has undone without a record is aborted too.
+            // If a crash has erased the transaction before anything was logged, it counts as aborted too.
             _ => aborted,
         };
         Some(vec![
@@ -105,7 +105,7 @@ fn name(msg: &Msg) -> Option<&'static str> {
     })
 }
 
-/// The latest transaction of which the server has a record or work.
+/// The latest transaction that is in the server's log, or that the server is working on as a participant.
 fn latest(server: &Server) -> Option<Txn> {
     let working = match &server.state {
         Some(State::Participant(participant)) => participant.working.keys().next_back().copied(),

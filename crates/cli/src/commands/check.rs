@@ -65,7 +65,7 @@ pub(super) fn run(args: &CheckArgs, streams: &mut Streams<'_>) -> Result<Code, F
     })
 }
 
-/// Reads a history, or else a sketch.
+/// Reads the input as a client history. If it is a sketch instead, converts the sketch to a history.
 fn open(bytes: &[u8], args: &CheckArgs) -> Result<Source, String> {
     let opened = read::open(bytes, args.format);
     let has_operations = opened.as_ref().is_ok_and(|source| !source.file.history.operations.is_empty());

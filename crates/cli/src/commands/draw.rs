@@ -115,8 +115,8 @@ pub(super) fn has_ending(path: &Path, ending: &str) -> bool {
 }
 
 fn moment(simulation: &Simulation<'_>, picture: &Picture) -> Key {
-    // A link to a failure opens at the failure's first sign. A picture cannot be stepped forward from there, so draw
-    // the moment at which the failure shows.
+    // A link to a failure puts the playhead at the first moment that went wrong. A picture cannot be stepped forward
+    // from there, so draw the moment at which the failure becomes visible, which may be later.
     let playhead = simulation.document.playhead;
     let symptom = simulation.evidence().filter(|it| Some(it.first_sign) == playhead).map(|it| it.symptom);
     picture.at.map(Key::end_of).or(symptom).or(playhead).unwrap_or(simulation.end())

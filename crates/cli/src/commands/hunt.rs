@@ -26,7 +26,8 @@ use crate::{Streams, settings};
 
 const USUAL_RUNS: u64 = 5_000;
 
-/// Shrinking ends this long after `--time`. Its own limit counts events, and some protocols' invariants make each event slow.
+/// Shrinking may go on for this long after `--time` has run out. The shrinker's own limit counts events, which does not
+/// bound its time: some protocols' invariants are slow to check at each event.
 const EXTRA_SHRINKING_TIME: Duration = Duration::from_secs(10);
 
 /// The maximum number of non-fault lines in a printed story. The earliest are dropped.

@@ -44,7 +44,8 @@ const CURVES: [&str; 4] = ["load", "goodput", "median", "p99"];
 
 struct Figure {
     plot: Plot,
-    /// A copy of `plot` whose values are the numbers of undecided calls. Has no lines for a histogram or CDF.
+    /// A copy of `plot` whose values are the numbers of undecided calls: those still open at the run's end. Has no
+    /// lines for a histogram or CDF.
     undecided: Plot,
     /// A sentence about the undecided calls.
     note: Option<String>,
@@ -204,7 +205,8 @@ fn chart(args: &MeasureArgs, source: &Source<'_>, is_summary: bool) -> Result<Ch
     Ok(chart)
 }
 
-/// Returns a query, split by tier, for each gauge that the nodes publish at time zero.
+/// Returns a query for each gauge that the nodes publish at time zero. Each query is split by tier: a group of nodes
+/// such as `web 1` and `web 2`.
 fn gauges(entry: &ProtocolEntry, scenario: &Scenario) -> Result<Vec<Query>, Failure> {
     struct NoObserver;
     impl Observer for NoObserver {}

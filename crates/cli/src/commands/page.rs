@@ -44,8 +44,8 @@ pub(super) fn run(folder: &Path, from: Option<&Path>, decks: &[PathBuf]) -> Resu
     Ok(Code::Fine)
 }
 
-/// Reads a deck in order to search it for lab ids. These are ASCII, so dropping zero bytes is enough to find them in
-/// UTF-16 too.
+/// Reads a file of slides in order to search it for lab ids. The ids are ASCII, so dropping zero bytes is enough to
+/// find them in UTF-16 too.
 fn text_of(deck: &Path) -> Result<String, Failure> {
     let bytes =
         fs::read(deck).or_else(|error| Failure::bad(format!("cannot read {}: {error}", deck.display())))?;

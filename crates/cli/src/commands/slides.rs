@@ -106,7 +106,8 @@ fn refuse_scene_flags(picture: &Picture) -> Result<(), Failure> {
     Failure::bad(format!("a lab chooses the scenes of its own slides. Leave out {}", given.join(", ")))
 }
 
-/// Markdown without a sequence diagram can only be meant as a lab.
+/// Whether `name` is a lab of the course, or a Markdown file without a sequence diagram, which cannot be meant as a
+/// sketch.
 fn is_lab(name: &str) -> bool {
     let has_no_sketch =
         || fs::read_to_string(name).is_ok_and(|text| lightcone_sketch::diagrams(&text).is_empty());
@@ -142,7 +143,8 @@ fn pdf(deck: &Deck, err: &mut dyn Write) -> Result<Vec<u8>, Failure> {
     if painter.missing_letters() == missing {
         return Ok(bytes);
     }
-    // The machine's fonts have letters that ours lack, and only the SVG renderer can embed those.
+    // The slides use letters that our fonts lack and this machine's fonts have. Only the SVG renderer can embed this
+    // machine's fonts, so build the PDF from SVG.
     if deck.slides.iter().any(|slide| slide.link.is_some()) {
         writeln!(err, "lightcone: this PDF uses the machine's fonts, so its links cannot be clicked")?;
     }

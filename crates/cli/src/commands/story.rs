@@ -25,7 +25,7 @@ const VIOLATION: (&str, char) = ("violation", '!');
 struct Line {
     at: Key,
     event: EventId,
-    /// The name in JSON, and the sign in text.
+    /// The line's kind: its name in JSON output, and the symbol before it in text output.
     kind: (&'static str, char),
     text: String,
     why: Option<Answer>,
@@ -102,7 +102,8 @@ fn early_timers(run: &dyn Session, end: Key) -> impl Iterator<Item = Line> {
     })
 }
 
-/// The breach of a consistency model that the protocol claims, or of the service or convergence that it promises.
+/// Returns a line for the story if the run violates a consistency model that the protocol claims, or the protocol's
+/// promise to serve clients or to converge.
 fn broken_promise(run: &dyn Session, end: Key) -> Option<Line> {
     let failure = judge_history(run, end.at, &[]).failure?;
     let text = match failure.guarantee {
@@ -115,7 +116,7 @@ fn broken_promise(run: &dyn Session, end: Key) -> Option<Line> {
     Some(Line { at, event: run.trace().last_event(at)?, kind: VIOLATION, text, why: None })
 }
 
-/// Returns a line for the failure that a check has recorded in the link or file.
+/// Returns a line for `evidence`: the failure that an earlier check found and stored in the link or file.
 fn verdict(run: &dyn Session, story: &Story, evidence: Evidence) -> Option<Line> {
     let at = evidence.symptom;
     let why = evidence.question().and_then(|question| question.answer(run, story, at));
@@ -154,7 +155,7 @@ fn object(Line { at, event, kind: (kind, _), text, why }: &Line) -> Value {
     object
 }
 
-/// The name in JSON, and the sign in text.
+/// Returns the lane's tone as a name for JSON output, and as a symbol for text output.
 fn tone(lane: &LaneAnswer) -> (&'static str, char) {
     match lane.tone {
         Tone::Done => ("done", '✓'),

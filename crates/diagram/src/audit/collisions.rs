@@ -20,7 +20,8 @@ const MARKS: [Class; 8] = [
     Class::ClockSet,
     Class::Op,
 ];
-/// The classes of the other views' boxes. A text lies wholly inside such a box, or outside it.
+/// The classes of the boxes in views other than the space-time diagram. A text must lie wholly inside such a box, or
+/// outside it.
 const BOXES: [Class; 5] =
     [Class::Node, Class::Queue, Class::StateBox, Class::IllustrationBox, Class::IllustrationKey];
 
@@ -36,7 +37,8 @@ pub(super) fn strong_arrows(layers: &[Layer]) -> Vec<AuditedShape<'_>> {
     arrows
 }
 
-/// `shares` says whether a text also stands for an arrow other than its target.
+/// `shares(text, arrow)` says whether `text` may lie across an arrow that is not its target, as when it labels that
+/// arrow too.
 pub(super) fn collisions(
     written: &[Written<'_>],
     layers: &[Layer],

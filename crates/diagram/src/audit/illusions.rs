@@ -14,7 +14,7 @@ use crate::layout::geometry::{Area, Line};
 /// Half the width of a shaft, in px.
 const HALF_SHAFT: f64 = 1.0;
 
-/// A tip seems to touch a lane within this fraction of the font size of the lanes' names.
+/// An arrow's tip seems to touch a lane if it is closer than this, as a fraction of the font size of the lanes' names.
 const TOUCHING: f64 = 0.5;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

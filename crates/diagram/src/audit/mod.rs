@@ -31,7 +31,7 @@ pub use illusions::{Illusion, illusions};
 pub enum Kind {
     /// A required text is not there.
     Missing,
-    /// A required text is not there, and the picture says so.
+    /// A required text is not there, but the picture's notice lists it among the texts that did not fit.
     LeftOut,
     /// Only a part of a required text is there.
     Shortened,
@@ -42,7 +42,7 @@ pub enum Kind {
     OverMark,
     /// The text lies across a strong arrow that is not its own.
     AcrossArrow,
-    /// The text is nearer to another mark than to its own, and no line ties it to its own.
+    /// The text is nearer to another mark than to its own, and has no leader line to its own.
     Misplaced,
 }
 
@@ -95,7 +95,7 @@ pub struct Report {
 }
 
 impl Report {
-    /// Requires that one of `candidates`, the texts that stand for `wording`, has all of it.
+    /// Counts `wording` as a required text, and adds a finding unless one of the `candidates` shows it in full.
     fn require<'a>(&mut self, class: &str, wording: &str, candidates: impl Iterator<Item = &'a Written<'a>>) {
         self.required += 1;
         match candidates.map(|text| text.reads(wording)).max() {
@@ -105,7 +105,8 @@ impl Report {
         }
     }
 
-    /// Marks the missing texts that the picture's notice lists in its tooltip.
+    /// Changes a finding from `Missing` to `LeftOut` if the picture's notice about texts that did not fit lists the
+    /// text in its tooltip.
     fn read_notice(&mut self, written: &[Written<'_>]) {
         let notices = written.iter().filter(|text| text.shape.has(Class::LeftOut));
         for listed in notices.filter_map(|notice| notice.shape.title.as_ref()) {

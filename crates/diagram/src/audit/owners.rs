@@ -1,4 +1,5 @@
-//! Compares a diagram's body with its collected texts: each required one is there, and each stands at its own mark.
+//! Compares a diagram's body with the texts that `Layout::texts` lists: each required text must be drawn, and each text
+//! must be next to its own mark.
 
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
@@ -114,7 +115,8 @@ impl<'a> Body<'a> {
             && self.arrows.iter().filter(|arrow| arrow.shape.has(Class::LastArrow)).any(is_along)
     }
 
-    /// A sketch's frames have their names in a margin of their own.
+    /// Checks that the name of each visible frame of a sketch is drawn. These names are not among the collected texts,
+    /// since they have a margin of their own.
     fn require_frames(&self, session: &dyn Session, frame: &Frame, report: &mut Report) {
         for placed in self.layout.frames(session).0 {
             let is_hidden = self.layout.view.hide_future && placed.begins > frame.now.at;
@@ -154,7 +156,8 @@ impl<'a> Body<'a> {
         let mut ids = places.iter().map(|&place| self.layout.event_layout.arrows[place as usize].id);
         match shape.target {
             Some(Target::Message(id) | Target::Head(id)) => ids.any(|own| own == id),
-            // The dotted rest of a message in flight has no target.
+            // The dotted part of an arrow in flight has no target, so recognize it by its key: the message's id and a
+            // `g`.
             _ => shape.key.strip_suffix('g').is_some_and(|key| ids.any(|own| own.to_string() == key)),
         }
     }

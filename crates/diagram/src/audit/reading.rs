@@ -34,7 +34,7 @@ pub(super) struct AuditedShape<'a> {
 }
 
 impl Written<'_> {
-    /// Whether the text has these letters. Wrapping may have changed the spaces.
+    /// Whether the text equals `wording`. Ignores whitespace, which wrapping may have changed.
     pub fn reads(&self, wording: &str) -> bool {
         let is_letter = |c: &char| !c.is_whitespace();
         self.content.chars().filter(is_letter).eq(wording.chars().filter(is_letter))
@@ -116,7 +116,8 @@ fn outline(shape: &Shape) -> Vec<Line> {
     }
 }
 
-/// The pieces of a path that the pen has written. Curves other than a message's bow are tiny, and count as straight.
+/// Converts SVG path data, as `Pen` writes it, to straight segments. Curves other than a curved arrow are tiny, and
+/// count as straight.
 fn path(data: &str) -> Vec<Line> {
     let mut lines = Vec::new();
     let mut from = (0.0, 0.0);

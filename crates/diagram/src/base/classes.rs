@@ -92,7 +92,7 @@ named! {
         HiddenLanes = "hidden-lanes",
         /// The notice about texts that have no room.
         LeftOut = "left-out",
-        /// A shape that only the maker of a picture needs. Files, embeds and Present leave it out.
+        /// A shape that only the picture's author needs. Files, embeds and *Present* leave it out.
         ForAuthor = "for-author",
 
         // The playhead.

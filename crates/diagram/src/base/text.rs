@@ -55,7 +55,8 @@ fn char_width(c: char) -> u16 {
     }
 }
 
-/// A text and its shorter wordings, from long to short. Each drops whole words, and keeps the value.
+/// Returns `text` and its shorter wordings, from long to short. Each drops whole words, but keeps the value that the
+/// text reports, such as the `3` in `get x → 3`.
 ///
 /// A call, such as `put x 1 → ok` or `get x → 3`, has its value at the end, so it drops its first words. Any other text
 /// drops its last words for an ellipsis, but neither the first word with a digit nor a negation.
@@ -151,7 +152,8 @@ pub(crate) fn wrap(text: &str, size: f64, room: f64) -> Vec<String> {
     lines
 }
 
-/// The length in bytes of a word's first line of `room` em. Prefers to break after punctuation.
+/// The number of bytes of `word` to put on the first line, if a line is `room` em wide. Prefers to break after
+/// punctuation.
 fn break_in(word: &str, room: f64) -> usize {
     let mut used = 0.0;
     let beyond = word.char_indices().find(|&(place, c)| {

@@ -35,7 +35,7 @@ pub static FACES: [Face; 4] = [
 /// Adds the faces that an SVG document needs, after its first `</title>`.
 pub fn embedded(mut svg: String) -> String {
     const AFTER: &str = "</title>\n";
-    // No face has the sign of an axis break, so it is no reason to add the extra ones.
+    // No font file contains `⋯`, the sign of an axis break, so that sign is no reason to embed the extra files.
     let is_basic = svg.chars().all(|c| c.is_ascii() || c == '⋯' || BASIC_SIGNS.contains(c));
     let rule = |Face { weight, range, woff2 }: &Face| {
         format!(

@@ -101,8 +101,8 @@ impl View {
         matches!(self.state.as_deref(), Some([name]) if name == ANSWER_STATE)
     }
 
-    /// Whether the picture is about the playhead: it shows state and has no focus. Messages then get room for their
-    /// labels, and the last event is drawn strongest.
+    /// Whether this is a *live view*, in which the reader follows the run event by event: it shows state pictures and
+    /// has no focus. Messages then get room for their labels, and the last event is emphasized.
     pub fn is_live(&self) -> bool {
         self.state.is_some() && self.focus.is_none() && !self.overview
     }

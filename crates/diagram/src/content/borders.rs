@@ -13,8 +13,8 @@ use crate::content::cast::{NEVER, events_between, is_by_hand, key_of, sent};
 /// The number of events after an outcome in which to look for its late messages.
 const AFTERMATH: usize = 80;
 
-/// The end of an episode's column. The column keeps the messages that follow from its outcome, such as late votes and
-/// acknowledgements, until anything else happens.
+/// The moment at which an episode's column ends. The column includes the messages that follow from the episode's
+/// outcome, such as late votes and acknowledgements, until anything else happens.
 pub(crate) fn after_outcome(
     session: &dyn Session,
     story: &Story,
@@ -59,8 +59,8 @@ pub(crate) fn end_of_move(trace: &Trace, after: Key) -> Key {
         .map_or(NEVER, |(_, end)| end)
 }
 
-/// The last event before a server times out for the second time since `after`. `None` unless that is later than
-/// `drawn`, and no later than the first message of the `next` episode.
+/// The last event before a server's repeated timeout: one that is later than `drawn`, and is not that server's first
+/// since `after`. `None` if no such timeout happens up to the first message of the `next` episode.
 pub(crate) fn before_repeat(trace: &Trace, after: Key, drawn: Key, next: Option<Episode<'_>>) -> Option<Key> {
     let limit = next.map_or(Key::end_of(trace.reached()), |next| {
         let senders = next.messages().filter_map(|id| trace.sender(id));

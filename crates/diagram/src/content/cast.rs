@@ -1,5 +1,6 @@
-//! Chooses the events and messages that a column of a story draws: those of its episode, the reader's own, and all
-//! others that are no routine.
+//! Chooses the *cast* of a story's column: the events and messages that it draws. These are the marks of its episode,
+//! the reader's own calls, notes and edits, and all other events that are not routine. A *strong* message is emphasized
+//! and may get a label. The others are faint.
 
 use lightcone_sim::ids::{EventId, MsgId, NodeId, OpSource};
 use lightcone_sim::order::Key;
@@ -30,12 +31,12 @@ const SEARCHED: usize = 300;
 
 pub(crate) const NEVER: Key = Key::end_of(Ns::NEVER);
 
-/// The reason for which an event is drawn, from weak to strong.
+/// The reason why an event is drawn, from the least important to the most.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Reason {
     /// The event is not routine.
     Extra,
-    /// The event is an outcome, or has a part in a message or broadcast that led to one.
+    /// The event is an outcome, or it sends or receives a message or broadcast that led to one.
     Episode,
     /// The event is a fault, or the reader's own call, note or edit.
     Kept,
@@ -182,13 +183,14 @@ impl Cast {
         thread.faint.iter().for_each(|&id| self.add_message(trace, id, Reason::Episode));
     }
 
-    /// Adds the ends of a timer's bar, and the message that has set the timer.
+    /// Adds the events at both ends of a timer's bar, and the message whose handler set the timer.
     pub fn add_wait(&mut self, trace: &Trace, wait: &Wait) {
         [wait.set, wait.end].into_iter().for_each(|id| self.add(trace, id, Reason::Episode));
         trace.received_at(wait.set).for_each(|id| self.add_strong(trace, id, Reason::Episode));
     }
 
-    /// Adds the events around `now` that are no routine. Returns the first moment that it has not looked at.
+    /// Adds the non-routine events around `now`. The search is limited, so this returns the first later moment that was
+    /// not searched, or `NEVER`.
     ///
     /// Also makes a non-routine message strong if no strong message has its kind yet. `rank` is that of the column's
     /// episode. For a set-up or background episode, only the messages of the script's own calls can become strong.
@@ -269,7 +271,7 @@ fn changes_role(trace: &Trace, event: EventId) -> bool {
     role(event.index - 1) != role(event.index)
 }
 
-/// Whether a violation's sentence or a note stands at an event.
+/// Whether the event has a violation or a note, either of which is drawn as a sentence.
 pub(crate) fn has_sentence(session: &dyn Session, id: EventId) -> bool {
     let mut script = session.scenario().script.iter();
     script.any(|entry| matches!(entry.action, Action::Note { event, .. } if event == id))
@@ -301,7 +303,7 @@ pub(crate) fn handler(trace: &Trace, id: MsgId, now: Key) -> Option<EventId> {
     (trace.event(event)?.key <= now).then_some(event)
 }
 
-/// Whether the user chooses each message at `now`.
+/// Whether the network holds all messages at `now`, so that the reader chooses which to deliver.
 pub(crate) fn holds_all(trace: &Trace, now: Key) -> bool {
     trace.held_spans().iter().any(|&(from, to)| from <= now.instant() && now.instant() < to)
 }

@@ -156,7 +156,8 @@ impl Folds {
         self.focus.as_ref().is_some_and(|focus| !focus.contains(target))
     }
 
-    /// The `events` of a lane that are not folded away. In a long run's story, that is one in thousands.
+    /// The indices in `events` of a lane's events that are not folded away. In a long run's story, only one event in
+    /// thousands is drawn.
     pub fn drawn(&self, lane: usize, events: RangeInclusive<u32>) -> impl Iterator<Item = u32> {
         let (mut next, last) = events.into_inner();
         std::iter::from_fn(move || {

@@ -1,7 +1,7 @@
 //! Tells the candidates of one epoch apart.
 //!
-//! The first candidate keeps the epoch's hue. Each later one is a **rival**, with a hue of its own while it stands. That
-//! hue depends only on earlier events, so neither a step nor an edit changes it.
+//! The first candidate keeps the epoch's hue. Each later one is a **rival**, with a hue of its own while it is a
+//! candidate. That hue depends only on earlier events, so neither a step nor an edit changes it.
 
 use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::protocol::{Status, Weight};
@@ -12,7 +12,8 @@ use lightcone_sim::trace::{Cause, Trace};
 use crate::base::palette::hue;
 use crate::content::cast::{key_of, sent};
 
-/// The rivals' distances from their epoch's hue. They avoid the hues of the previous and the next epoch.
+/// The offsets from an epoch's hue index to those of its rivals. They avoid the hues of the previous and the next
+/// epoch.
 const OFFSETS: [u64; 5] = [2, 3, 5, 6, 4];
 
 /// The maximum number of events for which a voter keeps its candidate's hue. This bounds the search in

@@ -92,8 +92,8 @@ pub(crate) fn lane_order_for(trace: &Trace, view: &View, partitions: &[Sides]) -
         .unwrap_or_default()
 }
 
-/// One value of [`View::order`] for several pictures. If no order suits all their partitions, the earlier pictures
-/// win. `None` if no picture shows a partition.
+/// One value of [`View::order`] for several pictures. If no order keeps the sides of all their partitions together, the
+/// earlier pictures take priority. `None` if no picture shows a partition.
 pub fn shared_lane_order(pictures: &[(&dyn Session, &View)]) -> Option<Vec<NodeId>> {
     let nodes: Vec<NodeId> = pictures.first()?.0.trace().nodes().iter().collect();
     let mut served = Vec::new();
@@ -106,7 +106,8 @@ pub fn shared_lane_order(pictures: &[(&dyn Session, &View)]) -> Option<Vec<NodeI
         }
     }
 
-    // Leave out the nodes that follow in their usual order, so that an added server stands before the last clients.
+    // Drop the end of the list, where the nodes are in their default order anyway. A server that is added later then
+    // still comes before the clients there.
     let mut order = order?;
     let place = |node: NodeId| nodes.iter().position(|&it| it == node);
     let last_moved = order.windows(2).rposition(|pair| place(pair[0]) > place(pair[1]));

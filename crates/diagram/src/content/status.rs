@@ -122,7 +122,7 @@ pub(crate) fn condition(trace: &Trace, node: NodeId, now: Key) -> Condition {
     Faults::default().condition(trace, node, now)
 }
 
-/// The only role that a server has had up to `now`, unless all servers began with that role.
+/// A server's role, if it has had no other up to `now`. `None` if all servers began with that role.
 pub(crate) fn lasting_role(trace: &Trace, node: NodeId, now: Key) -> Option<&'static str> {
     let first_role = |lane: &Lane| lane.statuses.iter().find_map(|&(_, status)| Some(status?.role));
     let lane = trace.lane(node).filter(|_| !node.is_client())?;

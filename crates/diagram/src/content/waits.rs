@@ -1,4 +1,5 @@
-//! The timers that a story draws as bars: one that decides an episode, and the one that it has beaten.
+//! The timers that a story draws as bars: the one whose firing decides an episode, and a *beaten* one, which was still
+//! running on another node at that moment.
 
 use lightcone_sim::ids::{EventId, NodeId, TimerId};
 use lightcone_sim::order::Key;
@@ -15,13 +16,13 @@ use crate::content::cast::key_of;
 use crate::content::names::name_of;
 use crate::content::state::described;
 
-/// A timer from its setting up to the deciding timeout.
+/// The time that one timer's bar covers: from the event that set the timer to the timeout that decides the episode.
 #[derive(Clone, Debug)]
 pub(crate) struct Wait {
     pub set: EventId,
     /// The deciding timeout, which may be another node's.
     pub end: EventId,
-    /// From long to short.
+    /// Alternative labels for the bar, from long to short.
     pub wordings: Vec<String>,
 }
 

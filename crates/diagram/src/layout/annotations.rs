@@ -55,12 +55,13 @@ impl Layout {
         let mut frames: Vec<_> = frames.collect();
         frames.sort_by_key(|&(from, to, _)| (from, Reverse(to)));
         let (text, mut room, mut placed) = (self.view.text_px, 0.0_f64, Vec::new());
-        // For each frame around the current one: its last time, and where its name ends across the lanes.
+        // For each frame that encloses the current one: its end time, and the across coordinate at which its name ends.
         let mut around: Vec<(Ns, f64)> = Vec::new();
         for (from, to, name) in frames {
             around.retain(|&(end, _)| from <= end);
             let inset = INSET * around.len() as f64;
-            // The labels of messages stand after their arrows, or above them if time runs down.
+            // Place a frame's edge so that each message's label is on the same side as its arrow. A label comes after
+            // its arrow, or above it if time runs down.
             let edge = |earlier: Ns, later: Ns| {
                 let [earlier, later] = [earlier, later].map(|time| self.x_of((time, 0)));
                 let margin = ((later - earlier) / 2.0).min(text);

@@ -31,7 +31,7 @@ pub(crate) struct Band {
     pub is_partition: bool,
     pub is_load: bool,
     pub strips: Vec<Strip>,
-    /// The tinted areas of a partition's sides, as (hue, extent). Empty if walls part them.
+    /// The tinted areas of a partition's sides, as (hue, extent). Empty if walls are drawn between the sides instead.
     pub islands: Vec<(usize, Strip)>,
     pub gates: Vec<Gate>,
     /// Whether to place the band's ends with `Axis::first_x_of`. Set in a story, where the present instant covers a

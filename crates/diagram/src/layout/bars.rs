@@ -62,7 +62,7 @@ pub(crate) fn bars(
     let mut bars = Vec::new();
     for (lane, (node, line)) in trace.lanes().enumerate() {
         let Some(across) = lanes.across_at(lane) else { continue };
-        // The last lane has room only as far as the time axis.
+        // The bars of the last lane must not reach into the time axis.
         let room = lanes.gap_of(node).min(lanes.to - across);
         let (first, near) = (bars.len(), across + below);
         // In a run seen from one node, skip other nodes' calls with no known return: they may have returned unseen.

@@ -20,9 +20,10 @@ pub(crate) struct Cache {
     pub layers: Map<(&'static str, u32), CachedLayer>,
     /// The placed pages, by the px at which they begin.
     pub pages: Map<u32, Rc<Page>>,
-    /// The captions that the reader has seen before this layout, and that should stay in place.
+    /// The captions of the previous layout whose marks have not moved. The placer tries to leave them where the reader
+    /// saw them.
     pub kept: Vec<Caption>,
-    /// The shapes of a story's marks that no further step changes.
+    /// The shapes of those marks in a story that look the same at every later playhead position.
     pub finished: Map<Target, Vec<Shape>>,
     pub related: Option<(Selected, Option<Rc<Related>>)>,
     pub faults: Map<NodeId, Faults>,

@@ -1,4 +1,4 @@
-//! Places a sketch's cuts, and words their verdicts.
+//! Places a sketch's cuts, and labels each as consistent or inconsistent.
 
 use lightcone_sim::session::{CutLine, Session};
 

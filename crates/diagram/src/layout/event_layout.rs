@@ -44,7 +44,8 @@ pub(crate) struct Arrow {
     pub held: bool,
     /// The fraction of the path at which a held message waits.
     pub pause: f64,
-    /// Whether the fate is unknown to the trace's viewer. The arrow is whole once it is sent, and ends before its lane.
+    /// Whether the run is seen from one node, which does not know this message's fate. The arrow is then drawn at once
+    /// when the message is sent, and stops short of the receiver's lane.
     pub is_in_fog: bool,
     pub by_hand: bool,
     /// The index of the receive event, or 0 if there is none.

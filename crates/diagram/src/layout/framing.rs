@@ -72,8 +72,8 @@ impl Layout {
         best
     }
 
-    /// The total placement cost of the required texts, and a claim for room on the axis for each one that is hard to
-    /// read or was not placed.
+    /// Returns the total placement cost of the required texts. Also returns a slot that reserves space on the axis for
+    /// each required text that is hard to read or was not placed.
     fn strain(&self, session: &dyn Session) -> (usize, Vec<Slot>) {
         let mut sum = 0;
         let mut claims = Vec::new();
@@ -94,7 +94,7 @@ impl Layout {
         self.window().map_or(0.0, |(from, to)| (to - from - 0.5) / self.room())
     }
 
-    /// Fits the focus of `plain` to the viewport, and keeps the room that texts claim.
+    /// Fits the focus of the unframed layout `plain` to the viewport. `claims` reserve space on the axis for texts.
     fn fitted(session: &dyn Session, plain: &Layout, marks: &InFocus, claims: &[Slot]) -> Layout {
         let (trace, view) = (session.trace(), &plain.view);
         let framing = Framing::new(session, plain, marks, claims);
@@ -104,7 +104,7 @@ impl Layout {
         let factor = framing.factor(room, margin);
         let (placed, (first, last)) = framing.place(factor);
 
-        // Most of the spare room goes before the focus. A hidden future needs none.
+        // Put most of the spare room before the focus. If the future is hidden, leave only the margin after the focus.
         let long = room.max(last - first + 2.0 * margin - 0.5);
         let spare = long - (last - first);
         let before = if view.hide_future { spare - margin } else { spare * 0.6 - margin * 0.2 };
@@ -229,8 +229,8 @@ impl<'a> Framing<'a> {
         for x in self.focus.events.iter().filter_map(|&id| x(id)) {
             reach = (reach.0.min(x), reach.1.max(x));
         }
-        // A claim makes room by pushing later marks away. At the end of the focus there are none, so extend the focus
-        // to cover the claim.
+        // A claim reserves space for a text by pushing later marks away. At the end of the focus there are no later
+        // marks, so extend the focus to cover that space.
         for claim in &self.claims {
             reach.1 = reach.1.max(axis.x_of(claim.at) + claim.room - 2.0 * self.view.text_px);
         }
@@ -251,7 +251,8 @@ impl<'a> Framing<'a> {
     /// The scale factor at which the focus fills `room` minus two margins, clamped so that the diagram stays readable.
     fn factor(&self, room: f64, margin: f64) -> f64 {
         let wanted = room - 2.0 * margin;
-        // Where readers can scroll, claims lengthen the picture, and do not squeeze the rest.
+        // If readers can scroll, the space reserved for texts makes the picture longer, instead of squeezing the other
+        // marks.
         let claimed = self
             .claims
             .iter()

@@ -40,7 +40,8 @@ impl Area {
         Area::enclosing([one, other].into_iter().map(|corner| Area::point(flow.xy(corner))))
     }
 
-    /// The bounding box's earliest corner on the first lane's side, and the opposite one.
+    /// Two opposite corners of the bounding box: the one with the smallest `along` and `across`, then the one with the
+    /// largest.
     pub fn corners(&self, flow: Flow) -> (Place, Place) {
         let (dx, dy) = self.reach();
         (flow.place(self.x - dx, self.y - dy), flow.place(self.x + dx, self.y + dy))

@@ -47,7 +47,8 @@ pub(crate) fn gutter(session: &dyn Session, lanes: &Lanes, view: &View) -> f64 {
                 lane.clock.segments().iter().map(|segment| words_of(segment, segment.from, corrected));
             states.map(|error| bold_width(&clock_label(&error), text)).fold(0.0, f64::max)
         });
-        // Between close lanes, the role follows the name in one line. Only its epoch may be dropped then.
+        // If the lanes are close together, name and role share one line. Reserve width for both, but not for the epoch,
+        // which may be dropped.
         let statuses = session.trace().lane(node).into_iter().flat_map(|lane| &lane.statuses);
         let bare = statuses.filter_map(|&(_, status)| Some(width(status?.role, text))).fold(0.0, f64::max);
         let name = if head_lines(lanes.gap, text) < 3 { name + bare } else { name };

@@ -40,7 +40,7 @@ const CLOSEST: f64 = 2.9;
 /// The height of a thin client lane in em, enough for its head and one row of calls.
 const THIN: f64 = 3.4;
 
-/// The least room after a packed lane, in em.
+/// The minimum distance from a server's lane to the next lane in `Lanes::packed`, in em.
 const PACKED_SERVER: f64 = 1.9;
 const PACKED_CLIENT: f64 = 2.7;
 

@@ -11,11 +11,12 @@ use crate::layout::placer::Caption;
 use crate::layout::placer::costs::FLAW;
 use crate::layout::scale::Gaps;
 
-/// The distance before the last event within which its texts should stand, in em. Its message may have been sent
-/// outside the viewport.
+/// A text of the last event should begin at most this far before that event, in em. The limit keeps a message's label
+/// visible even if the message was sent outside the viewport.
 const SIGHT: f64 = 18.0;
 
-/// Widens the gaps of a live view until a label fits along each arrow. Zooming out gives that room up first.
+/// Widens the gaps of a live view until a label fits along each arrow. The extra width shrinks when the reader zooms
+/// out.
 pub(super) fn spread(gaps: Gaps, view: &View, zoom: f64) -> Gaps {
     if !view.is_live() || view.flow != Flow::LeftToRight {
         return gaps;
@@ -59,7 +60,8 @@ impl Layout {
         captions
     }
 
-    /// The event that a live view draws strongest. A sketch has none, and a selection takes the emphasis for itself.
+    /// The last event up to the playhead, which a live view emphasizes. `None` in a sketch, and while a selection is
+    /// emphasized instead.
     pub(crate) fn last_event(&self, session: &dyn Session, frame: &Frame) -> Option<EventId> {
         let trace = session.trace();
         // The event at which a move ends is incidental, such as an acknowledgement, so do not emphasize it.

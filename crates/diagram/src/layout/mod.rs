@@ -415,7 +415,8 @@ impl Layout {
 
 /// The maximum stretch factor. Beyond it, related marks are too far apart to see together.
 const STRETCH: f64 = 3.0;
-/// The stretch factor down to which a sketch is squeezed into the viewport. Below it, its texts claim less room too.
+/// The smallest stretch factor at which a sketch's texts still get their full length on the axis. A long sketch is
+/// squeezed down to this factor to fit the viewport. Below it, the space for the texts shrinks too.
 const SQUEEZE: f64 = 0.3;
 
 /// Clamps the view's sizes and the zoom to valid ranges for a run of length `reached`.

@@ -1,4 +1,4 @@
-//! Arranges the lanes' names so that they are whole.
+//! Arranges the lanes' names so that none has to be shortened.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::recorded::is_recorded;

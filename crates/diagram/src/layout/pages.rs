@@ -15,8 +15,9 @@ use crate::layout::placer::{Caption, Page, place};
 use crate::layout::texts::{About, Text, Topic};
 
 impl Layout {
-    /// The required texts that found no place in the frame's window, or else in the focus or the whole diagram. The
-    /// picture counts them in its corner. A caller that can show less should do so, and lay out again.
+    /// The required texts that could not be placed. Looks in the frame's window, or else in the focus or the whole
+    /// diagram. The picture shows their number in its corner. If there are any, a caller that can drop some content
+    /// should do so, and lay out again.
     pub fn unplaced(&self, session: &dyn Session, frame: &Frame) -> Vec<String> {
         if self.shows_states() && self.view.named_state().is_some_and(|names| !names.is_empty()) {
             return self.tail.folded().into_iter().map(str::to_owned).collect();
@@ -37,7 +38,8 @@ impl Layout {
         self.page_spans(session, window).into_iter().map(page).collect()
     }
 
-    /// Offers the placer the captions of an `earlier` story whose marks have not moved.
+    /// Copies the captions of an `earlier` story layout whose marks have not moved, so that the placer can leave them
+    /// where they were.
     pub(crate) fn keep_captions(&self, earlier: &Layout, trace: &Trace) {
         let start = |layout: &Layout, target: Option<Target>| match target? {
             Target::Message(id) => layout.event_layout.arrow(trace, id).map(|it| (it.x0, it.x_end())),
@@ -87,7 +89,8 @@ pub(crate) fn place_overlaid(
     }
 }
 
-/// Places a page unless it is known, and stores it with each run. Returns that of the first run.
+/// Places the texts of all `runs` on the page `span`, unless that page is cached, and caches the result in each run's
+/// layout. Returns the first run's page.
 fn page_of_all(
     runs: &[(&Layout, &dyn Session)],
     span: (f64, f64),

@@ -1,6 +1,7 @@
-//! Makes room for required texts before they are placed. A text claims a stretch of the time axis in which nothing else
-//! happens. All texts of a sketch do so, and its lanes move apart until each wrapped text fits between two of them. In a
-//! run, violations and notes do. A focus has a fixed length to share out, so only the texts that were cramped claim some.
+//! Makes room for required texts before they are placed. A text can *claim* a range of the time axis, which is then
+//! kept free of other marks. In a sketch, every text makes a claim, and the lanes move apart until each wrapped text
+//! fits between two of them. In a run, only violations and notes make claims. A focus must fit a fixed length, so there
+//! only the texts that fitted badly in an earlier attempt make claims.
 
 use lightcone_sim::ids::{EventId, NodeId, OpId};
 use lightcone_sim::scenario::Action;
@@ -215,7 +216,8 @@ pub(crate) fn claim(
     }
 }
 
-/// The length of a column at which a sketch's words fit, in px. The logical scale cannot stretch single moments.
+/// The column width in px at which a sketch's texts fit on the logical scale. All columns must widen, since that scale
+/// cannot add space at a single moment.
 pub(crate) fn least_column(session: &dyn Session, view: &View, lanes: &Lanes) -> f64 {
     if view.scale != TimeScale::Logical {
         return 0.0;
@@ -223,7 +225,7 @@ pub(crate) fn least_column(session: &dyn Session, view: &View, lanes: &Lanes) ->
     texts(session, view, lanes).iter().map(|text| text.length(lanes, view)).fold(0.0, f64::max)
 }
 
-/// The position up to which a sketch's pending calls and cuts have words.
+/// The position along the axis at which the last label of a sketch's pending calls and cuts ends.
 pub(crate) fn last_word(session: &dyn Session, view: &View, x_of: &dyn Fn(Instant) -> f64) -> f64 {
     let (trace, mut end) = (session.trace(), 0.0_f64);
     for (node, line) in trace.lanes().filter(|_| trace.is_sketch()) {

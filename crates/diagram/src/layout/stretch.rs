@@ -11,12 +11,12 @@ use crate::layout::{Layout, SQUEEZE, STRETCH, sane_zoom};
 /// A burst of fewer messages than this is readable without extra stretch.
 const BUSY: usize = 16;
 
-/// The least and the greatest length of a unit of time in a sketch that fills its room, in em.
+/// The minimum and maximum length of a sketch's time unit in `Layout::filled_sketch`, in em.
 const SKETCH_UNIT: (f64, f64) = (1.4, 24.0);
 
 impl Layout {
-    /// Lays a horizontal sketch out over the whole length of `space`. Its texts claim ever less of the axis until it
-    /// fits. `None` for any other run, and if a text then has no place beside its mark.
+    /// Lays out a horizontal sketch so that it fills the length of `space`. Reduces the space reserved for texts until
+    /// the sketch fits. `None` for any other run, and if a text then cannot be placed right beside its mark.
     pub fn filled_sketch(session: &dyn Session, view: &View, space: Space) -> Option<Layout> {
         if !session.trace().is_sketch() || view.flow != Flow::LeftToRight || view.scale != TimeScale::True {
             return None;

@@ -43,13 +43,13 @@ impl<'a> PresentLine<'a> {
         PresentLine { layout, moment, line: present(layout, moment.now), last: None }
     }
 
-    /// Makes optional captions give way to those of the last event.
+    /// Sets the captions of the last event. Optional captions that collide with them are hidden.
     pub fn around(self, last: Option<&'a [Caption]>) -> PresentLine<'a> {
         PresentLine { last, ..self }
     }
 
-    /// Whether the playhead's line is in this chunk or the previous one, or the last message reaches it.
-    /// Both may affect the chunk's annotations.
+    /// Whether the playhead can affect the chunk's annotations: its line is in this chunk or the previous one, or the
+    /// last event's message or captions reach into the chunk.
     pub fn touches(&self, chunk: usize) -> bool {
         let (from, to) = (chunk as f64 * CHUNK, (chunk + 1) as f64 * CHUNK);
         let begin = |last: &Caption| {
@@ -92,7 +92,8 @@ impl<'a> PresentLine<'a> {
     /// Whether an optional caption is hidden for this moment, by the last event's captions or by waiting messages.
     fn gives_way(&self, caption: &Caption) -> bool {
         let Some(last) = self.last.filter(|_| !caption.text.is_required()) else { return false };
-        // The last message is drawn even if it is folded, and no place was kept free for it.
+        // The last event's message is drawn even if it is folded. The placer did not avoid folded arrows, so this one
+        // may cross a caption.
         let is_crossed_by = |place: u32| {
             let arrow = &self.layout.event_layout.arrows[place as usize];
             arrow.folded
@@ -116,7 +117,7 @@ impl<'a> PresentLine<'a> {
             && self.depth_of_words(caption) == Depth::Above
     }
 
-    /// False if the caption would tell of a hidden future, or float there without its mark.
+    /// False if the caption would reveal a hidden future, or would appear without its mark.
     fn is_due(&self, caption: &Caption) -> bool {
         let moment = self.moment;
         let text = &caption.text;

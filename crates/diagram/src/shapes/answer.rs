@@ -1,4 +1,5 @@
-//! Draws an answer: its words at the lanes' ends and its lit marks.
+//! Draws the `Answer` to a reader's question about the run: writes its text at the lanes' ends, and highlights its
+//! events and messages.
 
 use std::rc::Rc;
 

@@ -31,7 +31,8 @@ impl Style<'_> {
         Style { more: "", is_strong: false, unit }
     }
 
-    /// The shaft's classes. The strong arrows of a scene or a story are heavier with large text.
+    /// The shaft's CSS classes. With a large font, an emphasized arrow of a focus or a story also gets `large`, which
+    /// makes it heavier.
     fn weight(self) -> String {
         [self.more, if self.is_strong && self.unit > 1.3 { " large" } else { "" }].concat()
     }
@@ -224,7 +225,7 @@ fn progress(moment: &Moment<'_>, event_layout: &EventLayout, arrow: &Arrow, shaf
     // The playhead's line runs from `here` on the sender's lane to `there` on the receiver's.
     let run = shaft.to.along - shaft.from.along - (there - here);
     let part = if run.abs() > 1e-9 { (here - shaft.from.along) / run } else { 0.0 };
-    // In a story, a message that has just left is long enough to be seen and clicked.
+    // In a story, give even a message that was just sent an arrow long enough to see and click.
     if moment.is_story() {
         return part.clamp(HELD, 0.9).min(arrow.part);
     }
@@ -246,7 +247,8 @@ fn classes(moment: &Moment<'_>, arrow: &Arrow) -> String {
     format!("{} {}{copy}{routine}{by_hand}{client}{inked}{dashed}", Class::Arrow, name_of_fate(arrow))
 }
 
-/// The CSS class of a message or role that says no.
+/// The CSS class `refusal` if the protocol's legend counts this label of a message or role as a refusal. Otherwise
+/// empty.
 pub(crate) fn refusal(moment: &Moment<'_>, label: &str) -> &'static str {
     if moment.session.legend().is_refusal(label) { " refusal" } else { "" }
 }

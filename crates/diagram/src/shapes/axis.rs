@@ -106,7 +106,8 @@ pub(crate) fn breaks(pen: &mut Pen, layout: &Layout, (chunk, until): (usize, f64
                 content: format!("+{span}"),
             },
         };
-        // Among close breaks, the longest has the label. The tooltips have the rest.
+        // If several breaks are close together, label only the one that skips the most time. The others have only their
+        // tooltips.
         let room = (words.width() + 1.5 * text).max(text * 2.2);
         let is_close = |other: &&Break| ((other.from + other.to) / 2.0 - middle).abs() < room;
         let mut earlier = breaks[..place].iter().rev().take_while(is_close);
@@ -161,7 +162,8 @@ pub(crate) fn veil(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
     veil_behind(pen, layout, moment, &present(layout, moment.now));
 }
 
-/// Continues the lanes through a hidden future, so that they lead to their state and can be pointed at there.
+/// Continues the lanes through a hidden future, so that they lead to their state pictures and the reader can still
+/// point at them there.
 pub(crate) fn lanes_ahead(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
     let Some((_, end)) = layout.window().filter(|_| moment.hides_future) else { return };
     for &node in layout.lanes.shown() {
@@ -185,7 +187,8 @@ pub(crate) fn veil_behind(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, p
         way = way.line(place);
     }
     way = way.line(at(end, last)).close();
-    // A challenge opens before the events that it is about, and those must stay legible.
+    // Fade the future less if there is a focus: a challenge starts with the playhead before the events that it is
+    // about, and those must stay legible.
     pen.path("veil", if moment.focus.is_some() { "veil sheer" } else { "veil" }, way);
 }
 
@@ -197,7 +200,8 @@ pub(crate) fn now(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
 pub(crate) fn pill(layout: &Layout, moment: &Moment<'_>, along: f64) -> (Area, String) {
     let text = layout.view.text_px;
     let now = moment.now.at;
-    // Early on, a time axis may count microseconds. A story has no axis.
+    // In the first 100 ms, the axis may be labelled in microseconds, so show the time more precisely. A story has no
+    // axis.
     let is_fine = layout.told.is_none() && Ns::ZERO < now && now < Ns::ms(100);
     let mut content = match layout.told {
         Some(_) if moment.trace.has_moves() => "now".to_owned(),
@@ -230,7 +234,7 @@ pub(crate) fn pill(layout: &Layout, moment: &Moment<'_>, along: f64) -> (Area, S
         .map_or(least, |it| (it.from + (row(it.line_count()) - 0.2) * text).min(most - 2.0 * half.1 - 2.0));
     let within = |half: f64| along.min(most - half - 1.0).max(least + half + 1.0);
     let (x, y) = match layout.view.flow {
-        // A story's headings take the upper margin.
+        // A story's headings fill the upper margin, so put the label in the lower one.
         Flow::LeftToRight if layout.told.is_some() => (within(half.0), layout.lanes.size - half.1 - 1.0),
         Flow::LeftToRight => (within(half.0), 4.0 + half.1),
         // A long label is wider than the margin, and must stay off the left edge.

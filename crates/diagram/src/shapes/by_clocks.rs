@@ -1,7 +1,7 @@
-//! As the clocks tell it: draws a few events in their true order, and below that with each lane slid to its own clock.
+//! Draws a few events twice: in their true order, and below that with each lane shifted to the time of its own clock.
 //!
-//! The order of the dots is exact. Their distances are not, since a skew may be a thousand times a message's delay.
-//! So each dot has its reading. Lengths are in em.
+//! The order of the dots is exact. Their distances are not, since a skew may be a thousand times a message's delay. So
+//! each dot is labelled with its time. Lengths are in em.
 
 use std::rc::Rc;
 
@@ -220,7 +220,8 @@ impl Panel<'_> {
         backward
     }
 
-    /// The events that read a clock get their words first, and then those that send.
+    /// Draws and labels the events. Those that read a clock get the first choice of label positions, then those that
+    /// send a message.
     fn events(&mut self, dots: &Map<EventId, Place>) {
         let Panel { session, em, .. } = *self;
         let mut all: Vec<(EventId, Place)> = dots.iter().map(|(&id, &dot)| (id, dot)).collect();

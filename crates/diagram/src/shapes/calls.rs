@@ -103,7 +103,7 @@ impl Calls {
             x += text_px * 0.4;
         }
 
-        // The last bars without an answer reach into the margin.
+        // If a client's last call never returned, its label may reach into the margin at the end.
         let last = lanes
             .iter()
             .filter_map(|lane| lane.last())

@@ -55,7 +55,7 @@ pub(crate) fn draw(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, caption:
     }
 }
 
-/// Sets a pending call's wording into the place of its final one, so that the label does not jump when the call returns.
+/// Puts a pending call's label where its final label will be, so that the label does not jump when the call returns.
 fn reworded(caption: &Caption, pending: &str) -> Vec<PlacedText> {
     let size = caption.lines[0].size;
     let room = caption.area.half.0 * 2.0;
@@ -66,7 +66,8 @@ fn reworded(caption: &Caption, pending: &str) -> Vec<PlacedText> {
     caption.lines.iter().zip(contents).map(|(line, content)| PlacedText { content, ..*line }).collect()
 }
 
-/// Fades the lanes behind an upright text, and a scene's dim marks behind a sentence. They would show between its words.
+/// Draws a background behind an unrotated text that lies on a lane, and behind a sentence in a view with a focus. The
+/// lane or the dimmed marks would otherwise show between the words.
 fn clear_lanes(pen: &mut Pen, layout: &Layout, caption: &Caption) {
     let (one, other) = caption.area.padded(1.0, 1.0).corners(pen.flow);
     let mut lanes = layout.lanes.shown().iter().filter_map(|&node| layout.lanes.across(node));
@@ -82,7 +83,7 @@ fn clear_lanes(pen: &mut Pen, layout: &Layout, caption: &Caption) {
     }
 }
 
-/// Frames a role, which tells it from the labels of messages.
+/// Draws a frame around a role's label, to distinguish it from the labels of messages.
 fn tag(pen: &mut Pen, caption: &Caption, class: String, em: f64) {
     let (one, other) = caption.area.padded(em * 0.3, em * 0.12).corners(pen.flow);
     pen.rect(format!("{}~tag", caption.text.key), class, one, other, em * 0.3).hue(caption.text.hue);

@@ -13,7 +13,8 @@ use crate::layout::Layout;
 use crate::shapes::moment::Moment;
 use crate::shapes::pen::Pen;
 
-/// A lane marks at most so many of its latest events.
+/// The number of each lane's latest events among which folded ones get a small dot, to show that the logical clocks
+/// count them.
 const MAX_COUNTED: usize = 200;
 
 pub(crate) fn draw(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
@@ -43,7 +44,8 @@ fn ticks(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
     }
 }
 
-/// A bar appears with its timeout. Before that, it would give the outcome away.
+/// Draws the timers' bars. A bar appears only once the deciding timeout has happened, since it would otherwise reveal
+/// the outcome.
 fn timers(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
     let em = layout.view.text_px;
     for (bar, (one, other)) in layout.timer_bars().filter(|(bar, _)| moment.has_happened(bar.wait.end)) {
@@ -52,8 +54,8 @@ fn timers(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
         let class = if skew.is_some_and(Skew::drifts) { "timer-bar wrong-clock" } else { "timer-bar" };
         pen.rect(key.clone(), class, one, other, 0.3 * em).title(bar.wait.wordings[0].clone());
 
-        // The "to scale" note goes in the bottom row. If the recap has that row, use the line above it, unless the last
-        // lane is so close that a call's bar could reach into it.
+        // The "to scale" note goes in the bottom row. If the list of earlier outcomes (`recap`) has that row, use the
+        // line above it, unless the last lane is so close that a call's bar could reach into that line.
         let y = layout.lanes.size - 2.0 * em;
         let last =
             layout.lanes.shown().last().and_then(|&node| layout.lanes.across(node)).unwrap_or_default();

@@ -49,7 +49,8 @@ pub(crate) fn cones(pen: &mut Pen, layout: &Layout, trace: &Trace, related: &Rel
     }
 }
 
-/// The extents of the past and the future along a lane. Neither tells anything about a hidden future.
+/// The ranges along a lane of the selection's causal past and causal future. If the future is hidden, events after
+/// `now` affect neither range.
 fn spans(layout: &Layout, trace: &Trace, related: &Related, lane: usize, now: Key) -> [(f64, f64); 2] {
     let node = trace.nodes().at(lane);
     let reach = REACH * layout.view.text_px;

@@ -170,7 +170,7 @@ impl Painter<'_> {
             self.upon_lanes(chunk, &present);
         }
         self.now(LayerKind::Veil.name(), &|pen| axis::veil(pen, layout, moment));
-        // A sketch's playhead rests on events, where their texts stand, so it passes below those.
+        // In a sketch the playhead stops exactly on events, where their texts are, so draw its line behind the texts.
         let is_sketch = moment.trace.is_sketch();
         if is_sketch {
             self.now(LayerKind::Now.name(), &|pen| axis::now(pen, layout, moment));
@@ -251,7 +251,8 @@ impl Painter<'_> {
         self.words.extend(self.layers.pop());
     }
 
-    /// Adds a layer with labels of the axis. When time runs down, the playhead's time takes the place of those under it.
+    /// Adds a layer with labels of the axis. When time runs down, omits the labels that the playhead's time label would
+    /// cover.
     fn on_axis(&mut self, name: &'static str, chunk: usize, draw: &dyn Fn(&mut Pen)) {
         let (layout, moment) = (self.layout, self.moment);
         let pill = axis::pill(layout, moment, axis::present(layout, moment.now)[0].along).0;

@@ -33,8 +33,8 @@ pub(crate) fn drop_cut_words(layers: &mut [Layer], flow: Flow, window: (f64, f64
 }
 
 impl Layer {
-    /// Removes each text that the window's edges would cut, with all its parts. The playhead keeps its time. An
-    /// unaffected layer keeps its `Rc`.
+    /// Removes each text that the window's edges would cut, with all its parts. Never removes the playhead's time
+    /// label. An unaffected layer keeps its `Rc`.
     pub fn drop_cut_words(&mut self, flow: Flow, window: (f64, f64)) {
         let is_cut = |shape: &&Shape| {
             shape.is_text_near(flow, window)
@@ -67,7 +67,8 @@ impl Shape {
         Some(PlacedText { x, y, anchor, rotate, size, bold: false, content: content.clone() })
     }
 
-    /// Whether the shape is a text that may reach an edge. This spares a scrolling page most of the measuring.
+    /// Whether the shape is a text that may reach one of the window's edges. This cheap test avoids measuring most
+    /// texts during scrolling.
     fn is_text_near(&self, flow: Flow, window: (f64, f64)) -> bool {
         let &Geometry::Text { x, y, size, ref content, .. } = &self.geometry else { return false };
         let along = flow.place(x, y).along;

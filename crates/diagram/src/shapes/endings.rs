@@ -1,4 +1,4 @@
-//! Draws both endings of an edit as one scene: a named board for each, one above the other.
+//! Draws how a run ends before and after an edit, as one scene: a board with a title for each, one above the other.
 
 use std::fmt::Write;
 use std::rc::Rc;
@@ -32,7 +32,7 @@ pub struct BothEndings {
 }
 
 impl BothEndings {
-    /// `endings` were found for the run `after`.
+    /// Draws both boards. `after` is the edited run, for which `endings` were computed.
     pub fn draw(
         endings: &Endings,
         after: &dyn Session,
@@ -72,7 +72,7 @@ fn wrapped(text: &str, em: f64, width: f64) -> Vec<String> {
 }
 
 impl Scene {
-    /// Names the next board: in the corner above horizontal lanes, and otherwise in lines of its own.
+    /// Writes the title of the next board: in the corner above horizontal lanes, and otherwise in lines of its own.
     fn append_name(&mut self, name: &str, board: &Layout) {
         let em = board.view.text_px;
         let is_down = board.view.flow == Flow::TopToBottom;
@@ -99,7 +99,8 @@ impl Scene {
 
     fn append_board(&mut self, board: &Scene) {
         let along = |px: f64| board.flow.xy(at(px, 0.0));
-        // A board ends with the aftermath of its outcome, so its last event deserves no emphasis.
+        // A board goes on past its outcome, so its last event is not the important one. Omit the layer that emphasizes
+        // that event.
         board
             .layers
             .iter()
@@ -149,7 +150,8 @@ fn shift(geometry: &mut Geometry, by: [f64; 2]) {
     }
 }
 
-/// The absolute commands that a [`Pen`] writes take only pairs of x and y.
+/// Moves SVG path data by the offset `by`. Assumes that each absolute command takes only pairs of x and y, which holds
+/// for those that a [`Pen`] writes.
 fn shifted_path(path: &str, by: [f64; 2]) -> String {
     let is_command = |letter: char| letter.is_ascii_alphabetic();
     let mut shifted = String::new();

@@ -15,7 +15,8 @@ use crate::shapes::pen::Pen;
 /// The distance between a lane's last known event and its fog, in em.
 const CLEARANCE: f64 = 0.7;
 
-/// Covers each lane from its last known event on. The fog is opaque, so no role, lock or call goes on in it.
+/// Covers each other node's lane after the last event that the viewing node knows of. The fog is opaque, so that no
+/// role, lock or call seems to continue there.
 pub(crate) fn cover(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
     let Some(viewer) = moment.trace.viewer() else { return };
     let Layout { lanes, event_layout, .. } = layout;
@@ -36,7 +37,7 @@ pub(crate) fn cover(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
         let known = lanes.together(node).into_iter().filter_map(last_known).reduce(f64::max);
         let from = known.map_or(0.0, |x| x + CLEARANCE * layout.view.text_px).min(layout.length());
 
-        // Neighbours meet halfway, and overlap so that no seam shows between them.
+        // The fog of adjacent lanes meets halfway between them, and overlaps a little so that no seam shows.
         let [before, after] = [place.wrapping_sub(1), place + 1].map(|place| {
             let neighbour = lanes.shown().get(place).and_then(|&it| lanes.across(it));
             neighbour.map_or(lanes.gap_of(node), |it| (it - across).abs()) / 2.0 + 0.5

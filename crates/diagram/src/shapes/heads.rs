@@ -39,7 +39,7 @@ pub(crate) fn heads(pen: &mut Pen, layout: &Layout, session: &dyn Session, now: 
     }
 }
 
-/// Names the lanes that a scene leaves out, in the corner where a story counts its folded messages.
+/// Lists the hidden lanes of a view with a focus, in the corner where a story shows its number of folded messages.
 pub(crate) fn hidden_lanes(pen: &mut Pen, layout: &Layout, session: &dyn Session) {
     let view = &layout.view;
     let hidden = layout.nodes.iter().filter(|node| view.focus.is_some() && view.hidden_nodes.contains(node));
@@ -65,7 +65,7 @@ pub(crate) fn hidden_lanes(pen: &mut Pen, layout: &Layout, session: &dyn Session
     .title(format!("The scene leaves out {list}"));
 }
 
-/// Says in the picture's corner how many required texts found no place. The tooltip has them.
+/// Writes in the picture's corner how many required texts could not be placed. The tooltip lists them.
 pub(crate) fn left_out(pen: &mut Pen, layout: &Layout, texts: &[String]) {
     let count = match texts.len() {
         0 => return,
@@ -174,7 +174,8 @@ fn fitted(layout: &Layout, session: &dyn Session, name: String, size: f64, room:
 }
 
 fn summary(layout: &Layout, session: &dyn Session, node: NodeId, now: Key) -> Summary {
-    // Each column of states has its own roles and faults.
+    // Show no role or fault in the head if the story draws them in each of its columns, or if the viewing node cannot
+    // know them.
     if layout.shows_states() || session.trace().is_in_fog(node, now) {
         return Summary {
             role: if layout.shows_states() { "" } else { "?" }.to_owned(),

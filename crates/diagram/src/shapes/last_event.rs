@@ -1,4 +1,4 @@
-//! Draws the last event of a live view strongest: a ring around it, and its message heavy.
+//! Emphasizes the last event of a live view: draws a ring around it, and makes its message's arrow heavy.
 
 use lightcone_sim::ids::EventId;
 use lightcone_sim::trace::Cause;

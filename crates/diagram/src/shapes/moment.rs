@@ -25,7 +25,7 @@ pub(crate) struct Moment<'a> {
     pub related: Option<&'a Related>,
     /// If set, the focus rather than the selection decides which marks are dimmed.
     pub focus: Option<&'a Marks>,
-    /// The cache that all steps on one board share.
+    /// The cache for `draw_once`, which all playhead positions on one board of a story share.
     pub finished: Option<&'a RefCell<Cache>>,
 }
 
@@ -79,7 +79,8 @@ impl Moment<'_> {
         self.shows(arrow.sent) && self.shows_event(EventId { node: arrow.id.node, index: arrow.event })
     }
 
-    /// Draws a mark that no further step changes. A story builds its shapes once, since each tooltip costs a replay.
+    /// Draws a mark that looks the same at every later playhead position. A story caches its shapes, since building
+    /// each tooltip costs a replay.
     pub fn draw_once(&self, pen: &mut Pen, mark: Target, draw: &dyn Fn(&mut Pen)) {
         let Some(cache) = self.finished else { return draw(pen) };
         if let Some(shapes) = cache.borrow().finished.get(&mark) {

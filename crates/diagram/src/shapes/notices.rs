@@ -1,4 +1,4 @@
-//! The list below a view that has no place for most events: the author's remarks, the faults that stand, and the first
+//! The list below a view that cannot show most events. It holds the author's remarks, the active faults, and the first
 //! violation.
 
 use lightcone_sim::ids::NodeId;
@@ -19,7 +19,8 @@ use crate::shapes::pen::Pen;
 const LINE: f64 = 1.3;
 const GAP: f64 = 0.6;
 
-/// The list has room for the texts that are still to come, so that the picture above it stays in place while it plays.
+/// The list reserves lines for texts that appear later in the run, so that the picture above it does not move during
+/// playback.
 #[derive(Debug)]
 pub struct Notices {
     width: f64,
@@ -27,7 +28,7 @@ pub struct Notices {
     lines: usize,
     /// Each text's class and lines, with y from the top of the list.
     texts: Vec<(&'static str, Vec<PlacedText>)>,
-    /// The same in sentences, for screen readers.
+    /// All the texts as sentences, for screen readers.
     pub(crate) desc: String,
 }
 
@@ -64,7 +65,7 @@ impl Notices {
         pen.shapes
     }
 
-    /// Each remark stands after the name of its event's node.
+    /// Adds the remarks of the view's focus, each prefixed with the name of its event's node.
     pub(crate) fn add_remarks(
         &mut self,
         session: &dyn Session,

@@ -1,5 +1,5 @@
-//! The words that go with the bands of past and future: their legend, and the names of two compared events. Both are
-//! added to a finished scene, so that a selection moves no other text.
+//! The texts for the bands that show an event's causal past and future: their legend, and the names of two compared
+//! events. Both are added to a finished scene, so that a selection moves no other text.
 
 use std::rc::Rc;
 
@@ -19,7 +19,8 @@ use crate::layout::geometry::{Area, Line};
 use crate::shapes::cones::cones;
 use crate::shapes::pen::Pen;
 
-/// The classes of the legend's swatches, each with the word that joins it to an event's name.
+/// The classes of the legend's swatches, each with the word that joins it to an event's name, as in `concurrent with
+/// a`.
 const ENTRIES: [(&str, &str); 3] = [("past", "of"), ("future", "of"), ("concurrent", "with")];
 
 /// The room before an entry's words and after them, and the legend's height, in em.
@@ -38,7 +39,8 @@ const AROUND: [(f64, f64); 8] =
 const COVERED: usize = 8;
 
 impl Layout {
-    /// Writes an answer's names at their events, and draws the past and the future of the first.
+    /// Labels events with the short names that `answer` gives them, such as `a` and `b`, and draws the causal past and
+    /// future of the first of these events.
     pub(crate) fn draw_order(
         &self,
         session: &dyn Session,
@@ -114,7 +116,8 @@ impl Layout {
         Some(Layer { name: "legend", chunk: 0, shapes: Rc::new(pen.shapes) })
     }
 
-    /// The places in the margins, and then those beside the outer lanes. If time runs down, the legend crosses the lanes.
+    /// The positions to try for the legend, best first: in the margins, and then beside the outer lanes. If time runs
+    /// down, the legend crosses the lanes.
     fn legend_places(&self, size: Area, (from, to): (f64, f64)) -> impl Iterator<Item = Area> {
         let em = self.view.text_px;
         let flow = self.view.flow;

@@ -35,7 +35,7 @@ impl Scene {
 
         let mut pen = Pen::new(Flow::LeftToRight);
         if self.flow == Flow::TopToBottom {
-            // A tail's first shape gives its size.
+            // `Scene::tail` reads the tail's size from the layer's first shape, so this rectangle must come first.
             pen.rect(class, "tail-ground", at(0.0, self.gutter), at(self.width, top + added), 0.0);
             let tail = self.heads.pop_if(|layer| layer.is(LayerKind::Tail));
             pen.shapes.extend(tail.iter().flat_map(|tail| tail.shapes.iter().cloned()));

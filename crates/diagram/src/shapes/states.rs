@@ -21,7 +21,7 @@ use crate::layout::tail::cells::{GAP, LINE, flow, length};
 use crate::shapes::state::signs::Signs;
 use crate::shapes::story::revealed;
 
-/// The space between a row and its leader's box, in em: at the sides, and above and below.
+/// The padding of the box around a leader's row, in em: at the sides, and above and below.
 const AIR: (f64, f64) = (0.45, 0.18);
 
 /// A layer for each column that shows at `now`.
@@ -82,7 +82,8 @@ impl Painter<'_> {
         signs.shapes()
     }
 
-    /// Boxes a leader, and names a node's fault or else its role. Returns the width of the words, with a gap.
+    /// Draws a box around the row if its node is a leader, and writes the node's fault or else its role. Returns the
+    /// width of that text, plus a gap.
     fn role(&self, signs: &mut Signs, row: &Row) -> f64 {
         let Painter { layout, states, session, snapshot } = *self;
         let status = session.trace().status(row.node, snapshot.now).filter(|&it| layout.names_role(it));
@@ -107,7 +108,7 @@ impl Painter<'_> {
         bold_width(&words, 1.0) + GAP
     }
 
-    /// Strikes the entries that a node has deleted since the column before.
+    /// Draws, struck out, the log entries that a node has deleted since the previous column.
     fn deleted(&self, signs: &mut Signs, row: &Row, indent: f64) {
         let Snapshot { before, now, .. } = self.snapshot;
         let Some(lost) = deleted(self.session, row.node, before, now) else { return };

@@ -50,7 +50,8 @@ pub(crate) fn ground(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, has_ev
     }
 }
 
-/// Tints a column's heading, and its lanes from the outcome on. An earlier tint would date the outcome wrongly.
+/// Tints a column's heading, and tints its lanes from the outcome on. Tinting the lanes from the column's start would
+/// suggest that the outcome happened earlier.
 fn tint(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, column: &Column, onset: Option<Key>) {
     let em = layout.view.text_px;
     let event = onset.and_then(|at| moment.trace.last_event(at).filter(|&id| key_of(moment.trace, id) == at));
@@ -160,7 +161,7 @@ pub(crate) fn count(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
     };
 
     let first = if width(&messages, em) < room - em { messages.clone() } else { grouped(count) };
-    // One line, where it fits, keeps clear of the last lane's head.
+    // Prefer a single line, which stays clear of the last lane's head.
     let whole = format!("{messages} folded");
     let fits_one_line = pen.flow == Flow::LeftToRight && width(&whole, em) < room - em;
     let short = format!("{} folded", grouped(count));

@@ -85,13 +85,14 @@ pub struct Surface {
 const NEIGHBOURS: u32 = 60;
 /// The distance beyond the rings or the window at which texts may stand, in px.
 const MARGIN: f64 = 1_000.0;
-/// A text of the proof is drawn even if it covers some bars.
+/// The cost limit for placing the witness's texts. It is high, so that a text is drawn even if it covers some bars.
 const LIMIT: usize = 100 * FLAW;
 
 /// Draws a witness. `bar` returns the bounds of an operation's bar.
 pub fn witness(witness: &Witness, bar: &dyn Fn(u32) -> Option<Extent>, surface: &Surface) -> Vec<Shape> {
     let Surface { flow, text_px: em, size, window } = *surface;
-    // Texts stay in place while one scrolls, unless the proof is very long.
+    // Place the texts within the range of the ringed operations, so that scrolling does not move them. Use the window
+    // instead if that range is very long.
     let (from, to) = reach(witness, bar).filter(|(from, to)| to - from < 20.0 * MARGIN).unwrap_or(window);
     let bounds =
         Area::between(flow, at((from - MARGIN).max(0.0), 0.0), at((to + MARGIN).min(size.0), size.1));

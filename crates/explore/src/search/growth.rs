@@ -24,7 +24,7 @@ pub enum Growth {
         nodes: Vec<NodeId>,
         /// The number of distinct values at the node where the field grows most.
         values: usize,
-        /// The number of `values` that occur only in the later half of that node's states.
+        /// The number of `values` that occur only in the more recently discovered half of that node's states.
         late: usize,
     },
 }
@@ -80,7 +80,8 @@ impl Exploration {
     }
 }
 
-/// Returns the fields that take new values in the later half of a node's states, each with the number of such values.
+/// Returns the fields that take new values in the more recently discovered half of a node's states, each with the
+/// number of such values.
 fn fields(space: &StateSpace) -> Vec<(usize, Growth)> {
     let states = space.tables.locals.len();
     let mut of_nodes: BTreeMap<usize, Vec<Vec<(&'static str, String)>>> = BTreeMap::new();

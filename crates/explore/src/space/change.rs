@@ -10,7 +10,8 @@ use crate::assumptions::{Kind, Network};
 use crate::choice::{Intervention, Move};
 use crate::tables::{Input, Transition};
 
-/// The direct effect of a step's trigger on the system state.
+/// The changes to the system state that come from the event that triggers a step, not from the step's handler: for
+/// example, the removal of the delivered message.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Cause {
     /// The index, in the in-flight list, of the message to remove.
@@ -134,7 +135,8 @@ impl StateSpace {
         change
     }
 
-    /// Returns the budget word after charging for a timer firing, if timers are limited.
+    /// Returns the word of a state that counts the spent budgets, with one more timer firing if `cause` is a timer and
+    /// timers are limited.
     fn spent_by(&self, before: &[u32], cause: Cause) -> u32 {
         let counts = cause.is_timer && self.rules.budgets.timers.is_some();
         before[self.at_spent()] + (u32::from(counts) << (Kind::Timer as u32 * BITS))
@@ -220,7 +222,7 @@ impl StateSpace {
     }
 }
 
-/// Returns the increment to a client's progress word for a step's call and responses.
+/// Returns the amount to add to a client's progress word (its counts of calls and responses) for one step.
 fn counted(cause: Cause, outcome: Transition) -> u32 {
     u32::from(cause.is_call) * CALL + u32::from(outcome.replies)
 }

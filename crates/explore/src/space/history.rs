@@ -1,4 +1,5 @@
-//! The history part of a state: the milestones reached, and the possible linearizations of client calls.
+//! The history part of a state: the milestones reached, and the possible linearizations of client calls. A *milestone*
+//! is a fact that is remembered for ever once a state makes it true.
 
 use lightcone_sim::explored::{Broken, LINEARIZABLE};
 use lightcone_sim::ids::NodeId;

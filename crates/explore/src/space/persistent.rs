@@ -136,7 +136,8 @@ impl StateSpace {
         before[at] == after[at] && self.model.looks_alike(before[place], after[place])
     }
 
-    /// Returns whether an input is invisible to all properties when the node is in the later state `local`.
+    /// Returns whether the input `deed` is invisible to all properties if the node handles it in `local`, a state that
+    /// the node may reach after `state`.
     fn is_unseen(&mut self, state: &[u32], place: usize, local: u32, deed: Input) -> bool {
         if self.may_look_later() {
             return true;
@@ -262,8 +263,8 @@ impl StateSpace {
         if self.rules.network == Network::InboxSet
             && (candidate.sends.contains(&envelope) || (is_taken && !is_there))
         {
-            // The resend does not commute with the delivery: before it, the resend merges with the copy in flight, but
-            // after it, the message arrives a second time.
+            // Sending this message again does not commute with delivering it. Before the delivery, the new copy merges
+            // with the one in flight; after the delivery, the message arrives a second time.
             return false;
         }
         // On a FIFO link, this message cannot overtake one that the candidate delivers.

@@ -127,8 +127,8 @@ impl StateSpace {
         alike
     }
 
-    /// Replaces a state with the least one among all permutations of tied members. Returns the size of its equivalence
-    /// class.
+    /// Replaces a state with the lexicographically least one among all permutations of the nodes with equal marks.
+    /// Returns the size of its equivalence class.
     fn least(
         &mut self,
         symmetry: &mut Symmetry,
@@ -152,8 +152,8 @@ impl StateSpace {
         if let Some(least) = orbit.into_iter().min() {
             *state = least;
         }
-        // Orbit-stabilizer theorem: the ties have `orders` permutations, of which `orders / found` leave the state
-        // unchanged.
+        // Orbit-stabilizer theorem: the nodes with equal marks have `orders` permutations, of which `orders / found`
+        // leave the state unchanged.
         let (mut orders, mut run) = (1_u64, 1_u64);
         for (place, &member) in ties.iter().enumerate() {
             let goes_on = place > 0 && ties[place - 1] + 1 == member;
@@ -262,8 +262,9 @@ impl StateSpace {
         renamed
     }
 
-    /// Renames a milestone by renaming a node state that reaches it. Relies on renaming preserving the order of that
-    /// state's milestones.
+    /// Returns the number of a milestone after its nodes are permuted. Permutes a node state that reaches the
+    /// milestone, and takes the milestone at the same index in that state's list. So permuting must preserve the order
+    /// of that list.
     fn renamed_milestone(&mut self, number: u32, names: &Names<'_>) -> u32 {
         let (local, which) = self.tables.milestone_source(number);
         let renamed = self.model.renamed_local(&mut self.tables, local, names);

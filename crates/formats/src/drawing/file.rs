@@ -17,7 +17,8 @@ const PAINTS: [&str; 9] = [
     "font-weight",
 ];
 
-/// Repeats each shape's colours as attributes, for programs that ignore style sheets. In all others, the sheet overrides them.
+/// Repeats each shape's colours as attributes, for programs that ignore style sheets. Programs that do read the style
+/// sheet let it override the attributes.
 pub fn with_attributes(svg: &str) -> String {
     let sheet = svg.rsplit_once("<style>").and_then(|(_, rest)| rest.split_once("</style>"));
     let light = sheet.and_then(|(css, _)| css.split("@media").next()).unwrap_or_default();
@@ -50,7 +51,8 @@ pub fn with_attributes(svg: &str) -> String {
     file
 }
 
-/// Removes the background. Halos and the veil over the future keep its colour.
+/// Removes the background rectangle. The halos around texts, and the overlay that fades future events, still have the
+/// background's colour.
 pub fn without_ground(svg: &str) -> String {
     svg.split_inclusive('\n').filter(|line| !line.starts_with("<rect class=\"ground\"")).collect()
 }

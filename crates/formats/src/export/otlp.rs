@@ -170,7 +170,7 @@ fn unix(at: Ns) -> String {
 
 /// Derives span and trace ids from the run and the event id. They are never all zero, which is invalid in OTLP.
 struct Ids {
-    /// The seed and the protocol, or the hash of an imported log.
+    /// A text that identifies the run: its seed and protocol, or the hash of an imported log.
     run: String,
 }
 

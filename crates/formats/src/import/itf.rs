@@ -114,7 +114,8 @@ fn dumped(text: &str) -> Option<Behaviour> {
     let whole: Value = serde_json::from_str(text).ok()?;
     let list = |name: &str| whole.get("counterexample").unwrap_or(&whole)[name].as_array();
     let actions = list("action").into_iter().flatten();
-    // Separate the action that closes a loop, so that it does not rename the step into its target state.
+    // Set apart the action that leads back to an earlier state. Otherwise its name would replace that of the action
+    // which first reached that state.
     let (forward, backward): (Vec<_>, Vec<_>) =
         actions.partition(|action| action[0][0].as_u64() < action[2][0].as_u64());
     let names: BTreeMap<_, _> =

@@ -53,7 +53,8 @@ pub struct BadTrace {
     pub text: String,
 }
 
-/// The only error about two lines that does not come from their clocks.
+/// The error text for a cycle of messages. Every other error that names two lines is about their clocks, which
+/// `is_contradiction` relies on.
 const MESSAGE_CYCLE: &str =
     "each of these two events happened before the other, by the messages between them";
 

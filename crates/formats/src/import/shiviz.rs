@@ -62,7 +62,7 @@ pub fn unread(line: &str) -> &'static str {
 }
 
 fn clocks(text: &str) -> usize {
-    // A clock has no braces in it, so each ends before the next opening one.
+    // Clocks contain no nested braces, so a clock's `}` comes before the next `{`.
     let objects =
         text.split('{').skip(1).filter_map(|object| Some(format!("{{{}}}", object.split_once('}')?.0)));
     objects.filter(|object| read_clock(object, &mut Lanes::default()).is_some()).count()

@@ -109,7 +109,7 @@ async fn steps(
     Ok((ExternalTrace::of_messages(lanes, events, messages, pause).await?, firsts))
 }
 
-/// The events of a trace that was made for ShiViz.
+/// The events of a trace whose specification keeps the variables `Host` and `Clock`, as those written for ShiViz do.
 #[derive(Default)]
 struct ClockedEvents {
     lanes: Lanes,

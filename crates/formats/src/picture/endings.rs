@@ -16,7 +16,8 @@ const ACROSS_PX: (f64, f64) = (1_200.0, 720.0);
 const DOWN_PX: (f64, f64) = (560.0, 1_200.0);
 
 impl Screen {
-    /// `None` unless the screen has a valid scenario [before an edit](Screen::before).
+    /// Lays out how the run ends before and after an edit. `None` unless the screen has a valid scenario [before the
+    /// edit](Screen::before).
     pub(super) fn still_endings(&self, session: &dyn Session) -> Option<PictureLayout> {
         let endings = Endings::of(session, self.before.as_ref()?).ok()?;
         Some(self.still_in_place(session, &endings.sentence, endings.moments[1], |view, size| {
@@ -26,7 +27,8 @@ impl Screen {
         }))
     }
 
-    /// `None` unless the screen's question is `Question::Clocks` and has an answer.
+    /// Lays out the picture that compares the nodes' clocks with the true order of events. `None` unless the screen's
+    /// question is `Question::Clocks` and has an answer.
     pub(super) fn still_clocks(&self, session: &dyn Session, now: Key) -> Option<PictureLayout> {
         let question = self.question.filter(|&it| it == Question::Clocks)?;
         let answer = question.answer(session, &Story::of(session.trace()), now)?;

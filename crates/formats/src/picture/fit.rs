@@ -20,7 +20,8 @@ const NEARER: f64 = 6.0;
 const SMALLER: f64 = 12.0;
 /// The margin at both ends of the selected time range.
 const MARGIN_PX: f64 = 14.0;
-/// A scene's height is rounded up, so lanes that fill their room exactly could exceed it by a whole px.
+/// Subtracted from the height that lanes may fill. A scene's height is rounded up, so an exact fit could otherwise come
+/// out a whole px too tall.
 const SLACK_PX: f64 = 1e-6;
 
 /// A picture's time range. `None` means the start or the end of the run.

@@ -8,13 +8,13 @@ use lightcone_sim::session::Session;
 use super::{PictureLayout, Screen};
 
 impl Screen {
-    /// Whether this screen asks for a node's view, and `session` is still the whole run.
+    /// Whether this screen asks what one node knows, and `session` has not been reduced to that node's knowledge yet.
     pub(super) fn needs_fog(&self, session: &dyn Session) -> bool {
         self.question.is_some_and(|question| question.viewer().is_some())
             && session.trace().viewer().is_none()
     }
 
-    /// The viewer's knowledge at `now`, and its layout.
+    /// The part of the run that the question's node knows of at `now`, and the layout of that part.
     pub(super) fn in_fog<'a>(
         &self,
         session: &'a dyn Session,

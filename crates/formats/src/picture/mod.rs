@@ -141,7 +141,7 @@ impl Picture {
     /// Returns the view with its font size, direction of time and lane spacing adjusted to the picture's size.
     fn sized_view(&self) -> View {
         let mut view = self.view.clone();
-        // Very large type spaces the lanes by itself.
+        // Very large type pushes the lanes apart anyway, so the smaller minimum gap is enough.
         let is_tight = matches!(self.size, Size::Column | Size::Page) || view.text_px > PRESENTER_TEXT_PX;
         let gap = if is_tight { PAPER_GAP_PX } else { LANE_GAP_PX };
         view.lane_gap_px = view.lane_gap_px.max(gap);

@@ -22,7 +22,7 @@ pub(super) fn append(scene: &mut Scene, card: Option<&Card>, length: f64, text_p
         Flow::TopToBottom => [0.0, from, scene.width, length],
     };
     let mut pen = Pen::default();
-    // A tail's first shape gives its size.
+    // The size of a tail is read from its first shape, so draw the background first.
     pen.rect("tail-ground", place(scene.gutter, state_px + length));
     pen.0.append(&mut shapes);
     if let Some(card) = card {

@@ -1,4 +1,5 @@
-//! The page's whole scene as a picture: the chosen view, the selection, and the rule beside them.
+//! Turns everything that the page shows of a run into one picture: the chosen view, the selection, and the pseudocode
+//! rule beside them.
 
 use lightcone_diagram::focus::find;
 use lightcone_diagram::{Flow, Focus, Scene, Selected, Stamps, TimeScale};
@@ -35,7 +36,7 @@ pub struct Screen {
     pub view: String,
     /// Whether the protocol's pseudocode stands beside the view.
     pub shows_rule: bool,
-    /// Whether a sign names the rule that is switched off, if one is.
+    /// Whether to show a notice (the *sign*) that names the protocol rule which a variant switches off.
     pub shows_sign: bool,
     /// Whether a single picture or a deck shows the run's [story](Screen::story), and not all messages.
     pub shows_story: bool,
@@ -48,8 +49,8 @@ pub struct Screen {
     pub selected: Option<Selected>,
     /// The question that the picture answers.
     pub question: Option<Question>,
-    /// The [patch](lightcone_sim::ask::patch_between) to the scenario before an edit. A single picture then shows both
-    /// endings.
+    /// The [patch](lightcone_sim::ask::patch_between) that turns the scenario back into the one before an edit. If it
+    /// is set, a single picture shows how the run ends with and without the edit.
     pub before: Option<Value>,
     /// The failure that a single picture names, and whose evidence its story keeps.
     pub(crate) failure: Option<Evidence>,
@@ -65,9 +66,9 @@ pub struct Screen {
 pub(super) struct Extras {
     /// The name and size of a view that replaces the diagram.
     pub view: Option<(String, (f64, f64))>,
-    /// The whole picture that takes the diagram's place, and the texts for which it has no room.
+    /// A scene that replaces the diagram, such as the comparison of two endings, and the texts that did not fit in it.
     pub endings: Option<(Scene, Vec<String>)>,
-    /// The room for the rule, in px of the scene.
+    /// The length reserved for the pseudocode card, in px of the scene.
     pub rule_px: Option<f64>,
     pub selected: Option<Selected>,
     pub question: Option<Question>,
@@ -147,7 +148,7 @@ impl Screen {
         views::scene(session, &self.view, &self.picture.view, end, VIEW_PX).is_none()
     }
 
-    /// The sign of the rule that is switched off, if this screen shows one.
+    /// The text of the notice that names the rule which is switched off. `None` unless this screen shows one.
     pub fn sign(&self, session: &dyn Session) -> Option<String> {
         rules::sign(session).filter(|_| self.shows_sign)
     }
@@ -164,7 +165,8 @@ impl Screen {
         self.lay_by(session, |picture| picture.lay_with(session, self))
     }
 
-    /// Shares the room out between the view, the rule and the sign. `lay` lays the diagram out in its part.
+    /// Divides the picture's area between the view, the pseudocode card and the sign below them. Calls `lay` to lay out
+    /// the diagram in its share of the area.
     pub(super) fn lay_by(
         &self,
         session: &dyn Session,

@@ -1,4 +1,4 @@
-//! The sign below a picture: a rule that is switched off, a failure, or a violation.
+//! The *sign*: a notice below a picture that names a rule that is switched off, a failure, or a violation.
 
 use lightcone_diagram::Scene;
 use lightcone_sim::order::Key;

@@ -125,13 +125,15 @@ impl Screen {
 }
 
 impl PictureLayout {
-    /// The share of a story's length that its marks up to `now` take. The strip of earlier episodes does not count.
+    /// The fraction of the story's length that is drawn by `now`. The narrow strip into which earlier episodes are
+    /// collapsed does not count.
     pub fn share_until(&self, now: Key) -> f64 {
         let start = self.columns().iter().find(|it| it.fold != Fold::Strip).map_or(0.0, |first| first.from);
         (self.layout.x_of(now.instant()) - start) / (self.length() - start)
     }
 
-    /// Moves a story to one of its moments, as a slide shows it. Returns the number of messages that have no arrow.
+    /// Changes a story's layout to the one that a slide shows at `now`. Returns the number of messages that it draws no
+    /// arrow for.
     pub fn turn_to(&mut self, session: &dyn Session, story: &Story, now: Key) -> usize {
         let Some(slide) = self.layout.slide_at(session, story, now) else { return 0 };
         self.layout = slide;
@@ -172,7 +174,7 @@ impl Picture {
         space.across_px -= foot.as_ref().map_or(0.0, |_| foot_px(view.text_px));
         let layout = Layout::story(None, session, story, telling, &view, space);
 
-        // A scene's height is rounded up.
+        // Round the output's height up, as the scene's height is.
         let sheet = room.map(|(room, fills)| fit::sheet(&layout, (None, None), room, fills));
         PictureLayout {
             part: fit::part(&layout, (None, None)),

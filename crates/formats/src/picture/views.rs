@@ -200,7 +200,7 @@ fn filler(rows: &[LogRow]) -> Option<String> {
     all().find(fills).cloned()
 }
 
-/// Draws an entry's box. `epoch` is the text above the entry's own, and its size.
+/// Draws a log entry's box. `epoch` is a label to write above the entry's text, with its font size.
 fn log_entry(pen: &mut Pen, entry: &LogEntry, place: [f64; 4], size: f64, epoch: Option<(String, f64)>) {
     let [x, top, wide, high] = place;
     let state = if entry.item.committed { "firm" } else { "tentative" };
@@ -254,7 +254,7 @@ fn event_scene(session: &dyn Session, now: Key, size: f64, room: (f64, f64)) -> 
 
 /// `padding` is further room above and below each row, in px.
 fn table_scene(rows: &[Vec<String>], size: f64, padding: f64, room: (f64, f64)) -> Scene {
-    // A column gets room for its longest word, and a share of the rest by the length of its cells.
+    // Each column is at least as wide as its longest word. Columns with longer cells get more of the remaining width.
     let measure = |column: usize| {
         let cells = || rows.iter().filter_map(move |row| row.get(column));
         let word =

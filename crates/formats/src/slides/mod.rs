@@ -235,7 +235,7 @@ impl Slide {
         (size < MIN_TEXT_PX).then_some(size)
     }
 
-    /// The same for all text of the slide.
+    /// The size of the smallest text on the whole slide, if that is below `MIN_TEXT_PX`.
     fn small_text_px(&self) -> Option<f64> {
         let sizes = self.text_boxes().into_iter().map(|text| text.size).filter(|&size| size < MIN_TEXT_PX);
         sizes.chain(self.small_figure_px()).reduce(f64::min)

@@ -257,8 +257,8 @@ impl Font<'_> {
         id
     }
 
-    /// A file with only the glyphs that were drawn, and a table of their numbers in it. The file must be small, because
-    /// pdflatex copies it for each page.
+    /// Returns a font file with only the glyphs that were drawn, and a table from the original glyph ids to those in
+    /// the new file. The file must be small, because pdflatex copies it for each page.
     fn subset(&self) -> (Vec<u8>, Vec<u8>) {
         let used: Vec<u16> = self.used.keys().copied().collect();
         let (numbers, glyphs) = (GlyphRemapper::new_from_glyphs(&used), 0..self.face.number_of_glyphs());

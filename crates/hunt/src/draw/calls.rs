@@ -20,7 +20,8 @@ const MAX_READS: usize = 3;
 
 #[derive(Clone)]
 pub(crate) struct Calls {
-    /// A template that is listed twice is twice as likely.
+    /// The patterns from which calls are made, with placeholders such as `{n}`. One that is listed twice is twice as
+    /// likely.
     pub templates: Vec<String>,
     reads: Vec<String>,
     /// The awkward values that this run has yet to write.
@@ -34,7 +35,8 @@ pub(crate) struct Calls {
 }
 
 impl Calls {
-    /// Draws a mix of the workload's calls. With `may_vary`, it can also have others that the protocol allows.
+    /// Gives each of the workload's operations a random weight. With `may_vary`, may also add operations from
+    /// `promises.more_ops`, and awkward values.
     pub fn new(scenario: &Scenario, promises: &Promises, may_vary: bool, dice: &mut Dice) -> Calls {
         let mut kinds: Vec<String> = scenario.workload.ops.iter().map(|op| op.op.clone()).collect();
         if may_vary && dice.percent(50) {
@@ -61,7 +63,7 @@ impl Calls {
         dice.pick(&self.templates).cloned()
     }
 
-    /// Picks a template that is no read, if there is one.
+    /// Picks a template that is not a read. If all are reads, picks one of those.
     pub fn write(&self, dice: &mut Dice) -> Option<String> {
         let writes: Vec<&String> = self.templates.iter().filter(|op| !is_read(op, &self.reads)).collect();
         dice.pick(&writes).map(|&op| op.clone()).or_else(|| self.any(dice))

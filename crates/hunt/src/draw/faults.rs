@@ -1,4 +1,5 @@
-//! Draws one fault, aimed at a moment of a run.
+//! Draws one fault, aimed at a *moment* of a run: a *target event* with its time. A *mix* holds the settings from which
+//! faults are drawn: see `Mix`.
 
 use std::collections::BTreeMap;
 
@@ -144,8 +145,8 @@ impl<'a> Aim<'a> {
                 (Action::clock(node, None, Some(drift)), Some(Action::clock(node, None, Some(0))))
             }
             Kind::Lie => {
-                // Start just before the target event, so that its messages are affected. Add up to three lies, because
-                // one alone seldom does harm.
+                // Start just before the target event, so that the messages it sends are affected. Add up to three lies
+                // (Byzantine changes to messages), because one alone seldom does harm.
                 for _ in 0..self.dice.between(1, 3) {
                     writer.push(self.moment.0.since(Ns::ms(1)), self.lie(node, until)?);
                 }
@@ -178,7 +179,8 @@ impl<'a> Aim<'a> {
         Ns::ms(self.moment.0.0 / Ns::ms(1).0 + 1)
     }
 
-    /// Picks a start time: right after the moment, or up to 60 ms later, so that its messages can arrive first.
+    /// Picks a fault's start time: right after the target event, or up to 60 ms later, so that the messages which that
+    /// event sent can arrive first.
     fn start(&mut self) -> Ns {
         let next = self.next_millisecond();
         if self.mix.is_clustered || self.dice.percent(65) { next } else { next + self.dice.ms(1, 60) }

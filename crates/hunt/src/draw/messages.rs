@@ -17,7 +17,7 @@ impl Aim<'_> {
         if messages.is_empty() || self.dice.percent(30) {
             messages = vec![received(trace, event)?];
         }
-        // Spare a random subset, but never all messages.
+        // Leave a random subset of the messages unharmed, but never all of them.
         let spared = self.dice.place(messages.len());
         for _ in 0..spared {
             messages.swap_remove(self.dice.place(messages.len()));
@@ -91,7 +91,8 @@ impl Aim<'_> {
         }
         let answered = trace.lane(event.node)?.ops.iter().find(|op| op.returned == Some(event.index));
         let answered = answered.and_then(|op| self.parent.session.op(op.id)).map(|(op, _)| op);
-        // After an answered call, pick a read (no `{n}`) of the same key. Otherwise pick a write.
+        // If the target event answered a client's call, pick a read of the same key. Otherwise pick a write. A template
+        // counts as a write if it contains the call number `{n}`.
         let fits = |op: &&String| match &answered {
             Some(answered) => {
                 !op.contains("{n}")
@@ -107,7 +108,7 @@ impl Aim<'_> {
         let mut writer = Writer::new(scenario);
         let call = self.call_of(template, &writer, if answered.is_some() { deposed } else { event.node })?;
         writer.push(at, call);
-        // The deposed leader must not hear of its successor meanwhile.
+        // Isolate the deposed leader, so that it does not learn of its successor during the write.
         if answered.is_none() && self.mix.hazards.has(Hazard::Partition) {
             writer.push(at, isolate(trace, deposed, at + Ns::ms(300)));
         }

@@ -24,7 +24,8 @@ use crate::dice::Dice;
 use crate::script;
 use crate::trial::Trial;
 
-/// The minimum time that a run continues after its last added fault, so that the next run has moments to choose from.
+/// The minimum time that a run continues after its last added fault. The next run in the chain aims its faults at
+/// events of this one, so it needs some to choose from.
 const LOOK_AHEAD: Ns = Ns::ms(500);
 
 #[derive(Clone, Copy, Debug)]
@@ -55,13 +56,13 @@ pub(crate) struct Mix {
     hazards: Hazards,
     /// The kinds to draw from. A kind that is listed twice is twice as likely.
     kinds: Vec<Kind>,
-    /// Half of the draws use this kind of moment.
+    /// The preferred kind of moment to aim a fault at. Half of the draws use it.
     favourite: MomentKind,
     /// The maximum number of client calls added with each run's new faults.
     calls: u64,
     /// The typical duration of a fault.
     span: Ns,
-    /// Operation templates: the workload's, then the rare ones.
+    /// Two lists of operation templates: the workload's, and the protocol's `rare_ops`, such as changes of membership.
     ops: [Vec<String>; 2],
     /// Script entries with smaller ids belong to the original scenario, and are never removed.
     first_entry: u32,

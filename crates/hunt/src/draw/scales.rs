@@ -73,7 +73,7 @@ pub(crate) struct Draft {
     pub promises: Promises,
     mix: Mix,
     calls: Calls,
-    /// The clients that make single calls. Bursts and readings add others.
+    /// The number of clients that make single calls. Bursts of calls and readings (see `Draft::read`) add more clients.
     callers: u16,
     longest_fault: Ns,
     /// The number of calls in the next burst.
@@ -160,7 +160,7 @@ impl Draft {
             }
         }
 
-        // Most runs take several steps within one fault.
+        // In most runs, space the stimuli so closely that several of them fall within one fault.
         let pace = if dice.percent(70) { Ns(self.longest_fault.0 / 2) } else { Ns::s(1) }
             .clamp(Ns::ms(40), Ns::s(1));
         let mut at = Ns::ms(dice.one_of([1, 1, 400, 1_000]));
@@ -192,7 +192,8 @@ impl Draft {
         }
     }
 
-    /// Reads after the last write, and then lets a server crash for good, or all restart, or both.
+    /// Tests whether the writes so far survive. Adds each of these at random, in this order: reads at every server, a
+    /// permanent crash of one server, and a restart of all servers.
     fn test_durability(&mut self, mut at: Ns, dice: &mut Dice) {
         if dice.percent(50) {
             at = self.read(at, self.callers, dice) + READ_GAP;
@@ -307,7 +308,7 @@ impl Draft {
     /// Lets many clients call at once, or one client many times in a row.
     fn call_in_burst(&mut self, at: Ns, node: NodeId, dice: &mut Dice) {
         if dice.percent(40) {
-            // A server that misses a burst has much to catch up on.
+            // Partition a server during the burst, so that it has many writes to catch up on afterwards.
             self.add_fault(Stimulus::Partition, at, self.server(dice), dice);
         }
 
@@ -321,7 +322,8 @@ impl Draft {
             };
             let client = NodeId::client(if is_series { 0 } else { number as u16 });
             let node = if is_spread { self.server(dice) } else { node };
-            // In a series, only the first call names a server. For the later calls, the client chooses.
+            // If one client makes all the calls, only its first call names a server. For the later calls, the client
+            // chooses.
             let node = (number == 0 || !is_series).then_some(node);
             self.push_call(at + Ns::ms(number), client, &template, node, dice);
         }
@@ -360,7 +362,8 @@ impl Draft {
         }
     }
 
-    /// Picks a step of `parent`, which is this draft's run, and gives its server a few faults and calls right after it.
+    /// Picks a step of `parent`, the simulated run of this draft. Right after that step, adds a few faults aimed at it,
+    /// and perhaps a call at its server.
     pub fn add_cluster(&mut self, parent: &Trial, dice: &mut Dice) {
         let moments = &Moments::of(&*parent.session, Ns::NEVER);
         let is_torn = self.mix.hazards.has(Hazard::Crash) && dice.percent(35);
@@ -368,7 +371,8 @@ impl Draft {
             let from = dice.pick(&self.scenario.script).map_or(Ns::ZERO, |entry| entry.at);
             moment(moments, from, Ns::ms(200), self.mix.favourite, dice)
         });
-        // A step that sends much has many places for a crash, and many messages to lose.
+        // Prefer a server's step that sends many messages: it has more points at which to crash, and more messages to
+        // lose.
         let rank =
             |&(_, event): &Moment| (!event.node.is_client(), parent.session.trace().sends(event).len());
         let Some(moment) = candidates.max_by_key(rank) else { return };

@@ -12,7 +12,7 @@ use crate::dice::Dice;
 use crate::hunt::{Hunt, check_given};
 use crate::script;
 
-/// The usual limit on the length of a system's first run. Some may last up to `LONG_RUN`.
+/// The usual limit on `until` for a freshly drawn system, before faults are added to it. Some get up to `LONG_RUN`.
 const SHORT_RUN: Ns = Ns::s(5);
 const LONG_RUN: Ns = Ns::s(20);
 
@@ -112,7 +112,8 @@ pub fn setting_value(text: &str) -> Value {
     serde_json::from_str(text).ok().or_else(time).unwrap_or_else(|| text.into())
 }
 
-/// Returns the hazards that a random promise tolerates. A hunt beyond the promises adds some others.
+/// Picks one of the protocol's promises at random, and returns the hazards that it tolerates. With `scope.is_beyond`,
+/// adds some hazards that it does not tolerate.
 fn hazards(hunt: &Hunt, promises: &Promises, dice: &mut Dice) -> Hazards {
     // Skip `ServiceDuringFaults`: `lasting_fault` draws the faults for that guarantee.
     let drawn = promises.list.iter().filter(|promise| promise.guarantee != Guarantee::ServiceDuringFaults);

@@ -14,7 +14,7 @@ use super::nodes;
 use crate::script;
 use crate::trial::Trial;
 
-/// The search radius around the old time, in messages or events.
+/// The number of messages or events on each side of a target's old time that are searched for its match.
 const NEAR: usize = 24;
 
 /// A fault's script entries, and a description of their original target.
@@ -106,7 +106,8 @@ pub(super) fn aims(before: &Trial, edited: &Scenario, gone: &[NodeId]) -> Vec<Ai
     script::faults(edited).into_iter().filter_map(aim).collect()
 }
 
-/// Retargets each fault to its nearest match in a run. A fault changes the run after it, so later ones may miss again.
+/// Retargets each fault to its nearest match in a run. A retargeted fault changes the run after it, so the later faults
+/// may miss their targets again.
 pub(super) fn aim_again(mut scenario: Scenario, session: &dyn Session, aims: &[Aim]) -> Scenario {
     for Aim { entries, was, lag } in aims {
         if *was == Description::Gone {

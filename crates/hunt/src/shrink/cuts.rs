@@ -113,8 +113,8 @@ pub(super) fn edits(trial: &Trial) -> Vec<Edit> {
             continue;
         }
 
-        // The failure may need a message that crosses the border between two outages. So also try merging only those
-        // consecutive outages between which no message crosses.
+        // The failure may need a message that crosses the border after one outage and before the next. So also try
+        // merging only those consecutive outages between which no message crosses.
         let crossings: BTreeSet<Ns> = trace
             .messages()
             .filter(|(id, it)| it.fate.kind == FateKind::Delivered && border.cuts((id.node, it.to)))

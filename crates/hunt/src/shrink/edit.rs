@@ -80,8 +80,8 @@ pub(super) enum Pass {
     Params,
     Clients,
     Servers,
-    /// Replaces the workload with scripted calls, and delays with losses. After these edits, other seeds seldom
-    /// reproduce the failure.
+    /// Replaces the workload with scripted calls, and delays with losses. After these edits, the scenario seldom fails
+    /// with any other seed.
     Pins,
 }
 

@@ -44,7 +44,7 @@ struct Limits {
     work: u64,
     /// The allowed numbers of servers, besides the finding's own.
     sizes: Vec<u16>,
-    /// Whether random edits and second hunts may lead to a different run.
+    /// Whether the shrinker may look for a different run with the same failure, by random edits or by hunting again.
     may_search: bool,
 }
 

@@ -4,10 +4,10 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::trace::Trace;
 
-/// Enough for all pairs among seven servers.
+/// The maximum number of sets that `server_sets` returns: enough for all pairs among seven servers.
 const MAX_SETS: usize = 21;
 
-/// Returns sets of `count` servers, each in ascending order. The sets of the last servers come first.
+/// Returns sets of `count` servers, each in ascending order. Sets of the highest-numbered servers come first.
 pub(super) fn server_sets(servers: u16, count: u16) -> Vec<Vec<NodeId>> {
     let mut sets: Vec<Vec<NodeId>> = vec![Vec::new()];
     for missing in (0..count).rev() {
@@ -20,7 +20,8 @@ pub(super) fn server_sets(servers: u16, count: u16) -> Vec<Vec<NodeId>> {
     sets
 }
 
-/// Returns sets of servers whose removal leaves the smallest of `sizes`, and then the next size below `servers`.
+/// Returns sets of servers to try removing. `sizes` lists the allowed numbers of servers. First come the sets that
+/// leave the smallest allowed number, then those that leave the largest allowed number below `servers`.
 pub(crate) fn spare_servers(servers: u16, sizes: &[u16]) -> Vec<Vec<NodeId>> {
     let smaller = sizes.iter().filter(|&&size| size < servers);
     let mut targets: Vec<_> = smaller.clone().min().into_iter().chain(smaller.max()).collect();

@@ -70,7 +70,8 @@ fn remove_faults(scenario: &mut Scenario, count: usize, dice: &mut Dice) {
     }
 }
 
-/// Cuts the link of a lost or late message for a while, in place of that fault and others. A cut also stops retries.
+/// Picks a fault that affects a single message, and replaces it, and perhaps other faults, with a temporary cut of that
+/// message's link. Unlike that fault, a cut also stops retries of the message.
 fn cut_link(scenario: &mut Scenario, trial: &Trial, dice: &mut Dice) -> Option<()> {
     let mut faults = script::faults(&trial.scenario);
     faults.retain(|fault| script::message_of(fault[0]).is_some());

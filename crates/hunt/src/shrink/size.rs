@@ -28,7 +28,7 @@ pub(super) struct Size {
 /// The part of the size that no random edit may raise.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Weight {
-    /// Kinds of faults that the guarantee does not tolerate.
+    /// The number of kinds of faults in the run that the violated guarantee does not tolerate.
     broken_assumptions: usize,
     /// Whether the script fires a timer early. Readers doubt a failure that needs this, so no edit may add an early
     /// timer to a run that has none.

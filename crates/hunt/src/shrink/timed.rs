@@ -24,18 +24,18 @@ use crate::hunt::Hunt;
 use crate::trial::{Failure, Finding, Trial};
 use crate::{model_name, script, service};
 
-/// Random edits of faults end after this much work, even under a large budget.
+/// Random edits of faults end after this many simulated events (see `FaultShrinker::work`), even under a large budget.
 const RANDOM_WORK: u64 = 2_000_000;
 
-/// The number of random edits that may fail in a row, per unwanted item, counting at most four items. Each fault after
-/// the first is one item, and so is having an early timer.
+/// Random edits of faults end after this many unsuccessful ones in a row, times the number of things left to remove, up
+/// to four. Each fault after the first is one such thing, and so is having a timer that fires early.
 const PATIENCE: usize = 240;
 
 /// If plain edits leave more faults than this, the shrinker hunts for a simpler failing run.
 const MANY_FAULTS: usize = 25;
 
-/// With at most this many faults, a random edit of faults is rejected if it makes the run much longer, even if it saves
-/// a fault.
+/// If the smallest run so far has at most this many faults, a random edit of faults is rejected if it makes the run
+/// much longer, even if it saves a fault.
 const FEW_FAULTS: usize = 4;
 
 /// An edited run is simulated this long past the present run's failure, in case the edit delays the failure.
@@ -44,7 +44,8 @@ pub(super) const SLACK: Ns = Ns::ms(400);
 /// The maximum number of runs per edit. Each retry retargets the faults at the messages and timers of the previous run.
 const MAX_AIMS: usize = 4;
 
-/// A run with more events than this before its failure also gets random edits that shorten its gaps.
+/// A run with more events than this before its failure also gets random edits that shorten the gaps between its
+/// script's times.
 const LONG_STORY: usize = 60;
 
 const MAX_SEEDS: u64 = 150;
@@ -63,11 +64,12 @@ enum Phase {
     /// Reruns without scripted faults, counting down through the seeds from this one to 1. Faults often only make
     /// timers coincide, which a lucky seed can do as well.
     Seeds(u64),
-    /// Random edits while the network has random faults. Those become script entries only afterwards, because another
-    /// seed invalidates entries that name messages.
+    /// Tries random edits while the network still loses, duplicates or reorders messages at random. These network
+    /// faults become script entries only after this phase, because an edit that changes the seed invalidates entries
+    /// that name messages.
     Chance,
     Faults,
-    /// The workload becomes scripted calls, and random edits remove those.
+    /// Replaces the workload with scripted calls, and tries random edits that remove some of those calls.
     Calls,
 }
 
@@ -252,7 +254,8 @@ impl FaultShrinker {
         }
     }
 
-    /// Shortens the gaps and takes another seed, because the old time-outs seldom fit the shorter run.
+    /// Shortens the gaps between the script's times. Also draws another seed, because the time-outs that the old seed
+    /// gives seldom fit the shorter run.
     fn try_less_time(&mut self, run: &FailingRun) {
         self.misses += 1;
         let mut scenario = run.editable();
@@ -265,7 +268,8 @@ impl FaultShrinker {
         }
     }
 
-    /// Simulates an edit of `run`, which has removed the nodes `gone`. Returns the edited run if it fails.
+    /// Simulates `edited`, which is an edit of `run` that has removed the nodes `gone`. Returns the edited run if it
+    /// fails.
     fn attempt(&mut self, run: &FailingRun, edited: Scenario, gone: &[NodeId]) -> Option<FailingRun> {
         let aims = aim::aims(&run.trial, &edited, gone);
         let mut scenario = edited.clone();

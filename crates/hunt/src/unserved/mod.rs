@@ -22,9 +22,10 @@ use self::wait::Wait;
 
 /// The event limit of one experiment.
 const MAX_EVENTS: u64 = 30_000;
-/// An experiment repeats at most this much of the run after its first call.
+/// An experiment (a rerun with other time-outs) covers at most this much of the original run after its first call.
 const SPAN: Ns = Ns::s(10);
-/// An experiment then goes on for this many message delays: enough for an election and a transaction.
+/// After the part that repeats the original run, an experiment goes on for this many message delays: enough for an
+/// election and a transaction.
 const DELAYS: u64 = 60;
 const MAX_DOUBLINGS: u32 = 8;
 
@@ -32,7 +33,7 @@ const MAX_DOUBLINGS: u32 = 8;
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
 pub struct Unserved {
-    /// A sentence without its full stop. Names stand between backticks.
+    /// A sentence without its full stop. Names in it are enclosed in backticks.
     pub reason: String,
     /// The remedy, as `KEY=VALUE` for `--set`.
     pub settings: Vec<String>,
@@ -58,8 +59,8 @@ pub fn unserved(session: &dyn Session, until: Ns, entry: &ProtocolEntry) -> Opti
     let end = (until.min(first_call + SPAN) + Ns(latency.0.saturating_mul(DELAYS))).min(MAX_UNTIL);
     let calm = Experiment { entry, scenario: &without_faults(&scenario), end };
     let control = calm.run(&[], 1)?;
-    // If calls succeed without the faults, the time-outs are not to blame. A success after `until` counts too, unless
-    // the network is slow: the run then merely ended early.
+    // If calls succeed without the faults, the time-outs are not to blame. The same holds if they succeed only after
+    // `until` on a network that is not slow: the original run then merely ended too early.
     if successes(&*control).any(|at| at <= until || !is_slow) {
         return None;
     }
@@ -135,7 +136,7 @@ struct Experiment<'a> {
     end: Ns,
 }
 
-/// Longer waits with which calls succeed.
+/// A set of time-outs or other durations, and a factor by which to lengthen them so that calls succeed.
 struct Cure {
     waits: Vec<Wait>,
     factor: u64,
@@ -145,7 +146,8 @@ struct Cure {
 }
 
 impl Cure {
-    /// Ignores differences in service that may be luck.
+    /// Whether `self` serves over a third more calls than `other`, or violates no invariant while `other` violates one.
+    /// A smaller difference in calls served may be luck.
     fn is_clearly_better(&self, other: &Cure) -> bool {
         self.served * 3 > other.served * 4 || self.is_safe && !other.is_safe
     }

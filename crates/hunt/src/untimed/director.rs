@@ -9,7 +9,8 @@ use super::schedule::{Message, Name, Schedule, Step};
 use crate::coverage;
 use crate::dice::Dice;
 
-/// The most deliveries of one move, for each server. Some protocols never fall silent.
+/// One move delivers at most this many messages times the number of servers. The limit is needed because some protocols
+/// never stop sending.
 const MAX_DELIVERIES: usize = 16;
 
 /// The chances of small faults at each delivery, in percent.
@@ -37,7 +38,7 @@ pub(super) struct Director {
     pub noise: Noise,
     /// The servers that reach each other and the clients. Messages of the others are set aside.
     pub group: Vec<NodeId>,
-    /// The nodes that the promises allow to restart.
+    /// The nodes whose restart the protocol promises to tolerate.
     pub may_restart: Vec<NodeId>,
     pub may_copy: bool,
     /// The messages that are neither delivered nor set aside, oldest first.
@@ -193,7 +194,7 @@ impl Director {
         }
     }
 
-    /// Delivers one round: as many messages as are now in flight, so that their replies are in flight next.
+    /// Delivers one round of messages: as many as are now in flight. Their replies then form the next round.
     pub fn hop(&mut self) {
         for _ in 0..self.in_flight.len().min(self.most_deliveries()) {
             self.deliver_next();

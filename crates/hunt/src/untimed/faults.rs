@@ -9,8 +9,8 @@ use lightcone_sim::time::Ns;
 use super::schedule::TICK;
 use crate::script::Writer;
 
-/// Returns a scenario with the events of a steered run. A message that never arrives is lost if `may_lose`, and
-/// otherwise held.
+/// Returns a timed scenario that reproduces the events of `run`, a run without time. A message that never arrives is
+/// lost if `may_lose`, and otherwise held.
 pub(super) fn as_faults(run: &dyn Session, may_lose: bool) -> Scenario {
     let trace = run.trace();
     let end = run.scenario().until;

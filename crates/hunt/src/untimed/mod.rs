@@ -35,10 +35,11 @@ use crate::dice::Dice;
 use crate::hunt::Hunt;
 use crate::trial::{self, Finding, Trial};
 
-/// The faults that every run without time has.
+/// The hazards that every run without time has, since it delivers messages and fires timers in any order.
 const NEEDED: Hazards = Hazards::of(&[Hazard::Delay, Hazard::Timer]);
 
-/// The faults under which a promise can be hunted without time; `None` if it depends on time.
+/// The hazards that `promise` tolerates, if runs without time can check it. `None` if it depends on time, or if the
+/// hunt does not check it.
 fn tolerated(hunt: &Hunt, promise: &Promise) -> Option<Hazards> {
     let guarantee = promise.guarantee;
     let is_wanted = hunt.scope.only.is_none_or(|only| {
@@ -70,7 +71,7 @@ impl Untimed {
     }
 
     pub fn try_run(&self, hunt: &Hunt, seed: u64, tally: &mut Tally) -> Option<Finding> {
-        // The timed run of the same seed must not get the same system.
+        // Scramble the seed, so that this run draws a different configuration than the timed run of the same seed.
         let dice = Dice::new(seed.rotate_left(32) ^ 1);
         let schedule = random::run(self, hunt, seed, dice)?;
         tally.untimed_runs += 1;

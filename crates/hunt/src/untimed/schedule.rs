@@ -27,7 +27,7 @@ pub(crate) type Steps = Vec<(u32, Step)>;
 pub(crate) struct Name {
     pub from: NodeId,
     pub to: NodeId,
-    /// 0 for the start of the run.
+    /// The number of the step that sent the message, or 0 if it was sent at the start of the run.
     step: u32,
     /// The number of earlier messages of that step on the same link.
     place: usize,
@@ -41,8 +41,8 @@ pub(crate) enum Step {
         name: Name,
         crash_after: Option<u32>,
     },
-    /// Fires a node's timers until it sends something. No timer fires early, or before one that runs out sooner. With
-    /// `is_long`, all timers that are set run out first, as in a pause.
+    /// Fires a node's timers in the order in which they are due, and none early, until the node sends a message. With
+    /// `is_long`, time first passes until all of the node's timers are due, as if the node had been paused.
     Timeout {
         node: NodeId,
         is_long: bool,

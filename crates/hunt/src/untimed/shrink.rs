@@ -16,11 +16,11 @@ pub(crate) struct StepShrinker {
     original: Finding,
     /// The shortest failing run so far.
     best: Schedule,
-    /// The next attempt removes up to `length` steps before the place `end`.
+    /// The next attempt removes up to `length` consecutive steps, just before the index `end`.
     length: usize,
     end: usize,
-    /// Whether a delivery whose message is gone takes the latest one on the same link. That lets a later message do the
-    /// work of an earlier one.
+    /// Whether a `Step::Deliver` whose message is no longer sent delivers the latest undelivered message on the same
+    /// link instead. That lets a later message do the work of an earlier one.
     substitutes: bool,
     /// The passes in a row, the present one included, that have removed nothing.
     idle_passes: u32,
@@ -63,8 +63,8 @@ impl StepShrinker {
         let sets = nodes::spare_servers(self.best.session().scenario().nodes, sizes);
         let Some(gone) = sets.get(self.needed_sets) else { return false };
         self.needed_sets += 1;
-        // With fewer servers, a quorum is complete sooner, so different steps send the next messages, and their `Name`s
-        // change.
+        // Allow substitute messages. With fewer servers, a quorum is complete sooner, so different steps send the next
+        // messages, and the `Name`s of those messages change.
         self.substitutes = true;
         if self.remove_nodes(gone) {
             self.needed_sets = 0;
@@ -149,7 +149,7 @@ impl StepShrinker {
         nodes::remove(&mut scenario, gone).is_some() && self.attempt(scenario, steps)
     }
 
-    /// Takes the steps in a fresh run, and keeps it if it fails. Returns whether it does.
+    /// Takes `steps` in a fresh run of `scenario`. If that run fails, stores it as `best` and returns true.
     fn attempt(&mut self, scenario: Scenario, steps: Steps) -> bool {
         let Some(mut schedule) = Schedule::start(self.best.session(), scenario) else { return false };
         for (number, mut step) in steps {

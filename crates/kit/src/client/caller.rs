@@ -111,7 +111,8 @@ pub trait Caller<P: Protocol> {
         Timeout { wait: pause, jitter: pause, ..Self::timeout(config, ctx) }.start(ctx);
     }
 
-    /// Sends the request to the server that a hint names, and returns that server. Without a usable hint, retries after a pause.
+    /// Sends the request to `hint`, the server that a reply has named as leader, and returns that server. Without a
+    /// usable hint, retries after a pause.
     fn follow_hint(
         &mut self,
         config: &Self::Config,

@@ -9,8 +9,9 @@ const TRIES: u8 = 2;
 
 /// Counts the retries that each server has had since the client's last answer.
 ///
-/// "After a time-out, ask the next server" is not enough for a client that follows hints. If the next server is cut off together
-/// with a deposed leader, it sends the client back there for ever. So no server gets a third retry before each has had one.
+/// "After a time-out, ask the next server" is not enough for a client that follows hints. If the next server is cut off
+/// together with a deposed leader, that server keeps redirecting the client to the deposed leader. So no server gets a
+/// third retry before every server has had one.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Rotation {
     retries: Map<NodeId, u8>,

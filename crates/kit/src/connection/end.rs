@@ -8,7 +8,8 @@ use lightcone_sim::time::Ns;
 use super::segment::{Number, Pair, Segment};
 use crate::list::List;
 
-/// The handshake state of an endpoint. A missing endpoint counts as CLOSED and accepts a SYN.
+/// The handshake state of an endpoint. There is no CLOSED state: a node without an endpoint for a peer counts as
+/// CLOSED, and accepts that peer's SYN.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Phase {
     SynSent,

@@ -239,7 +239,8 @@ impl<P: Protocol, U: ConnectionDefaults> Connected<P, U> {
         let me = ctx.me();
         note(ctx, format_args!("{me} does not know {to}'s connection {}, and resets it.", pair.mine));
         ctx.send(to, Segment::Rst(pair.turned()));
-        // The peer is reachable, so reset the back-off and retry the SYN soon (figure 9 of RFC 9293).
+        // The stray segment shows that the peer is reachable. If this node's own SYN is still unanswered, reset the
+        // back-off so that the SYN is resent soon (figure 9 of RFC 9293).
         if let Some(end) = host.ends.get_mut(&to)
             && end.phase == Phase::SynSent
         {
@@ -336,7 +337,8 @@ impl<P: Protocol, U: ConnectionDefaults> Connected<P, U> {
             (Phase::SynSent, _) => Some(Segment::Syn(end.mine)),
             (Phase::SynReceived, Some(yours)) => Some(Segment::SynAck(Pair { mine: end.mine, yours })),
             _ => {
-                // If nothing is in flight, the window is closed: send the next message as a window probe.
+                // If nothing is in flight, the timer was running because the peer's window is closed. In that case,
+                // send the next message as a window probe.
                 end.sent = end.sent.max(end.acked + 1);
                 end.recover = end.sent;
                 end.data(end.acked + 1)

@@ -30,8 +30,8 @@ impl Agenda {
         (self.entries, self.is_changed) = (Chunked::default(), true);
     }
 
-    /// Call this when the timer fires. Returns the time up to which entries are due: a timer that fires early counts as
-    /// on time.
+    /// Call this when the timer fires. Returns the time up to which entries are due: `now`, or the time for which the
+    /// timer was set if it has fired early.
     pub fn fired(&mut self, now: Ns) -> Ns {
         self.is_changed = true;
         self.armed.take().map_or(now, |armed| armed.max(now))

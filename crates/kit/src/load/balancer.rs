@@ -53,7 +53,8 @@ impl<W: Fn(usize) -> u64, L: Fn(usize) -> u64> Candidates<W, L> {
         }
     }
 
-    /// Picks by weight among the servers that satisfy `is_in`. `point` maps their total weight to a number below it.
+    /// Picks by weight among the servers that satisfy `is_in`. Each server gets a range of numbers as long as its
+    /// weight. `point` receives the total weight and returns a number below it, which selects the server.
     fn weighted(&self, is_in: impl Fn(usize) -> bool, point: impl FnOnce(u64) -> u64) -> Option<usize> {
         let mut servers = (0..self.count).filter(|&server| is_in(server));
         let total: u64 = servers.clone().map(&self.weight).sum();

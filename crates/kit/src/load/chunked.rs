@@ -1,4 +1,5 @@
-//! A sorted map for requests under way: a plain ring buffer while it is small, and cheap to copy when it holds thousands.
+//! A sorted map for requests in progress, stored in chunks of consecutive entries. A small map is one ring buffer. A
+//! map with thousands of entries is cheap to clone, because clones share chunks.
 //!
 //! Keys mostly arrive in rising order and leave from either end. [`TreeMap`](crate::tree::TreeMap) allocates at each
 //! insertion; this map allocates once for a chunk.

@@ -1,4 +1,5 @@
-//! Models (small configurations of a protocol) for the explorer, and the code that builds a search from a question.
+//! Models (small configurations of a protocol) for the explorer, and the code that builds a search from a `Question`:
+//! the user's choice of settings, network and property.
 
 mod query;
 mod settings;
@@ -18,7 +19,7 @@ pub use settings::{FAULTS, Question, Setting, Settings, UNIT};
 pub use crate::compat::model::*;
 
 /// A protocol whose schedules can be searched. Most protocols get this by implementing [`Modelled`]. Implement it
-/// directly for another network, or for a search that skips schedules.
+/// directly if the default network should not be `Network::Multiset`, or if the search should skip some schedules.
 pub trait Searched {
     const MODEL: Model;
 }
@@ -27,7 +28,7 @@ impl<P: Modelled> Searched for P {
     const MODEL: Model = Model::of::<P>();
 }
 
-/// A system that can be explored by name.
+/// A small configuration of a protocol, which the explorer finds by `name`.
 #[derive(Clone, Copy, Debug)]
 pub struct Model {
     pub name: &'static str,
@@ -49,7 +50,7 @@ pub struct ScenarioSearch {
     pub properties: &'static [&'static str],
     /// Whether the protocol has a sequential specification to check linearizability against.
     pub has_object: bool,
-    /// The default number of timers that may fire; `None`: the model's default.
+    /// The default limit on timer firings; `None`: use the default of the model's `timeouts` setting.
     pub timers: Option<u8>,
     /// The default number of operations per client.
     pub calls: u16,
@@ -92,7 +93,7 @@ impl Model {
         }
     }
 
-    /// A system without settings, on a network that may reorder anything.
+    /// Creates a model that has no settings of its own, on a network that may reorder any messages.
     pub const fn new<P: Explored>(ask: fn(Context<'_>) -> Result<Query, String>) -> Model {
         Model {
             name: P::NAME,

@@ -16,18 +16,19 @@ pub trait Exploring {
 
     fn report(&self) -> Report;
 
-    /// The parts of the state that keep growing, worst first.
+    /// The parts of the explored states that keep growing, such as a node's field or the messages in flight, worst
+    /// first. They explain why a search may never finish.
     fn growing(&self) -> Vec<Growth> {
         Vec::new()
     }
 
-    /// Describes the path to a finding, one line per step.
+    /// Describes the path to a counterexample, one line per step.
     fn story(&self, found: &Counterexample) -> Vec<String>;
 
-    /// Builds a scenario that reproduces a finding.
+    /// Builds a scenario that reproduces a counterexample.
     fn scenario(&self, found: &Counterexample) -> Result<Scenario, ReplayError>;
 
-    /// The properties that are watched and must never break.
+    /// The names of the properties that this search checks for violations.
     fn properties(&self) -> Vec<&'static str>;
 }
 
@@ -90,7 +91,7 @@ pub struct Query {
 
 /// The configuration of a search, independent of the protocol's types.
 pub struct Setup {
-    /// The base scenario for replaying a finding.
+    /// The scenario from which the replay of a counterexample is built.
     pub base: Scenario,
     pub nodes: Nodes,
     pub network: Network,
@@ -98,7 +99,7 @@ pub struct Setup {
     pub calls: Vec<Vec<String>>,
     pub watched: Watched,
     pub properties: &'static [&'static str],
-    /// Whether a message stays in flight for as long as delivering it would change nothing.
+    /// Whether the search postpones a message's delivery for as long as that delivery would change nothing.
     pub idle_waits: bool,
     /// Limits on how clocks advance; `None`: clocks stand still.
     pub ticks: Option<Ticks>,

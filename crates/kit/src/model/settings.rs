@@ -1,4 +1,4 @@
-//! Questions about a model, and their settings.
+//! A `Question` holds the user's choices for one search of a model. This file defines it, and validates its settings.
 
 use std::fmt::Display;
 
@@ -34,7 +34,7 @@ pub const FAULTS: &[Setting] = &[
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Question {
     pub set: Vec<(String, String)>,
-    /// The network, if not the model's own.
+    /// Overrides the model's default network.
     pub network: Option<Network>,
     /// The one property to watch; `None`: all.
     pub property: Option<String>,

@@ -84,8 +84,8 @@ pub struct Members {
 }
 
 impl Members {
-    /// Whether this entry completes the requested change. False if the leader has yet to leave the joint configuration
-    /// by itself.
+    /// Whether this entry completes the requested change. False for a joint configuration with `auto_leave`: the leader
+    /// must still append the entry that leaves it.
     pub fn is_done(&self) -> bool {
         !self.config.auto_leave
     }

@@ -142,8 +142,8 @@ impl Log {
         }
     }
 
-    /// Whether the log's digest at `index` is missing or differs from `digest`. False if `index` precedes the
-    /// compaction point.
+    /// Whether the log's digest at `index` is missing or differs from `digest`. False if `index` is before the last
+    /// discarded entry, because that digest is no longer known.
     pub fn differs_at(&self, index: Index, digest: Digest) -> bool {
         index >= self.discarded && self.digest_at(index) != Some(digest)
     }

@@ -10,7 +10,7 @@ use lightcone_sim::hash::PortableHasher;
 
 /// A log entry of a higher-level protocol, type-erased so that the log is compiled only once.
 ///
-/// Kept to one pointer, because the largest variant of `Command` sets the size of every entry.
+/// `Record` is only one pointer wide, because the largest variant of `Command` sets the size of every entry.
 #[derive(Clone)]
 pub struct Record(Arc<Contents>);
 

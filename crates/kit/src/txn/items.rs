@@ -42,7 +42,7 @@ impl Items {
         found.into_iter().map(|(key, value)| (key.clone(), value.clone())).collect()
     }
 
-    /// A read of these items, as a step of a typed answer.
+    /// Describes a read of these items as a `TxnStep` of a `call::Answer`. `seen` holds the values read.
     pub(crate) fn read_step<V>(&self, seen: &Map<Key, V>, convert: fn(&V) -> Json) -> TxnStep {
         let value: Json = match self {
             Items::One(key) => seen.get(key).map(convert).into(),
@@ -59,7 +59,7 @@ impl Items {
         }
     }
 
-    /// Whether some key could match both.
+    /// Whether some key could match both `self` and `others`.
     pub fn meet(&self, others: &Items) -> bool {
         match (self, others) {
             (Items::One(key), items) | (items, Items::One(key)) => items.has(key),
@@ -79,7 +79,8 @@ impl Key {
 }
 
 impl Key {
-    /// Splits the key into a base name and a part number: `ann2` gives `("ann", 2)`. The default part is 1.
+    /// Splits the key into a base name and its trailing number, which defaults to 1: `ann2` gives `("ann", 2)`. In
+    /// Cerberus, `ann2` is the part of the entity `ann` that the second store holds.
     pub fn part(&self) -> (&str, u16) {
         let about = self.0.trim_end_matches(|c: char| c.is_ascii_digit());
         (about, self.0[about.len()..].parse().unwrap_or(1).max(1))

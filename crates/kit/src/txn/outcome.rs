@@ -47,7 +47,7 @@ pub enum TxnOutcome {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum AbortReason {
-    /// The transaction deadlocked with this client's transaction.
+    /// The transaction deadlocked with a transaction of the given client.
     Deadlock(NodeId),
     /// A concurrent transaction wrote this key and committed first.
     FirstCommitterWins(Key),
@@ -55,7 +55,8 @@ pub enum AbortReason {
     Forgotten,
     /// The client was silent for too long.
     Silence,
-    /// The store has seen higher transaction numbers from this client, which has lost its disk.
+    /// The store has already seen this transaction number, or a higher one, from the client. A client that has lost its
+    /// disk reuses numbers.
     NumberedBefore,
     /// The client asked to abort.
     Wanted,
@@ -71,7 +72,7 @@ pub struct Txn {
     pub number: u32,
 }
 
-/// A transaction's action, as reported to its client.
+/// A read, write or append that a transaction has performed, as reported to its client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum ActionResult {
     Read(Items, Seen),

@@ -1,4 +1,4 @@
-//! Transactions as a teacher says them: `transfer 1 from x to y`, `read x, write y=2`.
+//! Transactions in plain English, such as `transfer 1 from x to y` or `read x, write y=2`.
 
 use itertools::Itertools;
 
@@ -27,8 +27,8 @@ fn transfer(steps: &[Step]) -> Option<String> {
     }
 }
 
-/// Translates steps such as `read x` into the transaction language, as written after `txn`. `None` if no step has such
-/// a spoken form.
+/// Translates plain-English steps into the transaction language, without the leading `txn`: `read x` becomes `r x`.
+/// Other steps stay as they are. `None` if there is no step to translate.
 pub(super) fn written(text: &str) -> Option<String> {
     let of_step = |step: &str| match step.replace('=', " ").split_whitespace().collect_vec()[..] {
         ["transfer", sum, "from", from, "to", to] => {

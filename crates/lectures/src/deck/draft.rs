@@ -25,7 +25,8 @@ pub(super) struct Draft {
     pub slide: Slide,
     pub screen: Screen,
     pub now: Key,
-    /// Whether the slide tells only its last event. It then leaves out earlier ones, rather than take further slides.
+    /// Whether the slide's words describe only its last event. If the scene is too full, such a slide may omit earlier
+    /// events.
     pub tells_last_event: bool,
     /// The message that the last event handled.
     pub message: Option<MsgId>,
@@ -94,8 +95,8 @@ impl Draft {
         Some(draft)
     }
 
-    /// Adds the slide's moment and message to the focus that several slides share. That focus would otherwise omit them
-    /// if they are routine.
+    /// Adds the slide's moment and message to the focus that several slides share. Otherwise that focus would omit
+    /// routine traffic, such as a heartbeat, even on the slide that is about it.
     pub fn include_in(&self, run: &dyn Session, screen: &mut Screen) {
         let Some(focus) =
             screen.picture.view.focus.as_mut().filter(|focus| self.tells_last_event && !focus.on.is_empty())
@@ -109,7 +110,8 @@ impl Draft {
     }
 }
 
-/// The subjects of `focus` that occur in a part of its span. A remark stays with its subject's first occurrence.
+/// Narrows `focus` to the time range `from..to`, and keeps the subjects that occur in it. A subject loses its remark if
+/// it has already occurred before `from`.
 pub(super) fn narrowed(run: &dyn Session, focus: &Focus, from: Option<Ns>, to: Option<Ns>) -> Focus {
     let occurs =
         |subject: &str, from, to| find(run, &Focus { on: vec![subject.to_owned()], from, to }).is_ok();
@@ -158,7 +160,8 @@ impl IdleLanes {
         IdleLanes { ends: [0, 1, 2].map(|last| nodes.partition_point(|node| kind(node) <= last)), nodes }
     }
 
-    /// The clients that an author's scene leaves out even if they fit, so that the servers get their room.
+    /// The idle clients to hide even if their lanes would fit, so that the servers get more space. Only a scene that an
+    /// author has set up hides any.
     pub fn needless(&self, run: &dyn Session, draft: &Draft) -> &[NodeId] {
         let clients = &self.nodes[..self.ends[0]];
         let view = &draft.screen.picture.view;

@@ -1,4 +1,5 @@
-//! The figures of a story. Each page is laid out once, and its slides reveal it an episode at a time.
+//! The figures of a story. A *page* is one layout of consecutive episodes. Several slides share it, and reveal it an
+//! episode at a time.
 
 use std::rc::Rc;
 
@@ -26,7 +27,7 @@ const MIN_FILL: [f64; 2] = [0.4, 0.6];
 /// The maximum numbers of episodes and of arrows on a page that several episodes share.
 const MAX_EPISODES: usize = 3;
 const MAX_ARROWS: usize = 24;
-/// More messages in flight than these would hide the outcome.
+/// If more messages than this are in flight, they are not emphasised, since they would distract from the outcome.
 const MAX_IN_FLIGHT: usize = 4;
 /// The classes of the shapes that emphasize the last event.
 const LAST_EVENT: [Class; 3] = [Class::LastRing, Class::LastArrow, Class::LastHead];
@@ -39,7 +40,7 @@ pub(super) struct Pages<'a> {
 }
 
 impl<'a> Pages<'a> {
-    /// Takes the slide's whole width and its smallest type, which leaves most room for episodes and state.
+    /// Pages use the slide's whole width and its smallest type, which leaves most space for episodes and state.
     pub fn new(run: &'a dyn Session, story: &'a Story, screen: &Screen, theme: Theme) -> Pages<'a> {
         let screen = for_slide(screen, widened(Slide::default()).room(), MIN_TEXT_PX);
         Pages { run, story, screen, theme }
@@ -50,7 +51,8 @@ impl<'a> Pages<'a> {
         let mut slides = Vec::new();
         while slides.len() < drafts.len() {
             let rest = &drafts[slides.len()..];
-            // End the page at a network cut. Otherwise the cut's band would be only a stub before the next mark.
+            // End the page at a network cut. Otherwise the next mark would follow at once, and the band that shows the
+            // cut would be very short.
             let cut = rest.iter().position(|it| self.kind_at(it.now) == Some(EventKind::Cut));
             let most = cut.map_or(rest.len(), |cut| cut + 1).min(MAX_SLIDES);
             slides.extend(self.page(&rest[..most]));
@@ -89,7 +91,8 @@ impl<'a> Pages<'a> {
         count.max(usize::from(self.is_timeout(now))).min(earlier.len())
     }
 
-    /// The drafts on one layout, if that folds no episode, holds all texts, and is neither too empty nor too busy.
+    /// Draws all `drafts` on one page. Returns `None` if an episode would have to be collapsed, a text would not fit,
+    /// or the page would be too empty or too busy.
     fn shared_page(&self, drafts: &[Draft], repeated: usize) -> Option<Vec<Slide>> {
         let telling = self.telling(drafts, repeated);
         let episodes =
@@ -112,7 +115,8 @@ impl<'a> Pages<'a> {
         is_clear.then(|| self.draw(drafts, layout)).filter(|slides| overfull(slides) == 0)
     }
 
-    /// Begins `repeated` episodes before the latest one of the first draft.
+    /// The part of the story that a page shows. It begins `repeated` episodes before the first draft's latest episode,
+    /// and ends at the last draft.
     fn telling(&self, drafts: &[Draft], repeated: usize) -> Telling {
         let first = self.story.episodes(drafts[0].now).into_iter().nth_back(repeated);
         let mut telling = Telling::at(drafts[drafts.len() - 1].now);
@@ -121,7 +125,7 @@ impl<'a> Pages<'a> {
         telling
     }
 
-    /// The kind of the last event, unless time has passed since.
+    /// The kind of the last event up to `now`. `None` if that event happened at an earlier time than `now`.
     fn kind_at(&self, now: Key) -> Option<EventKind> {
         let trace = self.run.trace();
         trace.event(trace.last_event(now)?).filter(|it| it.at() == now.at).map(|it| it.kind)
@@ -148,8 +152,8 @@ impl<'a> Pages<'a> {
         if folds_alike && is_complete(&wide) { wide } else { usual }
     }
 
-    /// The name of the picture in which a server has tentative entries beside its log. `None` if the author or the
-    /// protocol has chosen the columns.
+    /// The name of a state picture that shows a server's tentative entries separately from its log, if a server has
+    /// one. `None` if the author or the protocol has chosen which state to show.
     fn pending_entries(&self, now: Key) -> Option<&'static str> {
         let view = &self.screen.picture.view;
         let is_chosen =
@@ -187,8 +191,9 @@ impl<'a> Pages<'a> {
         drafts.iter().map(draw).collect()
     }
 
-    /// Takes the emphasis from marks that the title is not about: a crowd of messages in flight, and the last event
-    /// before a stall. The count of folded messages moves to the slide's foot.
+    /// Removes the emphasis from marks that the title is not about: the messages in flight if there are many, and the
+    /// last event if time has passed since. Also removes the count of messages that are not drawn, which the slide's
+    /// footer gives instead.
     fn calm(&self, scene: &mut Scene, now: Key) {
         let is_at_event = self.kind_at(now).is_some();
 

@@ -1,4 +1,5 @@
-//! A slide is a claim with its evidence. Removes the arrows that the claim does not need, and finds those that it lacks.
+//! A slide's words make a claim, and its figure is the evidence. This module removes the arrows that the claim does not
+//! need, and reports those that the figure lacks. A *subject* is a mark in focus. Other marks are drawn faint.
 
 use std::rc::Rc;
 
@@ -13,7 +14,7 @@ fn message_of(shape: &Shape) -> Option<MsgId> {
     if let Target::Message(id) | Target::Head(id) = shape.target? { Some(id) } else { None }
 }
 
-/// The messages with a faint arrow, or those with a strong one.
+/// The messages whose arrows are drawn faint if `are_faint` is set, and otherwise those whose arrows are in focus.
 fn arrows(scene: &Scene, are_faint: bool) -> Set<MsgId> {
     let wanted = shapes(scene).filter(|it| it.has(Class::Arrow) && it.has(Class::Aside) == are_faint);
     wanted.filter_map(message_of).collect()
@@ -98,7 +99,8 @@ fn remove(run: &dyn Session, scene: &mut Scene, messages: &Set<MsgId>) {
     }
 }
 
-/// A sentence for each subject whose label stands on no arrow, and for each subject's broadcast that misses a visible lane.
+/// A sentence for each message in focus whose label appears on no arrow, and for each broadcast in focus whose message
+/// to a visible lane is not drawn.
 pub(super) fn gaps(run: &dyn Session, scene: &Scene, hidden: &[NodeId]) -> Vec<String> {
     let label = |id| label(run, id);
     let labels: Set<String> =

@@ -26,12 +26,13 @@ pub(super) fn draw(run: &dyn Session, drafts: &[Draft], theme: Theme) -> Vec<Vec
     slides
 }
 
-/// The slides of as many of the first drafts as fit one layout, and of at least one.
+/// Draws as many of the first drafts as fit one layout, and at least one. Returns the slides of each.
 fn next_picture(run: &dyn Session, drafts: &[Draft], theme: Theme) -> Vec<Vec<Slide>> {
     // `screens[i]` has the combined focus of `drafts[..=i]`.
     let mut screens = vec![drafts[0].screen.clone()];
-    // An author's scene shares a picture only with one of the same moment and focus. In a later scene's frame it would
-    // fill only a corner, and the remarks of an answer's scene would give the answer away.
+    // A scene that an author has set up shares a picture only with a scene of the same moment and focus. In a later
+    // scene's frame it would fill only a corner. And if the later scene shows an answer, its remarks would give that
+    // answer away.
     let may_share = |pair: &&[Draft]| {
         let [one, next] = [&pair[0], &pair[1]].map(|draft| (draft.now, &draft.screen.picture.view.focus));
         pair[0].tells_last_event || one == next
@@ -59,7 +60,8 @@ fn next_picture(run: &dyn Session, drafts: &[Draft], theme: Theme) -> Vec<Vec<Sl
     slides.into_iter().map(|slide| vec![slide]).collect()
 }
 
-/// The scene with a shorter text, or else in the fewest parts that all fit.
+/// Makes a draft fit that is too full for one slide. Tries a shorter text, then cutting the scene into the fewest time
+/// spans that fit, then showing only the last event.
 fn in_parts(group: &Group<'_>, draft: &Draft) -> Option<Vec<Slide>> {
     let fitting = |part: &Draft| {
         let alone = Group { drafts: std::slice::from_ref(part), screen: &part.screen, ..*group };
@@ -78,7 +80,8 @@ fn groups(run: &dyn Session, focus: &Focus) -> usize {
     find(run, focus).map_or(0, |marks| marks.groups())
 }
 
-/// One screen with the focus of both, if they are otherwise alike, touch in time, and fit a slide together.
+/// Merges two screens into one that has the focus of both. `None` unless they are otherwise alike, their time ranges
+/// touch or overlap, and the result fits a slide.
 fn joined(run: &dyn Session, one: &Screen, next: &Screen) -> Option<Screen> {
     let mut both = one.clone();
     both.picture.view.focus.clone_from(&next.picture.view.focus);

@@ -36,7 +36,7 @@ struct Arrangement<'a> {
 
 struct Drawn {
     slides: Vec<Slide>,
-    /// The total length of the leaders, on the slide that has most.
+    /// The total length of the lines that tie labels to their marks, on the slide where that total is greatest.
     leaders_px: f64,
 }
 
@@ -45,7 +45,7 @@ pub(super) struct Group<'a> {
     pub run: &'a dyn Session,
     pub theme: Theme,
     pub drafts: &'a [Draft],
-    /// Has the focus of all drafts.
+    /// The screen whose focus combines those of all the drafts.
     pub screen: &'a Screen,
 }
 
@@ -58,7 +58,7 @@ pub(super) fn overfull(slides: &[Slide]) -> usize {
 pub(super) fn for_slide(screen: &Screen, (width, height): (f64, f64), text_px: f64) -> Screen {
     let mut screen = screen.clone();
     screen.picture.size = Size::Box(width as u32, height as u32);
-    // A slide has the sign above its title.
+    // The slide itself names the rule that is switched off, above its title, so the figure need not.
     screen.shows_sign = false;
 
     let view = &mut screen.picture.view;
@@ -111,7 +111,8 @@ impl Group<'_> {
         best
     }
 
-    /// Lays the busy lanes out in a larger room, and scales that down to the slide's whole width.
+    /// Hides all idle lanes, lays the others out in an area larger than the slide, and scales the result down to the
+    /// slide's width.
     fn shrunk(&self, idle: &IdleLanes) -> Vec<Slide> {
         let [.., hidden] = idle.choices();
         let arrangement = Arrangement { text_px: MIN_TEXT_PX, has_text_beside: false, hidden };
@@ -154,7 +155,8 @@ impl Group<'_> {
         let mut screen = for_slide(self.screen, (width * factor, height * factor), arrangement.text_px);
         screen.picture.view.hidden_nodes.extend(arrangement.hidden.iter().copied());
         match self.drafts.last() {
-            // An author's scene has one moment, and may be a board or both endings.
+            // A scene that an author has set up shows a single moment. Use `still`, which can also draw a board or a
+            // comparison of two endings.
             Some(draft) if !draft.tells_last_event => screen.still(self.run, draft.now),
             _ => screen.lay(self.run),
         }

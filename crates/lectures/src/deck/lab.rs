@@ -22,7 +22,7 @@ use crate::scene::scene_document;
 use crate::{Beat, LabBeat};
 
 impl SlideMaker<'_> {
-    /// Begins with the lab's opening paragraphs, which set up its first run.
+    /// The slides of a lab's beats. They begin with the lab's opening paragraphs, which set up its first run.
     pub(super) fn lab_beats(&self, beats: &[Beat]) -> Result<Vec<Slide>, String> {
         let beats: Vec<_> = beats.iter().filter_map(|beat| Some((beat, beat.in_lab()?))).collect();
         let Some((_, LabBeat { lab, .. })) = beats.first() else { return Ok(Vec::new()) };
@@ -85,7 +85,8 @@ impl SlideMaker<'_> {
         Ok(slides)
     }
 
-    /// A scene that plays is drawn where it stops.
+    /// Makes the draft of a beat's slide. If the page would animate the scene, the slide shows the moment at which the
+    /// animation stops.
     fn draft(&self, mut slide: Slide, beat: &Beat, of: &LabBeat, scene: &Scene) -> Result<Draft, String> {
         let document = match (of.part == StepBeat::Goal).then(|| played_on(scene)).flatten() {
             Some(scene) => Document { quiz: true, ..scene_document(of.source(), scene) },
@@ -106,7 +107,8 @@ impl SlideMaker<'_> {
     fn exercise(&self, mut slide: Slide, exercise: &AnyExercise, is_solved: bool) -> Slide {
         slide.text = vec![unmarked(&exercise.question()), unmarked(&format!("Answer: {}", exercise.key()))];
         slide.notes.push(exercise.key());
-        // The question and its answer get the same room.
+        // Measure the figure's space with the answer in the text, so that the question's slide and the answer's slide
+        // give the figure the same size.
         let (width, height) = slide.room();
         if !is_solved {
             slide.text.pop();
@@ -217,8 +219,9 @@ fn in_words(mut slide: Slide) -> Slide {
     slide
 }
 
-/// A task's scene at the end of its focus, if over a third of its messages lie after the playhead. The page shows a
-/// reader that future, and a class needs it too, to say what to change.
+/// Moves the playhead of a task's scene to the end of its focus. `None` unless over a third of the messages in focus
+/// are sent after the playhead. The page shows a reader those later messages, and a class needs them too, to say what
+/// to change.
 fn played_on(scene: &Scene) -> Option<Scene> {
     let trace = scene.run.trace();
     let marks = find(&*scene.run, scene.view.focus.as_ref()?).ok()?;

@@ -53,7 +53,8 @@ pub(super) fn explanation(step: &Step) -> Option<String> {
     task.because().map(|because| format!("Answer: {because}")).or(conclusion).or(hint)
 }
 
-/// The beat whose slide has the step's text. A question without choices has room for it below the same picture.
+/// The beat whose slide shows the step's text. If a question lists no choices, its slide has space for the text, which
+/// then needs no slide of its own.
 pub(super) fn telling_part(step: &Step) -> StepBeat {
     let is_open = step.prediction.as_ref().is_some_and(|question| question.instruction().is_some());
     match step.beats()[..] {

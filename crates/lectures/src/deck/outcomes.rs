@@ -85,7 +85,7 @@ pub(super) fn slide(run: &dyn Session, story: &Story, previous: Option<Key>, now
         if !is_told {
             slide.notes = words::notes(run, episode.event(), now);
             slide.notes.extend(words::violation(run, episode.event()));
-            // The column's heading only names the invariant.
+            // Add the violation's description to the title, since the column's heading gives only the invariant's name.
             let broken = run.trace().violations().iter().find(|it| it.event == episode.event());
             sentences.extend(
                 broken.map(|it| it.text.clone()).filter(|it| words::is_short(&(sentences.concat() + it))),
@@ -119,7 +119,8 @@ fn fault(run: &dyn Session, id: EventId) -> String {
     }
 }
 
-/// The servers of a partition's side, or else its clients. A client has no lane before its first call.
+/// Names the servers on one side of a partition, or its clients if it has no server. Clients are otherwise omitted,
+/// since a client has no lane before its first call.
 fn side(run: &dyn Session, nodes: &[NodeId]) -> String {
     let has_only_clients = nodes.iter().all(|node| node.is_client());
     let named = nodes.iter().filter(|node| has_only_clients || !node.is_client());

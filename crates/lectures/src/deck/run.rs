@@ -18,7 +18,7 @@ use crate::Story;
 
 /// The most slides of one run.
 pub const MAX_SLIDES: usize = 200;
-/// The same for a story that is one item of a lecture.
+/// The most slides of a story that is one item of a lecture.
 const MAX_IN_LECTURE: usize = 30;
 /// With fewer highlights than this, a deck that shows all messages gets a slide for each step instead.
 const FEW_BEATS: usize = 3;
@@ -26,8 +26,8 @@ const FEW_BEATS: usize = 3;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Pace {
-    /// A slide for each episode and each fault of a story. Among all messages, one for each fault, change of role, answer and
-    /// violation.
+    /// A slide for each episode and each fault of a story. If the deck shows all messages instead, a slide for each
+    /// fault, change of role, answer and violation.
     Highlights,
     Steps,
 }
@@ -53,7 +53,7 @@ pub fn moments(run: &dyn Session, screen: &Screen, pace: Pace, end: Key) -> Vec<
             steps.iter().filter(|&&now| pace == Pace::Steps || run.has_own_times() || !only_sends(run, now));
         moments = shown.map(|now| Key::end_of(now.at)).collect();
         moments.dedup();
-        // Cuts and bars may reach past the last event.
+        // Put the last slide at the end of the run, since a sketch's cuts and bars may extend past its last event.
         moments.pop();
         moments.push(end);
     } else if pace == Pace::Steps || (moments.len() < FEW_BEATS && steps.len() <= MAX_SLIDES) {
@@ -64,7 +64,8 @@ pub fn moments(run: &dyn Session, screen: &Screen, pace: Pace, end: Key) -> Vec<
     if moments.is_empty() { vec![end] } else { moments }
 }
 
-/// Whether a sketch's event shows nothing but the start of arrows, whose arrivals get a slide.
+/// Whether the sketch's event at `now` has no text, and only sends messages that all arrive. It then needs no slide,
+/// because each arrival gets one.
 fn only_sends(run: &dyn Session, now: Key) -> bool {
     let trace = run.trace();
     let Some(id) = trace.last_event(now).filter(|&id| !trace.sends(id).is_empty()) else { return false };
@@ -117,7 +118,8 @@ impl SlideMaker<'_> {
         let drafts: Vec<Draft> = moments.iter().enumerate().take(MAX_SLIDES).map(draft).collect();
         let Some(story) = &story else { return self.all_messages(run, screen, drafts) };
 
-        // A story has all lanes. If they are too many, a slide shows those that its outcome is about.
+        // A story's picture shows every lane. If a slide cannot hold that, try the diagram of all messages for it,
+        // which can hide idle lanes.
         let mut slides = Pages::new(run, story, screen, self.theme).slides(&drafts);
         if overfull(&slides) > 0 {
             for (slide, scene) in slides.iter_mut().zip(self.all_messages(run, screen, drafts)) {
@@ -130,7 +132,7 @@ impl SlideMaker<'_> {
     }
 
     fn all_messages(&self, run: &dyn Session, screen: &Screen, mut drafts: Vec<Draft>) -> Vec<Slide> {
-        // A sketch or a chosen focus keeps one layout, if that fits.
+        // For a sketch or a focus that the author chose, use one layout for all slides, if that fits.
         let view = &screen.picture.view;
         let is_sketch = run.trace().is_sketch();
         if is_sketch || view.focus.is_some() {
@@ -143,7 +145,7 @@ impl SlideMaker<'_> {
         // Every mark of a sketch is there on purpose, so none is dimmed.
         let on = Vec::from_iter(is_sketch.then(|| "all".to_owned()));
         let whole = view.focus.clone().unwrap_or(Focus { on, from: screen.picture.from, to: None });
-        // Otherwise each scene would order the lanes by its own partitions.
+        // Give all slides one order of lanes. Otherwise each would order them by the partitions in its own time range.
         let order = if view.groups.is_empty() { lane_order(run, view) } else { view.order.clone() };
         let mut from = whole.from;
         for draft in &mut drafts {

@@ -52,7 +52,7 @@ impl Stats {
         stats
     }
 
-    /// The share of operations that succeeded, with Maelstrom's precision.
+    /// The share of operations that succeeded. It is an `f32` to match Maelstrom's precision.
     pub fn ok_fraction(&self) -> f32 {
         self.per_operation(self.all.ok).unwrap_or(1.0)
     }

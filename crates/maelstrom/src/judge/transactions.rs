@@ -5,7 +5,7 @@ use lightcone_check::{Budget, Data, Model, Verdict};
 use super::{Calls, Findings, registers, verdict};
 use crate::record::Record;
 
-/// A small budget for the search for stricter findings, which is best effort.
+/// A small budget for finding anomalies that Maelstrom overlooks (`stricter`). That search is best effort.
 const SHORT: Budget = Budget { steps: 200_000, bytes: 1 << 28 };
 
 /// Parses a name in `--consistency-models`. An Elle model that Lightcone lacks maps to the next weaker one.
@@ -41,7 +41,8 @@ pub(super) fn is_checked_as_read_committed(model: Model) -> bool {
     is_session || matches!(model, M::MonotonicAtomicView | M::ReadAtomic | M::TxnCausal | M::Prefix)
 }
 
-/// List values reveal their version order, so Lightcone's checker can stand in for Elle.
+/// Checks `txn-list-append`. A list that is read shows the order of the appends to its key, so Lightcone's checker can
+/// stand in for Elle.
 pub(super) fn check_lists(record: &Record, calls: &Calls) -> Findings {
     let mut findings = Findings::default();
     let check = |model| verdict(calls, Data::ListAppend, model, Budget::default());

@@ -62,7 +62,8 @@ impl ElementFields {
     }
 }
 
-/// The fields in which a node sent an element's number before it had received that number.
+/// Returns the fields in which a node sent a number before it had received that number. Such a field cannot carry
+/// elements.
 fn premature(record: &Record, sample: &[(&Message, Contents)]) -> BTreeSet<Field> {
     let mut first_receipts: BTreeMap<(PartyId, i64), Nanos> = BTreeMap::new();
     let mut fields = BTreeSet::new();

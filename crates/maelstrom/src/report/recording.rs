@@ -33,7 +33,7 @@ pub(super) struct RecordedStory {
     pub focus: Option<(EventId, Nanos)>,
 }
 
-/// The variants are in default display order.
+/// A lane of the diagram. By default, lanes are shown in the order of these variants.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Lane {
     Faults,
@@ -89,7 +89,7 @@ struct Builder<'a> {
     bodies: BTreeMap<MessageId, Value>,
     events: Vec<Event>,
     arrows: Vec<(u32, u32)>,
-    /// The event that sent each message, and the one that received it.
+    /// For each message, the index of the event that sent it. `receipts` has the event that received it.
     sendings: BTreeMap<MessageId, usize>,
     receipts: BTreeMap<MessageId, usize>,
     /// Maps an operation whose reply is not drawn to the event that ends it.
@@ -237,8 +237,9 @@ impl<'a> Builder<'a> {
         }
     }
 
-    /// Decides whether message `id` belongs to the node's last `event`, which handled message `before`. Returns the
-    /// `cause` attribute if so, and `None` if the message needs its own event.
+    /// Decides whether to draw message `id` as sent by the node's latest `event`, which received or sent message
+    /// `before`. If so, returns the value for the event's `cause` attribute. Returns `None` if the message needs an
+    /// event of its own.
     fn cause(&self, id: MessageId, (event, before): (usize, MessageId)) -> Option<&'static str> {
         let (message, earlier) = (self.message(id), self.message(before));
         let is_prompt = message.sent.saturating_sub(self.events[event].at) <= AT_ONCE;
@@ -334,7 +335,8 @@ impl<'a> Builder<'a> {
         Some(focus)
     }
 
-    /// Names a lane. A worker's lane lists its process numbers that occur in the story, or else the worker's number.
+    /// Names a lane. A worker's lane is named after the Jepsen process numbers under which the worker ran the story's
+    /// operations (`told`), as in `client 2, 7`. If it ran none of them, the worker's own number is used.
     fn name(&self, lane: Lane, told: &[usize], calls: &Calls) -> String {
         match lane {
             Lane::Faults => "faults".to_owned(),

@@ -15,7 +15,8 @@ use crate::record::{Fate, FaultKind, Loss, Message, MessageId, Nanos, PartyId, R
 /// The maximum number of messages to draw, separately for delivered and for lost ones.
 const DRAWN: usize = 6;
 
-/// Adds the causes to a story whose first operation adds an element and whose last is a read that lacks it.
+/// Adds to `story` the reasons why an element was lost. The story's first operation must be the element's add, and its
+/// last a read that lacks the element.
 pub(super) fn explain(record: &Record, calls: &Calls, story: &mut Diagnosis) -> Option<()> {
     let (&add, &read) = (story.operations.first()?, story.operations.last()?);
     let value = calls.history.operations[add].asked.as_i64()?;

@@ -76,7 +76,8 @@ impl Diagnosis {
         self.causes.push(sentence);
     }
 
-    /// Warns if the runner's lag was high, and its maximum reached a tenth of a timed-out operation's duration.
+    /// Adds a busy machine as a possible cause of a timeout. Does so only if the runner's lag was high, and its worst
+    /// delay was at least a tenth of the time that the timed-out operation took.
     fn add_lag(&mut self, record: &Record, calls: &Calls) {
         let is_doubtful = |&place: &usize| {
             let [call, end] = calls.entries(record, place);

@@ -150,7 +150,7 @@ fn random_majorities(count: usize, random: &mut Random) -> Vec<BTreeSet<usize>> 
 }
 
 impl Action {
-    /// The `:f` of the action's two history entries, and their values.
+    /// Returns the `:f` and the two `:value`s for the two history entries that the nemesis writes for this action.
     pub fn entries(&self, names: &[String]) -> (&'static str, [Value; 2]) {
         let name = |node: PartyId| names[node as usize].clone();
         let both = |value: Value| [value.clone(), value];

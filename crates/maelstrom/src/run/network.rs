@@ -36,7 +36,8 @@ impl Packet {
 
 #[derive(Default)]
 struct Inbox {
-    /// The message whose latency the receiver is waiting out.
+    /// The next message to be delivered. The receiver takes no other from `waiting` until this one's latency has
+    /// passed.
     taken: Option<Packet>,
     waiting: BinaryHeap<Reverse<Packet>>,
     /// Whether the receiver is a node that is down, or a closed client.

@@ -159,7 +159,8 @@ impl Services {
         Services { linearizable, sequential, replicas, next_timestamp: 0, random }
     }
 
-    /// Handles a request to the service with this index in [`SERVICES`]. Returns the reply's body, and the caller's mistake.
+    /// Handles a request to `SERVICES[service]`. Returns the reply's body, and the mistake that the caller made in the
+    /// request, if any.
     pub fn handle(
         &mut self,
         service: usize,

@@ -161,7 +161,8 @@ impl Workers {
         self.history[position].message = self.take_step(network, now, index, step, None);
     }
 
-    /// Executes a step. Returns the id of the request that it sent, if any.
+    /// Carries out a worker's next action: sends a request, or completes the operation. Returns the id of the request,
+    /// if it sent one.
     fn take_step(
         &mut self,
         network: &mut Network,

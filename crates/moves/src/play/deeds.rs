@@ -195,7 +195,7 @@ impl Player<'_> {
     }
 
     /// The time from the next move's start to the next outcome, rounded up to whole ms. If no outcome comes, the time
-    /// to the next non-routine step, provided that some node's state changes.
+    /// to the next event that is not routine (as a heartbeat is), provided that some node's state changes.
     pub fn time_to_news(&mut self, earlier: &[Move]) -> Result<Option<Ns>, String> {
         let mut time = None;
         for horizon in HORIZONS {
@@ -213,7 +213,7 @@ impl Player<'_> {
 
             let story = Story::of(trial.session.trace());
             let outcome = story.main_beats().into_iter().find(|beat| beat.at > self.now);
-            // Retries go on for ever, and are news only if they change a state.
+            // Retries go on for ever, so stop at an event without an outcome only if some node's state changes.
             let session = trial.session();
             let state = |node, at| {
                 (session.pictures(node, Key::end_of(at)), session.log(node, Key::end_of(at), 0, MAX_ENTRIES))
@@ -275,7 +275,8 @@ fn timer_words(session: &dyn Session, id: TimerId) -> String {
     if words.is_empty() { "timer".to_owned() } else { words.join(" ").trim_start_matches("the ").to_owned() }
 }
 
-/// The messages that wait to be delivered by a move. Those at a paused node wait for that node instead.
+/// The messages that are held back until a move delivers them. Excludes those at a paused node, which wait for that
+/// node to resume.
 pub(crate) fn late_messages(session: &dyn Session, now: Key) -> Vec<MsgId> {
     let messages = session.trace().messages();
     messages

@@ -30,11 +30,11 @@ const MAX_EVENTS: u64 = 1_000_000;
 
 pub(crate) struct Player<'a> {
     entry: &'a ProtocolEntry,
-    /// Without the record of the moves.
+    /// The scenario compiled so far. Unlike the result of `Player::scenario`, it has no record of the moves.
     scenario: Scenario,
     session: Box<dyn Session>,
     played: Vec<PlayedMove>,
-    /// The last move with `Start::Afterwards`, and the later moves that overlap it.
+    /// The *open* moves: the last move with `Start::Afterwards`, and the later moves that overlap it.
     pub open: Vec<OpenMove>,
     /// The messages of the open moves.
     pub flights: Map<MsgId, Flight>,
@@ -45,7 +45,7 @@ pub(crate) struct Player<'a> {
 }
 
 pub(crate) struct OpenMove {
-    /// An index into all moves.
+    /// The move's index in the list of all moves, not just the open ones.
     pub place: usize,
     own: Move,
     start: Instant,
@@ -63,9 +63,9 @@ pub(crate) struct Flight {
     pub round: u32,
 }
 
-/// A move that does not apply.
+/// The error for a move that cannot be made at its point in the run.
 pub(crate) struct Stuck {
-    /// `None` if the run does not even start.
+    /// The index of the move, or `None` if the run does not even start.
     pub place: Option<usize>,
     pub why: String,
 }
@@ -95,8 +95,8 @@ impl<'a> Player<'a> {
         Ok(player)
     }
 
-    /// Creates a player that continues after the `unchanged` moves. Removes the script entries of all later moves, and
-    /// of those that overlap them.
+    /// Creates a player that continues after the first `unchanged` moves, and removes the script entries of all later
+    /// moves. An unchanged move that overlaps a later one is undone too.
     fn resume(
         entry: &'a ProtocolEntry,
         mut scenario: Scenario,
@@ -196,8 +196,8 @@ impl<'a> Player<'a> {
         Ok(())
     }
 
-    /// Records the spoken form of the call that the last move has begun. If its client picks the servers itself, the
-    /// title names the client.
+    /// Records how the last move's call is worded for readers, such as `write x=1` for `put x 1`. If its client picks
+    /// the servers itself, makes the move's title name the client.
     fn record_call(&mut self) -> Option<()> {
         let OpenMove { place, own, .. } = self.open.last()?;
         let Deed::Call { op, server, .. } = &own.deed else { return None };
@@ -243,7 +243,8 @@ impl<'a> Player<'a> {
         }
     }
 
-    /// The lowest rank that sorts after every event and open move at the current time.
+    /// The lowest rank that sorts after every event and open move at the current time. Ranks order things that happen
+    /// at the same time.
     fn free_rank(&self) -> u32 {
         let trace = self.session.trace();
         let event =
@@ -269,7 +270,8 @@ impl<'a> Player<'a> {
         Ok(())
     }
 
-    /// Goes on until the messages of so many rounds have ended.
+    /// Advances the run until each message of the first `rounds` rounds has arrived or, if lost or late, would have
+    /// arrived.
     fn settle(&mut self, rounds: u32) -> Result<(), String> {
         loop {
             let flights = self.flights.iter().filter(|(_, flight)| flight.round <= rounds);
@@ -311,7 +313,8 @@ impl<'a> Player<'a> {
     }
 
     /// If the event is a client's time-out that no move asked for, returns its due time and timer, for the caller to
-    /// suppress. Otherwise, in Figure 8 of the Raft paper, the client's retry would commit the deleted write again.
+    /// suppress. Without that, in moves that play Figure 8 of the Raft paper, the client's retry would commit the
+    /// deleted write again.
     fn unasked_retry(&self, id: EventId, event: &EventRecord) -> Option<(Instant, TimerId)> {
         let Cause::Timer(seq) = event.cause else { return None };
         let timer = Some(TimerId { node: id.node, seq })

@@ -1,4 +1,5 @@
-//! Translates between a call as its protocol takes it, and as a teacher says it.
+//! Translates between a call's *written* form, which the protocol parses (`put x 1`), and its *spoken* form, which a
+//! teacher would say (`write x=1`).
 
 use super::Language;
 

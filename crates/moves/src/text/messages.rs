@@ -6,11 +6,11 @@ use lightcone_sim::session::Session;
 use super::Language;
 use crate::model::{Fate, Messages};
 
-/// Words that say nothing about the kind.
+/// Words in a description of messages that do not name a kind of message.
 const FILLERS: [&str; 7] = ["the", "all", "late", "is", "are", "message", "messages"];
 const ORDINALS: [&str; 3] = ["first", "second", "third"];
 
-/// A word for a message's kind, as its arrow shows it if possible.
+/// A word by which a text can name a message's kind: the first word of its label or, if that is unusable, its type.
 pub(crate) fn kind_of(session: &dyn Session, id: MsgId) -> Option<String> {
     let view = session.message(id)?;
     let is_free = |word: &String| {

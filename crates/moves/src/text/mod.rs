@@ -20,7 +20,8 @@ use crate::{BadMoves, setup};
 const VERSION: u32 = 1;
 const MAX_BYTES: usize = 64 << 10;
 
-/// The ways to say a fault after its node's name, and its script entry. Lightcone writes the first way.
+/// The phrases that may follow a node's name to describe a fault, as in `A crashes`, and a function that makes the
+/// fault's action. Lightcone writes the first phrase.
 type NodeFault = (&'static [&'static str], fn(NodeId) -> Action);
 
 const NODE_FAULTS: [NodeFault; 5] = [
@@ -33,7 +34,7 @@ const NODE_FAULTS: [NodeFault; 5] = [
     (&["crashes and loses its disk", "loses its disk"], |node| Action::Amnesia { node }),
 ];
 
-/// Likewise for the moves that name no node.
+/// The phrases and the action of each fault that names no node, as in `NodeFault`.
 const GENERAL_FAULTS: [(&[&str], Action); 3] = [
     (
         &["the partition heals", "heal", "partition heals", "the network heals", "heal the partition"],
@@ -69,7 +70,7 @@ impl Language<'_> {
     }
 }
 
-/// The lines that say something, each with its number.
+/// The lines of a text, each with its line number, without comments and empty lines.
 pub(crate) struct Lines<'a> {
     pub head: (usize, &'a str),
     pub moves: Vec<(usize, &'a str)>,
@@ -130,8 +131,8 @@ pub fn is_moves(name: &str, text: &str, registry: &[ProtocolEntry]) -> bool {
             && !words.contains([':', '>'])
             && entry.is_some_and(|entry| ![recorded::SKETCH, recorded::NAME].contains(&entry.name))
     };
-    // Other texts can begin with a protocol's name too: a name alone is a link, and a text with sequence diagrams may
-    // be a document about that protocol.
+    // Other texts can begin with a protocol's name too. A name alone is treated as a link, and a text with sequence
+    // diagrams may be a document about that protocol.
     let is_other = || {
         text.len() > MAX_BYTES
             || name.to_ascii_lowercase().ends_with(".sketch")
@@ -201,7 +202,7 @@ pub(crate) fn duration(text: &str) -> Result<Ns, String> {
     time.ok_or_else(|| format!("{} is no duration, such as `150 ms` or `2 s`", quoted(text)))
 }
 
-/// A duration with all its digits.
+/// Formats a duration without rounding.
 pub(crate) fn exact(time: Ns) -> String {
     let usual = time.to_string();
     if usual.parse() == Ok(time) { usual } else { format!("{} ms", decimal(time.0, 6)) }
@@ -216,7 +217,7 @@ fn decimal(number: u64, digits: usize) -> String {
         .to_owned()
 }
 
-/// A user's words within an error.
+/// Quotes a user's words for an error message, shortened to 60 characters.
 pub(crate) fn quoted(text: &str) -> String {
     let short: String = text.chars().take(60).filter(|c| !c.is_control()).collect();
     format!("`{short}{}`", if text.chars().count() > 60 { "…" } else { "" })

@@ -49,7 +49,8 @@ impl Language<'_> {
             }
         }
 
-        // In `B and C time out together`, the two start with each other, and not with the line before.
+        // In `B and C time out together`, "together" makes the two moves start with each other, not with the move on
+        // the previous line.
         if let [first, _, ..] = &mut moves[..]
             && first.start == Start::Together
         {
@@ -127,7 +128,8 @@ impl Language<'_> {
         Some(Deed::Timer { node: self.node(node)?, name: Some(name) })
     }
 
-    /// `partition A B | C`, `A is cut off`, `B no longer hears A`. One group is cut off from the other servers.
+    /// `partition A B | C`, `A is cut off`, `B no longer hears A`. If only one group is named, it is cut off from the
+    /// other servers.
     fn partition(self, words: &str) -> Option<Action> {
         let one_way = words.split_once(" cannot reach ").map(|(from, to)| (to, from));
         if let Some((to, from)) = one_way.or(words.split_once(" no longer hears ")) {
@@ -220,7 +222,8 @@ impl Language<'_> {
         })
     }
 
-    /// The call in a spelling that the protocol takes. A value keeps its letter case, unless all is in capitals.
+    /// Converts a typed call to a spelling that the protocol accepts. A value keeps its letter case, unless the whole
+    /// call is in capitals.
     fn op(self, typed: &str) -> Result<String, String> {
         let lower = typed.to_ascii_lowercase();
         let own = if typed.contains(char::is_lowercase) { typed } else { &lower };
@@ -289,7 +292,7 @@ impl Language<'_> {
         Ok(())
     }
 
-    /// A name or an id in lower case. The run may lack the node.
+    /// Parses a node's name or id, given in lower case. The result may be a node that the run does not have.
     pub(super) fn node(self, words: &str) -> Option<NodeId> {
         let words = words.trim();
         let client = ["client", "the client"].contains(&words).then_some(NodeId::client(0));
@@ -331,7 +334,7 @@ fn split_quoted(line: &str) -> (Option<String>, &str) {
 fn clause_ends(line: &str) -> Vec<usize> {
     let begins_clause =
         |rest: &str| TOGETHER.iter().chain(&["reaching ", "after round "]).any(|it| rest.starts_with(it));
-    // A comma before a single letter is within a list of servers.
+    // A comma before a single letter does not end a clause: it is part of a list of servers, as in `b, c`.
     let is_in_list = |rest: &str| {
         rest.trim_start().trim_start_matches("and ").split([' ', ',']).next().is_some_and(|it| it.len() == 1)
     };

@@ -8,7 +8,7 @@ use super::{GENERAL_FAULTS, Language, NODE_FAULTS, decimal, exact, statements};
 use crate::model::{Deed, Fate, Messages, Move, Start};
 
 impl Language<'_> {
-    /// Reads back as the same move.
+    /// Writes a move as a line that parses back to the same move.
     pub fn line(self, one: &Move) -> String {
         let start = match one.start {
             Start::Afterwards => String::new(),

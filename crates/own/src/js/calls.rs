@@ -9,10 +9,10 @@ use super::value::{Kind, Value};
 /// The nesting depth that a call of a built-in function counts as. Its stack frames are larger than others.
 const BUILTIN_DEPTH: u32 = 8;
 
-/// The part of a call before its arguments.
+/// The evaluated part of a call before its arguments, such as `log.push` in `log.push(x)`.
 struct Callee {
     this: Value,
-    /// A hole if a `?.` skips the call.
+    /// `Value::Hole` if a `?.` skips the call.
     function: Value,
     /// Whether `function` is the name of a built-in method.
     is_name: bool,
@@ -122,7 +122,7 @@ impl Machine<'_> {
         }
     }
 
-    /// Whether the text of the function in a top-level slot has a variable of this name.
+    /// Whether the body of the function in `globals[slot]` mentions a variable called `name`.
     pub fn slot_mentions(&mut self, slot: usize, name: &str) -> Result<bool> {
         let function = self.heap.thaw(self.globals[slot].clone())?;
         let Some(index) = self.function_index(&function) else { return Ok(false) };

@@ -1,7 +1,8 @@
 //! Classes and their instances.
 //!
-//! Classes stand at the top level, so their methods capture nothing and belong to the program. An instance is an object
-//! with its class's index. The value of a class is an object too, which holds the static fields.
+//! Classes can be declared only at the top level, so their methods capture no variables, and are stored in the program
+//! rather than in the heap. An instance is an object that carries its class's index. At run time, the class itself is
+//! an object too, which holds the static fields.
 
 use super::machine::Machine;
 use super::operators::Binary;
@@ -31,7 +32,7 @@ impl Program {
     }
 }
 
-/// The meaning of a key for an instance or a class.
+/// The result of looking up a key in an instance or a class.
 enum Found {
     Value(Value),
     Member(Member),
@@ -175,7 +176,7 @@ impl Machine<'_> {
         }
     }
 
-    /// The object of an instance or a class, with the class.
+    /// If `value` is an instance or a class, returns its index in the heap and its class.
     pub(super) fn with_class(&self, value: &Value) -> Option<(usize, ClassId)> {
         match *value {
             Value::Live(object) if self.has_classes => Some((object, self.heap.body(object).shape.class?)),
@@ -223,7 +224,8 @@ impl Machine<'_> {
         Ok(!matches!(self.find_member(object, key)?, Found::Nothing))
     }
 
-    /// The result of an instance's `toString`; any other value itself.
+    /// If `value` is an instance for which the program defines `toString`, returns the result of calling that.
+    /// Otherwise returns `value`.
     pub(super) fn printable(&mut self, value: Value) -> Result<Value> {
         if !self.has_classes || !self.has_member(&value, &Value::text("toString"))? {
             return Ok(value);

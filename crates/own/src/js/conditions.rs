@@ -29,7 +29,8 @@ impl Machine<'_> {
 
     pub(super) fn note_async_call(&mut self, callee: ExprId, function: &Value, result: &Value) {
         if self.is_promise_value(result) {
-            // `!async function () {…}()` only starts the function.
+            // Allow the idiom `!async function () {…}()`: its `!` is there to call the function at once, not to test
+            // the result.
             let is_literal = matches!(self.program.expressions[callee].kind, ExprKind::Function(_));
             self.async_callee = (!is_literal && self.always_returns_promise(function)).then_some(callee);
         }

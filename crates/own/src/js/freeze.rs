@@ -1,8 +1,8 @@
 //! Turns the objects of a step into immutable values: a server's memory, its disk, or a message.
 //!
-//! A first pass finds the objects that are reached twice. A second builds the trees, and numbers those objects in the
-//! order in which it meets them. So equal graphs have equal hashes, however they came about. Both passes skip a tree
-//! that the step has not read, unless it holds a reference.
+//! A first pass finds the shared objects: those that are reached twice. A second pass builds the immutable trees, and
+//! numbers the shared objects in the order in which it meets them. So equal graphs have equal hashes, however they came
+//! about. Both passes skip a tree that the step has not read, unless it refers to a shared object.
 
 use std::borrow::Cow;
 use std::sync::Arc;
@@ -15,7 +15,7 @@ use super::stop::{Interruption, Result, refuse};
 use super::syntax::Program;
 use super::value::{Body, Frozen, Kind, Shape, Summary, Value};
 
-/// A freezer's findings about an object.
+/// The notes that a `Freezer` keeps on an object: whether it is shared, and its number in the new table.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Visit {
     /// The value of `Heap::pass` for the last freezer that reached the object.
@@ -34,14 +34,16 @@ enum Target {
 struct Freezer<'a> {
     heap: &'a mut Heap,
     target: Target,
-    /// The objects that have a number. Those from `done` on are still live.
+    /// The new table of shared objects. An object's number is its index here. Those from index `done` on are not frozen
+    /// yet.
     table: Vec<Value>,
     done: usize,
 }
 
 impl Heap {
-    /// Freezes a server's variables in place, with its working disk. A variable that cannot be kept falls back to its
-    /// value in `before`, and the first such error is returned.
+    /// Freezes a server's variables in place, together with the results of `durable`. A variable that cannot be frozen,
+    /// for example because it is nested too deeply, falls back to its value in `before`. The first such error is
+    /// returned.
     pub fn freeze_memory(
         &mut self,
         variables: &mut [Value],
@@ -55,7 +57,7 @@ impl Heap {
         let on_disk = freezer.table.len();
 
         for (place, variable) in variables.iter_mut().enumerate() {
-            // Most variables are functions, numbers and short strings.
+            // A fast path: most variables are functions, numbers and short strings, which need no freezing.
             if !variable.is_object() && freezer.heap.try_burn(1 + variable.weight()) {
                 continue;
             }
@@ -79,7 +81,8 @@ impl Heap {
         (Graph { objects: freezer.table.into(), disks, on_disk }, unkept)
     }
 
-    /// Returns a copy of the working disk that shares nothing with the memory.
+    /// Returns a frozen copy of the results of `durable`, to be written to disk. It shares no object with the server's
+    /// memory.
     pub fn freeze_disk(&mut self) -> Result<Graph> {
         let roots = self.disks();
         let disks = roots.len();
@@ -99,7 +102,7 @@ impl Heap {
 }
 
 impl<'a> Freezer<'a> {
-    /// The live values in `roots` get the first numbers, shared or not.
+    /// Starts the table with `roots`. The live objects among them get the first numbers, even if they are not shared.
     fn new(heap: &'a mut Heap, target: Target, roots: Vec<Value>, variables: &[Value]) -> Freezer<'a> {
         heap.pass += 1;
         let mut freezer = Freezer { heap, target, table: roots, done: 0 };
@@ -144,8 +147,8 @@ impl<'a> Freezer<'a> {
         self.heap.burnt += work / 2;
     }
 
-    /// Records that the search has reached an object, which may make it shared. Returns whether its parts have yet to
-    /// be searched.
+    /// Records that `find_shared` has reached an object. A second visit may mark it as shared. Returns whether its keys
+    /// and items still have to be searched.
     fn reach(&mut self, object: usize) -> bool {
         let slot = &mut self.heap.slots[object];
         if slot.mark.pass != self.heap.pass {
@@ -168,7 +171,8 @@ impl<'a> Freezer<'a> {
         false
     }
 
-    /// Whether a program could tell two frozen copies of an object apart.
+    /// Whether an object that is reached twice must keep its identity in the table, because a program could tell two
+    /// copies of it apart.
     fn needs_number(&self, object: usize) -> bool {
         let body = self.heap.body(object);
         match body.kind {
@@ -177,13 +181,13 @@ impl<'a> Freezer<'a> {
         }
     }
 
-    /// The name of the built-in list, such as `peers`, that the object is. Only the memory keeps that name: on the disk
-    /// or in a copy, the list becomes an ordinary array.
+    /// If the object is a built-in list, such as `peers`, returns its name. Returns `None` when freezing for the disk
+    /// or for a copy, where the list becomes an ordinary array.
     fn fixed_name(&self, object: usize) -> Option<&'static str> {
         self.heap.slots[object].fixed.filter(|_| self.target == Target::Memory)
     }
 
-    /// Freezes the objects that have got a number. It goes on after an error, so that none of them stays live.
+    /// Freezes the objects in `table` that are still live. Continues after an error, so that none of them stays live.
     fn complete_table(&mut self) -> Result<()> {
         let mut result = Ok(());
         while let Some(next) = self.table.get(self.done) {
@@ -226,7 +230,8 @@ impl<'a> Freezer<'a> {
         }
     }
 
-    /// A frozen tree in which instances are plain objects with their public fields, and nothing is locked.
+    /// Returns a frozen tree with each class instance replaced by a plain object of its public fields, and with the
+    /// effect of `Object.freeze` removed.
     fn without_shapes(&mut self, value: Value) -> Result<Value> {
         let body = match &value {
             Value::Frozen(frozen) if frozen.summary.has_shape => &frozen.body,
@@ -249,7 +254,7 @@ impl<'a> Freezer<'a> {
         self.seal(plain, None)
     }
 
-    /// The frozen form of a value; `None` if it has that form already.
+    /// Freezes a value. Returns `None` if it needs no change.
     fn value(&mut self, value: &Value, base: usize, depth: u32) -> Result<Option<Value>> {
         let object = match (self.heap.referent(value, base), value) {
             (Some(object), _) => object,
@@ -291,7 +296,8 @@ impl<'a> Freezer<'a> {
         self.seal(Body { kind, keys, items, shape }, self.fixed_name(object))
     }
 
-    /// A tree with its references brought up to date; `None` if they are right.
+    /// Returns a frozen tree with its references to shared objects renumbered for the new table, or `None` if none
+    /// changes.
     fn renumbered(&mut self, frozen: &Frozen, base: usize, depth: u32) -> Result<Option<Value>> {
         if !frozen.summary.has_reference {
             return Ok(None);
@@ -338,7 +344,7 @@ impl<'a> Freezer<'a> {
         Ok(list)
     }
 
-    /// Makes an object of a body whose parts are frozen.
+    /// Wraps a body, whose keys and items are frozen already, into a frozen object, and computes its hash.
     fn seal(&mut self, mut body: Body, fixed: Option<&'static str>) -> Result<Value> {
         let code = |tag, detail: usize| Summary {
             has_function: true,
@@ -389,7 +395,7 @@ fn without_holes(body: &Body) -> Body {
     dense
 }
 
-/// The way to the first function in a frozen tree, such as `later[0].done`, and that function.
+/// Returns the path to the first function in a frozen tree, such as `later[0].done`, and that function.
 fn path_to_function(mut value: &Value) -> (String, &Value) {
     let mut path = String::new();
     while let Value::Frozen(frozen) = value

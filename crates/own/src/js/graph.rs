@@ -1,6 +1,7 @@
 //! Frozen objects that are reached in more than one way.
 //!
-//! An object with one owner is a part of that owner's tree. Any other stands in a table, and its owners hold its number.
+//! An object that only one other object or variable refers to (its *owner*) is stored inside that owner's tree. A
+//! *shared* object, with several owners, is stored in a table, and each owner holds its index there: a *reference*.
 
 use std::sync::Arc;
 
@@ -11,16 +12,16 @@ use super::value::Value;
 /// The table that the references of a server's memory, or of its disk, point into.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(crate) struct Graph {
-    /// The results of `durable`, then the shared parts of them, then all other shared objects.
+    /// The results of `durable`, then the shared objects that they contain, then all other shared objects.
     pub(super) objects: Arc<[Value]>,
     /// The number of results of `durable`.
     pub disks: usize,
-    /// The number of objects that are on the disk.
+    /// The number of objects at the start of `objects` that are on the disk.
     pub on_disk: usize,
 }
 
 impl Graph {
-    /// Whether it holds only the disk, and that as trees.
+    /// Whether the table holds only the results of `durable`, and these contain no references.
     pub fn is_plain(&self) -> bool {
         self.disks == self.objects.len() && !self.objects.iter().any(Value::is_linked)
     }
@@ -31,8 +32,9 @@ impl Graph {
 }
 
 impl Heap {
-    /// Whether `ours` has the same contents as each of `theirs`. Each of those is a frozen value, with the base of its
-    /// references. If so, their shared objects are replaced by those of `ours`, so that `===` holds between them.
+    /// Whether `ours` has the same contents as each of `theirs`. Each item of `theirs` is a frozen value, and the
+    /// offset in `Heap::table` at which its graph was loaded. If all are equal, their shared objects are replaced by
+    /// those of `ours`, so that `===` holds between them.
     pub fn unify<'a>(
         &mut self,
         ours: &mut Value,

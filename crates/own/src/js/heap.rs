@@ -1,7 +1,8 @@
 //! The objects of one step, and its fuel.
 //!
-//! Reading a frozen object gives it a slot here, and so an identity. Its body is copied when it first changes. At the
-//! step's end, the objects that the node still needs are frozen again, and the heap is dropped whole.
+//! Between steps, objects are *frozen*: immutable. Reading one *thaws* it: it gets a slot here, and so an identity, and
+//! is then *live*. Its body is copied when it first changes. At the step's end, the objects that the node still needs
+//! are frozen again, and the heap is dropped whole.
 
 use std::cell::Cell;
 use std::collections::BTreeMap;
@@ -19,25 +20,26 @@ const FUEL: usize = 100_000;
 /// The deepest nesting of objects in a frozen value.
 pub(super) const DEEPEST: u32 = 100;
 
-/// The room for objects with which a step begins.
+/// The initial capacity of `Heap::slots`.
 const FIRST_SLOTS: usize = 64;
 
 #[derive(Default)]
 pub(crate) struct Heap {
     pub(super) slots: Vec<Slot>,
-    /// The objects of all loaded graphs, the server's own first. An object that was read is live here.
+    /// The objects of all loaded graphs, the server's own first. Once an object is read, its entry becomes a
+    /// `Value::Live`.
     pub(super) table: Vec<Value>,
     /// `Graph::disks` and `Graph::on_disk` of the server's own graph.
     old_disks: usize,
     on_disk: usize,
-    /// The disks that this step has created.
+    /// The results of those calls of `durable` in this step that found nothing stored.
     new_disks: Vec<Value>,
-    /// The built-in lists in use.
+    /// The slots of the built-in lists, such as `peers`, that this step has used.
     fixed: Vec<usize>,
     pub burnt: usize,
     /// Whether the disk may have changed since `Api::write_disk` last cleared this flag.
     pub has_unwritten: bool,
-    /// The number of freezers so far. Each marks the objects that it reaches with its own number.
+    /// The number of `Freezer`s that have run on this heap. Each marks the objects that it reaches with its own number.
     pub(super) pass: u32,
 }
 
@@ -45,18 +47,18 @@ pub(super) struct Slot {
     pub content: Content,
     /// The frozen tree from which a `Content::Own` body was copied. Cleared when the object or a part of it changes.
     original: Option<Arc<Frozen>>,
-    /// The object whose tree this was a part of.
+    /// The object that contained this one in its frozen tree.
     pub owner: Option<usize>,
     /// The offset into `Heap::table` that is added to the number of each reference in the body.
     pub base: usize,
-    /// Whether the object has been a part of the written disk in this step.
+    /// Whether the object has been on the disk at some point in this step, as a result of `durable` or inside one.
     pub is_on_disk: bool,
-    /// The name of a built-in list that programs must not change.
+    /// If the object is a built-in list such as `peers`, which programs must not change: its name.
     pub fixed: Option<&'static str>,
     pub mark: Visit,
-    /// The number of keys that are holes.
+    /// The number of deleted keys, each of which has left a `Value::Hole`.
     pub removed: usize,
-    /// The number of keys that searches have compared.
+    /// The number of key comparisons that lookups in this object have made. Decides when to build `index`.
     pub compared: usize,
     /// The position of each key by its hash, once searching has become expensive.
     pub index: Option<BTreeMap<u64, usize>>,
@@ -68,7 +70,8 @@ pub(super) enum Content {
 }
 
 thread_local! {
-    /// The empty slots of the last heap. An event needs up to three heaps, and a large allocation is slow.
+    /// The emptied `slots` vector of the last dropped heap, for reuse. An event needs up to three heaps, and a large
+    /// allocation is slow.
     static SPARE_SLOTS: Cell<Vec<Slot>> = const { Cell::new(Vec::new()) };
 }
 
@@ -91,7 +94,8 @@ impl Heap {
         heap
     }
 
-    /// Makes a graph's objects readable. Returns the base for its references.
+    /// Appends a graph's objects to `table`. Returns their offset there, the *base*, which must be added to the graph's
+    /// references.
     pub fn load(&mut self, graph: &Graph) -> usize {
         self.extend_table(&graph.objects)
     }
@@ -102,19 +106,22 @@ impl Heap {
         self.table.len() - objects.len()
     }
 
-    /// The result of the program's n-th `durable`: the stored object, or else `first` itself.
+    /// Implements the program's call `durable(first)`, where `number` counts its earlier calls. Returns the object that
+    /// is stored on the disk, or `first` if there is none yet.
     pub fn durable(&mut self, number: usize, first: &Value) -> Result<Value> {
         if number < self.old_disks {
             return self.thaw(Value::Shared(number));
         }
-        // Check now that the value can be stored. The disk is written later, when an error would have no line.
+        // Check now that the value can be stored. The disk is written later, when an error could no longer name this
+        // call's line.
         self.freeze_data(first, "the disk")?;
         self.new_disks.push(first.clone());
         self.has_unwritten = true;
         Ok(first.clone())
     }
 
-    /// The results of `durable`, live. Includes the stored ones that a top level has yet to ask for.
+    /// Returns the results of `durable` as live objects. While a server restarts, this includes the stored ones whose
+    /// call of `durable` has not run yet.
     pub(super) fn disks(&mut self) -> Vec<Value> {
         let count = self.old_disks;
         let live = |number| self.referent(&Value::Shared(number), 0).map(Value::Live).unwrap_or_default();
@@ -134,7 +141,7 @@ impl Heap {
         }
     }
 
-    /// Whether the step has changed one of the shared objects of `graph`, with which it began.
+    /// Whether the step has changed one of the shared objects of `graph`, the graph from which this heap was created.
     pub fn has_changed_shared(&self, graph: &Graph) -> bool {
         let has_changed = |slot: &Slot| matches!(slot.content, Content::Own(_)) && slot.original.is_none();
         let shared = &self.table[graph.disks..graph.objects.len()];
@@ -151,7 +158,7 @@ impl Heap {
         if self.burnt <= FUEL { Ok(()) } else { self.out_of_fuel() }
     }
 
-    /// Burns the fuel if it is left, and else nothing.
+    /// Burns `fuel` and returns true if that much is left. Otherwise burns nothing.
     #[inline]
     pub(super) fn try_burn(&mut self, fuel: usize) -> bool {
         let is_left = self.burnt.saturating_add(fuel) <= FUEL;
@@ -199,7 +206,7 @@ impl Heap {
         Ok(self.add(Content::Own(body), 0))
     }
 
-    /// The object of a literal whose fuel has been burnt.
+    /// Adds the object for an object literal. The caller has already burnt the fuel for it.
     pub(super) fn add_literal(&mut self, keys: List, items: List) -> Value {
         let compared = (0..keys.len()).sum();
         let object = self.add(Content::Own(Body { keys, ..Body::new(Kind::Object, items) }), 0);
@@ -246,12 +253,13 @@ impl Heap {
         }
     }
 
-    /// The object behind a reference, live or frozen; any other value itself.
+    /// If `value` is a reference (`Value::Shared`), returns the entry of `table` that it points to. Otherwise returns
+    /// `value`.
     pub(super) fn follow<'a>(&'a self, value: &'a Value, base: usize) -> &'a Value {
         if let Value::Shared(number) = value { self.table.get(base + number).unwrap_or(value) } else { value }
     }
 
-    /// JavaScript's `===` between a key or an item of `owner`, which may not have been read yet, and a program's value.
+    /// JavaScript's `part === value`, where `part` is a key or an item of the object `owner`, and may still be frozen.
     pub(super) fn is_same(&self, owner: usize, part: &Value, value: &Value) -> bool {
         match (value, part) {
             (Value::Live(_), Value::Shared(_)) => self.follow(part, self.slots[owner].base).is(value),
@@ -262,7 +270,8 @@ impl Heap {
         }
     }
 
-    /// An object's frozen form, if it is still right and holds no reference.
+    /// Returns the object's frozen tree, if the object has not changed since it was thawed and the tree holds no
+    /// reference.
     pub(super) fn plain_tree(&self, object: usize) -> Option<&Arc<Frozen>> {
         let slot = &self.slots[object];
         let tree =
@@ -270,7 +279,7 @@ impl Heap {
         tree.filter(|tree| !tree.summary.has_reference)
     }
 
-    /// Forgets the frozen form of an object, and of its owners.
+    /// Drops the `original` tree of an object and of the objects that contain it, so that they are frozen anew.
     pub(super) fn outdate(&mut self, mut object: Option<usize>) {
         while let Some(slot) = object.map(|object| &mut self.slots[object]) {
             object = slot.original.take().and(slot.owner);
@@ -294,7 +303,7 @@ impl Heap {
             || matches!(self.kind(value), Some(Kind::Closure(_) | Kind::Bound | Kind::Class))
     }
 
-    /// The number of places, including those of deleted keys.
+    /// The number of an object's items, counting the holes that deleted keys have left.
     pub fn places(&self, object: usize) -> usize {
         self.body(object).items.len()
     }
@@ -332,7 +341,8 @@ impl Heap {
         self.own(object)
     }
 
-    /// The live object that a value refers to; `None` for a tree or a plain value.
+    /// Returns the slot of a live object, a shared object or a built-in list, and thaws it if necessary. Returns `None`
+    /// for any other frozen tree, and for a value that is not an object.
     pub(super) fn referent(&mut self, value: &Value, base: usize) -> Option<usize> {
         let place = match value {
             Value::Live(object) => return Some(*object),
@@ -352,7 +362,8 @@ impl Heap {
         Some(object)
     }
 
-    /// Makes a copy, or a value of the server's own memory, ready for the program.
+    /// Makes a frozen value live, so that the program can use it. The value must come from `freeze_data` or from this
+    /// server's own memory.
     pub fn thaw(&mut self, value: Value) -> Result<Value> {
         self.thaw_at(value, 0)
     }
@@ -372,7 +383,8 @@ impl Heap {
         Ok(object.map(Value::Live).unwrap_or_default())
     }
 
-    /// Thaws a key or an item. `list` selects the list in which it stands at `place`.
+    /// Thaws `part`, a key or an item of `owner`. `list` selects the owner's keys or its items, and `place` is the
+    /// index in that list.
     fn thaw_part(
         &mut self,
         owner: usize,
@@ -394,7 +406,7 @@ impl Heap {
         Ok(live)
     }
 
-    /// The item at a place, or a hole. Reading it twice gives the same object.
+    /// Returns the item at index `place`, or `Value::Hole` if there is none. Reading it twice gives the same object.
     pub fn item(&mut self, object: usize, place: usize) -> Result<Value> {
         match self.body(object).items.get(place).cloned() {
             Some(item @ (Value::Frozen(_) | Value::Shared(_) | Value::Graph(_))) => {
@@ -404,7 +416,7 @@ impl Heap {
         }
     }
 
-    /// The key at a place. Reading it twice gives the same object.
+    /// Returns the key at index `place`. Reading it twice gives the same object.
     pub(super) fn key_at(&mut self, table: usize, place: usize) -> Result<Option<Value>> {
         match self.body(table).keys.get(place).cloned() {
             Some(key @ (Value::Frozen(_) | Value::Shared(_))) => {

@@ -32,7 +32,8 @@ pub(super) struct Token {
     pub is_first_in_line: bool,
 }
 
-/// Longer signs come first. The lexer takes brackets and separators without this list.
+/// The operators, longest first, so that the first match is the longest. The lexer recognises brackets and separators
+/// without this list.
 const SIGNS: &str = ">>>= ... === !== **= <<= >>= >>> &&= ||= ??= => == != <= >= && || ?? ?. ++ -- += -= *= /= %= &= |= ^= << >> ** \
     { } < > + - * / % & | ^ ! ~ ? = .";
 
@@ -273,7 +274,7 @@ pub enum Style {
     Comment,
 }
 
-/// The byte ranges of a program that have a colour, in order. The program may be wrong.
+/// Returns the byte ranges to highlight in an editor, in order. The source may have syntax errors.
 pub fn styles(source: &str) -> Vec<(Range<usize>, Style)> {
     let styled = |token: Token| {
         let word = &source[token.span.clone()];
@@ -288,7 +289,8 @@ pub fn styles(source: &str) -> Vec<(Range<usize>, Style)> {
                 Style::Keyword
             }
             TokenKind::Word if crate::api::NAMES.contains(&word) => Style::Api,
-            // Programs also use these names for variables of their own.
+            // Highlight the name of a library function only where it is called: programs also use these names for
+            // variables.
             TokenKind::Word
                 if super::library::names().any(|name| name == word)
                     && source[token.span.end..].starts_with('(') =>

@@ -14,9 +14,11 @@ const CHUNK: usize = 32;
 pub(crate) struct List {
     /// Each has exactly `CHUNK` values. So equal lists have equal chunks, and equal hashes.
     chunks: Vec<Arc<Chunk>>,
-    /// Fewer than `CHUNK` values. A copy shares them until it changes one, which an object's keys seldom do.
+    /// The values after the last full chunk. Clones of the list share them until one clone changes a value, which is
+    /// rare in a list of an object's keys.
     tail: EcoVec<Value>,
-    /// The hash, while the list is known to hold only short plain values, such as an object's keys.
+    /// The list's cached hash. Set only while the list is known to hold just short values that are not objects, as an
+    /// object's keys usually are.
     plain_hash: Option<NonZeroU64>,
 }
 
@@ -60,7 +62,7 @@ impl List {
         }
     }
 
-    /// Panics if there is no such place.
+    /// Panics if the index `place` is out of range.
     pub fn set(&mut self, place: usize, value: Value) {
         self.plain_hash = None;
         match self.chunks.get_mut(place / CHUNK) {
@@ -89,7 +91,8 @@ impl List {
         self.tail.truncate(len - self.chunks.len() * CHUNK);
     }
 
-    /// The first linked value from a place on, with its place.
+    /// Finds the first value at index `from` or later for which `Value::is_linked` holds. Returns its index and the
+    /// value.
     pub fn next_linked(&self, mut from: usize) -> Option<(usize, &Value)> {
         if self.plain_hash.is_some() {
             return None;

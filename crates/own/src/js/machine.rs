@@ -12,7 +12,7 @@ use super::value::{Kind, Value};
 
 /// The deepest nesting of statements, expressions and calls. It keeps an unoptimised build within a stack of 1 MB.
 const DEEPEST: u32 = 400;
-/// The room for local variables with which a step begins.
+/// The initial capacity of `Machine::stack`.
 const FIRST_STACK: usize = 32;
 /// The most variables that an error shows.
 const SHOWN_VARIABLES: usize = 6;
@@ -22,7 +22,8 @@ pub(crate) trait Host {
     /// Calls a function of the API, or reads one of its values.
     fn call(&mut self, heap: &mut Heap, name: &'static str, arguments: &[Value]) -> Result<Value>;
 
-    /// Whether `line` and `condition` are wanted.
+    /// Whether this step is being replayed to explain it to the reader. Only then does the host need `line` and
+    /// `condition`.
     fn is_inspected(&self) -> bool {
         false
     }
@@ -32,10 +33,10 @@ pub(crate) trait Host {
     /// Reports the part of an `if` that decided it, with its values.
     fn condition(&mut self, _line: u32, _values: String, _holds: bool) {}
 
-    /// While inspected: shows the memory after an expression.
+    /// Called after each expression if `is_inspected`, so that the host can see which line changes a variable.
     fn evaluated(&mut self, _heap: &Heap, _globals: &[Value], _line: u32, _may_write: bool) {}
 
-    /// Explains why a top-level variable has no value, if that is the host's doing.
+    /// Explains why a top-level variable has no value, if the host has hidden it from the running function.
     fn missing(&self, _name: &str) -> Option<String> {
         None
     }
@@ -58,19 +59,22 @@ pub(crate) struct Machine<'a> {
     /// The instance whose constructor has yet to call `super`.
     pub(super) uninitialised: Option<usize>,
     pub(super) jobs: Jobs,
-    /// The `await` that the machine is walking back to, or 0, and its result.
+    /// While a suspended call is being resumed: the `await` at which it continues. Otherwise 0. `awaited` is that
+    /// `await`'s result.
     pub(super) resumes_at: ExprId,
     pub(super) awaited: Option<Result<Value>>,
-    /// The values that are held on the way out from an `await`, outermost last.
+    /// The intermediate values that the expressions and statements around an `await` save when it suspends the call,
+    /// outermost last. See `waiting.rs`.
     pub(super) held: Vec<Value>,
-    /// The callee of the latest call that returned a promise, if it always returns one.
+    /// The callee expression of the latest call that returned a promise, if that function always returns one. Used to
+    /// detect a missing `await` in a condition.
     pub(super) async_callee: Option<ExprId>,
     pub(super) is_inspected: bool,
     /// While inspected: the last comparison's expression, its text with values, and its result.
     pub(super) comparison: Option<(ExprId, String, bool)>,
 }
 
-/// A place that can be read and then written.
+/// The target of an assignment such as `+=`: a variable, or an object and a key. It can be read and then written.
 enum Reference<'a> {
     Variable(&'a Variable),
     Member(Value, Value),
@@ -116,7 +120,8 @@ impl<'a> Machine<'a> {
         Problem { line: stop.line, text }
     }
 
-    /// Describes an error of a whole step. One from a job or from the library gets the latest line that has run.
+    /// Like `problem`, for an error that ends a step. An error without a line, such as one from a promise job or from
+    /// the library, gets the program's line that ran last.
     pub fn failure(&mut self, stop: &Interruption) -> Problem {
         Problem { line: if stop.line > 0 { stop.line } else { self.line }, ..self.problem(stop) }
     }
@@ -130,7 +135,7 @@ impl<'a> Machine<'a> {
         }
     }
 
-    /// Gives an error its line and the values there, unless an inner expression has done so.
+    /// Adds `line`, and the values of the variables in that line, to an error, unless an inner expression has done so.
     #[cold]
     pub(super) fn locate(&mut self, mut stop: Box<Interruption>, line: u32) -> Box<Interruption> {
         if stop.line > 0 || line == 0 || matches!(stop.cause, Cause::Waits { .. }) {
@@ -194,7 +199,8 @@ impl<'a> Machine<'a> {
         self.eval_in_full(id)
     }
 
-    /// The value of a constant or a variable, if reading it takes nothing but fuel. Half of all expressions are such.
+    /// A fast path: returns the value of a constant, or of a variable that needs no thawing. Half of all expressions
+    /// are of these kinds.
     #[inline]
     fn at_hand(&self, id: ExprId) -> Option<&Value> {
         let value = match &self.program.expressions[id].kind {
@@ -339,7 +345,8 @@ impl<'a> Machine<'a> {
         Ok(())
     }
 
-    /// Whether an assignment replaces the disk in the variable that `durable` has filled, as `disk = { ...disk }` does.
+    /// Whether assigning `value` to the top-level variable in `slot` would replace its result of `durable` with an
+    /// object that is not on the disk, as `disk = { ...disk }` does.
     fn drops_disk(&self, slot: usize, value: &Value) -> bool {
         self.heap.is_disk(&self.globals[slot])
             && !self.heap.is_disk(value)
@@ -376,7 +383,7 @@ impl<'a> Machine<'a> {
     }
 
     fn assign(&mut self, pattern: &'a Pattern, value: ExprId) -> Result<Value> {
-        // JavaScript evaluates `a[i]` in `a[i] = i++` first.
+        // Evaluate the target before the value, as JavaScript does. The order matters in `a[i] = i++`.
         if let Pattern::Target(target) = *pattern {
             let reference = self.reference(target)?;
             let value = self.eval(value).inspect_err(|stop| self.hold_reference(stop, &reference))?;
@@ -487,7 +494,7 @@ impl<'a> Machine<'a> {
         Ok(Value::Live(object))
     }
 
-    /// Like `object`, with the same fuel, for a literal whose keys are known.
+    /// A fast path of `object`, for a literal whose keys were collected in advance. Burns the same fuel.
     fn literal(&mut self, keys: &List, fields: &[(Option<ExprId>, ExprId)]) -> Result<Value> {
         self.heap.burn(2)?;
         let mut items = List::with_capacity(fields.len());
@@ -518,7 +525,8 @@ impl<'a> Machine<'a> {
         self.heap.make(Kind::Closure(function), cells).map(Value::Live)
     }
 
-    /// Most keys are names, which need no copy.
+    /// Evaluates the key in `object.key` or `object[key]`. Most keys are constant names, which are borrowed rather than
+    /// cloned.
     pub(super) fn eval_key(&mut self, object: &Value, key: ExprId) -> Result<Cow<'a, Value>> {
         match &self.program.expressions[key].kind {
             ExprKind::Constant(name) => self.heap.burn(1).map(|()| Cow::Borrowed(name)),

@@ -91,7 +91,7 @@ impl Unary {
 }
 
 impl Logical {
-    /// The operator with its rank.
+    /// Returns the operator that is written as `sign`, and its precedence.
     pub fn named(sign: &str) -> Option<(Logical, u8)> {
         match sign {
             "??" => Some((Logical::Nullish, 1)),
@@ -101,7 +101,7 @@ impl Logical {
         }
     }
 
-    /// Whether the left operand is the result.
+    /// Whether the operator short-circuits, so that `left` is its result.
     pub fn keeps(self, left: &Value) -> bool {
         match self {
             Logical::Nullish => !left.is_nullish(),
@@ -112,7 +112,7 @@ impl Logical {
 }
 
 impl Binary {
-    /// The operator with its rank.
+    /// Returns the operator that is written as `sign`, and its precedence.
     pub fn named(sign: &str) -> Option<(Binary, u8)> {
         BINARY.iter().find(|entry| entry.0 == sign).map(|&(_, operator, rank)| (operator, rank))
     }
@@ -131,7 +131,8 @@ pub(super) fn int32(number: f64) -> i32 {
     (number % 4_294_967_296.0) as i64 as i32
 }
 
-/// A power that a number cannot hold exactly comes from `libm`, which rounds alike on every machine.
+/// JavaScript's `**`. A result that an `f64` cannot hold exactly comes from `libm`, which rounds alike on every
+/// machine.
 pub(super) fn power(base: f64, exponent: f64) -> Result<Value> {
     let is_whole = exponent.fract() == 0.0 && base.fract() == 0.0 && exponent.abs() < 1_000.0;
     let result =

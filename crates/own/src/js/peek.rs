@@ -6,7 +6,8 @@ use super::heap::Heap;
 use super::value::Value;
 
 impl Heap {
-    /// The hash of each item of an array, where it is known without a walk. Items with equal hashes are equal.
+    /// Returns the hash of each item of an array, or `None` where `known_hash` has none. Items with equal hashes are
+    /// equal.
     pub fn item_hashes(&self, array: usize) -> impl Iterator<Item = Option<u64>> {
         let base = self.slots[array].base;
         self.body(array).items.iter().map(move |item| self.known_hash(item, base))

@@ -10,7 +10,7 @@ use super::value::{Kind, Outcome, Value};
 enum Job {
     /// Hands the result of a settled promise to a waiting call, or to the `[fulfilled, rejected, promise]` of a `then`.
     React { reaction: usize, settled: usize },
-    /// Lets a promise follow another, or an object with a method `then`.
+    /// Makes `promise` settle as `leader` does. `leader` is another promise, or an object with a method `then`.
     Follow { promise: usize, leader: Value, then: Option<Value> },
 }
 
@@ -19,7 +19,7 @@ pub(super) struct Jobs {
     queue: VecDeque<Job>,
     /// The rejected promises that have no reaction yet, with their place in `rejections`.
     unhandled: BTreeMap<usize, usize>,
-    /// The reasons of this step's rejections, with the errors that tell their lines.
+    /// The reason of each rejection in this step, with an error that records the line where it happened.
     rejections: Vec<(Value, Interruption)>,
 }
 
@@ -37,7 +37,8 @@ impl Machine<'_> {
         self.resolve(promise, Ok(value.clone())).map(|()| promise)
     }
 
-    /// Gives a promise the result of some code. An error that `try` cannot catch is passed on.
+    /// Resolves `promise` with an `Ok` value, or rejects it with an error. An error that `try` cannot catch is returned
+    /// instead.
     pub(super) fn resolve(&mut self, promise: usize, result: Result<Value>) -> Result<()> {
         let Err(stop) = result.and_then(|value| self.fulfil_or_follow(promise, value)) else { return Ok(()) };
         if !stop.can_be_caught() {
@@ -181,7 +182,7 @@ impl Machine<'_> {
         Ok(())
     }
 
-    /// Whether a reason is the time-out of a request, or the error of a `Promise.any` of such requests.
+    /// Whether a promise was rejected because a request timed out, or because all requests in a `Promise.any` did.
     fn is_timeout(&mut self, reason: &Value) -> Result<bool> {
         let errors = self.heap.field(reason, "errors")?;
         let errors = if self.heap.kind(&errors) == Some(Kind::Array) {

@@ -81,7 +81,7 @@ impl Program {
             self.resolve_expression(id, &mut uses).map_err(|text| Problem { line, text })?;
             self.expressions[id].keys = self.literal_keys(id).map(Box::new);
         }
-        // Only now is it known which variables are captured.
+        // `find_lives` must run after all names are resolved, because it needs to know which variables are captured.
         self.find_lives(&uses);
         for (id, function, binding) in uses {
             let place = match self.bindings[binding].place {
@@ -146,7 +146,8 @@ impl Program {
         None
     }
 
-    /// Adds a declared variable to `uses`, as (expression, function, binding). Replaces a built-in by its value.
+    /// Resolves the name in expression `id`. If it is a declared variable, adds (expression, function, binding) to
+    /// `uses`. If it is a built-in, replaces the expression with a constant.
     fn resolve_expression(&mut self, id: usize, uses: &mut Vec<(usize, usize, usize)>) -> Result<(), String> {
         if let ExprKind::New { class, .. } = self.expressions[id].kind
             && let ExprKind::Constant(Value::Builtin("Date")) = self.expressions[class].kind
@@ -187,7 +188,8 @@ impl Program {
         Ok(())
     }
 
-    /// The value of an expression such as `Math.max`. Its parts come earlier in the list, so they are resolved.
+    /// Returns the value of an expression such as `Math.max`. Its subexpressions have lower ids, so `Math` has already
+    /// been resolved to a constant.
     fn builtin_member(&self, id: usize) -> Result<Option<Value>, String> {
         let ExprKind::Member { object, key, .. } = self.expressions[id].kind else { return Ok(None) };
         let (ExprKind::Constant(Value::Builtin(space)), ExprKind::Constant(Value::Text(key))) =

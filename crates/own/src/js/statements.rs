@@ -118,7 +118,7 @@ impl<'a> Machine<'a> {
             Pattern::Object { fields, rest } => self.bind_fields(fields, rest.as_deref(), &value, declares),
             Pattern::Target(_) => Ok(()),
         });
-        // The enclosing statement or function knows the line.
+        // Pass line 0: the enclosing statement or function adds the line to an error.
         self.ascend(Ok(()), 0).and(result)
     }
 
@@ -249,7 +249,8 @@ impl<'a> Machine<'a> {
         Ok(holds)
     }
 
-    /// Shows a plain comparison with its values. Other conditions are shown as written, with their last comparison.
+    /// Reports an `if`'s condition to the host. A single comparison is shown with its operands' values. A condition
+    /// with `&&`, `||` or `??` is shown by the last comparison that it evaluated, and any other as it is written.
     fn report_condition(&mut self, test: ExprId, line: u32, holds: bool) {
         let expressions = &self.program.expressions;
         let is_part = |id: ExprId| {

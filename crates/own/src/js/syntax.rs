@@ -20,21 +20,21 @@ pub(super) type Label = usize;
 pub(crate) struct Program {
     pub source: String,
     pub(super) expressions: Vec<Expr>,
-    /// The first is the top level.
+    /// Function 0 is the program's top-level code.
     pub(super) functions: Vec<Function>,
-    /// The first is the top level.
+    /// Scope 0 is the program's top level.
     pub(super) scopes: Vec<Scope>,
     pub(super) bindings: Vec<Binding>,
-    /// The top-level variables that get a result of `durable` directly.
+    /// The slots of the top-level variables that are set as in `let disk = durable(…)`.
     pub(super) disk_slots: Vec<usize>,
     pub(super) classes: Vec<Class>,
     /// The number of top-level variables, with those of the library.
     pub(super) global_count: usize,
     /// The library's functions, by name.
     pub(super) library: BTreeMap<EcoString, usize>,
-    /// The keys of the members that are assigned to, for warnings.
+    /// The key of each member that is assigned to, such as `b` in `a.b = 1`. Used for warnings.
     pub(super) assigned_keys: BTreeSet<ExprId>,
-    /// The keys of object patterns that have no default value, for warnings.
+    /// The keys that destructuring reads without a default value, such as `b` in `const { b } = a`. Used for warnings.
     pub(super) unpacked_keys: Vec<ExprId>,
 }
 
@@ -42,7 +42,7 @@ pub(super) struct Expr {
     pub kind: ExprKind,
     pub line: u32,
     pub span: Range<usize>,
-    /// The keys of an object literal, if all its objects can share them.
+    /// For an object literal with constant keys: the list of keys, which all objects that it creates share.
     pub keys: Option<Box<List>>,
 }
 
@@ -124,7 +124,8 @@ pub(super) struct Variable {
     pub name: EcoString,
     pub scope: ScopeId,
     pub is_assigned: bool,
-    /// Whether a pattern reads it. In `[a = b] = await c`, that happens after the `await`.
+    /// Whether the variable is read inside a destructuring pattern, as `b` is in `[a = b] = await c`. That read happens
+    /// after the `await`, although it comes first in the text.
     pub is_in_pattern: bool,
     pub place: Place,
 }
@@ -232,16 +233,18 @@ pub(super) struct Function {
     /// The variable by which a function expression calls itself.
     pub own_name: Option<ExprId>,
     pub body: Vec<Statement>,
-    /// The size of its frame.
+    /// The number of slots for local variables in the function's frame.
     pub slots: usize,
     pub captures: Vec<Capture>,
-    /// Whether it stands outside all functions and loops, so that its index is its identity.
+    /// Whether the function is defined outside all other functions and loops. It is then created only once, so its
+    /// index in the program identifies it.
     pub is_made_once: bool,
     pub is_arrow: bool,
     pub is_async: bool,
     /// The hidden parameter `this`, if the function uses it.
     pub this: Option<ExprId>,
-    /// In an async function: each variable's slot, and the expressions during which it is needed.
+    /// In an async function: each variable's slot, and the range of expression ids in which its value may still be
+    /// needed.
     pub lives: Vec<(usize, Range<ExprId>)>,
 }
 
@@ -255,7 +258,7 @@ pub(super) struct Class {
     pub constructor: Option<usize>,
     pub fields: Vec<Field>,
     pub static_fields: Vec<Field>,
-    /// Those of instances, and the static ones.
+    /// The methods and accessors by key: first those of instances, then the static ones.
     pub members: [BTreeMap<EcoString, Member>; 2],
 }
 
@@ -268,7 +271,7 @@ impl Class {
 #[derive(PartialEq)]
 pub(super) struct Field {
     pub key: Value,
-    /// The function that computes the first value.
+    /// The function that computes the field's initial value.
     pub initialiser: Option<usize>,
 }
 
@@ -281,7 +284,8 @@ pub(super) enum Member {
 #[derive(PartialEq)]
 pub(super) struct Capture {
     pub binding: usize,
-    /// The cell's slot in the frame of the enclosing function.
+    /// The captured variable's slot in the frame of the enclosing function. `inner` is its slot in the closure's own
+    /// frame.
     pub outer: usize,
     pub inner: usize,
 }
@@ -295,7 +299,8 @@ pub(super) struct Scope {
     pub names: BTreeMap<EcoString, usize>,
     /// In the order of declaration.
     pub bindings: Vec<usize>,
-    /// The function declarations, which exist from the scope's start: their variables and functions.
+    /// The function declarations, which JavaScript hoists to the scope's start: each one's variable, and its index in
+    /// `Program::functions`.
     pub hoisted: Vec<(ExprId, usize)>,
 }
 

@@ -1,6 +1,7 @@
 //! The keys of objects, maps and sets.
 //!
-//! A deleted key leaves a hole until the table is frozen, so that a loop over the table keeps its place.
+//! A deleted key leaves a hole until its object is frozen, so that the other keys keep their indices while a loop
+//! iterates over them.
 
 use std::collections::BTreeMap;
 
@@ -9,7 +10,7 @@ use super::heap::Heap;
 use super::stop::{Result, refuse};
 use super::value::{Body, Kind, Value};
 
-/// A table gets an index once searches have compared each key this many times.
+/// An object, map or set gets a hash index once its lookups have made more than this many comparisons per key.
 const SEARCHES: usize = 8;
 const SMALL: usize = 32;
 
@@ -27,7 +28,7 @@ impl Body {
         self.shape.class.is_some() && private_name(key).is_some()
     }
 
-    /// The places of the keys, in the order in which JavaScript lists them.
+    /// The indices of the keys, in the order in which JavaScript lists them.
     pub(super) fn order(&self) -> Vec<usize> {
         let rank = |key: &Value| key.as_text().filter(|_| self.kind == Kind::Object).and_then(index_in);
         let keys = self.keys.iter().enumerate().filter(|(_, key)| !key.is_hole() && !self.is_private(key));

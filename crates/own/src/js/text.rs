@@ -9,7 +9,7 @@ use super::heap::{DEEPEST, Heap};
 use super::stop::{Cause, Interruption, Result, refuse};
 use super::value::{Body, Kind, Value};
 
-/// The inspector leaves out what is nested deeper.
+/// The inspector omits objects that are nested more deeply than this.
 const SHOWN_DEPTH: usize = 6;
 
 /// Formats a number as ECMA-262's `Number::toString` does.

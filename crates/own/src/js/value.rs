@@ -28,12 +28,14 @@ pub(crate) enum Value {
     Frozen(Arc<Frozen>),
     /// A reference to an object of an earlier step, by its number in a table. Reading it makes the object live.
     Shared(usize),
-    /// A copy that holds references, with a table of its own. The value is the table's first object.
+    /// A frozen copy, such as a message, that contains shared objects, and so carries its own table of them. The copied
+    /// value is the table's first object.
     Graph(Arc<[Value]>),
     /// A function that exists once and captures no variable, by its index in the program.
     Function(usize),
     Builtin(&'static str),
-    /// An empty place of an array, a deleted key, a variable before its declaration, or the end of a `?.` chain.
+    /// The absence of a value: a gap in an array, a deleted key, a variable before its declaration, or the result of a
+    /// `?.` that skips the rest of its chain.
     Hole,
 }
 
@@ -46,7 +48,7 @@ pub(crate) enum Kind {
     Set,
     /// A function, by its index in the program. The items are the cells that it has captured.
     Closure(usize),
-    /// A local variable that a closure has captured, as the only item.
+    /// A box for a local variable that a closure has captured. Its only item is the variable's value.
     Cell {
         is_assigned: bool,
     },
@@ -56,9 +58,11 @@ pub(crate) enum Kind {
     Class,
     /// A result of `bind`. The items are the function, its `this` and its first arguments.
     Bound,
-    /// The items are the reactions while it is pending, and afterwards its value alone.
+    /// While the promise is pending (`None`), the items are the reactions that wait for it. Once it is settled, the
+    /// only item is its value or its reason.
     Promise(Option<Outcome>),
-    /// A call that waits at the `await` with this number. The items are its frame, its held values and its own promise.
+    /// An async call that is suspended at the `await` with this expression id. The items are its local variables, the
+    /// intermediate values that it has saved, and the promise that the call returned.
     Waiting(usize),
 }
 
@@ -68,7 +72,8 @@ pub(crate) enum Outcome {
     Rejected,
 }
 
-/// An object's class and lock. Both are lost when the object is copied into a message.
+/// An object's class, and whether `Object.freeze` has locked it. Both are lost when the object is copied into a
+/// message.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct Shape {
     pub class: Option<ClassId>,
@@ -101,17 +106,18 @@ impl Body {
 pub(crate) struct Frozen {
     pub body: Body,
     pub summary: Summary,
-    /// The name of the built-in list that this stands for.
+    /// If this is a built-in list, such as `peers`: its name.
     pub fixed: Option<&'static str>,
 }
 
 /// Facts about a frozen tree, kept so that nobody has to walk it again.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Summary {
-    /// Part of every run's checksum, so it must never change.
+    /// The hash is part of every run's checksum, so the way in which it is computed must never change.
     pub hash: u64,
     pub depth: u32,
-    /// Whether the tree holds a function, a promise or an iterator. Only the memory can keep those.
+    /// Whether the tree holds a function, a promise or an iterator. A server's memory can hold those, but its disk and
+    /// its messages cannot.
     pub has_function: bool,
     /// Whether the tree holds an instance or a locked object.
     pub has_shape: bool,
@@ -187,7 +193,8 @@ impl Value {
         matches!(self, Value::Live(_) | Value::Frozen(_) | Value::Shared(_))
     }
 
-    /// Whether the value has a meaning only with its heap or its table.
+    /// Whether the value is, or contains, an index into a heap or a table of shared objects, and so cannot be used
+    /// without them.
     pub fn is_linked(&self) -> bool {
         match self {
             Value::Live(_) | Value::Shared(_) => true,
@@ -225,7 +232,8 @@ impl Value {
         }
     }
 
-    /// The fuel for comparing or hashing this value once, without its parts.
+    /// The fuel for comparing or hashing this value once, not counting an object's contents. Only long strings cost
+    /// any.
     pub fn weight(&self) -> usize {
         self.as_text().map_or(0, |text| text.len() / 64)
     }

@@ -76,7 +76,7 @@ impl Machine<'_> {
         self.subscribe(promise, call)
     }
 
-    /// Goes on with a call that waits at the `await` with the number `at`. No other call is under way.
+    /// Resumes the suspended `call` at the `await` whose expression id is `at`. No other call may be running.
     pub(super) fn resume(&mut self, call: usize, at: ExprId, awaited: Result<Value>) -> Result<()> {
         let mut items = self.heap.all_items(call)?;
         let (ExprKind::Await { scope, .. }, Some(Value::Live(own))) =
@@ -107,7 +107,8 @@ impl Program {
             let end = if variable.is_in_pattern { self.scopes[variable.scope].expressions.end } else { id };
             ends[binding] = ends[binding].max(end);
 
-            // The next round of a loop comes back to this use.
+            // If the use is in a loop and the variable is declared outside it, the next iteration needs it again, so it
+            // stays live to the loop's end.
             for scope in self.visible(variable.scope).map(|scope| &self.scopes[scope]) {
                 if scope.is_loop {
                     ends[binding] = ends[binding].max(scope.expressions.end);

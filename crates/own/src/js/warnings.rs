@@ -10,10 +10,10 @@ use super::syntax::{ExprId, ExprKind, Program};
 use super::text::shorten;
 use super::value::Value;
 
-/// The fields of built-in values, and of a client's call.
+/// The fields that a program can read without ever writing them: those of built-in values, and of a client's call.
 const GIVEN: [&str; 10] =
     ["length", "size", "name", "message", "stack", "cause", "constructor", "id", "client", "number"];
-/// The built-in functions that hand out objects, with the fields of those.
+/// The API functions that give objects to the program, each with the fields of those objects.
 const GIVEN_BY: [(&str, &[&str]); 4] = [
     ("judge", &["verb", "words", "server", "began", "ended", "value", "outcome"]),
     ("invariant", &["me", "up"]),
@@ -53,7 +53,8 @@ pub fn warnings(source: &str, rules: &str) -> Vec<Warning> {
     warnings
 }
 
-/// The reason why a text is no program, if a line is at fault. The place is that line without its indentation.
+/// Returns the source's syntax error, if it has one that belongs to a line. The warning covers that line without its
+/// indentation.
 pub fn syntax_error(source: &str) -> Option<Warning> {
     let problem = Program::parse(source).err()?;
     let line = problem.line as usize;
@@ -66,7 +67,8 @@ fn units(text: &str) -> usize {
     text.encode_utf16().count()
 }
 
-/// Whether the name is like `A` or `c1`. Such keys come from `from` and `call.client`.
+/// Whether the name is like `A` or `c1`. A program can write such keys without naming them, as in `votes[from]` or
+/// `last[call.client]`.
 fn is_node_name(name: &str) -> bool {
     matches!(name.trim_end_matches(|sign: char| sign.is_ascii_digit()).as_bytes(), [b'A'..=b'Z' | b'c'])
 }
@@ -81,7 +83,7 @@ fn hint(name: &str, known: &BTreeSet<&str>, earlier: &[Warning]) -> String {
 impl Program {
     fn unwritten_fields(&self, rules: &Program) -> Vec<Warning> {
         let written = self.written_names();
-        // Clients' words become keys: "put x 1" may write `store.x`.
+        // A word in any string can become a key: the call "put x 1" may write `store.x`.
         let texts = written.iter().copied().chain(rules.written_names());
         let words: BTreeSet<&str> = texts.flat_map(str::split_whitespace).collect();
         let tables = self.tables();
@@ -114,7 +116,8 @@ impl Program {
         warnings
     }
 
-    /// The keys that the author's text reads. `Math.max` is resolved to a constant, so its key is not among them.
+    /// The keys of the fields that the program's own code reads. `Math.max` is resolved to a constant, so its key is
+    /// not among them.
     fn reads(&self) -> impl Iterator<Item = ExprId> {
         let members = self.own_expressions().filter_map(|(id, _)| self.key_of(id));
         let unpacked = self.unpacked_keys.iter().copied().filter(|&key| self.expressions[key].line > 0);

@@ -120,7 +120,8 @@ impl Chance {
         self.draw(Purpose::Pick, [u64::from(node.raw()), u64::from(activation), u64::from(n)])
     }
 
-    /// The generator for one decision, numbered `question`, about a client's n-th operation.
+    /// The generator for one random choice about a client's n-th operation. `question` identifies the choice: which
+    /// operation, its time, or one of its keys.
     pub(crate) fn workload(self, client: NodeId, n: u32, question: u32) -> Draw {
         self.draw(Purpose::Workload, [u64::from(client.raw()), u64::from(n), u64::from(question)])
     }

@@ -100,7 +100,8 @@ impl Cone {
         Some(cone)
     }
 
-    /// Adds the points at which a changed entry acts directly, in either run.
+    /// Adds to the cone each node that a changed script entry affects directly, from the instant of that effect in
+    /// either run.
     fn seed_entry(&mut self, entry: &Entry, runs: &[&Trace]) {
         let at = (entry.at, entry.rank);
         match entry.action.target() {
@@ -152,7 +153,8 @@ impl Cone {
         }
     }
 
-    /// Adds a message's receiver from the time of arrival or, for a lost message, from when it would have arrived.
+    /// Adds a message's receiver to the cone, from the time at which the message arrives or, if it is lost, would have
+    /// arrived.
     fn seed_message(&mut self, record: &MessageRecord) {
         self.seed(
             record.to,

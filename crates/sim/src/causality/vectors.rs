@@ -83,8 +83,9 @@ impl Vectors {
         self.merge(four, self.height, Some((sender.lane, activations)))
     }
 
-    /// Returns the entry-wise maximum of `mine` and `theirs`, with the entry `set` overwritten. Requires `mine_then ≤
-    /// theirs` and `theirs_then ≤ mine`, so a subtree that equals its earlier version can be skipped.
+    /// Returns the entry-wise maximum of the vectors `mine` and `theirs`, with the (index, value) in `set` written over
+    /// it. `mine_then` and `theirs_then` are earlier versions of the two that the other side already knows: `mine_then
+    /// ≤ theirs` and `theirs_then ≤ mine`. So a subtree that equals its earlier version can be skipped.
     #[inline(always)]
     fn merge(&mut self, four: [u32; 4], level: u32, set: Option<(usize, u32)>) -> u32 {
         let [mine, theirs, mine_then, theirs_then] = four;
@@ -150,7 +151,7 @@ impl Vectors {
 #[derive(Clone, Debug)]
 pub struct Pasts {
     vectors: Vectors,
-    /// Each line's vector after each of its events.
+    /// For each line (one process's sequence of events), the root of its vector after each event.
     lines: Vec<Vec<u32>>,
 }
 

@@ -216,7 +216,7 @@ impl Clock {
         }
     }
 
-    /// Whether the machine is suspended when all changes so far have been made.
+    /// Whether the machine is suspended in the clock's last segment, that is, after the latest change.
     pub(crate) fn stands(&self) -> bool {
         self.segments.last().is_some_and(|segment| segment.stands)
     }

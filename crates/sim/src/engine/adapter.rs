@@ -105,7 +105,8 @@ fn with_switches(mut defaults: Json, switches: &[&str]) -> Json {
     defaults
 }
 
-/// Removes the switches from the parameters, and returns those that are on.
+/// Removes the boolean parameters named in `switches` (see `Protocol::SWITCHES`) from `params`, and returns the names
+/// of those that are true.
 fn take_switches(
     params: &mut Option<Json>,
     switches: &[&'static str],
@@ -122,7 +123,7 @@ fn take_switches(
     Ok(switched_on)
 }
 
-/// The engine reads these parameters, not the protocol.
+/// Removes the parameters that are meant for the engine, so that the protocol does not see them.
 fn remove_engine_params(params: &mut Option<Json>) {
     if let Some(Json::Object(params)) = params {
         params.remove(STRETCH);
@@ -191,8 +192,8 @@ pub(crate) trait AnyProtocol: Any {
 
     fn size(&self, msg: &dyn Any) -> u32;
     fn facts(&self, msg: &dyn Any) -> Vec<(&'static str, i64)>;
-    /// Pushes a copy of `msg` with the fact `name` set to `value` onto the column `into`, if the protocol supports
-    /// that.
+    /// Pushes onto the column `into` a copy of `msg` whose numeric field `name` is set to `value`, if the protocol can
+    /// forge that field.
     fn with_fact(&self, msg: &dyn Any, name: &str, value: i64, into: &mut dyn Any);
 
     fn status(&self, node: NodeId, state: &dyn Any, stable: &dyn Any) -> Status;

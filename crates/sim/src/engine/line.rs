@@ -8,7 +8,8 @@ use crate::ids::{MsgId, NodeId, OpId};
 use crate::protocol::any::{Column, Text};
 use crate::sorted::Map;
 
-/// Identifies a variant of one of a node's messages. `copy` is 1 for the original, as in `MsgId`.
+/// Identifies one version of a node's message: the original, a duplicate or a forgery. `copy` is 1 for the original, as
+/// in `MsgId`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Form {
     pub seq: u32,
@@ -44,7 +45,7 @@ pub(crate) struct Line {
     /// The payloads of forged messages, in order of creation.
     forged: Box<dyn Column>,
     forged_count: usize,
-    /// The index in `forged` of each forged form.
+    /// The index in `forged` of each forged message's payload.
     forms: Map<Form, usize>,
     pub(super) timers: Box<dyn Column>,
     pub calls: Vec<Call>,
@@ -62,7 +63,7 @@ impl Line {
         }
     }
 
-    /// Returns the column and index of a form's payload.
+    /// Returns the column that stores this message's payload, and the payload's index in it.
     #[inline]
     pub(super) fn find(&self, form: Form) -> (&dyn Column, usize) {
         match self.forged_place(form) {
@@ -104,7 +105,7 @@ impl Line {
         Some(place)
     }
 
-    /// Fills this empty line with a prefix of `from`.
+    /// Fills this empty `Line` with the first messages, timers and calls of `from`, as many of each as `extent` says.
     pub(super) fn take_over(&mut self, from: &Line, extent: Extent) {
         self.messages.extend(&*from.messages, 0..extent.messages);
         self.timers.extend(&*from.timers, 0..extent.timers);

@@ -59,7 +59,7 @@ pub(crate) struct Machine {
     pub lines: Vec<Line>,
     /// The context of the latest activation, including its effects.
     pub(super) ctx: AnyCtx,
-    /// The factors of the parameter [`stretch`].
+    /// Timer names with the factors by which the parameter [`stretch`] multiplies their durations.
     stretch: Vec<(String, u64)>,
 }
 
@@ -80,7 +80,8 @@ impl Machine {
         Ok(Machine { factory, protocol, nodes, memories, lines, ctx, stretch })
     }
 
-    /// The duration of the timer `ctx.timers[place]`, which its handler has set for `after`.
+    /// The real duration of the timer `ctx.timers[place]`: the duration `after` that the handler asked for, times the
+    /// timer's `stretch` factor, if it has one.
     pub(super) fn stretched(&self, ctx: &AnyCtx, place: usize, after: Ns) -> Ns {
         if self.stretch.is_empty() {
             return after;
@@ -90,8 +91,8 @@ impl Machine {
         found.map_or(after, |&(_, factor)| Ns(after.0.saturating_mul(factor)))
     }
 
-    /// The protocol's effort so far. `before` is an earlier result of `Protocol::effort`. If that was `None`, the
-    /// protocol never reports effort, so this returns 0 and spares the event loop the call.
+    /// The current value of `Protocol::effort`; `before` is an earlier one. If `before` is `None`, the protocol never
+    /// reports effort, so this returns 0 without calling the protocol.
     pub fn effort_after(&self, before: Option<u64>) -> u64 {
         before.and_then(|_| self.protocol.effort()).unwrap_or(0)
     }
@@ -141,8 +142,8 @@ impl Machine {
         let Machine { protocol, nodes, memories, lines, ctx, .. } = self;
         let memory = &mut memories.nodes[index];
         ctx.clear();
-        // Usually the handler writes its messages straight into the node's `Line`. That is impossible if its input is
-        // stored there, or if it runs twice.
+        // Usually the handler writes its messages straight into the node's `Line`. That is impossible if it handles a
+        // message from itself, which is stored in the same `Line`, or if a slow disk makes the handler run twice.
         let reads_own = matches!(cause, Cause::Message(id) if id.node == ctx.setting.me);
         if !reads_own && !memory.steps_in_parts(&ctx.setting) {
             std::mem::swap(&mut ctx.messages, &mut lines[index].messages);
@@ -207,7 +208,8 @@ impl Machine {
         self.lines[index].message(form).map_or(Vec::new(), |msg| self.protocol.facts(msg))
     }
 
-    /// Forges `to` as a copy of `form` with one fact changed. Returns false if that is unsupported or changes nothing.
+    /// Creates the forged message `to`: a copy of `form` with the numeric field `fact` set to `value`. Returns false if
+    /// the protocol does not support that, or if it changes nothing.
     pub fn rewrite(&mut self, index: usize, form: Form, to: Form, fact: &str, value: i64) -> bool {
         let Some(msg) = self.lines[index].message(form) else { return false };
         let mut made = (self.factory.messages)();
@@ -242,7 +244,7 @@ impl Machine {
         in_words.collect()
     }
 
-    /// A call and its answer. If `is_spoken`, both are in their alternate form, `{:#}`.
+    /// The texts of a call and its answer. If `is_spoken`, as in a run of moves, both use the alternate format `{:#}`.
     pub(super) fn op(&self, index: usize, place: usize, is_spoken: bool) -> Option<(String, Option<String>)> {
         let call = self.lines.get(index)?.calls.get(place)?;
         let words = |it: &dyn std::fmt::Display| if is_spoken { format!("{it:#}") } else { it.to_string() };

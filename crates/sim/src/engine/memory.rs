@@ -19,7 +19,7 @@ pub(crate) struct Memory {
 
 /// A step that waits for its disk.
 struct Unfinished {
-    /// The disk with the step's completed writes.
+    /// The contents of the disk, including the writes that the step has completed so far.
     stable: Box<dyn Value>,
     /// The number of the step's effects that have happened.
     effects: u32,

@@ -1,4 +1,5 @@
-//! Splits a step on a slow disk into parts. Each part runs up to the next write; the rest waits for that write.
+//! Splits a handler's step into parts if the node's disk is slow. Each part runs up to the next disk write, and the
+//! next part begins when that write completes.
 
 use crate::protocol::Effect;
 use crate::protocol::any_ctx::Setting;
@@ -9,15 +10,16 @@ pub(super) struct Part {
     /// The part covers `from..to` of the step's effects.
     pub from: usize,
     pub to: usize,
-    /// The number of the step's effects after which this part stops; `None` if it runs to the end.
+    /// The number of effects, counted from the start of the step, after which a write or a crash stops this part;
+    /// `None` if it runs to the end.
     pub stops_after: Option<u32>,
     /// The effect number of the write to wait for; `None` if the step ends or the node crashes.
     pub waits_for: Option<u32>,
 }
 
 impl Part {
-    /// Returns the part that follows the first `done` effects, beginning with the write that was waited for. Notes are
-    /// not crash points, so they do not count as effects.
+    /// Returns the next part of a step. `done` is the number of effects before the write that has just completed, with
+    /// which this part begins; `None` for the first part. Notes are not crash points, so they do not count as effects.
     pub fn of<M, T, R>(effects: &[Effect<M, T, R>], done: Option<u32>, setting: &Setting) -> Part {
         let counted = || {
             effects.iter().enumerate().filter(|(_, effect)| !matches!(effect, Effect::Note(_))).zip(0u32..)

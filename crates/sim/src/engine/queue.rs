@@ -40,12 +40,12 @@ impl<T: Copy + Ord> Queue<T> {
         popped.map(|Reverse(item)| item)
     }
 
-    /// Whether the heap has grown enough to pay for another [`Queue::retain`].
+    /// Whether the heap has more than doubled since the last [`Queue::retain`], so that another one is worth its cost.
     pub fn has_grown(&self) -> bool {
         self.added.len() > 2 * self.retained + 16
     }
 
-    /// Filters the heap. Planned items are not affected.
+    /// Filters the items in the heap. Those in the sorted vector `planned` are not affected.
     pub fn retain(&mut self, keeps: impl Fn(T) -> bool) {
         self.added.retain(|&Reverse(item)| keeps(item));
         self.retained = self.added.len();

@@ -17,7 +17,7 @@ use crate::protocol::any_ctx::{AnyCtx, Detail};
 use crate::trace::{Cause, EventKind, EventRecord, Trace};
 
 /// The number of a node's events between checkpoints. A shorter interval costs memory, and a longer one makes seeking
-/// slower. Clients have small states and few events, so their copies cost less.
+/// slower. Clients get a shorter interval: they have small states and few events, so their checkpoints cost less.
 pub(super) fn checkpoint_interval(node: NodeId) -> u32 {
     if node.is_client() { 10 } else { 27 }
 }
@@ -225,7 +225,8 @@ impl Playback {
         }
     }
 
-    /// Updates the counts without a search if `now` is at most one event away. Returns false otherwise.
+    /// If `now` is at most one event away from the playhead, updates the nodes' event counts without a search, and
+    /// returns true.
     fn count_nearby(&mut self, trace: &Trace, now: Key) -> bool {
         let has_happened = |place: usize| {
             let event = trace.order.get(place).and_then(|&event| trace.event(event));

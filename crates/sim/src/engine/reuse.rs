@@ -75,7 +75,8 @@ impl Engine {
         let moves_calls = |action: &Action| matches!(action, Action::HoldAll { .. } | Action::Load { .. });
         let holds = changed.iter().filter(|entry| moves_calls(&entry.action));
         let held = holds.map(|entry| entry.at).min();
-        // `HoldAll` and `Load` entries move calls that a snapshot has already scheduled.
+        // A changed `HoldAll` or `Load` entry can change the times of workload calls. So a snapshot is unusable if it
+        // has already scheduled a call for that entry's time or later.
         let is_free = |snapshot: &Snapshot| {
             let mut calls = snapshot.nodes.iter().filter_map(|live| live.asks_at);
             held.is_none_or(|held| calls.all(|at| at < held))
@@ -252,7 +253,7 @@ impl Engine {
         }
     }
 
-    /// Marks the notes attached to reused events as having acted.
+    /// Adds to `trace.acted` the script's notes that are attached to events copied from the old run.
     fn remember_notes(&mut self) {
         let found = self.plan.notes.iter().filter(|&(&event, _)| self.trace.event(event).is_some());
         let found: Vec<EntryId> = found.flat_map(|(_, notes)| notes.iter().copied()).collect();

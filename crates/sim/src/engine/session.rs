@@ -128,8 +128,8 @@ impl Session for Engine {
 
     fn marks(&self, event: EventId) -> Vec<Mark> {
         let mut marks = self.repeated(event).map_or_else(Vec::new, |ctx| ctx.marks);
-        // Keep a line at which the step stopped only if it stopped for a slow write, which has then begun. If it
-        // stopped for a crash, the line's effect never happened.
+        // If the step stopped just before a pseudocode line's effect, keep that line only if the effect is a slow disk
+        // write, which has then begun. If the step stopped because of a crash, the effect never happened.
         marks.retain(|mark| !mark.is_at_stop || self.trace.begins_write(event));
         for (values, _) in marks.iter_mut().filter_map(|mark| mark.condition.as_mut()) {
             *values = self.scenario.named_of_all(std::mem::take(values));
@@ -293,7 +293,8 @@ impl Engine {
         Some((index, place))
     }
 
-    /// The messages in flight at `now`, found among those at the last mark and those sent since.
+    /// The messages in flight at `now`. The candidates are those that were in flight at the previous entry of the
+    /// sparse index `marks`, and those sent since.
     fn messages_under_way(&self, now: Key) -> impl Iterator<Item = MsgId> + '_ {
         let count = self.trace.count_until(now);
         let marks = count / MARK_EVERY;
@@ -339,7 +340,7 @@ impl Engine {
         Some(self.machine.protocol.describe_timer(self.timer_for(id)?))
     }
 
-    /// Whether a message's fate is at or before `now` in the total order.
+    /// Whether the message has arrived or been lost by `now`, judged by the key of its fate.
     fn has_come(&self, id: MsgId, now: Key) -> bool {
         self.trace.message(id).is_some_and(|message| Key::fate(message.fate.at, message.to, id) <= now)
     }

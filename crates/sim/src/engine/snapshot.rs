@@ -16,11 +16,12 @@ use crate::sorted::Set;
 /// The initial number of events between snapshots (small in tests). At [`MOST`] snapshots, every other one is dropped
 /// and the interval doubles, which bounds their memory.
 const FIRST: usize = if cfg!(feature = "planted") { 8 } else { 1_024 };
-/// The minimum snapshot interval in events per node, since a snapshot copies every node.
+/// A snapshot copies every node, so the interval between snapshots is at least this many events times the number of
+/// nodes.
 const FIRST_EACH: usize = if cfg!(feature = "planted") { 0 } else { 16 };
 const MOST: usize = 64;
 
-/// The event loop after one of its steps.
+/// The state of the event loop after it has processed `key`.
 pub(super) struct Snapshot {
     /// The last key processed.
     pub key: Key,
@@ -107,7 +108,8 @@ impl Engine {
     }
 }
 
-/// Whether an action is a note or a global entry. These count as having acted without passing through the event loop.
+/// Whether an action is a note, or applies to the whole run instead of to particular nodes. Such entries are added to
+/// `Trace::acted` without passing through the event loop.
 pub(crate) fn is_silent(action: &Action) -> bool {
     matches!(action.target(), Target::Everything | Target::Remark(_))
 }

@@ -56,7 +56,7 @@ impl Steered {
         let Some(&record) = self.trace().message(message) else { return };
         let Some(sender) = self.trace().nodes.index(message.node) else { return };
         if !record.is_held() {
-            // Only a message in flight can be copied, so date the copy back.
+            // Only a message in flight can be copied, so date the `Duplicate` entry 1 ns after the original was sent.
             let sent = record.sent.0 + Ns(1);
             message.copy = copy_number(self.write(sent, Action::Duplicate { message }));
             let copy = MessageRecord { sent: (sent, 0), ..record };
@@ -85,7 +85,7 @@ impl Steered {
         self.step(Key::environment((at, 0), node, entry));
     }
 
-    /// Makes a node crash inside its next step, which is at `at`, after so many effects.
+    /// Makes a node crash during its next step, once that step has had `after` effects. `at` is the time of that step.
     pub fn crash_inside(&mut self, at: Ns, node: NodeId, after: u32) {
         let index = self.trace().lane(node).map_or(0, |lane| lane.events.len() as u32) + 1;
         self.plan(at, Action::CrashInside { event: EventId { node, index }, after });
@@ -103,7 +103,7 @@ impl Steered {
         id
     }
 
-    /// Writes an entry that the event loop looks up in its plan.
+    /// Adds an entry to the script and also to the engine's `Plan`, where the event loop looks it up.
     fn plan(&mut self, at: Ns, action: Action) -> EntryId {
         let id = self.write(at, action);
         let Engine { scenario, plan, .. } = &mut *self.0;

@@ -127,8 +127,8 @@ impl Engine {
         self.enqueue(Key::wake(until, node));
     }
 
-    /// Ends a node's busy period: continues the step after a disk write, or handles the first backlog item. Takes only
-    /// one step, because two at one key could not be ordered.
+    /// Ends a node's busy period: continues the step after a disk write, or handles the first backlog item. Runs only
+    /// one step, because two steps would get the same key and so have no order.
     fn wake(&mut self, key: Key, node: NodeId, index: usize) {
         let live = &mut self.nodes[index];
         if live.is_paused || live.busy != key.at {
@@ -147,7 +147,7 @@ impl Engine {
             let now = self.put_off(waiting, index, key.instant());
             self.happen(now);
         }
-        // If that took no time, schedule another wake-up for the rest of the backlog.
+        // If the step took no time, the node is idle again: schedule another wake-up for the rest of the backlog.
         let live = &self.nodes[index];
         if live.busy == Ns::ZERO && !live.backlog.is_empty() {
             self.be_busy(key, node, index, Ns(1));

@@ -15,7 +15,7 @@ impl Engine {
         for _ in 0..max_events {
             let known = self.trace.order.len();
             let progress = self.compute(until, 1);
-            // One key causes at most one activation, so the context still holds its effects.
+            // Processing one queued key runs at most one handler, so `machine.ctx` still holds that handler's effects.
             let is_activation =
                 |&&id: &&EventId| self.trace.event(id).is_some_and(|it| it.kind.is_activation());
             if let Some(&event) = self.trace.order[known..].iter().find(is_activation) {

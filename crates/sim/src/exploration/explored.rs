@@ -87,8 +87,8 @@ pub struct System<P: Protocol> {
 
 /// A protocol that defines a small system, so that `lightcone explore` can search it by name.
 pub trait Modelled: Explored {
-    /// The system's settings. Listing a common setting here (see the end of `lightcone explore --list`) overrides its
-    /// default.
+    /// The settings that `system` reads. To change the default of a setting that all models share (see the end of
+    /// `lightcone explore --list`), list it here too.
     const SETTINGS: &'static [Setting];
     /// Settings that break a property, each with that property's name. A test checks that they do, and that nothing
     /// breaks without them.

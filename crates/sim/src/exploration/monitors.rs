@@ -186,7 +186,7 @@ impl Watch {
 
 #[derive(Clone, Default)]
 struct Milestones {
-    /// Each milestone's position in the order reached, and the event that reached it.
+    /// For each milestone reached: the number of milestones reached before it, and the event that reached it.
     reached: Map<Milestone, (usize, EventId)>,
     /// The subjects (`about`) for which a conflict has been reported.
     reported: Set<u64>,

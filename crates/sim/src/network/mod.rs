@@ -69,7 +69,7 @@ pub(crate) struct Links {
     special: Vec<((NodeId, NodeId), Link)>,
     cut_rule: CutRule,
     timing: Timing,
-    /// The index of each node's place. `away` holds the delays between places.
+    /// The index of each node's location, such as a data centre. `away` holds the extra latencies between locations.
     places: Map<NodeId, usize>,
     away: Vec<Vec<Ns>>,
 }
@@ -400,7 +400,7 @@ impl Transit {
         MessageRecord { to, event, sent, natural, fate, by_hand, arrived: Ns::NEVER }
     }
 
-    /// Drops this message at `at`, and returns the rest of the journey for its replacement.
+    /// Drops this message at `at`, and returns the `Transit` of the forgery that replaces it for the rest of the way.
     fn handed_over(&mut self, at: Instant) -> Transit {
         let natural = if self.is_held() { (at.0 + Ns(self.left.0.max(1)), 0) } else { self.arrival };
         let rest = Transit { sent: at, natural, ..*self };

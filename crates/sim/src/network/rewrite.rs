@@ -13,19 +13,20 @@ use rand_xoshiro::rand_core::Rng;
 
 #[derive(Debug)]
 pub(crate) enum Lie<'a> {
-    /// Sets a fact. `field` defaults to the first fact, and `value` to the true value plus one.
+    /// Sets one of the message's numeric fields (`Protocol::facts`). `field` defaults to the first of them, and `value`
+    /// to the true value plus one.
     Fact { field: Option<&'a str>, value: Option<i64> },
     /// One number altered at random.
     Noise(Draw),
     /// Replays the sender's previous message to the same receiver.
     Before,
-    /// Copies the source form unchanged.
+    /// Copies the message's payload unchanged.
     Same,
 }
 
 pub(crate) trait Rewrites {
-    /// Creates copy number `to` from copy `from` (1 is the original). Returns false if the lie does not apply, for
-    /// example if the fact is missing or would not change.
+    /// Creates the message's copy number `to` from its copy number `from` (1 is the original). Returns false if `lie`
+    /// cannot be applied, for example if the message lacks the field or the field would not change.
     fn rewrite(&mut self, from: u32, to: u32, lie: Lie<'_>) -> bool;
 }
 
@@ -65,7 +66,7 @@ impl Rewriter<'_> {
         })
     }
 
-    /// Flips one of the lowest eight bits of a random fact. If that has no effect, tries the lowest bit.
+    /// Flips one of the lowest eight bits of a random numeric field. If that has no effect, tries the lowest bit.
     fn alter(&mut self, from: Form, to: Form, mut draw: Draw) -> bool {
         let facts = self.machine.facts(self.index, from);
         let Some(&(name, truth)) = facts.get(below(&mut draw, facts.len() as u64) as usize) else {

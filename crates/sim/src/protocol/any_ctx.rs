@@ -50,7 +50,8 @@ impl Setting {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Detail {
-    /// Only the node's state and disk. That is enough for a replay: the trace has the rest.
+    /// Computes only the node's state and disk. That is enough for a replay, because the effects are already in the
+    /// trace.
     State,
     Effects,
     /// Records the effects, and also the notes in which the handler explains its decisions.
@@ -86,7 +87,8 @@ pub(crate) struct AnyCtx {
     pub bookkeeping: Vec<String>,
     /// `None` if headlines are not being collected.
     pub headlines: Option<Vec<Declared>>,
-    /// Whether an inspected handler has read its wall clock. Atomic, because `read_clock` takes `&self`.
+    /// Whether the handler has read its wall clock. Set only while notes are recorded. Atomic, because `read_clock`
+    /// takes `&self`.
     pub has_read_clock: AtomicBool,
     /// Whether the handler has called `Ctx::mark_revised`.
     pub is_revised: bool,
@@ -94,7 +96,8 @@ pub(crate) struct AnyCtx {
     pub skips: Vec<crate::skipped::Skip>,
 }
 
-/// The numbers of a step's effects, marks and headlines before a fact.
+/// The lengths of a step's lists of effects, marks and headlines just before the handler reports a fact. `end_fact`
+/// uses them to find the items that the fact added.
 #[derive(Clone, Copy)]
 pub(crate) struct FactStart {
     effects: usize,
@@ -166,7 +169,8 @@ impl AnyCtx {
         (inner.answers, inner.picks, inner.disks) = (self.answers.take(), self.picks, Some(Vec::new()));
     }
 
-    /// Takes back the pick state that [`AnyCtx::enter`] passed on, and collects the marks and served requests.
+    /// Takes the picks (their count, and the explorer's answers) back from the inner context, to which
+    /// [`AnyCtx::enter`] passed them. Also collects its pseudocode marks and served requests.
     pub fn leave(&mut self, inner: &mut AnyCtx) {
         (self.answers, self.picks) = (inner.answers.take(), inner.picks);
         self.bookkeeping.append(&mut inner.bookkeeping);
@@ -287,7 +291,8 @@ impl AnyCtx {
         }
     }
 
-    /// Attaches the first sentence that the fact reported to the fact's marks and headlines, as their explanation.
+    /// Copies the first sentence that a fact reported into the marks and headlines that it reported, as their
+    /// explanation.
     pub fn end_fact(&mut self, start: FactStart) {
         let Some(Effect::Note(sentence)) = self.effects.get(start.effects) else { return };
         for mark in &mut self.marks[start.marks..] {
@@ -316,7 +321,7 @@ impl AnyCtx {
         self.keep(Mark { label: label.to_owned(), condition, effects, is_at_stop: false, decision: None });
     }
 
-    /// Records a mark, unless the step stops before it.
+    /// Records that a line of pseudocode ran, unless a crash or a slow write stops the step before that line.
     fn keep(&mut self, mark: Mark) {
         let stop = self.setting.crash_after.unwrap_or(u32::MAX);
         if mark.effects <= stop {
@@ -324,7 +329,8 @@ impl AnyCtx {
         }
     }
 
-    /// Records a headline. If the node crashes in this step, a headline counts only after an effect that took place.
+    /// Records a headline. If the node crashes in this step, the headline is kept only if at least one effect precedes
+    /// it, and all effects that precede it took place.
     pub fn declare(&mut self, headline: Declared) {
         if let Some(all) = &mut self.headlines
             && self.setting.crash_after.is_none_or(|stop| (1..=stop).contains(&headline.effects))

@@ -125,8 +125,9 @@ impl<P: Protocol> Ctx<'_, P> {
         }
     }
 
-    /// Reports that an earlier release computed a wrong state or answer in this step. A run's hash covers neither, so
-    /// without this a saved run could not tell that it differs. Has no effect on the run or its hash.
+    /// Reports that an earlier release of Lightcone computed a wrong state or answer in this step. A run's hash covers
+    /// neither states nor answers, so without this call a run saved by that release would seem unchanged. Has no effect
+    /// on the run or its hash.
     pub fn mark_revised(&mut self) {
         self.any.is_revised = true;
     }
@@ -136,8 +137,8 @@ impl<P: Protocol> Ctx<'_, P> {
         self.any.reply(op, shared(ret));
     }
 
-    /// Whether this step is repeated for a reader, so that rules, checks and notes are recorded. The step's effects must
-    /// not depend on this.
+    /// Whether this step is being replayed to explain it to a reader. Only then are rules, checks and notes recorded.
+    /// The step's effects must not depend on this.
     pub fn is_inspected(&self) -> bool {
         self.any.wants_notes()
     }

@@ -1,7 +1,8 @@
 //! Facts: a handler reports each decision once, as a value, and a file beside the handlers puts it into words.
 //!
-//! Facts are no effects: they enter no hash, are no crash points, and are skipped in a search. A traced run records
-//! only the ranks and topics of [headlines](super::headline). Words cost a replay, so they are given as closures.
+//! Facts are not effects: they are not hashed, a crash cannot be placed at one, and the explorer skips them. A traced
+//! run records only the ranks and topics of [headlines](super::headline). Texts are passed as closures, because they
+//! are built only when the step is replayed for a reader.
 
 use std::fmt;
 use std::hash::Hash;
@@ -22,9 +23,9 @@ pub trait Fact<P: Protocol> {
 pub struct Teller<'a, P: Protocol> {
     any: &'a mut AnyCtx,
     disk: &'a P::Stable,
-    /// The number of the step's effects that precede whatever is told next.
+    /// The number of the step's effects that precede the next line or headline to be reported.
     effects: u32,
-    /// The question of the next outcome or count.
+    /// The question that the next outcome or count settles or awaits: see `settling` and `awaiting`.
     question: Question,
 }
 
@@ -49,8 +50,8 @@ impl<'a, P: Protocol> Teller<'a, P> {
     }
 
     /// Declares that the lines and outcomes reported after this call depend on the handler's next `count` effects:
-    /// writes, sends, timers and replies. If the node crashes before those are done, the lines are not lit and the
-    /// outcomes are not recorded.
+    /// writes, sends, timers and replies. If the node crashes before those are done, the lines are not highlighted and
+    /// the outcomes are not recorded.
     #[inline]
     #[cfg_attr(feature = "planted", track_caller)]
     pub fn after_effects(&mut self, count: u32) -> &mut Self {
@@ -60,7 +61,7 @@ impl<'a, P: Protocol> Teller<'a, P> {
         self
     }
 
-    /// Lights the lines with this label in the [pseudocode](crate::rules).
+    /// Highlights the lines with this label in the [pseudocode](crate::rules).
     #[inline]
     pub fn line(&mut self, label: &str) -> &mut Self {
         if self.any.wants_notes() {
@@ -78,7 +79,8 @@ impl<'a, P: Protocol> Teller<'a, P> {
         self
     }
 
-    /// A sentence with a decision and its reason. It explains the lines and outcomes of its own fact.
+    /// Reports a sentence that states a decision and its reason. It serves as the explanation of the lines and outcomes
+    /// that the same fact reports.
     #[inline(always)]
     pub fn decision(&mut self, sentence: impl FnOnce() -> String) {
         if self.any.wants_notes() {
@@ -86,7 +88,7 @@ impl<'a, P: Protocol> Teller<'a, P> {
         }
     }
 
-    /// A sentence that stands after the step's decisions, even if it is reported before them.
+    /// Reports a sentence that is shown after the step's decisions, even if it is reported before them.
     #[inline(always)]
     pub fn bookkeeping(&mut self, sentence: impl FnOnce() -> String) {
         if self.any.wants_notes() {
@@ -94,17 +96,17 @@ impl<'a, P: Protocol> Teller<'a, P> {
         }
     }
 
-    /// An outcome that a teacher would name. `topic` names the subject, such as `("entry", 2)`. Successive outcomes of
-    /// one topic share an episode, and a node's repeats are only counted.
+    /// Reports an outcome that a teacher would name. `topic` says what it is about, such as `("entry", 2)`. Successive
+    /// outcomes of one topic share an episode. If a node repeats an outcome, the story only counts the repeats.
     #[inline(always)]
     pub fn outcome(&mut self, rank: Rank, topic: impl Hash, heading: impl FnOnce() -> Phrase) {
         self.declare(Some(rank), Role::Plain, topic, heading);
     }
 
-    /// Reports progress toward the node's later outcome of `topic`. Call it when the node sends its requests, and for
-    /// each answer that is not yet enough. `so_far` is the heading if the call or election stalls here: `A cannot
-    /// commit x=1: it counts 2 of 5`. The story replaces its reason if the [tally](crate::story::Tally) has a better
-    /// one.
+    /// Reports that the node is counting answers, such as votes, toward an outcome of `topic`. Call it when the node
+    /// sends its requests, and for each answer that is not yet enough. `so_far` is the heading if the call or election
+    /// stalls here: `A cannot commit x=1: it counts 2 of 5`. The story replaces the reason after the colon if the
+    /// [tally](crate::story::Tally) has a better one.
     #[inline(always)]
     pub fn count(
         &mut self,
@@ -128,28 +130,30 @@ impl<'a, P: Protocol> Teller<'a, P> {
         self.declare(None, Role::End, topic, || Phrase::new(me, "stops", "waiting"));
     }
 
-    /// Reports that this node refuses another node the vote or acknowledgement that it counts for `topic`. Word the
-    /// reason so that it also fits several refusing nodes: `A's log is behind`.
+    /// Reports that this node denies a vote or acknowledgement to another node, which is counting them for `topic`.
+    /// Word the reason so that it also fits several refusing nodes: `A's log is behind`.
     #[inline(always)]
     pub fn refusal(&mut self, topic: impl Hash, reason: impl FnOnce() -> String) {
         let me = self.me();
         self.declare(None, Role::Refusal, topic, || Phrase::new(me, "refuses", "").because(reason()));
     }
 
-    /// The node gives up its attempt. If a call stalls, this is the reason, whatever else was counted or lost.
+    /// Reports that the node gives up its attempt at `topic`. If the call then stalls, the story gives `reason` as the
+    /// cause, in preference to any count of answers or lost message.
     #[inline(always)]
     pub fn setback(&mut self, topic: impl Hash, reason: impl FnOnce() -> Phrase) {
         self.declare(None, Role::Setback, topic, reason);
     }
 
-    /// The next outcome settles `question` for all nodes, as a commit settles the fate of a request.
+    /// Declares that the next outcome decides `question`, such as who wins term 2, for all nodes. See `awaiting`.
     pub fn settling(&mut self, question: impl Hash) -> &mut Self {
         self.question = Question { id: hash(question), is_settled: true, ..self.question };
         self
     }
 
-    /// Declares that the next outcome or count assumes that `question` is still open. If any node has settled it, the
-    /// story omits the outcome, and uses the count's [alternative wording](Phrase::once_settled).
+    /// Declares that the next outcome or count makes sense only while `question` is undecided. If any node has already
+    /// settled the question, the story omits such an outcome, and shows such a count in its [alternative
+    /// wording](Phrase::once_settled).
     pub fn awaiting(&mut self, question: impl Hash) -> &mut Self {
         self.question = Question { id: hash(question), is_awaited: true, ..self.question };
         self
@@ -188,8 +192,8 @@ impl<P: Protocol> Ctx<'_, P> {
     }
 }
 
-/// Short ways to report a fact that has only one part. A heading is one text, with any reason after a colon: `x=2 is
-/// committed: A counts 3 of 5`.
+/// Shorthands for reporting a single line, sentence or headline without defining a `Fact`. Here a heading is one
+/// string, with any reason after a colon: `x=2 is committed: A counts 3 of 5`.
 impl<P: Protocol> Ctx<'_, P> {
     /// Reports a [line](Teller::line) of the pseudocode. Call it before the line's effects.
     #[inline(always)]
@@ -217,8 +221,8 @@ impl<P: Protocol> Ctx<'_, P> {
         self.teller().outcome(rank, topic, || Phrase::of_text(me, heading()));
     }
 
-    /// Reports that something which spreads from node to node has first reached this one: `B hears “spring”: from A`.
-    /// The story cuts the spread of a `topic` into rounds, and counts the nodes that it has reached.
+    /// Reports that news which spreads from node to node, such as a rumour, has reached this node for the first time:
+    /// `B hears “spring”: from A`. The story divides the spread of a `topic` into rounds, and counts the nodes reached.
     #[inline(always)]
     pub fn reached(&mut self, topic: impl Hash, heading: impl FnOnce() -> String) {
         let me = self.me();
@@ -243,12 +247,14 @@ impl<P: Protocol> Ctx<'_, P> {
         self.teller().refusal(topic, reason);
     }
 
-    /// Reports that the node's count or wait for `topic` has ended without an outcome, so that no stall tells of it.
+    /// Reports that the node's count or wait for `topic` has ended without an outcome, so that the story does not
+    /// report that wait as a stall.
     pub fn stop_waiting(&mut self, topic: impl Hash) {
         self.teller().stops_waiting(topic);
     }
 
-    /// Reports that the node [waits](Teller::waits) for its outcome of `topic`, and that this step leads there.
+    /// Reports that this step makes progress toward an outcome of `topic`, for which the node still
+    /// [waits](Teller::waits).
     #[inline(always)]
     pub fn toward(&mut self, topic: impl Hash, so_far: impl FnOnce() -> String) {
         let me = self.me();

@@ -13,7 +13,8 @@ use crate::scenario::{Scenario, spelling};
 /// The name of the parameter that holds the given state, unless the protocol has its own parameter of that name.
 pub const START: &str = "start";
 
-/// Stands for any call that was made before the run. Its client is in no run, so it must get no reply.
+/// A placeholder ID for any call that was made before the run began. Its client does not exist, so a protocol must not
+/// reply to it.
 pub const EARLIER_CALL: OpId = OpId { client: NodeId::client(u16::MAX), source: OpSource::Workload(0) };
 
 /// The text of each given field of each server.
@@ -123,12 +124,12 @@ fn text_of(value: &Value) -> String {
     }
 }
 
-/// The beginning of an error about a field.
+/// The prefix of an error message about a server's field, such as `start: A's log: `.
 pub fn place(server: NodeId, field: &str) -> String {
     format!("start: {server}'s {field}: ")
 }
 
-/// The error for `text` in a place that needs `wanted`.
+/// The error message for input `text` where `wanted` was expected.
 pub fn expected(wanted: &str, text: &str) -> String {
     format!("expected {wanted}, not `{}`", excerpt(text))
 }

@@ -61,12 +61,12 @@ pub enum Form {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Tone {
-    /// Old, closed or shared.
+    /// The default look, for something that is old, closed or shared.
     #[default]
     Plain,
-    /// Fresh, open or owned.
+    /// Highlights something that is fresh, open or owned.
     Active,
-    /// Late, lost or failed.
+    /// Warns of something that is late, lost or failed.
     Alarm,
 }
 

@@ -186,7 +186,8 @@ fn custom<E: serde::de::Error>(error: serde_json::Error) -> E {
     E::custom(error)
 }
 
-/// Splits `given` into the layer's parameters, merged over its defaults, and the inner protocol's.
+/// Splits the parameters `given` into two objects: the layer's, merged over its defaults `usual`, and the remaining
+/// ones, which go to the inner protocol.
 fn split(usual: serde_json::Result<Value>, given: Map<String, Value>) -> serde_json::Result<[Value; 2]> {
     let (mut layer, mut inside) = (object(usual)?, Map::new());
     for (name, value) in given {

@@ -76,23 +76,23 @@ pub trait Protocol: Sized + Send + Sync + 'static {
     /// Given a value of the parameter `variant`, describes the rule that this variant leaves out, in a few plain words.
     /// `None` for a variant that is correct.
     const MISSING_RULE: fn(&str) -> Option<&'static str> = |_| None;
-    /// The names of boolean parameters that are off by default and are not fields of [`Protocol::Params`]. A released
-    /// protocol can add one without breaking other crates that build that struct with a literal. See
-    /// [`Protocol::switch_on`].
+    /// The names of boolean parameters that are off by default and are not fields of [`Protocol::Params`]. Use one to
+    /// add an option to a released protocol: a new field would break other crates that build `Params` with a struct
+    /// literal. See [`Protocol::switch_on`].
     const SWITCHES: &'static [&'static str] = &[];
     /// The settings with which the page's menu opens the protocol, written as in a link's query: `nodes=3`,
-    /// `p.phases=true`. A text of moves starts from them too. If the first setting is `tidy`, the menu opens a run of
-    /// moves.
+    /// `p.phases=true`. They are also the defaults for a run that is written as a list of moves. If the first setting
+    /// is `tidy`, the menu opens a run that the reader drives with moves.
     const OPENS_WITH: &'static [&'static str] = &[];
-    /// The pictures of state that matter most, and their meanings.
+    /// Selects the pictures of a node's state that the diagram shows by default, and explains each picture.
     const LEGEND: Legend = Legend::EMPTY;
     /// Example operations to offer to the user.
     const OPS: &'static [&'static str] = &[];
     /// The calls that the page offers as buttons, with a workload's placeholders: `put x {n}`. If empty, the buttons
     /// follow from the workload and [`Protocol::OPS`].
     const BUTTONS: &'static [&'static str] = &[];
-    /// Calls as they are written, and as a run of moves says them. Each `{}` is one word: `("pay {} {}", "pay from {} to {}")`.
-    /// `put`, `get` and `run` need no entry.
+    /// Pairs of a call's syntax and the more readable wording that a run of moves shows for it. Each `{}` is one word:
+    /// `("pay {} {}", "pay from {} to {}")`. `put`, `get` and `run` need no entry.
     const SPOKEN: &'static [(&'static str, &'static str)] = &[];
     /// The verbs of administrative operations, such as `rollout`. Measurements do not count these as user calls.
     const OPERATOR_OPS: &'static [&'static str] = &[];
@@ -207,7 +207,8 @@ pub trait Protocol: Sized + Send + Sync + 'static {
         None
     }
 
-    /// A call's kind of error and its attempts, for measurements. With `None`, the answer's status decides.
+    /// A call's kind of error and its number of attempts, for measurements. If this returns `None`, the error is
+    /// derived from the answer's status.
     fn outcome(&self, _ret: &Self::Ret) -> Option<CallResult> {
         None
     }
@@ -228,8 +229,9 @@ pub trait Protocol: Sized + Send + Sync + 'static {
         None
     }
 
-    /// For a protocol whose steps can be slow: all work that it has done so far, counted in ordinary events. A run counts
-    /// it against its limit of events, so that a slow step cannot block the caller. It has no effect on the run itself.
+    /// The total work that the protocol has done so far, in units of one ordinary event. Implement it if a step can
+    /// take long to compute. `run_until` counts this work against `max_events`, so that slow steps cannot block its
+    /// caller. It has no effect on the run's events.
     fn effort(&self) -> Option<u64> {
         None
     }
@@ -256,13 +258,15 @@ pub trait Protocol: Sized + Send + Sync + 'static {
         plain(&format!("{timer:?}"))
     }
 
-    /// A timer's key in the parameter [`stretch`], which saved files quote. The default follows from its description.
+    /// The name by which the parameter [`stretch`] refers to a timer. Saved files contain this name. The default is
+    /// derived from the timer's description.
     fn timer_name(&self, timer: &Self::Timer) -> String {
         undeclared::timer_name(&self.describe_timer(timer))
     }
 
-    /// The messages that a timer waits for. With `None`, as for a heartbeat, [`why`](crate::why) looks for no fault
-    /// behind it. The default looks for words such as "timeout" in its description.
+    /// The messages that a timer waits for. `None` for a timer that is not a timeout, such as a heartbeat timer:
+    /// [`why`](crate::why) then looks for no fault to explain its firing. The default looks for words such as "timeout"
+    /// in the timer's description.
     fn awaited(&self, timer: &Self::Timer) -> Option<Awaited> {
         undeclared::awaited(&self.describe_timer(timer))
     }
@@ -309,10 +313,11 @@ pub enum Event<'a, P: Protocol> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Awaited {
-    /// The answers to the messages of the step that set the timer, as for a retry.
+    /// The replies to the messages that the node sent in the step that set the timer. A retry timer waits for these.
     Answers,
-    /// Those answers, or the next message from the peer whose message caused that step, as for an election timeout.
-    /// After a boot that sends nothing, a message from any other server.
+    /// The same replies as `Answers`, or the next message from the peer whose message made the node set the timer. An
+    /// election timeout waits for these. If the timer was set by a boot that sent nothing, a message from any other
+    /// server will do.
     Message,
 }
 

@@ -101,8 +101,9 @@ impl Report<'_> {
         self.is_unsigned = true;
     }
 
-    /// Tells the story of an outcome that no node knows: `tea is chosen, and no server knows it yet`. It shares an episode
-    /// with the nodes' outcomes of `topic`, and with the counts that [await](crate::fact::Teller::awaiting) that topic.
+    /// Adds to the story an outcome that no node knows: `tea is chosen, and no server knows it yet`. The outcome shares
+    /// an episode with the nodes' outcomes of `topic`, and with the counts that [await](crate::fact::Teller::awaiting)
+    /// that topic.
     pub fn outcome(&mut self, topic: impl Hash, heading: Phrase, evidence: Vec<EventId>) {
         self.outcomes.push(Observed { event: self.event, topic: hash(topic), phrase: heading, evidence });
     }

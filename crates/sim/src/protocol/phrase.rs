@@ -1,4 +1,5 @@
-//! The parts of a heading. They stay apart, so that the story can join headings into English.
+//! The grammatical parts of a heading. They are stored separately, so that the story can merge several headings into
+//! one correct sentence, for example with a plural verb.
 
 use std::fmt::Display;
 
@@ -20,7 +21,7 @@ pub struct Phrase {
     pub(crate) joint: Joint,
     pub(crate) count: Option<Count>,
     pub(crate) settled: Option<Box<Phrase>>,
-    /// The sentence that explains it.
+    /// The sentence that explains the outcome, for the caption and for *Why?*.
     pub(crate) decision: Option<String>,
 }
 
@@ -33,7 +34,7 @@ pub(crate) enum Joint {
     Comma,
 }
 
-/// A node's count of answers, with the quorum's rule.
+/// A node's progress toward a quorum: who may vote, whose answers it has counted, and how many it needs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Count {
     pub(crate) voters: Set<NodeId>,
@@ -43,7 +44,8 @@ pub struct Count {
 }
 
 impl Count {
-    /// The node needs `needed` of the `voters`, and has `counted`. Both include the node if it counts itself.
+    /// The node needs answers from `needed` of the `voters`, and has them from `counted`. If the node counts itself,
+    /// include it in both `voters` and `counted`.
     pub fn new(
         voters: impl IntoIterator<Item = NodeId>,
         counted: impl IntoIterator<Item = NodeId>,
@@ -68,8 +70,8 @@ impl Count {
         Count { needed: voters.len(), voters, counted, has_shape: false }
     }
 
-    /// Says whether a quorum must also have a shape, as in a grid or a joint configuration. `needed` is then only a
-    /// lower bound, and no sentence states it.
+    /// Sets whether a quorum depends on which voters answer and not only on how many, as in a grid or a joint
+    /// configuration. `needed` is then only a lower bound, so the story does not state it.
     pub fn with_shape(self, has_shape: bool) -> Count {
         Count { has_shape, ..self }
     }
@@ -97,7 +99,8 @@ impl Phrase {
         Phrase::new(title, "", "")
     }
 
-    /// Adds a reason, which stands after a colon. Several subjects share it, unless [`Phrase::or_they`] follows.
+    /// Adds a reason, which follows a colon. If the story merges the headings of several subjects, it uses the same
+    /// reason for all, unless [`Phrase::or_they`] gives a plural form.
     pub fn because(self, reason: impl Into<String>) -> Phrase {
         self.with_detail(Joint::Colon, reason.into())
     }
@@ -112,7 +115,7 @@ impl Phrase {
         self.with_detail(Joint::Comma, clause.into())
     }
 
-    /// Gives the preceding reason, words or clause for several subjects: `they have promised 1.C`.
+    /// Sets the plural form of the text just added by `because`, `continued` or `clause`: `they have promised 1.C`.
     pub fn or_they(self, plural: impl Into<String>) -> Phrase {
         Phrase { plural_detail: Some(plural.into()), ..self }
     }
@@ -122,13 +125,14 @@ impl Phrase {
         Phrase { is_singular: true, ..self }
     }
 
-    /// Sets the phrase to show instead if an earlier outcome has already settled the question that this one assumes to
-    /// be open.
+    /// Sets the phrase to show instead of this one if the question that it awaits (see `Teller::awaiting`) has already
+    /// been settled.
     pub fn once_settled(self, other: Phrase) -> Phrase {
         Phrase { settled: Some(other.boxed()), ..self }
     }
 
-    /// Gives the sentence for the caption and for *Why?*. By default that is the decision of the phrase's own fact.
+    /// Sets the sentence for the caption and for *Why?*. The default is the sentence that the same fact passed to
+    /// `Teller::decision`.
     pub fn explained(self, sentence: impl Into<String>) -> Phrase {
         Phrase { decision: Some(sentence.into()), ..self }
     }
@@ -147,7 +151,8 @@ impl Phrase {
         Box::new(self)
     }
 
-    /// Finds the parts of a heading that node `me` gives as one text. No other code takes a heading apart.
+    /// Splits a heading that node `me` reported as one string into subject, verb, object and detail. No other code
+    /// parses a heading.
     pub(crate) fn of_text(me: NodeId, text: String) -> Phrase {
         let (title, detail) = text.split_once(": ").unwrap_or((&text, ""));
         let phrase = match (title.strip_prefix(&format!("{me} ")), title.split_once(" is ")) {
@@ -159,7 +164,7 @@ impl Phrase {
             (None, None) => Phrase::titled(title),
         };
 
-        // A pronoun or a second verb would have to change with the number of subjects.
+        // Words with a pronoun, or with a second verb after "and" or "but", would be wrong for a plural subject.
         let is_singular = |words: &str| {
             words.split([' ', ',', ';']).any(|word| matches!(word, "it" | "its" | "itself" | "and" | "but"))
         };
@@ -198,12 +203,13 @@ impl Phrase {
         spaced(&self.verb, &self.object)
     }
 
-    /// Whether the verb is one for which `so does B` can stand.
+    /// Whether the verb is a main verb such as `votes`, which `so does B` can replace. False for `is`, `has` or
+    /// `cannot`.
     pub(crate) fn has_full_verb(&self) -> bool {
         self.verb.ends_with('s') && !matches!(&*self.verb, "is" | "was" | "has" | "does")
     }
 
-    /// The verb after several subjects; `None` if the title has no plural.
+    /// The plural form of the verb; `None` if the title cannot take a plural subject.
     pub(crate) fn plural_verb(&self) -> Option<String> {
         let verb = Some(self.verb.as_str()).filter(|_| !self.is_singular)?;
         let adds_es = ["sses", "shes", "ches", "xes", "oes"].iter().any(|end| verb.ends_with(end));

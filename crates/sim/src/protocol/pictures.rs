@@ -12,10 +12,10 @@ pub struct Picture {
     pub form: Form,
     /// The epoch that sets the picture's colour; `None`: no colour.
     pub epoch: Option<u64>,
-    /// For a finished count, what was counted: `entry 2`. Shown in place of the verdict, because a finished count does
-    /// not tell which nodes are still reachable.
+    /// For a `Form::Count` that has finished: the thing that was counted, such as `entry 2`. It is shown instead of
+    /// `too few` or `a majority`, because a finished count does not show which nodes are still reachable.
     pub settled: Option<String>,
-    /// For a count: the words in place of `too few` or `a majority`.
+    /// For a `Form::Count`: the text to show instead of the default `too few` or `a majority`.
     pub verdict: Option<&'static str>,
 }
 
@@ -84,29 +84,30 @@ pub enum Standing {
     Tentative,
     /// Removed, aborted, dead.
     Gone,
-    /// A firm outcome that says no, such as the decision to abort.
+    /// A final, negative outcome, such as the decision to abort.
     Refused,
 }
 
-/// A protocol's guide to its diagram. Each list of state holds pairs: the name of a picture or field, and a sentence
-/// that explains it.
+/// A protocol's guide to its diagram. `columns`, `progress` and `others` hold pairs: the name of a picture or field,
+/// and a sentence that explains it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Legend {
     /// The pictures at the lanes' ends until the reader chooses others, most important first. If empty, the diagram
     /// takes the first two pictures.
     pub columns: &'static [(&'static str, &'static str)],
-    /// The pictures that share one line below a node's columns. The line shows the last one that the node has.
+    /// The pictures that share one line below a node's `columns`. That line shows the last picture in this list that
+    /// the node currently has.
     pub progress: &'static [(&'static str, &'static str)],
     /// The pictures and fields that appear only on request.
     pub others: &'static [(&'static str, &'static str)],
-    /// The first words of the message labels and roles that say no: `abort`, `nack`.
+    /// A message label or a role counts as a refusal if it begins with one of these words: `abort`, `nack`.
     pub refusals: &'static [&'static str],
 }
 
 impl Legend {
     pub const EMPTY: Legend = Legend { columns: &[], progress: &[], others: &[], refusals: &[] };
 
-    /// The names of the columns, then those of the line below them.
+    /// The names of the pictures that are shown by default: `columns`, then `progress`.
     pub fn shown(self) -> impl Iterator<Item = &'static str> {
         self.columns.iter().chain(self.progress).map(|&(name, _)| name)
     }

@@ -10,7 +10,8 @@ pub const NAME: &str = "own";
 pub const SOURCE: &str = "source";
 /// The parameter that holds the values of the program's own parameters, by name.
 pub const VALUES: &str = "values";
-/// The parameter that holds an exercise's program. Its `protocol({…})` and its judges replace the program's own.
+/// The parameter that holds an exercise's `rules.js`. The `protocol({…})` settings and the judges in it replace those
+/// of the student's program.
 pub const RULES: &str = "rules";
 /// The parameter that names the exercise which the program is written for.
 pub const EXERCISE: &str = "exercise";
@@ -24,8 +25,8 @@ pub fn source(scenario: &Scenario) -> Option<&str> {
     (scenario.protocol == NAME).then(text)
 }
 
-/// The usual scenario of a program, which follows its `protocol({…})`. `entry` must be the protocol [`NAME`]. If the program
-/// is wrong, starting the scenario says why.
+/// The default scenario for a program, with the settings from its `protocol({…})`. `entry` must be the protocol
+/// [`NAME`]. If the program has an error, starting the scenario reports it.
 pub fn scenario(entry: &ProtocolEntry, source: &str) -> Scenario {
     let mut scenario = (entry.scenario)(None);
     scenario.params.insert(SOURCE.to_owned(), source.into());
@@ -33,8 +34,8 @@ pub fn scenario(entry: &ProtocolEntry, source: &str) -> Scenario {
     scenario
 }
 
-/// Writes a program's error with its line. The error travels as the text of a `BadScenario` or a `Violation`. Those
-/// released structs have no field for a line, so [`line_in`] reads it back.
+/// Prefixes a program's error message with its line number. The message becomes the text of a `BadScenario` or a
+/// `Violation`. Those released structs have no field for a line number, so [`line_in`] parses it from the text.
 pub fn at_line(line: u32, error: &str) -> String {
     format!("line {line}: {error}")
 }

@@ -141,8 +141,8 @@ impl ProtocolEntry {
         self.factory().map_or(&[], |factory| factory.opens_with)
     }
 
-    /// The link that the page's menu opens. It has the settings [`Protocol::OPENS_WITH`], and also `quiet` unless they
-    /// include `tidy`.
+    /// The link with which the page's menu opens the protocol. It has the settings [`Protocol::OPENS_WITH`]. Unless
+    /// they include `tidy` (a run driven by moves), it also has `quiet` (no script, random faults or workload calls).
     pub fn menu_link(&self) -> String {
         let settings = self.opens_with();
         let quiet: &[&str] = if settings.contains(&"tidy") { &[] } else { &["quiet"] };

@@ -1,5 +1,5 @@
 //! The parameter `stretch`, which every protocol takes: `{"clients-patience": 4}` makes that timer last four times as
-//! long. It reaches the time-outs that have no parameter of their own. The nodes' clocks are not affected.
+//! long. This lets a user lengthen time-outs that have no parameter of their own. The nodes' clocks are not affected.
 
 use serde_json::Value;
 
@@ -13,7 +13,7 @@ pub const STRETCH: &str = "stretch";
 
 const MAX_FACTOR: u64 = 10_000;
 
-/// A scenario's factors, by the timer's name.
+/// Parses a scenario's parameter `stretch` into (timer name, factor) pairs.
 pub fn factors(scenario: &Scenario) -> Result<Vec<(String, u64)>, String> {
     let Some(table) = scenario.params.get(STRETCH) else { return Ok(Vec::new()) };
     let table = table.as_object().ok_or("`stretch` must be a table such as {\"clients-patience\": 2}")?;

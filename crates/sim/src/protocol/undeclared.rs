@@ -1,4 +1,5 @@
-//! Reads help texts, notes and timers' descriptions, for programs, recordings and protocols that declare nothing else.
+//! Guesses properties from the wording of help texts, notes and timer descriptions, such as whether a timer is a
+//! timeout. This is the fallback for programs, recordings and protocols that do not declare those properties.
 
 use crate::layer::Meaning;
 use crate::protocol::Awaited;

@@ -73,7 +73,8 @@ impl TraceBuilder {
         lane.statuses.push((lane.events.len() as u32, is_up.then_some(HOST)));
     }
 
-    /// Makes the node's last step send a message. A message that will be delivered has the fate [`FateKind::InFlight`].
+    /// Makes the node's last step send a message. For a message that a later step will receive, pass a fate of the kind
+    /// [`FateKind::InFlight`].
     pub fn send(&mut self, node: NodeId, to: NodeId, fate: Fate) {
         let lane = self.lane(node);
         let event = lane.events.len() as u32;

@@ -209,7 +209,8 @@ impl Causes {
     }
 }
 
-/// Returns each owner's start offset in a list sorted by owner, followed by the list's length.
+/// `list` yields a group number below `owners` for each item. Returns the offset at which each group starts once the
+/// items are sorted by group, followed by the total number of items.
 pub(super) fn begins(owners: usize, list: impl Iterator<Item = u32>) -> Vec<u32> {
     let mut begins = vec![0; owners + 1];
     list.for_each(|owner| begins[owner as usize + 1] += 1);

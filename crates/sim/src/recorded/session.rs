@@ -312,7 +312,7 @@ impl Session for Replay {
     }
 
     fn log(&self, node: NodeId, now: Key, before: u64, count: u64) -> Option<LogView> {
-        // Spans overlap and nest, so they are not shown as a log.
+        // A recording of tracing spans has no log view, because spans overlap and nest.
         self.trace.lane(node).filter(|_| self.past.recording.details.is_empty())?;
         let length = u64::from(self.trace.node_count_until(node, now));
         let shown = before.min(length) + 1..=before.saturating_add(count).min(length);

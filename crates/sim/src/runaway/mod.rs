@@ -1,7 +1,7 @@
 //! Notices when the run of a [program](crate::program) would fill the memory before it ends.
 //!
-//! The guard changes no event. It only makes `run_until` return early, and the caller decides whether to go on. A right
-//! program can reach its limits too, so a verdict needs an [`Onset`].
+//! The guard changes no event. It only makes `run_until` return early, and the caller decides whether to go on. A
+//! correct program can also reach the guard's limits, so blame the program only if an [`Onset`] is found.
 
 mod onset;
 
@@ -20,8 +20,8 @@ const WINDOW: Ns = Ns::ms(1);
 const MAX_IN_WINDOW: u64 = 50_000;
 const MAX_MESSAGES: usize = 50_000;
 const MAX_TIMERS: usize = 10_000;
-/// A flood of messages is blamed on a timer loop if the last event is a timer and the current window has more events
-/// than this.
+/// Too many messages in flight are reported as `Runaway::TimerLoop` if the last event is a timer, and more than this
+/// many events have happened within the current `WINDOW` of simulated time.
 const BUSY_WINDOW: u64 = 1_000;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -46,7 +46,7 @@ impl Runaway {
     }
 }
 
-/// The cause and its remedy, to follow a colon. It has no full stop at its end.
+/// Writes the cause and its remedy, worded to follow a colon, without a final full stop.
 impl fmt::Display for Runaway {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
@@ -116,8 +116,8 @@ impl Guard {
         self.found.is_some()
     }
 
-    /// Returns whether the run must stop because its timers multiply. If each timer has a pending JavaScript promise, a
-    /// run would take minutes to reach `MAX_TIMERS`.
+    /// Returns whether the run must stop because its timers multiply. This check stops the run long before
+    /// `MAX_TIMERS`, which would take minutes to reach if each timer has a pending JavaScript promise.
     pub fn check_forks(&mut self, trace: &Trace, timers: usize) -> bool {
         if timers < self.suspect_timers {
             return false;

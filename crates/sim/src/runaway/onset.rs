@@ -1,4 +1,5 @@
-//! Tells a run that runs away from one that is only large, by the shape of its causes.
+//! Distinguishes a runaway, whose work loops or multiplies without end, from a run that is only large. The evidence is
+//! the shape of the tree of causes.
 //!
 //! Each event has at most one cause, so the ancestors of a node's pending timers or messages form trees. The Strahler
 //! number of a tree is the height of the largest full binary tree within it. A retry loop adds one to that number,
@@ -15,15 +16,16 @@ use crate::trace::{EventKind, FateKind, Trace};
 /// 5.
 const GENERATIONS: u8 = 6;
 
-/// The number of one node's pending timers (or, below, messages) that must come from multiplying trees to make a
-/// runaway. The limit for timers is low, because each pending JavaScript promise slows down every step.
+/// A node's timers count as a runaway if at least this many pending ones come from trees whose Strahler number reaches
+/// `GENERATIONS`. `MANY_MESSAGES` is the same limit for messages. The limit for timers is lower, because each pending
+/// JavaScript promise slows down every step.
 pub(super) const MANY_TIMERS: usize = 250;
 const MANY_MESSAGES: usize = 2_000;
 
-/// The length from which a chain of causes within one [`WINDOW`] is a loop.
+/// A chain of events, each caused by the one before, counts as a loop if it reaches this length within one [`WINDOW`].
 const LONG_CHAIN: usize = 2_000;
 
-/// The number of forks, or turns of a loop, that shows a reader the pattern.
+/// `Onset::event` comes after this many forks, or iterations of a loop, so that a reader can see the pattern.
 const REPEATS: usize = 8;
 
 /// The beginning of a runaway.
@@ -80,7 +82,7 @@ fn of_loop(trace: &Trace) -> Option<Onset> {
     Some(Onset { runaway: if is_timer { Runaway::TimerLoop } else { Runaway::MessageLoop }, event })
 }
 
-/// The descendants of one event that lead to something pending.
+/// A summary of the tree of causes below one event. The leaves are pending timers or messages.
 #[derive(Clone, Copy, Default)]
 struct Tree {
     leaves: usize,
@@ -128,7 +130,8 @@ fn early_fork(trace: &Trace, node: NodeId, creators: Vec<u32>, many: usize) -> O
         return None;
     }
 
-    // Descend from the first fork of that height, and count the forks below it.
+    // Find the earliest fork at which the Strahler number reaches `GENERATIONS`. Then skip `REPEATS` of the forks that
+    // descend from it, and return the next one.
     let is_origin = |tree: &Tree| tree.second + 1 >= GENERATIONS;
     let origin = trace.order().iter().position(|event| trees.get(event).is_some_and(is_origin))?;
     let mut family = BTreeSet::from([trace.order()[origin]]);

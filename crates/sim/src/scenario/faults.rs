@@ -110,8 +110,8 @@ impl Fault {
 /// The time at which the script ends `faults[place]`, if it does.
 fn last_moment(scenario: &Scenario, place: u64) -> Option<Ns> {
     let ends = |entry: &&Entry| matches!(entry.action, Action::EndFaults { fault } if fault.is_none_or(|number| u64::from(number) == place + 1));
-    // Random faults end at rank 0. If the entry has a higher rank, end them 1 ns later, so that they do not end before
-    // it.
+    // Random faults end at rank 0. If the `EndFaults` entry has a higher rank, end them 1 ns later, so that they do not
+    // end before that entry acts.
     scenario.script.iter().filter(ends).map(|entry| entry.at + Ns(u64::from(entry.rank > 0))).min()
 }
 
@@ -137,7 +137,7 @@ pub(crate) fn entries(scenario: &Scenario) -> Vec<Entry> {
                     fault.min.0 + below(&mut draw, fault.max.unwrap_or_default().since(fault.min).0 + 1);
                 let which = below(&mut draw, 1 << 32);
                 let other = NodeId::server(below(&mut draw, u64::from(scenario.nodes)) as u16);
-                // A cut is an event of the receiver.
+                // The trace records a cut link as an event on the receiver's lane.
                 let (felt, to) = if is_link { (to, to) } else { (node, other) };
                 let mut free = |mut at: Ns| {
                     while !taken.insert((felt, at)) {

@@ -17,7 +17,8 @@ fn at(place: &str, error: &Error) -> Error {
     Error::custom(format!("{place}{}{}", plain(error), hint_for(error)))
 }
 
-/// Walks through objects and lists itself, and leaves all other values to serde_json.
+/// A deserializer that traverses objects and lists itself, to add the field's name or the item's number to an error. It
+/// leaves all other values to serde_json.
 struct Located(Value);
 
 macro_rules! forward {

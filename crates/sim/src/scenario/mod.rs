@@ -139,8 +139,8 @@ impl Scenario {
         }
         let is_end = |c: char| !c.is_ascii_alphanumeric();
         let (mut named, mut before) = (String::with_capacity(text.len() + 16), ' ');
-        // Do not rename the node in a ballot such as `2.E`, because saved labs quote that form. Runs of moves are the
-        // exception.
+        // Do not rename the node in a ballot such as `2.E`, because saved labs quote that form. In a run of moves, do
+        // rename it.
         let mut follows_round = false;
         let mut pieces = text.split_inclusive(is_end).peekable();
         while let Some(piece) = pieces.next() {

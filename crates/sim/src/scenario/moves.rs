@@ -19,7 +19,7 @@ pub const MOVES: &str = "played-moves";
 
 pub const MAX_MOVES: usize = 300;
 
-/// A longer call stays as it is written.
+/// A call whose spoken form is longer than this is shown in its written form.
 const MAX_SPOKEN_BYTES: usize = 120;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -28,21 +28,23 @@ const MAX_SPOKEN_BYTES: usize = 120;
 pub struct PlayedMove {
     /// The move as text, with the built-in node names.
     pub line: String,
-    /// The title of the move's column. Empty if the move picks late messages during a hold-all period.
+    /// The title of the move's column in the story. Empty for a move that only selects which messages are late while
+    /// the script holds all messages.
     pub title: String,
     pub at: Ns,
-    /// The time at which its messages have ended, and those of all moves that overlap it.
+    /// The time by which the messages of this move, and of all moves that overlap it, have arrived or been lost.
     pub end: Ns,
-    /// Whether it only lets time pass.
+    /// Whether the move only lets time pass.
     pub is_wait: bool,
     pub entries: Vec<EntryId>,
-    /// The move's call as the protocol writes it, and as a teacher says it, if the two differ.
+    /// The move's call in its written form (the protocol's syntax) and its spoken form (see `Protocol::SPOKEN`), if the
+    /// two differ.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub call: Option<[String; 2]>,
 }
 
 impl Scenario {
-    /// Whether this is a run of moves, even if none has been made.
+    /// Whether this scenario is driven by moves. True even before the first move.
     pub fn has_moves(&self) -> bool {
         self.params.contains_key(MOVES)
     }
@@ -61,8 +63,8 @@ impl Scenario {
         Ok(Some(moves))
     }
 
-    /// Replaces each of the moves' calls in `text` by its spoken form. A call of one word, such as `run`, may also be a
-    /// word of a sentence, so it is replaced only if it stands alone.
+    /// Replaces the written form of each move's call in `text` by its spoken form. A call of one word, such as `run`,
+    /// may also be an ordinary word of a sentence, so it is replaced only if it is the whole of `text`.
     pub(crate) fn with_spoken_calls(&self, text: String) -> String {
         let moves = self.params.get(MOVES).and_then(Value::as_array).into_iter().flatten();
         let calls: Vec<(&str, &str)> = moves
@@ -92,7 +94,7 @@ impl Scenario {
         result
     }
 
-    /// Makes this a plain run with the same events.
+    /// Removes the record of the moves. The script stays, so the run has the same events.
     pub fn forget_moves(&mut self) {
         self.params.remove(MOVES);
     }
@@ -114,7 +116,8 @@ impl Trace {
         Some(&self.moves().iter().find(|it| it.entries.first() == Some(&entry))?.call.as_ref()?[0])
     }
 
-    /// The moves that share a heading. They overlap, or the earlier ones have no messages, as a crash has none.
+    /// Groups consecutive moves that share one column and heading. A move joins the previous one if they overlap in
+    /// time, if it has no title, or if the previous one sent no messages (a crash, for example).
     pub fn move_columns(&self) -> impl Iterator<Item = &[PlayedMove]> {
         self.moves().chunk_by(|one, next| {
             next.at <= one.end || next.title.is_empty() || one.at == one.end && !one.title.is_empty()

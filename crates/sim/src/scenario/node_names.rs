@@ -54,7 +54,7 @@ pub(super) fn to_ids(written: &mut Value, scenario: &Scenario) {
     });
 }
 
-/// The error for each text that stands in a node's place and is no ID.
+/// Returns an error for each string in `written` that should identify a node, but is not a valid node ID.
 pub(super) fn bad_ids(written: &mut Value) -> Vec<BadId> {
     let mut errors = Vec::new();
     replace(written, &mut |text| {

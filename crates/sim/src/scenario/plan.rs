@@ -31,7 +31,7 @@ pub(crate) struct Plan {
     /// Scheduled environment events: crashes, pauses, cuts and so on.
     pub environment: Map<(Instant, NodeId, EntryId), EventKind>,
     pub notes: Map<EventId, Vec<EntryId>>,
-    /// Entries that act whatever happens in the run.
+    /// The entries that always count as having taken effect, whatever happens in the run.
     pub acted: Vec<EntryId>,
     /// The entries that the event loop need not track as having acted: see `is_silent`.
     pub silent: Set<EntryId>,
@@ -321,8 +321,8 @@ impl Plan {
         self.held.iter().find(|&&(from, to)| from <= at && at < to).copied()
     }
 
-    /// Postpones a timer or workload call that is set or due during a hold-all period, until at least just after that
-    /// period.
+    /// The due time of a timer or workload call that was set at `set` for `natural`. If either instant lies in a
+    /// hold-all period, the result is no earlier than 1 ns after that period.
     pub fn waited_for(&self, set: Instant, natural: Instant) -> Instant {
         match self.held_at(set).or_else(|| self.held_at(natural)) {
             Some((_, NEVER)) => NEVER,

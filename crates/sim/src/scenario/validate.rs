@@ -290,7 +290,8 @@ fn cut_links(entry: &Entry) -> u64 {
 
 pub(super) fn check_entry(entry: &Entry) -> Result<(), BadScenario> {
     let name = format!("script entry {}", entry.id);
-    // Reserve the highest values: copy numbers are derived from IDs, and the top rank marks the end of an instant.
+    // Reserve the highest IDs and ranks: a message's copy number is an entry's ID plus 2, and `Key::end_of` uses the
+    // highest rank.
     within(&format!("{name}: id"), entry.id.0, 1, u32::MAX - 16)?;
     within(&format!("{name}: rank"), entry.rank, 0, u32::MAX - 16)?;
     within(&format!("{name}: at"), entry.at, Ns::ZERO, MAX_UNTIL)?;

@@ -26,8 +26,8 @@ impl Trace {
         self.fog.as_ref().map(|fog| fog.viewer)
     }
 
-    /// Whether the viewer cannot know `node`'s state at `now`, because the last event of that node in the viewer's past
-    /// is earlier.
+    /// Whether the viewer cannot know `node`'s state at `now`, because the last event of `node` in the viewer's causal
+    /// past is earlier than `now`.
     pub fn is_in_fog(&self, node: NodeId, now: Key) -> bool {
         self.viewer().is_some_and(|viewer| viewer != node)
             && self.lane(node).and_then(|lane| lane.events.last()).is_none_or(|last| last.key < now)
@@ -40,7 +40,8 @@ impl Trace {
         Some(EventId { index: *origins.get(id.index.checked_sub(1)? as usize)?, ..id })
     }
 
-    /// The inverse of [`Trace::id_in_run`]. `None` if the event is in the fog.
+    /// The inverse of [`Trace::id_in_run`]. `None` if the event is not in this trace, because the viewer cannot know of
+    /// it.
     pub fn id_in_sight(&self, id: EventId) -> Option<EventId> {
         let Some(fog) = &self.fog else { return Some(id) };
         Some(EventId { index: renumbered(&fog.origins[self.nodes.index(id.node)?], id.index)?, ..id })
@@ -122,8 +123,8 @@ impl Trace {
             })
         };
 
-        // A step that a crash cuts short has the status "down". Drop that status, because the step's messages do not
-        // reveal the crash.
+        // If the node crashed inside the last step that the viewer knows of, that step has the status "down". Drop that
+        // status, because the step's messages do not reveal the crash.
         let mut statuses = changes_within(&origins[place], &lane.statuses);
         if last.is_some_and(|last| last.kind.is_activation()) {
             statuses.pop_if(|(_, status)| status.is_none());

@@ -83,7 +83,7 @@ pub struct Lane {
     /// Changes of the node's own wall clock correction, as (event index, ns).
     pub corrections: Vec<(u32, i64)>,
     pub clock: Clock,
-    /// The outcomes that the node declared, in order.
+    /// The outcomes, counts and other headlines that the node reported, in order.
     pub headlines: Vec<Headline>,
     /// The vector clock after each activation, as a root in `Trace::vectors`.
     pub(crate) vectors: Vec<u32>,
@@ -341,7 +341,7 @@ impl Trace {
         self.count_until(now).checked_sub(1).map(|place| self.order[place])
     }
 
-    /// The next playhead position. Simultaneous events of one script entry form a single step.
+    /// The playhead's next position. Simultaneous events that one script entry causes are passed together.
     pub fn step(&self, now: Key) -> Option<Key> {
         self.stop(self.count_until(now))
     }
@@ -358,7 +358,8 @@ impl Trace {
         })
     }
 
-    /// The playhead position at the end of the step that contains an event.
+    /// The playhead's position just after an event, and after any simultaneous events that `Trace::step` passes
+    /// together with it.
     pub(crate) fn end_of_step(&self, id: EventId) -> Option<Key> {
         self.stop(self.count_until(self.event(id)?.key).checked_sub(1)?)
     }

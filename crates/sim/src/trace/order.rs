@@ -16,7 +16,8 @@ use crate::time::Ns;
 pub struct Key {
     /// True time.
     pub at: Ns,
-    /// Orders a scripted intervention after the events already played at the same time; otherwise 0.
+    /// Breaks ties at one time. A script entry gets a higher rank so that it acts after the events already played at
+    /// that time. Otherwise 0.
     pub rank: u32,
     node: u16,
     kind: u8,
@@ -31,7 +32,8 @@ const BOOT: u8 = 1;
 pub(crate) const MESSAGE: u8 = 2;
 pub(crate) const TIMER: u8 = 3;
 pub(crate) const OP: u8 = 4;
-/// The end of a step that took time. Sorts last, so that events arriving at that instant queue behind the backlog.
+/// The kind of key at which a busy node finishes its step. Sorts last, so that events arriving at that instant queue
+/// behind the node's backlog.
 pub(crate) const WAKE: u8 = 5;
 
 impl Key {

@@ -1,4 +1,4 @@
-//! An event in full, with its reasons and effects.
+//! Describes an event at full length, with its reasons and effects.
 
 use super::sentences::{Scripted, scripted};
 use super::short::{Style, label, quoted, timed_trigger, trigger};
@@ -14,13 +14,14 @@ use crate::story::{Heading, headlines_at};
 use crate::time::Ns;
 use crate::trace::{EventKind, EventRecord};
 
-/// The most receivers that a caption names. More are counted.
+/// The most receivers that a caption lists by name. With more, it gives only their number.
 const MAX_RECEIVERS: usize = 4;
 
 /// The length of a caption in characters: two lines. Sentences that would exceed it are left out, except the first.
 const CAPTION_CHARS: usize = 130;
 
-/// Describes the latest event at `now`: its moment and its decision, or else its trigger. `words` formats script entries.
+/// Describes the latest event at `now`: its time, and the node's decision or, if there is none, the message, timer or
+/// call that triggered the event. `words` formats script entries.
 pub fn caption(session: &dyn Session, now: Key, words: &dyn Words) -> String {
     let trace = session.trace();
     let Some((id, event)) = trace.last_event(now).and_then(|id| Some((id, trace.event(id)?))) else {
@@ -54,8 +55,8 @@ pub fn caption(session: &dyn Session, now: Key, words: &dyn Words) -> String {
     dated(session, event.at(), &text)
 }
 
-/// Prefixes `text` with the time `at`, and abridges it to a caption. A run of moves gets no time, because moves take
-/// almost none.
+/// Prefixes `text` with the time `at`, and shortens it to fit a caption. In a run of moves the time is left out,
+/// because moves take almost no time.
 pub(crate) fn dated(session: &dyn Session, at: Ns, text: &str) -> String {
     let trace = session.trace();
     let opening = if trace.has_moves() { String::new() } else { format!("{}: ", moment(trace, at)) };
@@ -67,7 +68,7 @@ pub(crate) fn sentences(text: &str) -> impl Iterator<Item = &str> {
     text.split_inclusive(". ")
 }
 
-/// An opening, the first sentence of `text`, and as many more as a caption holds.
+/// Joins `opening`, the first sentence of `text`, and as many further sentences as fit in `CAPTION_CHARS`.
 pub(crate) fn abridged(opening: &str, text: &str) -> String {
     let mut sentences = sentences(text);
     let mut caption = [opening, sentences.next().unwrap_or_default()].concat();
@@ -84,8 +85,8 @@ pub(crate) fn step(session: &dyn Session, id: EventId, event: &EventRecord) -> S
     let trigger = with_full_stop(&trigger(session, id, event, Style::Prose));
     let notes = session.explain(id).unwrap_or_default().notes;
 
-    // Only a handler's note counts as a decision, which comes first. A log's notes and the engine's final note about a
-    // slow write follow the trigger instead.
+    // A handler's note counts as a decision, and is shown before the event's trigger. Other notes are shown after the
+    // trigger: those of a logged event, and the engine's final note about a slow write.
     if event.kind.is_activation() && session.words(id).is_none() {
         let has_own_note = notes.len() > usize::from(session.trace().begins_write(id));
         let headline = || Some(Heading::of(session.headlines(id).first()?).to_string());
@@ -105,8 +106,8 @@ pub(crate) fn step(session: &dyn Session, id: EventId, event: &EventRecord) -> S
     }
 }
 
-/// Whether a decision is clear without the event's trigger. A fact's sentence always is. A plain note is only if its
-/// subject is the node and it does not come from a program, whose notes may say anything.
+/// Whether a decision is clear without the event's trigger. A sentence that a `Fact` reported always is. A plain note
+/// is clear only if its subject is the node, and it does not come from a program, whose notes may say anything.
 fn stands_alone(session: &dyn Session, id: EventId, decision: &str) -> bool {
     let scenario = session.scenario();
     let is_of_fact = session.marks(id).iter().any(|mark| mark.decision.is_some());
@@ -114,7 +115,7 @@ fn stands_alone(session: &dyn Session, id: EventId, decision: &str) -> bool {
         || program::source(scenario).is_none() && undeclared::is_about(decision, &name(scenario, id.node))
 }
 
-/// The call that a simulated step ends, or else the first message that it sends.
+/// A sentence about the call that a simulated step completes, or else about the first message that the step sends.
 fn consequence(session: &dyn Session, id: EventId) -> Option<String> {
     if session.words(id).is_some() {
         return None;
@@ -136,8 +137,8 @@ fn consequence(session: &dyn Session, id: EventId) -> Option<String> {
     Some(format!("It sends {} to {to}.", quoted(first)))
 }
 
-/// Describes an outcome of the story: its moment and its heading. The event's first note gives the reason that a heading
-/// lacks. A stall has no event.
+/// Describes an outcome of the story: its time and its heading. If the heading gives no reason, the first note of
+/// `event` supplies one. `event` is `None` for a stall.
 pub fn outcome_caption(session: &dyn Session, heading: &Heading, at: Key, event: Option<EventId>) -> String {
     let outcome = with_full_stop(&heading.to_string());
     let event = event.filter(|_| heading.detail.is_empty());
@@ -162,14 +163,15 @@ pub fn reasons(session: &dyn Session, id: EventId) -> Option<String> {
     Some(session.explain(id)?.notes.join(" ")).filter(|text| !text.is_empty())
 }
 
-/// The decision of the step that sent a message, if that step declares a refusal. Other steps are not replayed.
+/// The explanation of a refusal: the first note of the step that sent message `id`. `None`, without a replay, if that
+/// step reported no refusal.
 pub fn refusal(session: &dyn Session, id: MsgId) -> Option<String> {
     let sender = session.trace().sender(id)?;
     headlines_at(session.trace(), sender).iter().find(|it| it.role == Role::Refusal)?;
     session.explain(sender)?.notes.into_iter().next()
 }
 
-/// Describes an event for a screen reader. The id comes last, since it says least.
+/// Describes an event for a screen reader. The event's id comes last, since it is the least informative part.
 pub fn spoken(session: &dyn Session, id: EventId) -> Option<String> {
     let event = session.trace().event(id)?;
     let mut text = timed_trigger(session, id, event);

@@ -71,7 +71,7 @@ pub fn decision(session: &dyn Session, id: EventId, max_chars: usize) -> String 
     }
 }
 
-/// An event's part in the script entry that caused it.
+/// The role that an event plays in the script entry that caused it, such as beginning its action or ending a partition.
 pub(super) enum Scripted<'a> {
     Begins(&'a Action),
     PartitionEnds,

@@ -1,4 +1,4 @@
-//! An event in a few words: its node and its trigger.
+//! Describes an event in a few words: its node and its *trigger*, such as the message received or the timer that fired.
 
 use super::name;
 use crate::ids::{EventId, MsgId, TimerId};
@@ -8,13 +8,13 @@ use crate::session::Session;
 use crate::time::Ns;
 use crate::trace::{Cause, EventKind, EventRecord};
 
-/// The place where a trigger is shown.
+/// The context in which an event's trigger is shown, which decides its wording.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Style {
     Title,
-    /// Among sentences, where a label needs quotation marks.
+    /// In running text, where a message's or timer's label needs quotation marks.
     Prose,
-    /// On every mark of a picture, so it must not cost a replay.
+    /// In a tooltip. Every mark of a picture has one, so building the text must not replay the step.
     Tooltip,
 }
 
@@ -80,7 +80,8 @@ pub(super) fn trigger(session: &dyn Session, id: EventId, event: &EventRecord, s
                 return format!("{node}'s timer {} fires {early}", quoted(timer));
             }
             match style {
-                // A timer such as "no leader" names a suspicion, which must not read as a fact.
+                // Quote the timer's name. In running text, "A: no leader" would read as a fact, but it is only A's
+                // suspicion.
                 Style::Prose => format!("{node}'s timer {} fires", quoted(timer)),
                 Style::Title | Style::Tooltip => format!("{node}: {timer}"),
             }

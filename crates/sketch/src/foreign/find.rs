@@ -36,7 +36,7 @@ pub(super) fn blocks(text: &str) -> Vec<Block<'_>> {
             opener = if is_before_header { line } else { "" };
         }
         let is_set_apart = !opener.is_empty() || !has_prose || is_directive(line);
-        // A sentence may begin with the word `sequenceDiagram`.
+        // In prose, `sequenceDiagram` followed by a word is the start of a sentence, not a diagram's header.
         let found = header(line).filter(|(_, rest)| is_set_apart || !rest.starts_with(char::is_alphabetic));
         let Some((dialect, rest)) = found.or_else(|| bare_plantuml(opener, line, &lines[next..])) else {
             title = line.strip_prefix("title:").map_or(title, |title| title.trim().trim_matches('"'));
@@ -76,7 +76,7 @@ struct Frame<'a> {
     closers: &'a [&'a str],
     /// The line that opens and closes an AsciiDoc block without `@startuml`.
     delimiter: Option<&'a str>,
-    /// Whether it is a reStructuredText directive without `@startuml`.
+    /// Whether the diagram is a reStructuredText directive without `@startuml`.
     is_directive: bool,
     is_quoted: bool,
     /// Whether only indentation separates the diagram from the prose.

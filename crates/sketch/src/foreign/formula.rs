@@ -2,7 +2,7 @@
 
 use crate::scripts::{bracketed, shift};
 
-/// Signs, each followed by one of its names in LaTeX or HTML.
+/// A table of mathematical symbols. Each word is a symbol and then one of its names in LaTeX or HTML, as in `αalpha`.
 const SIGNS: &str = "αalpha βbeta γgamma δdelta εepsilon εvarepsilon ζzeta ηeta θtheta ιiota κkappa λlambda μmu νnu ξxi
     πpi ρrho σsigma τtau υupsilon φphi φvarphi χchi ψpsi ωomega ΓGamma ΔDelta ΘTheta ΛLambda ΠPi ΣSigma ΦPhi ΨPsi ΩOmega
     ≤le ≤leq ≥ge ≥geq ≠ne ≠neq ≈approx ≡equiv ×times ·cdot ·middot ±pm ±plusmn −minus ⊕oplus ∞infty ∞infin ∑sum ∏prod

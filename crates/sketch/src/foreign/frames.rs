@@ -9,7 +9,7 @@ const BEGINNINGS: [&str; 8] = ["alt", "opt", "loop", "par", "par2", "par_over", 
 /// Words that end one branch and begin the next.
 const BRANCHES: [&str; 4] = ["else", "also", "and", "option"];
 
-/// The kind of frame that a divider begins. It has no `end` of its own.
+/// The kind of frame that a divider such as `== Voting ==` begins. No `end` line closes such a frame.
 const PHASE: &str = "phase";
 
 pub(super) struct OpenFrame {
@@ -17,7 +17,8 @@ pub(super) struct OpenFrame {
     kind: String,
     label: String,
     from: Time,
-    /// The frame's place among the annotations: before the frames inside it.
+    /// The index at which the frame will be inserted into the sketch's annotations, so that it precedes the frames
+    /// inside it.
     place: usize,
 }
 

@@ -100,7 +100,8 @@ struct Sequence {
     styling: BTreeMap<usize, String>,
     /// The blocks that await their `end`. `None` is a block that is only styling.
     blocks: Vec<Option<frames::OpenFrame>>,
-    /// The first time after the latest beginning or end of a frame.
+    /// The earliest time for the next note, so that the note is not drawn before the latest beginning or end of a
+    /// frame.
     frame_edge: Time,
     error: Option<Remark>,
     /// Whether `error` says that this is not a sequence diagram.
@@ -194,8 +195,8 @@ impl Sequence {
             return Ok(());
         }
 
-        // Place the note after the previous message has arrived, even if the note is on the sender's lane. That message
-        // may be in another branch.
+        // Place the note after the previous message has arrived, even if the note is on the sender's lane, because that
+        // message may belong to another branch of a block such as `alt`.
         let time = self.sketch.place_for_note(lane).time.max(self.sketch.end()).max(self.frame_edge);
         self.sketch.push(self.line, Item::Note(Point { time, lane }, text))
     }

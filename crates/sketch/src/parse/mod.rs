@@ -10,7 +10,7 @@ use crate::{VERSION, scripts};
 pub(crate) const KEYWORDS: [&str; 9] =
     ["sketch", "title", "nodes", "clocks", "crash", "recover", "note", "cut", "partition"];
 pub(crate) const LINE_BREAK: &str = "<br>";
-/// Operations that need no colon before them.
+/// Verbs that begin an operation directly after a node, without a colon between them: `A write x 1`.
 const VERBS: [&str; 5] = ["read", "write", "cas", "get", "put"];
 /// Arrows, and whether their message is lost. Word processors turn `->` into the last three.
 const ARROWS: [(&str, bool); 10] = [
@@ -258,7 +258,8 @@ impl<'a> Reader<'a> {
         let is_call = arrow.is_none() && (end.is_some() || VERBS.contains(&verb.as_str()));
         let is_event = self.rest.starts_with(':') || (self.rest.is_empty() && time.is_some());
         if arrow.is_none() && !is_call && !is_event {
-            // These words are not keywords, so they can also name nodes.
+            // `frame`, `span` and `clock` are not in `KEYWORDS`, so they can also name nodes. They begin an annotation
+            // only if the line is no message, operation or event.
             return match (name.to_lowercase().as_str(), time) {
                 ("frame", None) => self.frame(),
                 ("span", None) => self.span(),

@@ -41,7 +41,7 @@ pub(super) fn words(request: &str, has_result: bool) -> Vec<&str> {
 
 fn key(word: &str) -> &str {
     let bare = word.trim_end_matches("<-").trim_end_matches(SIGNS);
-    // The bracket in `list<int>` belongs to the key.
+    // Keep the closing `>` of a key such as `list<int>`, although `>` is one of `SIGNS`.
     if bare.is_empty() || bare.contains('<') { value(word) } else { bare }
 }
 

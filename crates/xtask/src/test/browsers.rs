@@ -71,7 +71,7 @@ pub(super) fn firefox_stage(
         match tests_for_wasm(project).and_then(|tests| Ok((tests, tools::wasm_test_runner(project)?))) {
             Ok((mut tests, runner)) => {
                 tests.args(["--test", HASHES]);
-                // Cargo runs tests in their package's folder.
+                // The runner's path is relative to the tested package's folder, because cargo runs tests there.
                 tests.env(WASM_RUNNER, "node ../browser/wasm-runner.mjs").env("WASM_TEST_SERVER", runner);
                 counted(tools.configure(&mut tests))
             }

@@ -21,7 +21,7 @@ const WHOLE: (&str, &str) = ("LIGHTCONE_SWEEPS", "whole");
 
 /// The cargo profile of plain `cargo test`.
 const QUICK: &str = "test";
-/// The cargo profile for tests that compute for longer than it takes to optimise them.
+/// The optimised cargo profile, for tests that run so long that optimising saves more time than it costs.
 const OPTIMISED: &str = "heavy";
 
 /// Runs plain `cargo test`. Slow and heavy tests are filtered out, so that they do not count as skipped.
@@ -58,7 +58,8 @@ pub(super) fn write_golden_cases(project: &Project) -> StageResult {
     ]))
 }
 
-/// Builds the tests' `lightcone` with the page inside, and returns its path. Only the command line's crate is compiled again.
+/// Builds the `lightcone` binary of the optimised tests with the page embedded, and returns its path. Only
+/// `lightcone-cli` is compiled again.
 pub(super) fn tested_program(project: &Project) -> Result<PathBuf, Failure> {
     let mut build = workspace_tests(project, OPTIMISED);
     // Cargo builds a package's binary along with any of its integration tests.
@@ -71,14 +72,16 @@ pub(super) fn native_tests(project: &Project, scope: &[&str]) -> StageResult {
     counted(&mut cargo_test(project, scope))
 }
 
-/// Returns the command for the ignored tests and the whole sweeps. Further arguments select among them.
+/// Returns the command that runs the tests including the ignored ones, with `sweep_…` tests going through all their
+/// cases. The caller may append test filters.
 fn whole_tests(project: &Project, profile: &str) -> Command {
     let mut tests = workspace_tests(project, profile);
     tests.envs([WHOLE]).args(["--tests", "--", "--include-ignored"]);
     tests
 }
 
-/// Returns the command that tests every crate without Yew. Selecting other packages would change the features and force a rebuild.
+/// Returns the command that tests every crate that does not use Yew. A different selection of packages would change the
+/// libraries' features and force a rebuild.
 fn workspace_tests(project: &Project, profile: &str) -> Command {
     // The picture tests use librsvg if it is installed, and require it in CI.
     if let Err(missing) = system::get([Program::RsvgConvert]) {

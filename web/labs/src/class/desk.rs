@@ -26,7 +26,8 @@ pub struct Desk {
     pub refusal: Option<String>,
     /// Whether the reader has left the student's page for the lecturer's.
     pub is_setting: bool,
-    /// The number of files from which work was restored. A restore changes the storage that the student's page reads.
+    /// Counts the restores of the student's work from a file. Each changes the storage, which the student's page must
+    /// then read again.
     pub restores: u32,
 }
 
@@ -163,7 +164,7 @@ fn is_within(file: &Upload, path: &str) -> bool {
     file.path.strip_prefix(path).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
 }
 
-/// The name of the folder that holds all these files, if it is that of an exercise.
+/// The name of the one folder that holds all of `files`, if it is an exercise's folder.
 fn exercise_folder(files: &[Upload]) -> Option<&str> {
     let (name, _) = files.first()?.path.split_once('/')?;
     let has_task = files.iter().any(|file| file.path == format!("{name}/{}", FILES[0]));

@@ -1,4 +1,4 @@
-//! An exercise: its picture, its blanks and their marks.
+//! Shows an exercise: its diagram, the blanks to fill in, and which answers are right.
 
 use std::rc::Rc;
 

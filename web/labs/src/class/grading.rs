@@ -125,7 +125,7 @@ fn part_sign(has_failed: bool) -> Html {
     html! { <span class={classes!("part-sign", has_failed.then_some("failed"))}>{ if has_failed { "✗" } else { "✓" } }</span> }
 }
 
-/// A program's points in each part, and the result of each scenario.
+/// Renders a student's points in each part of a programming exercise, and the verdict on each test case.
 fn parts(grader: &Grader, table: &Table, (row, item): (usize, usize)) -> Option<Html> {
     let score = table.scores.get(row)?.get(item)?;
     let run = table.grades.rows[row].cells[item].run.as_deref().cloned();

@@ -14,12 +14,13 @@ use yew::prelude::*;
 use super::homework::Shared;
 
 const SLICE_MS: f64 = 50.0;
-/// A browser fires a hidden tab's timers at most once a second, so short slices would leave it idle.
+/// The length of a slice in a hidden tab. Browsers fire its timers at most once a second, so with short slices it would
+/// mostly be idle.
 const HIDDEN_SLICE_MS: f64 = 900.0;
 
 pub struct Table {
     pub grades: Grades,
-    /// By row and item.
+    /// Indexed first by the row in `grades`, then by the assignment's item.
     pub scores: Vec<Vec<Score>>,
     pub undecided: Vec<String>,
 }

@@ -42,7 +42,7 @@ thread_local! {
 #[derive(Clone, Properties, PartialEq)]
 pub struct PracticeStep {
     pub practice: Practice,
-    /// The step's place in its lab or lecture.
+    /// The step's index in its lab or lecture.
     pub step: usize,
     /// The current beat, if the step is being presented.
     pub beat: Option<StepBeat>,
@@ -50,7 +50,7 @@ pub struct PracticeStep {
     pub onsave: Callback<Drill>,
     pub mastery: Mastery,
     pub onattempt: Callback<Attempt>,
-    /// Whether it starts with a fresh question, and asks the missed cases first.
+    /// Whether the step ignores the saved drill, and first asks the kinds of question that the reader got wrong.
     pub is_review: bool,
 }
 
@@ -81,8 +81,8 @@ impl PracticeStep {
         }
     }
 
-    /// Returns the callback that marks the drill. Only its first check counts for mastery, and none counts during a
-    /// presentation.
+    /// Returns the callback for the button *Check*. Only the first check of a question counts for mastery, and none
+    /// counts during a presentation.
     fn checking(&self, drill: &UseReducerHandle<Drill>, case: &'static str, is_right: bool) -> Callback<()> {
         let practice = self.practice;
         // Another tab may have checked the same question.
@@ -103,7 +103,7 @@ enum Wanted {
     Practice(PracticeStep),
     Homework(UseReducerHandle<Progress>),
     Program(String),
-    /// A route of the practice page, and the number that ends it.
+    /// The practice page: its route, and the number at the end of the URL (see `practice::page`).
     Topics(String, usize, UseReducerHandle<Progress>),
 }
 
@@ -149,7 +149,8 @@ fn is_open() -> bool {
     matches!(Route::of(&Place::current()), Route::Homework)
 }
 
-/// Opens dropped entries with a folder among them. It is assumed to contain hand-ins or an exercise.
+/// Opens dropped items that include a folder. They are assumed to be hand-ins or an exercise, and go to the homework
+/// page.
 pub fn open_folder(entries: Vec<JsValue>) {
     spawn_local(async move { deliver(files::read_entries(entries).await) });
 }

@@ -17,7 +17,8 @@ pub fn address(scenario: Scenario) -> String {
     format!("{}#{}", dom::home(), link::fragment(&document))
 }
 
-/// The address of an exercise's start in the sandbox. Of a lecturer's own exercise, it carries the students' copy.
+/// The URL that opens an exercise's starter code in the sandbox. For a lecturer's own exercise, the URL includes the
+/// students' copy of that exercise.
 pub fn start_address(problem: &Problem, entry: &ProtocolEntry) -> String {
     let document = Document::from(problem.scenario(entry, &problem.start));
     format!("{}#{}", dom::home(), link::fragment(&document))

@@ -38,7 +38,7 @@ pub fn forget() {
 pub struct Props {
     pub grader: Shared<Grader>,
     pub progress: UseReducerHandle<Progress>,
-    /// Changes when a file has added to the storage.
+    /// Changes whenever work has been restored from a file into the browser's storage.
     pub restores: u32,
 }
 

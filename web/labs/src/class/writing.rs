@@ -80,8 +80,8 @@ pub fn Writing(props: &Props) -> Html {
             format!("{}\nlab {}{files}", head.trim_end(), dom::written(&event))
         })
     };
-    // Embedded files make the text long. Keep the field short, so that the note on who may receive the text stays in
-    // view.
+    // Embedded files make the assignment long. Keep the field short, so that the warning below it, not to give the
+    // lecturer's copy to students, stays in view.
     let most_rows = if Homework::carries_files(&text) { 9 } else { 20 };
     let read = Homework::read(&text);
     let homework = read.as_ref().ok();

@@ -18,7 +18,8 @@ pub fn review_page(key: String, review: Review, progress: UseReducerHandle<Progr
     html! { <question::Question {key} {review} {progress} /> }
 }
 
-/// Returns the ref for a page's heading, which takes the focus: the button that led here is gone.
+/// Returns the ref for a page's title, and focuses that on mount, because the button that led to the page no longer
+/// exists.
 #[hook]
 fn use_heading() -> NodeRef {
     let heading = use_node_ref();

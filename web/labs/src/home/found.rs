@@ -1,4 +1,4 @@
-//! The results of the search in the list of labs. They are a chunk.
+//! The search results on the list of labs. This code is a lazily loaded chunk.
 
 use lightcone_search::{Hit, Target};
 use lightcone_web::base::lazy;
@@ -9,7 +9,7 @@ use yew::prelude::*;
 use crate::home::card::{Card, Excerpt};
 use crate::reader::progress::Progress;
 
-/// The hits that a group shows at first.
+/// The number of hits that a group of results shows until the reader expands it.
 const FIRST_HITS: usize = 6;
 
 lazy::chunk! {

@@ -47,7 +47,7 @@ impl Drawn {
         let lanes = scene.run.trace().nodes().len().max(1) as f64;
         let lane_gap_px = ((ROOM.height - 70.0) / lanes).clamp(20.0, 110.0);
         scene.view = View { labels: Labels::None, state: Some(Vec::new()), lane_gap_px, ..scene.view };
-        // With many lanes, enlarge the picture at the same aspect ratio, so that they stay apart.
+        // With many lanes, enlarge the picture at the same aspect ratio, so that the lanes do not crowd together.
         let height = scene.framed(ROOM).0.across().max(ROOM.height);
         let (layout, frame) = scene.framed(Room { width: height * ROOM.width / ROOM.height, height, ..ROOM });
         Some(Rc::new(Drawn { layout, window: frame.window?, at: scene.playhead.at, run: scene.run }))

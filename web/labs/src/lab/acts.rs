@@ -74,12 +74,14 @@ pub fn use_acts(
         let (sandbox, known, helped) = (sandbox.clone(), known.clone(), helped.setter());
         Callback::from(move |()| {
             let answer = stage::answered(&known.lab, step);
-            // The answer's script entries may happen to solve the step's task.
+            // The script entries that show the answer may happen to solve the step's task, which must not count as the
+            // reader's work.
             helped.set(answer.scenario != *known.lab.scenario_of(step));
             sandbox.open_scene(&answer);
         })
     };
-    // The step whose picture shows a wrong answer. The next answer replaces that picture.
+    // The step, if any, for which the sandbox is illustrating a wrong answer. The reader's next answer replaces that
+    // scene.
     let mistaken_step = use_mut_ref(|| None);
     let onanswer = {
         let sandbox = sandbox.clone();

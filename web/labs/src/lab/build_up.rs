@@ -1,4 +1,5 @@
-//! Shows a step part by part: each press adds text, and plays the run to the next pause.
+//! Reveals a step's text part by part. The author marks *pauses* in the text. Each press of *Continue* shows the text
+//! up to the next pause, and plays the run that far.
 
 use std::rc::Rc;
 
@@ -21,12 +22,13 @@ pub struct BuildUp {
     pub step: usize,
     /// The number of text blocks before each pause.
     pauses: Vec<usize>,
-    /// Whether the reader skips the pauses, backwards too.
+    /// Whether the step is shown whole. *Back* then skips the pauses too.
     is_skipped: Store<bool>,
     divider: NodeRef,
 }
 
-/// A step that the reader has seen, or whose link carries a run, opens whole.
+/// Starts at the step's first part. Shows the whole step at once if the reader has seen it, or if the URL carries a
+/// run.
 #[hook]
 pub fn use_build_up(sandbox: &Actions, known: &LoadedLab, step: usize, is_seen: bool) -> BuildUp {
     let build_up = use_memo((known.clone(), step), |_| {
@@ -78,7 +80,7 @@ impl BuildUp {
             .then(|| html! { <hr ref={self.divider.clone()} class="latest-part" /> })
     }
 
-    /// Renders the button that skips the pauses, or returns to the first.
+    /// Renders the button that shows the whole step, or replays it from its first part.
     pub fn switch(&self) -> Option<Html> {
         let parts = self.player.count();
         let (count, label, part) = match self.pause() {

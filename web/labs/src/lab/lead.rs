@@ -1,4 +1,5 @@
-//! *Continue*: leads through a step's parts, question, task and explanation, and then out of the step.
+//! The button *Continue*. Its presses go through a step's text, question, task and explanation, and then leave the
+//! step.
 
 use std::rc::Rc;
 
@@ -104,7 +105,7 @@ impl Lead {
             return;
         }
 
-        // After a wrong answer, the reason for the right one is still unread.
+        // If the reader has given only wrong answers, submit the right one, so that they get to read its explanation.
         if !self.answers.is_empty()
             && let Some(answer) = self.missing_answer()
         {

@@ -31,7 +31,8 @@ pub fn use_remembering(sandbox: &Actions, known: &LoadedLab, own: Option<(usize,
         // Another scene may have opened since the last render, and `own` does not describe that one.
         let own = latest.borrow().filter(|&(_, scene)| scene == sandbox.scenes.get().count);
         if let Some((((step, helped), _), mut made)) = own.zip(sandbox.document()) {
-            // `document()` omits the selection. Save it if the step made it, because the step's text may refer to it.
+            // `document()` omits the selection. Save it if it is the one that the step opened with, because the step's
+            // text may refer to it.
             let selection =
                 sandbox.pick.get().filter(|&pick| Some(pick) == sandbox.view_state.get().opens.pick);
             made.view.extend(selection.map(Pick::option));

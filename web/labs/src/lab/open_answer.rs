@@ -40,7 +40,8 @@ pub fn OpenAnswer(props: &Props) -> Html {
     };
     let is_solved = answers.iter().any(is_right);
     let kind = of.prediction.as_ref().map(Prediction::kind).unwrap_or_default();
-    // After the first answer, a task needs the clicks for its edits.
+    // Clicks on the diagram point at an answer. If the step also has a task, that ends with the first answer, because
+    // the reader then needs to click to edit the run.
     let wants_clicks = kind.is_pointed() && !is_solved && (answers.is_empty() || of.task.is_none());
     let takes_clicks = !use_store(&props.sandbox.lecture).on && wants_clicks;
     let list = use_pointer(&props.sandbox, takes_clicks.then_some(kind), &input);
@@ -131,11 +132,12 @@ fn field(question: &Prediction, input: &UseStateHandle<String>, oncheck: &Callba
     }
 }
 
-/// Lists the marks, for the keyboard and for screen readers.
+/// Renders the diagram's marks as a dropdown, so that users of keyboards and screen readers can choose one without
+/// pointing.
 fn mark_list(marks: &[(String, String)], input: &UseStateHandle<String>, node: NodeRef) -> Html {
     let set = input.setter();
     let onchange = move |event: Event| set.set(event.target_unchecked_into::<HtmlSelectElement>().value());
-    // The reader may have stepped on, and pointed at a later mark.
+    // The chosen mark may be missing from `marks`: the reader can advance the playhead and click a later one.
     let is_unlisted = !input.is_empty() && marks.iter().all(|mark| mark.0 != **input);
     let unlisted = is_unlisted.then(|| ((**input).clone(), (**input).clone()));
     html! {
@@ -156,7 +158,7 @@ fn use_pointer(sandbox: &Actions, kind: Option<AnswerKind>, input: &UseStateHand
         });
         store.set(own.clone());
         move || {
-            // The next step's question may have taken over already.
+            // The next step's question may already have installed its own callback, which must stay.
             if *store.get() == own {
                 store.set(None);
             }

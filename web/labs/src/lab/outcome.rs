@@ -1,4 +1,5 @@
-//! Plays the run to the outcome of each edit in a task, and leads back to the picture in which the reader edits.
+//! After each edit for a task, plays the run to show what the edit led to. Also returns the reader to the scene in
+//! which they edit.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -37,9 +38,9 @@ struct Director {
     step: usize,
     is_solved: bool,
     attempt: Rc<Option<(Attempt, Document)>>,
-    /// The version for which the picture was last chosen.
+    /// The last version that `follow` has handled.
     handled: Rc<RefCell<Option<Version>>>,
-    /// The number of the scene in which an outcome is on the screen.
+    /// The sequence number of the scene that was opened to show an outcome.
     outcome_scene: Store<Option<u32>>,
 }
 
@@ -55,7 +56,7 @@ pub fn use_outcome(
     let doc = sandbox.doc.get();
     let is_solved = *verdict == Verdict::Done;
     let is_judged = (is_solved || matches!(verdict, Verdict::NotYet(_))) && !sandbox.lecture.get().on;
-    // The outcome of a miss could give away the answer to an open question.
+    // While a question is open, do not play a failed attempt: its outcome could give the answer away.
     let is_attempt = is_judged
         && (is_solved || !doc.quiz)
         && (!is_helped || sandbox.is_scene_edited())
@@ -97,7 +98,8 @@ impl Director {
         *self.outcome_scene.get() == Some(self.sandbox.scenes.get().count)
     }
 
-    /// Chooses the picture, if an edit has led to the version that was rendered.
+    /// If an edit has led to the `rendered` version, plays the run to its outcome, returns to the scene for editing, or
+    /// leaves the scene as it is.
     fn follow(&self, rendered: &Version) {
         let doc = self.sandbox.doc.get();
         let before = self.handled.replace(Some(rendered.clone()));

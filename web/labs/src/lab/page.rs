@@ -91,8 +91,8 @@ pub fn Page(props: &Props) -> Html {
     let outcome = use_outcome(sandbox, known, step, &verdict, *helped);
     let solved = (verdict == Verdict::Done).then(|| sandbox.clone());
     let is_first_visit = step == 0 && progress.labs().all(|id| *id == *known.id);
-    // In another site's frame, warn about storage on the first step visited, before the reader has work to move to a
-    // tab.
+    // In another site's iframe, stored work may be deleted. Warn on the first step visited, so that the reader can
+    // switch to a tab of its own before doing any work.
     let arrival_step = *use_memo((), |()| step);
     let warns_of_frame = !progress.is_unsaved() && step == arrival_step && is_in_foreign_frame();
     let tells_risk = !progress.is_unsaved()
@@ -128,7 +128,7 @@ pub fn Page(props: &Props) -> Html {
         Charts { step: (of, step), controls: &controls, now, ongo: acts.onspot.reform(Spot::Moment) };
     let has_wide_stage = !use_media(NARROW);
     let staged = (has_wide_stage && shown.is_none()).then(|| charts.on_stage(!is_asked && is_over)).flatten();
-    // A search reports in a panel, which a phone keeps in its sheet.
+    // A search shows its result in a panel. On a phone the panels are in the sheet of controls, so open that.
     let sheet = visit.has_sheet.clone();
     let onspot = acts.onspot.reform(move |spot| {
         if !has_wide_stage && matches!(spot, Spot::Search(_)) {
@@ -332,8 +332,8 @@ fn changed(known: &LoadedLab, step: usize, made: Option<&Document>, onagain: &Ca
 }
 
 /// Returns refs for the lab's title and the step's heading. After navigation, focuses the title if a lab opens at its
-/// first step, and the heading otherwise, so that reading starts there. The initial page load moves no focus, and
-/// neither does a key on *Continue*, so that the reader can press it again.
+/// first step, and the heading otherwise, so that reading starts there. The initial page load moves no focus. If the
+/// reader pressed *Continue* with the keyboard, the focus stays there for the next press.
 #[hook]
 fn use_headings(step: usize, has_navigated: bool) -> (NodeRef, NodeRef) {
     let (title, heading) = (use_node_ref(), use_node_ref());

@@ -95,8 +95,8 @@ pub fn Prediction(props: &Props) -> Html {
     }
 }
 
-/// Lets the digits answer an open question while the returned list of its choices is visible. The question takes all digits,
-/// so that a typo does not switch the sandbox's view.
+/// Lets the number keys pick a choice of an open question. Returns a ref for the list of choices: the keys work only
+/// while it is visible. Digits without a choice are consumed too, so that a typo does not switch the sandbox's view.
 #[hook]
 fn use_number_keys(sandbox: &Actions, open: Option<&Question>, choose: Callback<(usize, String)>) -> NodeRef {
     let list = use_node_ref();

@@ -49,7 +49,7 @@ pub fn Share(props: &Props) -> Html {
 #[derive(Clone, Properties, PartialEq)]
 struct ContentProps {
     shared: Props,
-    /// Changes with each opening, so that the link gets the current playhead and view.
+    /// Changes each time the popover opens, so that the link is rebuilt with the current playhead and view.
     opening: u32,
 }
 

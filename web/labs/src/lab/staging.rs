@@ -81,7 +81,8 @@ pub fn use_stage(
         if mine.is_none() || !differs(known, *step, &opening) {
             helped.set(false);
         }
-        // An answered question opens on its answer, unless the step has a task or the reader has edited the run.
+        // If the reader has already answered the step's question, open the scene that shows the answer, unless the step
+        // has a task or the reader has edited the run.
         if question.is_some() && knows && task.is_none() && !differs(known, *step, &opening) {
             let answer = stage::answered(lab, *step);
             helped.set(differs(known, *step, &answer));

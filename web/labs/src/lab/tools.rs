@@ -1,11 +1,12 @@
-//! A task's tools. The style sheet hides the sandbox's other buttons until the reader asks for them.
+//! The sandbox buttons that a task needs, called its *tools*. The style sheet hides the other buttons until the reader
+//! asks for them.
 
 use lightcone_labs::{Lab, Tool};
 use yew::prelude::*;
 
 use crate::step::prose::marked;
 
-/// The value of the page's `data-tools`. Without one, all buttons are shown.
+/// The names of a step's tools, for the page's attribute `data-tools`. With `None`, all buttons are shown.
 pub fn names(lab: &Lab, step: usize) -> Option<String> {
     let names: Vec<&str> = lab.tools(step)?.iter().map(|tool| tool.name).collect();
     Some(names.join(" "))

@@ -1,4 +1,5 @@
-//! Measures which pieces of a step's text have been in sight, and scrolls to the first that has not.
+//! Tracks which *pieces* of a step's text (paragraphs, list items, table rows and so on) have been on the screen, and
+//! scrolls to the first that has not.
 
 use std::cell::RefCell;
 
@@ -8,17 +9,17 @@ use web_sys::Element;
 use crate::base::viewport::text;
 
 const PIECES: &str = "h1, h2, h3, p, li:not(.choices > li), pre, summary, tr, figcaption, .lab-chart, .choice, .control-row, .answer-row, .row";
-/// Elements that have a box, but are not for reading.
+/// Selects the elements that take up space in the layout, but that the reader need not read.
 const IGNORED: &str =
     ".unseen, .build-up, .keeping, .prediction > .small, .lab-chart *, details:not([open]) :not(summary)";
-/// Pieces that are best read together, if they fit.
+/// Selects the containers whose pieces are scrolled into view together, if they fit.
 const GROUPS: &str = ".ask, .lab-controls, .table, .recap";
 
-/// The room above a piece that was scrolled to.
+/// The gap left above a piece after scrolling to it.
 const MARGIN_PX: f64 = 8.0;
 /// Allows for rounded scroll positions.
 const SLACK_PX: f64 = 1.5;
-/// The part of a tall piece that stays in sight from one page to the next.
+/// When paging through a piece that is taller than the window: the fraction of the window's height that is shown again.
 const OVERLAP: f64 = 0.15;
 
 #[derive(PartialEq)]
@@ -76,7 +77,8 @@ impl Unread {
 }
 
 impl Piece {
-    /// The position to read on from in a window of this height, or `None` if all of the piece has been in sight.
+    /// The y coordinate to scroll to the top of a window of this height, so that the reader sees more of the piece.
+    /// `None` if all of it has been in sight.
     fn unseen_top(&self, height: f64) -> Option<f64> {
         let rect = self.element.get_bounding_client_rect();
         if self.seen_px + SLACK_PX >= rect.height() {

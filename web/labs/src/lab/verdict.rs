@@ -45,7 +45,8 @@ pub fn judge(lab: &Lab, step: usize, task: &Task, made: Option<(&Scenario, &Run)
     if feedback.is_empty() {
         return Verdict::Done;
     }
-    // The entries that an answer has added are not the reader's changes.
+    // A choice of the step's question may add script entries. A run with one of those shows that answer, and is not the
+    // reader's attempt.
     let choices = lab.steps.get(step).and_then(|step| step.prediction.as_ref()).map(|it| &it.choices);
     if choices.into_iter().flatten().flat_map(|choice| &choice.given).any(|it| made.script.contains(it)) {
         return Verdict::Elsewhere;

@@ -10,7 +10,8 @@ use lightcone_web::state::code;
 
 use crate::base::course::{self, LoadedLab, describe_refusal};
 
-/// Fetches all items, and returns their beats between a title and an end. An item that fails becomes a slide that says why.
+/// Fetches all items, and returns their beats, with a title slide before them and a closing slide after. An item that
+/// fails to load becomes a slide with the error.
 pub async fn load(lecture: &Lecture) -> Vec<Beat> {
     let mut beats = vec![Beat::words(&lecture.title, "")];
     for item in &lecture.items {

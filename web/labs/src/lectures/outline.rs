@@ -82,7 +82,7 @@ pub fn Outline(props: &Props) -> Html {
     use_effect_with(is_mine, {
         let (set, before) = (lecture.setter(), before.setter());
         move |&is_mine| {
-            // Follow edits from other tabs, and clear the undo state, which would overwrite them.
+            // Adopt edits from other tabs. Also clear the undo state, because an undo would overwrite those edits.
             let follow = move |event: &Event| {
                 let key = js_sys::Reflect::get(event, &"key".into()).ok().and_then(|key| key.as_string());
                 if let (Some(mine::KEY), Ok(lecture)) = (key.as_deref(), read(MINE)) {

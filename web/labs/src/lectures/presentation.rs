@@ -61,7 +61,7 @@ fn Presentation(PresentationProps { address, beats }: &PresentationProps) -> Htm
             let audience = player.actions.lecture.get();
             audience.window.inspect(|number| keep::set(NOTES, &number.to_string()));
             if audience.on {
-                // A press adds no entry to the browser's history, so Back leaves the lecture.
+                // Replace the URL without adding a history entry, so that the browser's Back button leaves the lecture.
                 let _ = window().location().replace(&href(address, Some(spot_of(player))));
             } else {
                 go(&href(address, None));

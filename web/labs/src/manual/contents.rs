@@ -15,11 +15,12 @@ pub(super) fn contents(manual: &Manual, open: &str, details: NodeRef) -> Option<
         html! { <><@{format!("h{}", section.level)}>{ section.heading.clone() }</@><ul>{ for entries }</ul></> }
     };
 
-    // A part is a section with its subsections. The part for contributors has no page here.
+    // Group each section with its subsections. Drop the groups that link to no page of this site, such as the one for
+    // contributors.
     let parts = index.sections.get(1..)?.chunk_by(|_, next| next.level > 2);
     let parts = parts.filter(|part| part.iter().any(|section| !listed(manual, index, section).is_empty()));
 
-    // On a phone the list stands above the text, so a choice folds it.
+    // On a phone the list of pages is above the text, so collapse it once the reader has chosen a page.
     let onclick = move |_| {
         if let Some(details) = details.cast::<Element>().filter(|_| matches(NARROW)) {
             let _ = details.remove_attribute("open");

@@ -126,7 +126,7 @@ impl<'a> Renderer<'a> {
             }
             Some(fragment) => {
                 let theme = if self.dark { "dark" } else { "light" };
-                // The service worker then gives the frame the same build as this page.
+                // With `build` in its URL, the iframe gets the same build as this page from the service worker.
                 let build = document().document_element().and_then(|page| page.get_attribute("data-build"));
                 let src = format!("../?embed&theme={theme}&build={}#{fragment}", build.unwrap_or_default());
                 html! { <iframe loading="lazy" title={caption.clone()} allow="fullscreen" {src} /> }

@@ -82,7 +82,7 @@ fn Reader(Props { route }: &Props) -> Html {
     }
 }
 
-/// Headings get a prefix, because the page has ids of its own.
+/// The DOM id of a heading. The prefix prevents clashes with the app's other ids.
 fn element_id(heading: &str) -> String {
     format!("manual-{}", anchor(heading))
 }

@@ -17,13 +17,13 @@ pub struct Drill {
     /// Whether this exercise has been checked before, so that a further check says nothing about mastery.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_counted: bool,
-    /// The time of the reader's last change, or 0. A merge keeps the later drill.
+    /// The time of the reader's last change, or 0. When progress is merged, the drill that changed later wins.
     pub changed_ms: u64,
 }
 
 pub enum DrillAction {
     Answer(Vec<String>),
-    /// The flag says whether the answer counts for mastery.
+    /// Checks the answers. The flag says whether this check counts for mastery.
     Mark(bool),
     /// Starts afresh with this seed.
     Open(u32),
@@ -47,7 +47,8 @@ impl Reducible for Drill {
     }
 }
 
-/// Includes the kind and size, because another version of the lab may have another exercise at this step.
+/// The key under which a step's drill is stored. It includes the exercise's kind and size, because another version of
+/// the lab may have another exercise at this step.
 pub fn key(lab: &str, step: usize, practice: Practice) -> String {
     format!("{lab} {step} {} {}", practice.name(), practice.size())
 }

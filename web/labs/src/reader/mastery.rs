@@ -1,11 +1,12 @@
-//! The cases of each exercise that the reader has mastered or missed.
+//! The cases of each exercise that the reader has mastered or got wrong. A *case* is one kind of question within an
+//! exercise (`docs/contributing/practice-cases.md`).
 
 use std::collections::BTreeMap;
 
 use lightcone_labs::Practice;
 use serde::{Deserialize, Serialize};
 
-/// The only case of an exercise on a sketch.
+/// The name of the case for exercises on a random diagram, which have only one.
 pub const SKETCH: &str = "A fresh diagram";
 
 /// The number of right answers in a row that make up for a miss. One is not enough: it might merely repeat the
@@ -19,19 +20,19 @@ pub enum Level {
     Mastered,
 }
 
-/// By the exercise's name and the case's name, with a space between them.
+/// A record for each case tried. The key is the exercise's name, a space, and the case's name.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Mastery(BTreeMap<String, Record>);
 
-/// A merge keeps the later record.
+/// The reader's standing in one case. When progress is merged, the record that changed later wins.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 struct Record {
     changed_ms: u64,
-    /// The right answers still needed.
+    /// The number of right answers still needed to master the case.
     owed: u8,
 }
 
-/// The first check of one question.
+/// The result of the reader's first press of *Check* on one question.
 #[derive(Clone, Copy, Debug)]
 pub struct Attempt {
     pub practice: Practice,

@@ -334,7 +334,7 @@ impl Progress {
                 .any(|done| !done.answered.is_empty() || !done.solved.is_empty() || !done.edits.is_empty())
     }
 
-    /// The number of questions that both have answered, and differently at first.
+    /// The number of questions that are answered in both `self` and `other`, but with different first answers.
     pub fn differing_first_answers(&self, other: &Progress) -> usize {
         let in_lab = |(id, ours): (&String, &Done)| {
             let theirs = other.of(id);

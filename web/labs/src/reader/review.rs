@@ -8,10 +8,11 @@ use crate::reader::progress::Progress;
 use crate::reader::standing;
 use crate::reader::way::Course;
 
-/// Begins the route of a question in the review of a single lab.
+/// The route prefix for reviewing a single lab's questions, as in `#again/paxos/single/3`.
 const AGAIN: &str = "again";
 
-/// A question that is asked again. Its route says where the review returns to: `#course/end/paxos/single/3`.
+/// A missed question that is asked again. Its route begins with that of the page to return to:
+/// `#course/end/paxos/single/3` returns to `#course/end`.
 #[derive(Clone, Copy, PartialEq)]
 pub struct Review {
     /// `None` if only this lab is reviewed.

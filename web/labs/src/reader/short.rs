@@ -21,8 +21,9 @@ pub(crate) const PARTS: [(&str, std::ops::Range<usize>); 5] = [
     ("In production", 14..15),
 ];
 
-/// Joins or leaves the short course after a navigation. A look at another lab or page is a side trip: the reader leaves
-/// only by going on from the end of such a lab to its next one.
+/// Updates whether the reader follows the short course, after a navigation. Opening the course or one of its labs joins
+/// it. Merely visiting a lab outside the course does not leave it: the reader leaves only by going from that lab's last
+/// step to the lab after it.
 pub fn follow(from: &Place, to: &Place) {
     let Place::Lab { id, .. } = to else { return };
     if leaves(from, to) {

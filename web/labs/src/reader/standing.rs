@@ -25,7 +25,7 @@ impl Standing {
             return Standing::Open;
         }
 
-        // Release 0.1 stored no answers, so a lack of wrong ones proves nothing.
+        // Require at least one success: release 0.1 stored no answers, so its progress has no wrong ones either.
         let has_success = done.right_answers() > 0 || !done.solved.is_empty();
         let has_gap = missed(lab, done).next().is_some() || unmet(lab, done).next().is_some();
         if has_success && !has_gap { Standing::Solved } else { Standing::Finished }

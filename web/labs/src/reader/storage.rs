@@ -1,4 +1,4 @@
-//! The homework in the browser's storage. What the browser refuses stays in memory, so that it can still be exported.
+//! Stores homework in the browser. If a write fails, the text stays in memory, so that it can still be exported.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -19,7 +19,7 @@ pub fn stored(key: &str) -> Option<String> {
     UNSAVED.with_borrow(|unsaved| unsaved.get(key).cloned()).or_else(|| texts::get(key))
 }
 
-/// `None` removes the key. Returns whether the browser has taken the change.
+/// Stores `text`, or with `None` removes the key. Returns whether the browser's storage accepted the change.
 pub fn store(key: &str, text: Option<&str>) -> bool {
     let is_saved = keep::browser()
         .is_some_and(|it| text.map_or_else(|| it.remove_item(key), |text| it.set_item(key, text)).is_ok());

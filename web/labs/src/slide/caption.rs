@@ -86,21 +86,23 @@ fn name(beat: StepBeat) -> &'static str {
     }
 }
 
-/// The step's whole text. A question or a task refers to it, so it stays visible until the answer or the solution.
+/// Renders the step's text for a slide. It stays visible while the question or the task is posed, because those refer
+/// to it.
 fn prose(lab: &Lab, (place, first_step): (usize, usize), beat: StepBeat, pause: Option<usize>) -> Html {
     let step = &lab.steps[place];
     let opens_step = step.beats().first() == Some(&beat);
     if !opens_step && !matches!(beat, StepBeat::Ask | StepBeat::Goal) {
         return html! { <div hidden=true /> };
     }
-    // While a step builds up, a slide has only the latest part.
+    // If pauses divide the step's text, a slide shows only the text since the previous pause.
     let earlier = pause.unwrap_or(step.pauses().len()).checked_sub(1).filter(|_| beat == StepBeat::Tell);
     if earlier.is_some() {
         let latest = &step.prose_until(pause)[step.prose_until(earlier).len()..];
         return html! { <div class="caption-prose">{ unlinked(latest) }</div> };
     }
 
-    // The class has seen the opening paragraphs. It needs them again only to recall a rule that is switched off.
+    // Show the lab's opening paragraphs at the first presented step. Repeat them later only if the step runs a variant,
+    // to remind the audience which rule is switched off.
     let has_intro = place == first_step || lab.scenario_of(place).params.contains_key(VARIANT);
     let intro = if has_intro { intro(lab, place, first_step) } else { Vec::new() };
     html! {
@@ -171,7 +173,8 @@ fn choices(question: &Prediction, right: Option<&[bool]>) -> Html {
     }
 }
 
-/// The author's words on the solution, or else its script.
+/// Describes the solution of a step's task: the author's explanation if there is one, or else a line for each script
+/// entry.
 fn deeds(known: &LoadedLab, step: usize) -> Vec<String> {
     let task = known.lab.steps.get(step).and_then(|step| step.task.as_ref());
     let Some(task) = task.filter(|task| !task.solution.is_empty()) else { return Vec::new() };

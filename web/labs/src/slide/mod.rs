@@ -64,7 +64,8 @@ pub fn Slide(props: &SlideProps) -> Html {
         },
         Content::Story(story) => {
             let stop = &story.stops[beat.press];
-            // The keys j and l may have moved the playhead away from the stop.
+            // The keys j and l may have moved the playhead away from this beat's moment, where its prepared caption
+            // applies.
             let is_at_stop = stop.document.playhead.is_some_and(|at| at.at == doc.now.at);
             let (first, more) = match stop.says.split_first().filter(|_| is_at_stop) {
                 Some((first, more)) => (first.clone().into(), more.join(" ")),
@@ -169,7 +170,8 @@ pub fn use_presenter_window(
     use_channel(lecture.window, presenter_state, execute);
 }
 
-/// The beat's notes. A later question about a lab's first run also gets the opening paragraphs, which set that run up.
+/// The presenter's notes for a beat. If a later step asks a question about the lab's first run, they include the lab's
+/// opening paragraphs, which introduce that run.
 fn notes(beat: &Beat) -> Vec<String> {
     let mut notes = beat.notes(&code::loaded());
     if let Some(beat) = beat.in_lab().filter(|beat| beat.step > 0) {

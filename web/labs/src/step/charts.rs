@@ -25,12 +25,14 @@ pub struct Charts<'a> {
 }
 
 impl Charts<'_> {
-    /// Renders the charts whose `(is_after, place)` equals `place`. A phone's stage has no room for them.
+    /// Renders the charts that belong at `place` in the text, given as `(is_after, place)`. This is for phones, which
+    /// have no space for charts below the diagram.
     pub fn in_text(&self, place: (bool, usize)) -> Option<Html> {
         self.with_note(|chart| (chart.is_after, chart.place) == place)
     }
 
-    /// Renders the charts below the diagram. Those that follow the question or task wait for `shows_after`.
+    /// Renders the charts below the diagram. Those that come after the step's question or task appear only if
+    /// `shows_after`.
     pub fn on_stage(&self, shows_after: bool) -> Option<Html> {
         self.with_note(|chart| shows_after || !chart.is_after)
     }

@@ -33,7 +33,7 @@ struct Moved {
     step: usize,
     settings: Vec<usize>,
     last: usize,
-    /// The point of a chart whose cause the sandbox shows.
+    /// Set while the sandbox explains a point of a chart: that point's run, and the time span that explains its value.
     cause: Option<(Scenario, Cause)>,
 }
 
@@ -56,7 +56,8 @@ pub struct Controls {
     /// The scenario that the current settings produce. Updated as soon as a slider moves, whereas the sandbox is
     /// debounced.
     pub scenario: Rc<Scenario>,
-    /// Shows the cause of a chart's point in the sandbox. `None` returns to the run of the current settings.
+    /// Shows in the sandbox the part of a run that explains a chart's point. `None` returns to the run of the current
+    /// settings.
     pub oncause: Callback<Option<(Scenario, Cause)>>,
     pub shows_cause: bool,
 }

@@ -76,7 +76,8 @@ fn handle(event: &KeyboardEvent, sandbox: &Actions, execute: &Callback<PlayerCom
     let answer = |number| sandbox.requests.send(Request::Answer(number));
     let has_answered =
         !presenting && !sandbox.preferences.get().keyless && event.key().parse().is_ok_and(answer);
-    // On a detour the sandbox has its own keys, except those that concern the whole lecture.
+    // During a detour, leave the keys to the sandbox, except those that end the presentation or open the presenter
+    // window.
     let is_ours = |order: &PlayerCommand| {
         sandbox.detour().is_none() || matches!(order, PlayerCommand::Present | PlayerCommand::Notes)
     };

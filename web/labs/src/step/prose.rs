@@ -27,7 +27,7 @@ pub struct ProseRenderer<'a> {
     /// The terms that are still to be explained.
     terms: RefCell<Vec<&'static Term>>,
     has_links: bool,
-    /// The step whose asides are folded away.
+    /// The step that the prose belongs to. The blocks that it marks as asides are rendered collapsed.
     step: Option<&'a Step>,
 }
 
@@ -88,7 +88,7 @@ impl<'a> ProseRenderer<'a> {
             Inline::Text(text) => self.text(text),
             Inline::Code(text) if self.has_links && text.starts_with(EXPLORE) => search(text, self.onspot),
             Inline::Code(text) => html! { <code translate="no">{ text }</code> },
-            // A link without words marks a pause.
+            // A link without text is the author's marker for a pause (see `lab/build_up.rs`), and renders nothing.
             Inline::Link { content, .. } if content.is_empty() => Html::default(),
             Inline::Emphasis(content) => html! { <em>{ self.inlines(content) }</em> },
             Inline::Strong(content) => html! { <strong>{ self.inlines(content) }</strong> },

@@ -1,10 +1,10 @@
-//! Spares a component the rendering of markup that has not changed.
+//! Memoises markup, so that a component need not render it again while it is unchanged.
 
 use std::rc::Rc;
 
 use yew::prelude::*;
 
-/// Calls `render`, and compares its result with the page, only when `key` changes.
+/// Caches the markup from `render`. It is rebuilt, and diffed by Yew, only when `key` changes.
 #[hook]
 pub fn use_html<K, F>(key: K, render: F) -> Html
 where

@@ -19,7 +19,7 @@ impl<T> Handle<T> {
         Handle { value: store.get(), store: store.clone() }
     }
 
-    /// A handle that shows another value than the store has.
+    /// Returns a handle to the same store that holds `value` instead. The store is unchanged.
     #[must_use]
     pub fn with(&self, value: T) -> Handle<T> {
         Handle { value: Rc::new(value), store: self.store.clone() }

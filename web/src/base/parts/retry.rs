@@ -12,7 +12,7 @@ use crate::base::fetch::fetched;
 use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
 
-/// A context by which a route says, in one sentence, what a reload keeps.
+/// A Yew context in which a route supplies a sentence that tells the reader what work survives a reload.
 #[derive(Clone, PartialEq)]
 pub struct ReloadNote(pub Callback<(), &'static str>);
 

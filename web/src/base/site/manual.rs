@@ -155,7 +155,7 @@ impl Manual {
         target_of(&format!("{name}#{section}")).or_else(|| Some((target_of(name)?.0, section)))
     }
 
-    /// Returns the sections that have all words. Those with the words in their heading come first.
+    /// Returns the sections that contain all of `words`. Those with all of them in their heading come first.
     pub(crate) fn find(&self, words: &str) -> Vec<Found> {
         let Some(first) = words.split_whitespace().next().filter(|_| words.len() > 1) else {
             return Vec::new();

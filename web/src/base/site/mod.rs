@@ -9,7 +9,7 @@ use crate::base::icons::{Sign, icon};
 
 /// The fragment of the default sandbox.
 pub const SANDBOX: &str = "#raft?tidy&nodes=3&p.noop=false&view.state=%5B%22term%22,%22voted%22,%22log%22%5D";
-/// The query that asks for the welcome in a tab that has a stored run.
+/// The URL query that shows the welcome page even in a tab that has a stored run.
 pub(crate) const WELCOME: &str = "?welcome";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -34,7 +34,7 @@ pub fn links(here: Option<Area>) -> Html {
     ];
     let link = |(area, name, href): (Area, &'static str, String)| {
         let is_here = here == Some(area);
-        // Within the sandbox, its link would replace the reader's run.
+        // On the sandbox's page, disable the link to the sandbox: following it would replace the reader's run.
         let href = (!is_here || area != Area::Sandbox).then_some(href);
         html! { <a {href} aria-current={is_here.then_some("page")}>{ name }</a> }
     };
@@ -46,7 +46,7 @@ pub fn links(here: Option<Area>) -> Html {
     }
 }
 
-/// The same links behind one button, where a diagram needs the room.
+/// Renders `links` as a dropdown menu, for pages on which the diagram needs the space.
 pub fn menu(here: Area) -> Html {
     html! {
         <details class="site-menu">

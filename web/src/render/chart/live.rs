@@ -54,8 +54,8 @@ struct Stage {
     source: (Rc<Chart>, Rc<Scenario>),
 }
 
-/// Computes and renders a chart. After a change, the previous plot stays until the new one has partial results, and
-/// its lines then remain faintly.
+/// Computes and renders a chart. After a change, the previous plot stays until the new one has partial results. The
+/// previous lines are then drawn faintly with the new ones.
 #[component]
 pub fn LiveChart(props: &LiveChartProps) -> Html {
     style::adopt_file(CSS);
@@ -98,7 +98,7 @@ pub fn LiveChart(props: &LiveChartProps) -> Html {
         let (job, oncause, own) = (stage.job.clone(), props.oncause.clone(), props.scenario.clone());
         let oncause = Callback::from(move |cause: Cause| {
             let (scenario, oncause) = (job.borrow().scenario(cause.run), oncause.clone());
-            // The page's own run is already traced.
+            // The chart's base run is already traced for the diagram, so it needs no excerpt.
             if scenario == *own {
                 return oncause.emit((scenario, cause));
             }

@@ -21,7 +21,7 @@ pub struct Playhead {
     pub at: Ns,
     /// Whether data after the playhead is hidden.
     pub hides: bool,
-    /// Receives the time of a click that opens no point.
+    /// Receives the simulated time that was clicked, if the click hit no point with a cause to show.
     pub ongo: Callback<Ns>,
 }
 
@@ -34,7 +34,7 @@ pub struct PlotViewProps {
     pub text_px: f64,
     #[prop_or_default]
     pub playhead: Option<Playhead>,
-    /// A note below the axis. It concerns the end of the run, so it is hidden along with the future.
+    /// A note below the axis. It concerns the end of the run, so it is hidden whenever data after the playhead is.
     #[prop_or_default]
     pub note: Option<String>,
 }

@@ -45,7 +45,7 @@ impl Content {
         }
     }
 
-    /// The index of the last step that has a document of its own.
+    /// The index of a lab's last step. 0 for a run, whose steps all share one document.
     pub fn last_step(&self) -> usize {
         if let Content::Lab(_, lesson) = self { lesson.beats.len() - 1 } else { 0 }
     }

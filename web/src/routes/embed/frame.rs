@@ -187,7 +187,7 @@ fn use_opening(
                 return fail(SUPERSEDED.to_owned());
             }
 
-            // A deck's step is a slide, and its number is not known yet.
+            // In a deck, `step` is a slide's index. It cannot be clamped yet, because the slides are not built.
             let step = if options.deck { step } else { step.min(content.last_step()) };
             match content.open(number, if options.deck { 0 } else { step }, &options) {
                 Ok(first) => {

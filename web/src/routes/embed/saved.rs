@@ -32,7 +32,7 @@ pub fn restore(player: &Player<dyn Sequence>, text: &str) -> Option<()> {
     let document = link::from_link(parts.next()?).ok()?;
     let history = keep::history_from(parts.next()?)?;
 
-    // Each step of a lab has a run of its own, which is the origin of the edits.
+    // Each step of a lab has its own run, and the saved edits were made to that run, so open the step first.
     if !player.sequence.keeps_edits() && player.index() != index {
         player.go(index);
     }

@@ -244,12 +244,13 @@ fn execute(ask: Ask, player: &Player<dyn Sequence>) {
     }
 }
 
-/// Whether the next step would drop the reader's edits.
+/// Whether the reader is in a what-if: they have edited the run, and going to another step would discard their edits.
 fn is_what_if(player: &Player<dyn Sequence>) -> bool {
     !player.sequence.keeps_edits() && player.actions.doc.get().can_undo()
 }
 
-/// Answers the requests that need no render.
+/// Handles the host's requests that can be answered at once, without waiting for a render. `None` leaves the reply
+/// until after the next render.
 fn reply(ask: Ask, player: &Player<dyn Sequence>, caption: Caption<'_>) -> Option<Notice> {
     match ask {
         Ask::Figure => {

@@ -1,4 +1,5 @@
-//! A what-if in an embedded lab or deck: the clicker follows the reader's run, and the step's number stays.
+//! A *what-if*: the reader's own changes to the run of an embedded lab or deck. Meanwhile, *Next* and *Back* move
+//! through the changed run, and the embed's step number does not change.
 
 use yew::prelude::*;
 

@@ -88,7 +88,8 @@ pub fn attempt(lab: &Lab, step: usize, made: &Scenario) -> Option<(Attempt, Docu
     Some((attempt, document))
 }
 
-/// Builds a document that shows the reader's run in the step's own picture, widened to hold `playhead`.
+/// Builds a document that shows the reader's run, `made`, in the step's opening view. The focus's time span is widened
+/// to include `playhead`.
 pub fn editing(lab: &Lab, step: usize, made: &Scenario, playhead: Key) -> Document {
     let document = staged(lab, step, made, |scenes| {
         let mut scene = scenes.opening(step, made, false)?;

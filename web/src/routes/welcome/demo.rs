@@ -81,7 +81,7 @@ pub fn Demo(&Props { narrow, dark }: &Props) -> Html {
 fn execute(command: Command, actions: &Actions) {
     match command {
         Command::Search => dom::focus(".site-search input"),
-        // These need the whole window, so the run moves to the sandbox.
+        // These commands need the whole window, so open the demo's run in the full sandbox.
         Command::Present
         | Command::Notes
         | Command::Aside

@@ -13,7 +13,8 @@ use crate::base::lazy::{self, Lazy, LazyProps};
 use crate::base::{dom, site, style};
 use crate::routes::address;
 
-/// The state of the welcome's entry in the browser's history, so that Back returns to it.
+/// The `history.state` that marks the welcome page's history entry, so that the browser's Back button shows that page
+/// again.
 const MARK: &str = "welcome";
 
 lazy::chunk! {

@@ -55,7 +55,8 @@ fn follow_address(enter: &Enter) {
     if address::scenario_at_start().is_none_or(|scenario| chunk::is_here(&scenario)) {
         enter.emit(());
     } else {
-        // The page's start loads the protocol's code, and reports a failure.
+        // The protocol's code is not loaded. Reload the page, since its startup fetches that code and reports any
+        // failure.
         let _ = window().location().reload();
     }
 }

@@ -68,7 +68,7 @@ impl Trial {
         if let Some(fault) = self.fault {
             script.push(serde_json::from_str(fault).map_err(|bad| bad.to_string())?);
         }
-        // Heartbeats are rare, so that none crosses the write.
+        // Make heartbeats rare, so that none crosses the write's messages in the diagram.
         let params = json!({
             "noop": false, "heartbeat_interval": "200ms", "client_timeout": "1s",
             "election_timeout_min": "300ms", "election_timeout_max": "600ms",
@@ -100,7 +100,8 @@ mod tests {
 
     #[wasm_bindgen_test(unsupported = test)]
     fn each_run_shows_what_its_caption_says() {
-        // The nodes that get an answer, lose a message, and become leader within the scene.
+        // For each run, within its displayed time span: the node at the first answer, at the first lost message, and at
+        // the first new leader. "" means that there is none.
         let expected = [["c1", "", ""], ["c1", "C", "C"], ["", "B", ""], ["c1", "B", ""]];
         for (trial, expected) in std::iter::once(&HEALTHY).chain(&FAULTS).zip(expected) {
             let scenario = trial.document().expect("a document").scenario;

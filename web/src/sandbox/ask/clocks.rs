@@ -1,5 +1,5 @@
-//! *By the clocks*: the button, and the picture that replaces the diagram and shifts each lane to its own clock's
-//! readings.
+//! *By the clocks*: the button, and the picture that replaces the diagram and draws each event at the time that its
+//! node's clock showed.
 
 use lightcone_diagram::by_clocks;
 use lightcone_sim::ask::Question;

@@ -22,7 +22,7 @@ use crate::state::picture::MAX_NODES;
 use crate::state::run::is_same_run;
 use crate::state::view_state::{ViewAction, ViewState};
 
-/// The size of the type where horizontal lanes have room for it.
+/// The minimum font size when time runs from left to right.
 const TEXT_PX: f64 = 14.0;
 
 /// A run may end right after the change, so the comparison goes at least this far beyond the playhead.
@@ -68,8 +68,8 @@ impl Actions {
     }
 }
 
-/// The changes whose endings can be compared. Empty before the first edit (except in a run of moves), in a quiz, which
-/// must not show how the run ends, and if the run is recorded or has too many nodes for a story.
+/// The changes whose endings can be compared. Empty in a quiz, which must not show how the run ends, and if the run is
+/// recorded or has too many nodes for a story. Also empty before the first edit, unless the scenario consists of moves.
 fn changes(doc: &OpenDocument) -> Vec<(String, Value)> {
     let is_edited = doc.history().past.iter().any(|it| !is_same_run(&it.scenario, &doc.scenario));
     let has_story = !is_recorded(&doc.scenario) && doc.run.nodes().len() <= MAX_NODES;
@@ -77,8 +77,8 @@ fn changes(doc: &OpenDocument) -> Vec<(String, Value)> {
 }
 
 pub(super) fn offer(actions: &Actions) -> Option<Html> {
-    // In a run of moves with a fault, offer the button without calling `changes`, which would replay the moves at every
-    // step.
+    // In a run of moves with a fault, assume that there are endings to compare. Calling `changes` to find out would
+    // replay the moves at every step of the playhead.
     let doc = actions.doc.get();
     let is_fault = |entry: &Entry| {
         !matches!(
@@ -164,7 +164,7 @@ pub(super) fn pane(label: &'static str, node: NodeRef, scene: Option<Scene>) -> 
     }
 }
 
-/// The sentence, and the choice between the two runs.
+/// The sentence that compares the two endings, and buttons such as *Undo it*.
 #[component]
 fn Verdict() -> Html {
     let actions = use_actions();

@@ -1,4 +1,5 @@
-//! Questions to the run: the buttons beside the caption, and the answer that takes the caption's place.
+//! The questions that a reader can ask about the run, such as *Why?*. Their buttons are beside the caption, and an
+//! answer replaces the caption.
 
 pub mod clocks;
 pub mod endings;
@@ -33,8 +34,8 @@ impl Actions {
         self.view_state.dispatch(ViewAction::Ask(Some(question)));
     }
 
-    /// Keeps a failure's evidence in sight. If the failure is an unanswered call and the playhead is at it, also asks
-    /// why the call has no answer.
+    /// Stores a failure's evidence in the view state, so that the diagram draws its events. If the failure is an
+    /// unanswered call and the playhead is at the failure, also asks why the call has no answer.
     pub(super) fn show_evidence(&self, evidence: Rc<Evidence>) {
         let doc = self.doc.get();
         let is_at_failure = doc.now == evidence.symptom && evidence.is_of(&doc.scenario);
@@ -61,7 +62,7 @@ impl Actions {
         !is_recorded(&self.doc.get().scenario) && !self.has_open_question()
     }
 
-    /// Asks about the selection, or else about the present.
+    /// Asks *Why?* about the selected event or message. Without a selection, asks about the state at the playhead.
     pub fn ask_why(&self) {
         let subject = match *self.pick.get() {
             Some(Pick::Event(id)) => Subject::Event(id),
@@ -73,7 +74,8 @@ impl Actions {
         }
     }
 
-    /// Asks why, if the click is on a count or on a call. Returns whether it has asked.
+    /// Asks *Why?* about the event or call behind a clicked cell of a state picture, or about a clicked call in a
+    /// story. Returns whether it has asked.
     pub fn ask_at(&self, click: &MouseEvent) -> bool {
         let doc = self.doc.get();
         let is_cell =
@@ -159,7 +161,8 @@ pub fn AnswerLine(props: &AnswerLineProps) -> Html {
         return line(sentence, html! { <>{ order::clock_switch(&actions) }{ close }</> });
     }
 
-    // A lab's own text explains its scene, so there the reader asks only about a mark.
+    // A lab's own text explains its scene, so in a lab, offer *Why?* and *Which came first?* only for a mark that the
+    // reader has selected.
     let has_subject = !actions.config.arranges_views || pick.is_some() && pick != view_state.opens.pick;
     let why = (has_subject && actions.can_ask_why()).then(|| {
         let actions = actions.clone();

@@ -1,4 +1,5 @@
-//! Which came first? The choice of two events, and the legend of their bands.
+//! *Which came first?*: lets the reader choose two events to compare, and shows the legend of the bands that shade an
+//! event's causal past and future.
 
 use lightcone_diagram::{Layer as LayerData, Layout, Stamps, Target};
 use lightcone_sim::ask::{Answer, Question};
@@ -19,7 +20,8 @@ use crate::state::shown::Plan;
 use crate::state::view_state::ViewAction;
 
 impl Actions {
-    /// Whether the picture can show an order.
+    /// Whether *Which came first?* can be asked. It needs a diagram of a single run's messages, and no open lab
+    /// question.
     fn can_ask_order(&self) -> bool {
         let doc = self.doc.get();
         let picture = Picture::of(&doc, &self.view_state.get());
@@ -34,7 +36,8 @@ impl Actions {
         Some(id)
     }
 
-    /// Makes the selected event the first of a pair, or the second of the open pair.
+    /// Starts a comparison with the selected event. If one is already open, the selected event becomes its second
+    /// event.
     pub fn ask_order(&self) {
         if let Some(id) = self.selected_event().filter(|_| self.can_ask_order()) {
             self.ask(Question::Order(self.view_state.get().pair().map_or(id, |(first, _)| first), id));
@@ -48,7 +51,8 @@ impl Actions {
         let first = open.or(self.selected_event().filter(|_| event.shift_key()));
         let Some(first) = first.filter(|_| self.can_ask_order()) else { return false };
 
-        // An arrowhead or a lane may lie over the dot that is meant.
+        // An arrowhead or a lane may cover the event's dot that the reader aimed at, so prefer an event near the
+        // pointer.
         let place = place(pane, f64::from(event.client_x()), f64::from(event.client_y()));
         let near = place.and_then(|(x, y)| layout.nearest(&*self.doc.get().run.session(), x, y, NEAR));
         let ((Some(Target::Event(second)), _) | (_, &Click::Pick(Some(Pick::Event(second))))) = (near, click)
@@ -60,7 +64,7 @@ impl Actions {
     }
 }
 
-/// The button that begins a pair with the reader's selection.
+/// The *Which came first?* button, which starts a comparison with the selected event.
 pub(super) fn offer(actions: &Actions) -> Option<Html> {
     actions.selected_event().filter(|_| actions.can_ask_order())?;
     let actions = actions.clone();
@@ -100,7 +104,7 @@ pub struct LegendProps {
     pub edges: Edges,
 }
 
-/// Stays in sight while the diagram scrolls.
+/// The legend of the bands of causal past and future. It stays within the viewport while the diagram scrolls.
 #[component]
 pub fn Legend(LegendProps { plan, layers, answer, edges }: &LegendProps) -> Html {
     let edges = *use_store(edges);

@@ -21,7 +21,7 @@ fn focus(cause: &Cause) -> Option<Focus> {
 pub fn cause_document(scenario: &Scenario, cause: &Cause) -> Document {
     let mut document = Document::from(scenario.clone());
     document.playhead = Some(Key::end_of(cause.to));
-    // Warped time would cut the wait short.
+    // Use the true time scale: the warped one compresses idle time, and would make the request's wait look short.
     document.view.insert("scale".to_owned(), "true".into());
     let focus = focus(cause).and_then(|focus| serde_json::to_value(focus).ok());
     document.view.extend(focus.map(|focus| ("focus".to_owned(), focus)));

@@ -35,7 +35,7 @@ pub struct StripProps {
     pub text_px: f64,
 }
 
-/// A chart with its controls, which stay the same while the playhead moves.
+/// A chart with its title and controls. None of them depends on the playhead.
 struct Framed {
     head: Html,
     title: String,

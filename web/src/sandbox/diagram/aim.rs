@@ -1,4 +1,5 @@
-//! The strips that ask at which node to call, crash or skew. A click on a lane answers, and so does the node's button.
+//! The strips below the diagram that ask the reader to choose a node for a call, a crash or a clock skew. The reader
+//! clicks the node's lane, or its button in the strip.
 
 use std::rc::Rc;
 

@@ -51,7 +51,7 @@ pub fn clicked(actions: &Actions, click: Click, event: &MouseEvent) {
         Click::Pick(Some(Pick::Message(id))) if doc.scenario.has_moves() && is_open(id) => {
             actions.pop.set(Some(Pop::Message(id, at)));
         }
-        // A presentation has no panel that could offer to drop the message.
+        // A presentation hides the message's panel, so open a menu from which the message can be dropped.
         Click::Pick(Some(Pick::Message(id))) if actions.lecture.get().on && doc.is_story() => {
             actions.pop.set(Some(Pop::Message(id, at)));
         }
@@ -92,7 +92,7 @@ pub fn meaning(session: &dyn Session, layout: &Layout, node: &NodeRef, event: &M
             _ => Click::Menu(id, Some(time_at(layout, (x, y)))),
         };
     }
-    // The playhead's line covers the event that it has just reached.
+    // The playhead's line is drawn over the event at the playhead, so give a click on the line to the nearest mark.
     if target == Some(Target::Now) {
         let near = place.and_then(|(x, y)| layout.nearest(session, x, y, NEAR));
         return near.and_then(|near| click_on(trace, near)).unwrap_or(Click::Nothing);

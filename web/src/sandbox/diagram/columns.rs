@@ -1,4 +1,5 @@
-//! A story's columns in the pane: the buttons over their headings, sliding back, and the motion when they move.
+//! Interaction with a story's columns: the buttons over their headings, sliding the board back to earlier episodes, and
+//! the animation when columns move.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -41,7 +42,8 @@ pub struct Columns {
     actions: Actions,
 }
 
-/// The board returns to the present when the playhead moves or the run changes.
+/// Tracks the episode that the reader has slid back to or asked about. Sliding is undone when the playhead moves or the
+/// run changes.
 #[hook]
 pub fn use_columns(
     doc: &OpenDocument,
@@ -123,8 +125,8 @@ impl Columns {
         }
     }
 
-    /// Whether the reader has slid the board back to an earlier episode. If not, a strip between columns stands for the
-    /// episodes that a failure's story leaves out.
+    /// Whether the reader has slid the board back to an earlier episode. This decides the meaning of a `Fold::Strip`
+    /// after the first column: the later episodes if so, and otherwise the episodes that a failure's story leaves out.
     fn has_slid_back(&self) -> bool {
         self.telling.is_some_and(|telling| telling.unfolded.is_some())
     }
@@ -144,7 +146,8 @@ impl Columns {
         self.trail[..self.trail.len().saturating_sub(1)].to_vec()
     }
 
-    /// Slides the board, once the pane has scrolled to its start.
+    /// Returns a wheel handler that slides the board to earlier or later episodes. It slides back only once the pane
+    /// has scrolled to its start.
     pub fn onwheel(&self, plan: Option<Plan>, node: &NodeRef) -> Option<Callback<WheelEvent>> {
         let Plan(layout) = plan.filter(|_| self.telling.is_some())?;
         let columns = self.clone();
@@ -169,14 +172,14 @@ pub fn is_on_folded_count(event: &MouseEvent) -> bool {
     event.target_dyn_into::<Element>().is_some_and(|mark| mark.matches(".folded-count") == Ok(true))
 }
 
-/// Switches from the story to all messages while the reader inspects a folded mark, a consistency verdict or an edit's
-/// light cone. A mark that is folded only after it was selected does not cause the switch.
+/// Switches from the story to all messages while the reader inspects a mark that the story omits, a consistency verdict
+/// or an edit's light cone. If the story drops a mark only after it was selected, the story stays.
 #[hook]
 pub fn use_inspection(props: &PaneProps, plan: Option<Plan>, is_clicked: bool) {
     let store = use_actions().view_state;
     let run = props.doc.run.clone();
-    // Count a clicked or latest event as visible even without a mark of its own, because a band or a bar may stand for
-    // it.
+    // Count a clicked or latest event as visible even if the story draws no mark for it, because a band or a bar may
+    // represent it.
     let is_in_sight = is_clicked || props.pick == props.doc.last_event().map(Pick::Event);
     let has_overlay = props.marks.is_some() || props.doc.changed() == Some(true);
     let applies = !props.fixed && plan.is_some() && props.view_state.story == Some(true);
@@ -218,7 +221,7 @@ fn move_columns(pane: &Element, old: &Layout, new: &Layout) -> Option<()> {
     let first = pairs.next()?;
     let (was, is) = pairs.next_back().unwrap_or(first);
 
-    // A board that slides moves as one piece, which also spares the browser from laying its texts out again.
+    // When the board slides, shift it without scaling. This also spares the browser from laying the texts out again.
     let slides = first.0.from != first.1.from;
     let factor =
         if slides { 1.0 } else { ((was.to - first.0.from) / (is.to - first.1.from)).clamp(0.5, 2.0) };

@@ -1,4 +1,4 @@
-//! Moves dragged script entries to other times while preserving their meaning.
+//! Changes the start or the end of a script entry that is dragged. The start never passes the end.
 
 use lightcone_sim::ids::EntryId;
 use lightcone_sim::scenario::{Action, Entry, Scenario};

@@ -7,7 +7,7 @@ use crate::sandbox::diagram::inbox::HasInboxes;
 use crate::sandbox::diagram::pane::{Pane, PaneProps};
 
 lazy::chunk! {
-    /// Takes the props of the whole run's pane.
+    /// Takes the same props as the ordinary `Pane`, with the whole run.
     pub static FOG: fog(PaneProps) = |props| html! { <FogPane ..props.clone() /> };
 }
 

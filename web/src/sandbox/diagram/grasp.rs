@@ -229,7 +229,8 @@ fn clock(node: NodeId, pull: &Pull, session: &dyn Session, scenario: &Scenario, 
     }
 }
 
-/// Proposes a partition between the lanes that the drag covers and the rest. A line between two lanes divides them.
+/// Proposes a partition between the lanes that the drag covers and the rest. A drag along the gap between two lanes
+/// splits the nodes at that gap.
 fn partition(pull: &Pull, layout: &Layout, scenario: &Scenario, now: Key) -> Option<Proposal> {
     let (low, high) = ordered_px(pull.from.across, pull.to.across);
     let is_long = (pull.to.along - pull.from.along).abs() >= LONG;
@@ -249,7 +250,8 @@ fn partition(pull: &Pull, layout: &Layout, scenario: &Scenario, now: Key) -> Opt
         return None;
     }
 
-    // A story draws nothing beyond the playhead, so a partition there would leave no mark.
+    // A story draws nothing beyond the playhead, so a partition that started later would be invisible. Start it at the
+    // playhead instead.
     let (from, to) = ordered(snapped(layout, pull.from.along), snapped(layout, pull.to.along));
     let is_now = scenario.has_moves() || !layout.columns().is_empty() && (is_line || from >= now.at);
     let until = (is_long && !is_now).then_some(to);

@@ -1,4 +1,5 @@
-//! *Choose the next message*: the waiting messages stand at their receivers' lanes, as buttons.
+//! *Choose the next message*: shows each waiting message as a button at its receiver's lane. The buttons at one lane
+//! form a *stack*. A stack that is too tall *folds* its oldest messages into one button.
 
 use std::rc::Rc;
 
@@ -22,11 +23,12 @@ use crate::state::doc::{Intervention, OpenDocument};
 use crate::state::shown::Plan;
 use crate::state::{gesture, words};
 
-/// The width for a button's text, the height of its lines, and its padding and margin, in text sizes. See `inbox.css`.
+/// The width of a button's text, the height of a line of it, and the button's padding plus margin, all in em. See
+/// `inbox.css`.
 const TEXT_WIDTH: f64 = 11.5;
 const LINE: f64 = 1.2;
 const PADDING: f64 = 0.75;
-/// The room between *Time out* and the first stack, and between two stacks, in text sizes.
+/// The gap between the *Time out* button and the first stack, and the gap between two stacks, in em.
 const HEADER: f64 = 0.4;
 const GAP: f64 = 0.5;
 /// The least height of a button, for a mouse and for a finger.
@@ -87,7 +89,8 @@ struct Message {
 }
 
 impl Message {
-    /// The lane at which it stands, unless it is folded away.
+    /// The receiver, at whose lane the message's button is shown. `None` if the message would change nothing: such
+    /// messages share the menu “no effect”.
     fn lane(&self) -> Option<NodeId> {
         (!self.is_futile).then_some(self.to)
     }
@@ -96,7 +99,7 @@ impl Message {
         self.label.split(' ').next().unwrap_or_default()
     }
 
-    /// The button's height, in text sizes.
+    /// The button's height, in em.
     fn height(&self) -> f64 {
         let length = width(&self.label, 1.14) + width(&self.route, 1.0) + 0.3;
         (length / TEXT_WIDTH).ceil() * LINE + PADDING
@@ -132,7 +135,7 @@ fn grouped<'a, T>(values: impl Iterator<Item = (&'a str, T)>) -> Vec<(&'a str, V
     groups
 }
 
-/// The buttons at one lane. Lengths are in text sizes.
+/// The buttons at one lane. Lengths are in em.
 struct Stack<'a> {
     node: NodeId,
     lane: f64,
@@ -172,7 +175,7 @@ fn stacks<'a>(
     let stack = |node: NodeId| {
         let messages: Vec<_> = messages.iter().filter(|message| message.lane() == Some(node)).collect();
         let can_start = if node.is_client() {
-            // An author's scene has no buttons for calls.
+            // An author's scene has no call buttons below the diagram, so offer a call at the lane of each idle client.
             actions.config.arranges_views
                 && session.trace().lane(node)?.ops.last().is_none_or(|op| op.returned.is_some())
         } else {
@@ -200,7 +203,8 @@ fn stacks<'a>(
 /// which is acceptable because each button names its receiver. If a stack is pushed beyond `end`, returns the index of
 /// the stack that must fold a message.
 fn pack(stacks: &mut [Stack<'_>], end: f64) -> Option<usize> {
-    // The stacks from `first` on push each other.
+    // `first` is the latest stack that was not pushed down by the one above it. Folding an earlier stack would not move
+    // the current one up.
     let (mut free, mut first) = (HEADER + stacks.first()?.row, 0);
     for place in 0..stacks.len() {
         let stack = &mut stacks[place];
@@ -237,7 +241,8 @@ fn Inboxes(InboxesProps { doc, plan: Plan(layout) }: &InboxesProps) -> Html {
 
     let mut end = 0.0;
     let lane = |stack: Stack<'_>| {
-        // Margins rather than positions, so that a stack that is taller than estimated covers no other.
+        // Place the stacks with margins rather than absolute positions, so that a stack that is taller than estimated
+        // pushes the next one down instead of covering it.
         let style = format!(
             "--margin: {}em; --height: {}em; --lane: {}em",
             stack.top - end,
@@ -343,7 +348,7 @@ fn starters(actions: &Actions, doc: &OpenDocument, node: NodeId, flow: Flow) -> 
     html! { <li class="inbox-starters">{ call }{ timer }</li> }
 }
 
-/// A listener that shows where these messages came from.
+/// Returns a listener that draws a line to each of these messages' buttons from the point at which it was sent.
 fn pointing<E: 'static>(onpoint: &Callback<Vec<MsgId>>, ids: Vec<MsgId>) -> Callback<E> {
     onpoint.reform(move |_: E| ids.clone())
 }

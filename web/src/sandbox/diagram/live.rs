@@ -1,4 +1,5 @@
-//! The sandbox's default view: state at the lanes' ends, larger text, and the last event strongest.
+//! The sandbox's default view, called *live*: it shows the nodes' state at the lanes' ends, uses larger text, and
+//! emphasises the last event.
 
 use lightcone_diagram::{AUTO_STATE, Flow, View};
 use lightcone_sim::recorded::is_recorded;
@@ -11,10 +12,12 @@ use crate::state::actions::use_actions;
 /// A run with more nodes shows their state only on request.
 pub const MAX_NODES: usize = 32;
 const TEXT_PX: f64 = 14.0;
-/// The height in px that each lane, and each of the two margins, needs for `TEXT_PX`.
+/// The text grows to `TEXT_PX` only if the pane has this many px of height for each lane, and for a margin above and
+/// below.
 const LANE_PX: f64 = 58.0;
 
-/// Makes the view live, unless an author has arranged it, it is fitted to the window, or the pane is one of two.
+/// Applies the live view's defaults. A story always gets them. Other pictures do not if an author has arranged the
+/// view, it has a focus or is zoomed to fit, two runs are compared, or the run is recorded or has too many nodes.
 #[hook]
 pub fn use_live(props: &PaneProps, view: View, size: Option<(f64, f64)>) -> View {
     let has_inboxes = use_context::<HasInboxes>() == Some(HasInboxes(true));
@@ -29,7 +32,7 @@ pub fn use_live(props: &PaneProps, view: View, size: Option<(f64, f64)>) -> View
     }
     let mut view = View { state: view.state.or_else(|| Some(vec![AUTO_STATE.to_owned()])), ..view };
     view.hide_future |= has_inboxes;
-    // A story hides spare clients, and draws the others close together.
+    // Count only the servers in a story, because it hides unneeded clients and draws the other clients close together.
     let lanes = if doc.is_story() { usize::from(doc.scenario.nodes) } else { nodes };
     if view.flow == Flow::LeftToRight && size.is_some_and(|size| size.1 >= (lanes + 2) as f64 * LANE_PX) {
         view.text_px = view.text_px.max(TEXT_PX);

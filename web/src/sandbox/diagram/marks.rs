@@ -55,7 +55,8 @@ pub struct SpokenProps {
     pub words: AttrValue,
     /// The selection's position in the diagram's body.
     pub at: Option<(f64, f64)>,
-    /// Scrolls only if the selection is out of sight, to keep a clicked mark under the pointer or a scene in its frame.
+    /// Whether to scroll only if the selection is out of sight, and not merely near the edge. This keeps a clicked mark
+    /// under the pointer, and a scene where its author framed it.
     #[prop_or_default]
     pub holds_still: bool,
     pub onstep: Callback<KeyAction>,
@@ -122,7 +123,8 @@ fn visible_size(element: &Element, flow: Flow, gutter: f64) -> (f64, f64) {
     if flow == Flow::LeftToRight { (wide - gutter, high) } else { (wide, high - gutter) }
 }
 
-/// Scrolls a mark out from under a panel, which takes room at the right or below. Keeps the mark's near end in sight.
+/// Scrolls a mark back into sight after a panel has shrunk the pane from the right or from below. If a message's arrow
+/// does not fit, its left or upper end stays visible.
 fn uncover(element: &Element, layout: &Layout, session: &dyn Session, pick: Pick) -> Option<()> {
     let start = layout.mark_at(session.trace(), selected(pick))?;
     let end = match pick {
@@ -165,7 +167,7 @@ pub struct MarksProps {
     pub pick: Option<Pick>,
     /// Whether the mark was selected by a click.
     pub is_clicked: bool,
-    /// The pane's size, if a panel has taken room since the mark was selected.
+    /// The pane's size, if a panel has shrunk it since the mark was selected.
     pub shrunk: Option<(f64, f64)>,
 }
 
@@ -196,7 +198,8 @@ fn Marks(props: &MarksProps) -> Html {
         let session = props.doc.run.session();
         let mark = props.pick.map(selected);
         let words = mark.map(|mark| layout.describe(&*session, mark, until)).unwrap_or_default();
-        // Each layout of a scene scrolls to the scene's start, which may hide the clicked mark.
+        // A clicked mark is already in sight, so it needs no position to scroll to. A scene is the exception: each new
+        // layout scrolls to the scene's start, which may hide the mark.
         (
             words,
             mark.filter(|_| !props.is_clicked || layout.window().is_some())

@@ -100,8 +100,8 @@ pub fn LaneMenu(props: &LaneMenuProps) -> Html {
                 { timer_buttons(&actions, &*props.run.session(), node, now, when) }
             </div>
             { sees }
-            // Start expanded in a lab, whose text may mention any of these buttons. An embed has neither that text nor
-            // the room.
+            // Start expanded in a lab, whose text may mention any of these buttons. An embedded diagram has no such
+            // text, and too little space.
             <details class="menu-rest" open={actions.config.arranges_views && !actions.config.fills_window}>
                 <summary>{ "More" }</summary>
                 <div class="menu-life">
@@ -233,8 +233,8 @@ pub fn clock_form(
     };
     let drift = |percent: i64| Action::clock(node, None, Some(percent * 10_000));
     let offsets = [(-500, "−0.5 s"), (0, "true"), (200, "+0.2 s"), (1_000, "+1 s")];
-    // At +200 %, a Raft follower times out between two heartbeats, but not before its votes return. On the
-    // tidy network, it takes +500 %.
+    // With its clock at +200 %, a Raft follower times out between two heartbeats, but not again before the votes for it
+    // return. On the default network of a run of moves, this needs +500 %.
     let drifts = [
         (-90, "−90 %"),
         (-30, "−30 %"),

@@ -1,6 +1,8 @@
-//! At *One message*, a dot travels along the message's arrow, and the nodes' state waits for it.
+//! Animates the button *One message*: a dot travels along the message's arrow, and the nodes' displayed state changes
+//! only when the dot arrives.
 //!
-//! The playhead moves at once, and the picture is drawn once. So no press is lost, and nothing is laid out again.
+//! The playhead moves at once, and the picture is drawn only once, before the animation. So quick presses of the button
+//! all count, and the animation needs no new layout.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -22,7 +24,7 @@ use crate::state::actions::Actions;
 
 const TRAVEL_MS: u32 = 320;
 
-/// The attribute of the sandbox while messages travel. It hides the marks of their arrival.
+/// An attribute that is set on the sandbox's root while dots travel. It hides the marks of the messages' arrival.
 const TRAVELLING: &str = "data-travelling";
 
 /// Dropping it ends the motion.
@@ -31,7 +33,7 @@ struct Motion {
     messages: Vec<MsgId>,
     replies: Vec<MsgId>,
     dots: Vec<Element>,
-    /// The shapes of the replies.
+    /// The shapes of `replies`, which are hidden until the dots arrive.
     hidden: Vec<Element>,
     /// `None` until the dots have started.
     end: Option<Timeout>,

@@ -83,7 +83,7 @@ pub struct PaneProps {
     /// Whether this is the second pane of a comparison, which has no toolbar of its own.
     #[prop_or_default]
     pub fixed: bool,
-    /// Whether a step's viewport is independent of how the reader reached it.
+    /// Whether the viewport at each position of the playhead is the same however the reader got there.
     #[prop_or_default]
     pub steady: bool,
 }
@@ -111,7 +111,7 @@ pub fn Pane(props: &PaneProps) -> Html {
     let failure = (*failure).as_deref();
     if let Some(failure) = failure {
         failure.keep_in(&mut view);
-        // The evidence needs the room that larger type would take.
+        // Undo the live view's larger text, to leave space for the failure's evidence.
         view.text_px = props.text_px;
     }
     let (flow, overview) = (view.flow, view.overview);
@@ -365,7 +365,8 @@ pub fn Pane(props: &PaneProps) -> Html {
 fn use_toolbar(props: &PaneProps, overview: bool) -> Html {
     let actions = use_actions();
     let &PaneProps { ref doc, ref view_state, pick, options_open, steady, .. } = props;
-    // Only the results of a search depend on the playhead.
+    // The toolbar depends on the playhead only through search results, so put the document in the memo key only during
+    // a search.
     let searched = (!view_state.search.text.is_empty()).then(|| doc.clone());
     let key = (actions.clone(), doc.run.clone(), doc.changed(), searched, view_state.clone());
     use_html((key, pick, [options_open, overview, steady]), || {

@@ -59,7 +59,8 @@ pub fn use_plan(run: &Run, view: View, space: Option<Space>) -> Option<Plan> {
     (*plan).clone()
 }
 
-/// Lays the view's focus out on the board once, and reveals it up to the playhead. `None` if the board cannot show it.
+/// Lays out the view's focus as a board. The layout is computed once, and then revealed up to the playhead. `None` if a
+/// board cannot show the focus.
 #[hook]
 pub fn use_board_plan(
     doc: &OpenDocument,
@@ -78,9 +79,9 @@ pub fn use_board_plan(
     (*plan).clone()
 }
 
-/// Lays out the story up to the playhead. Each layout builds on the previous one, which the reader has seen. If the
-/// pane `is_steady`, a step back starts afresh instead, so that a step always looks the same. Layouts for *Why?* and
-/// *Which came first?* are not built on, so the earlier board returns when the answer closes.
+/// Lays out the story up to the playhead. Each layout starts from the previous one, which the reader has seen. If the
+/// pane `is_steady`, a step back starts afresh instead, so that a step always looks the same. A layout made for *Why?*
+/// or *Which came first?* is not remembered, so the earlier board returns when the answer closes.
 #[hook]
 pub fn use_story_plan(
     doc: &OpenDocument,

@@ -1,7 +1,7 @@
 //! Keeps the diagram still under the pointer when a click selects a mark.
 //!
-//! The selection opens a panel, which takes room from the pane. The pane keeps the layout for its former size until
-//! something else, such as the run or the playhead, changes. A story keeps its width for as long as the panel is open.
+//! The selection opens a panel, which shrinks the pane. The pane keeps the layout for its former size until something
+//! else, such as the run or the playhead, changes. A story keeps its width for as long as the panel is open.
 
 use gloo::utils::document_element;
 use lightcone_sim::order::Key;
@@ -21,7 +21,7 @@ pub(super) struct Room {
     pub size: Option<Size>,
     /// Whether a click in this pane made the selection.
     pub is_clicked: bool,
-    /// The pane's size, if it has lost room since the selection was made and the picture is still the same.
+    /// The pane's size, if the pane has shrunk since the selection was made and still shows the same picture.
     pub shrunk: Option<Size>,
     /// Call this before a click selects a mark.
     pub onpick: Callback<Pick>,
@@ -31,8 +31,8 @@ pub(super) struct Room {
 struct Before {
     size: Size,
     window: Size,
-    /// The values whose change ends the frozen layout: (run, playhead, jump count, opened-link count, whether zoom to
-    /// fit is on).
+    /// The pane keeps its former layout until one of these changes: the run, the playhead, `OpenDocument::gone`,
+    /// `ViewState::replaced`, and whether zoom to fit is on.
     picture: (Run, Key, u32, u32, bool),
 }
 
@@ -56,7 +56,7 @@ pub(super) fn use_room(
         let (node, clicked, before) = (node.clone(), clicked.clone(), before.clone());
         move |&(pick, measured)| {
             clicked.borrow_mut().take_if(|clicked| Some(*clicked) != pick);
-            // The measured size lags a frame behind the closing panel.
+            // When the panel closes, `measured` lags a frame behind. Keep the former size until it has caught up.
             let is_over = |_: &mut Before| pick.is_none() && node.cast().as_ref().map(size_of) == measured;
             if before.borrow_mut().take_if(is_over).is_some() {
                 redraw.force_update();
@@ -69,7 +69,8 @@ pub(super) fn use_room(
     let is_clicked = pick.is_some() && *clicked.borrow() == pick;
     // The measured size lags a frame behind the opening panel too.
     let at_pick = use_memo(pick, |_| (measured, picture.clone()));
-    // After a slow render, the smaller size may come before the selection does.
+    // After a slow render, the pane may be measured as smaller before `pick` changes. So prefer the size that was
+    // recorded at the click.
     let at_click = before.borrow().as_ref().filter(|_| is_clicked).map(|before| before.size);
     let former = at_click.or(at_pick.0.filter(|_| at_pick.1 == picture));
     let shrunk = measured.filter(|now| former.is_some_and(|former| now.0 < former.0 || now.1 < former.1));

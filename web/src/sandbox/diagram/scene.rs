@@ -34,7 +34,8 @@ pub struct Staged {
 }
 
 impl Staged {
-    /// The clients that a scene hides come back when the reader leaves it, or calls from one of them.
+    /// The nodes to hide. A client that a scene hides reappears when the reader leaves the scene, or makes a call from
+    /// that client.
     pub fn hidden_nodes(&self, doc: &OpenDocument, view_state: &ViewState) -> Set<NodeId> {
         let has_called = |node: NodeId| {
             let mut added = doc.scenario.script.iter().filter(|entry| !doc.origin.script.contains(entry));
@@ -47,15 +48,15 @@ impl Staged {
     }
 }
 
-/// Returns the scene of the lesson's current beat, or else of the document. The focus applies while the playhead is in
-/// its time span, extended to include the opening position.
+/// Returns the scene of the lesson's current beat, or else of the document. The scene's focus applies while the
+/// playhead is within the focus's time span. That span is extended to include the moment at which the scene opened.
 #[hook]
 pub fn use_scene(doc: &OpenDocument, view_state: &ViewState) -> Staged {
     let (focus, state) = match doc.scene() {
         Some(scene) => (Some(scene.focus.clone()), scene.state.clone()),
         None => (view_state.focus_for(doc), view_state.view.state.clone()),
     };
-    // An edit does not begin another scene.
+    // Identify the scene by its focus before any edit, so that an edit does not count as a new scene.
     let unedited = doc.scene().map(|scene| &scene.focus).or(view_state.view.focus.as_ref());
     let scene = (doc.number, view_state.replaced, unedited.cloned());
     let first = use_memo(scene.clone(), |_| doc.now.at);

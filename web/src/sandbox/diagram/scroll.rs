@@ -30,7 +30,7 @@ const NEAR_END: f64 = 0.92;
 
 /// The fraction of the viewport given to the past while the future is hidden.
 const PAST: f64 = 0.6;
-/// The least fraction of a live viewport that shows the past.
+/// In a live view, the minimum fraction of the viewport that lies before the playhead.
 const MIN_PAST: f64 = 0.25;
 /// The margin in px before a link's start time.
 const LEAD: f64 = 12.0;
@@ -39,7 +39,7 @@ const AIR: f64 = 6.0;
 /// Half the width of the playhead's time label, in text heights. This margin keeps the label clear of the lane heads.
 const CLOCK: f64 = 3.2;
 
-/// The room after the playhead for the messages that wait to be chosen, in text heights.
+/// The space after the playhead for the buttons of *Choose the next message*, in text heights.
 const WAITING: f64 = 15.4;
 
 /// The position to keep fixed in the viewport when the layout changes.
@@ -58,13 +58,13 @@ pub struct Anchor {
     pub gone: Option<(u32, Key)>,
     /// The scroll offset at which `now` was measured.
     pub offset: f64,
-    /// The visible length of the time axis at that time, in px.
+    /// The visible length of the time axis when `now` was measured, in px.
     pub room: f64,
     /// Whether the reader has scrolled or zoomed a live view. The view then stops following the playhead, until, for
     /// example, the playhead moves out of it.
     pub is_panned: bool,
     pub was_playing: bool,
-    /// Whether the playhead decided `offset`, rather than the reader or a link.
+    /// Whether `offset` results from following the playhead, rather than from the reader's scrolling or from a link.
     pub follows: bool,
 }
 
@@ -81,7 +81,7 @@ pub struct Playing {
     /// Whether the viewport depends only on the playhead's target, not on the previous viewport, so that a revisited step
     /// looks the same.
     pub steady: bool,
-    /// Whether waiting messages stand after the playhead.
+    /// Whether the buttons of waiting messages are shown after the playhead.
     pub has_inboxes: bool,
 }
 
@@ -175,7 +175,7 @@ pub fn use_scroll(
     Viewport { window: ahead.or(*seen), edges, anchor, onmove }
 }
 
-/// Slides a story aside when a panel takes room from the pane, so that the playhead stays in sight.
+/// Scrolls a story when a panel shrinks the pane, so that the playhead stays in sight.
 #[hook]
 pub fn use_slide_aside(node: &NodeRef, story: Option<Plan>, playing: Playing) {
     let size = use_size(node);
@@ -205,7 +205,7 @@ fn use_edges(
         let to = from + room(&element, flow, layout.pinned());
         let is_away = layout.view().is_live() && !sees_playhead(&element, &anchor.borrow(), &layout);
 
-        // During playback, labels slide past the edges.
+        // Publish no edges during playback, so that labels scroll out of the viewport with the diagram.
         edges.set((!*is_playing.borrow()).then_some((flow, (from, to))));
         let _ = element.toggle_attribute_with_force("data-away", is_away);
     })
@@ -223,7 +223,8 @@ pub fn use_in_sight(
     let (node, anchor, onmove) = (node.clone(), viewport.anchor.clone(), viewport.onmove.clone());
     use_layout_effect((plan, playing, spans), move |(plan, playing, spans)| {
         let (Some(element), Some(plan)) = (node.cast(), plan) else { return };
-        // A text outside a scene's frame must not pull the view away from it.
+        // Ignore spans outside a scene's frame, the range that contains its focus. They would scroll the view away from
+        // the scene.
         let frame = plan.0.window().unwrap_or((f64::NEG_INFINITY, f64::INFINITY));
         let spans = || spans.iter().filter(|(from, to)| frame.0 < *to && *from < frame.1);
 
@@ -234,11 +235,13 @@ pub fn use_in_sight(
             return;
         }
 
-        // The playhead and the waiting messages come first. Skip a span that does not fit beside them.
+        // Showing the playhead and the waiting messages has priority. Skip a span that does not fit in the viewport
+        // with them.
         let x = before.offset + before.now;
         let clock = plan.0.view().text_px * if flow == Flow::LeftToRight { CLOCK } else { 1.0 };
         let after = if playing.has_inboxes { waiting_room(plan, before.room) } else { clock };
-        // Inside a scene's frame, the time label keeps clear of the lane heads by itself.
+        // Leave space for the playhead's time label, but not before the start of a scene's frame: within a frame, the
+        // label already avoids the lane heads.
         let start = if x < frame.0 { x - clock } else { frame.0.max(x - clock) };
         let mut wanted = (start, x + after);
         for &(from, to) in spans() {
@@ -337,7 +340,7 @@ fn kept_at(
     (is_new, first): (bool, bool),
     room: f64,
 ) -> Option<f64> {
-    // A board that has slid aside stays there.
+    // A story keeps its scroll offset, which `use_slide_aside` may have set.
     if !plan.0.columns().is_empty() && !first && !playing.steady {
         return None;
     }
@@ -346,7 +349,8 @@ fn kept_at(
             return Some(from);
         }
 
-        // The view follows a playhead outside a scene's frame, and returns to the frame with it.
+        // The view follows the playhead out of a scene's frame. When the playhead re-enters the frame, scroll back to
+        // the frame.
         let frame = from..=to;
         let was_outside = !frame.contains(&(anchor.offset + anchor.now));
         let enters = was_outside && frame.contains(&plan.0.x_of(playing.now.instant()));
@@ -447,7 +451,7 @@ fn least_past(plan: &Plan, playing: Playing) -> f64 {
     if !plan.0.view().is_live() || playing.opens.0.is_some() || playing.steady {
         return f64::NEG_INFINITY;
     }
-    // Waiting messages stay in one place, under the pointer.
+    // Scroll at every step, so that the buttons of waiting messages stay in one place, under the pointer.
     if playing.has_inboxes { 1.0 } else { MIN_PAST }
 }
 
@@ -472,7 +476,8 @@ fn reach(plan: &Plan, playing: Playing, room: f64) -> (f64, f64) {
 /// Returns the scroll offset that brings `x` back into range, or `None` if it is in range.
 fn followed(least: f64, x: f64, (offset, room): (f64, f64), (farthest, then): (f64, f64)) -> Option<f64> {
     let at = x - offset;
-    // A step back in a live view must leave the last message in sight.
+    // After a step back in a live view, scroll back early enough that the last message before the playhead stays in
+    // sight.
     let is_early = at < room * least;
     if at > room * farthest || is_early {
         Some(x - room * then)

@@ -180,7 +180,7 @@ fn writes(element: &Element) -> bool {
             Some("checkbox" | "radio" | "range" | "button")
         ),
         "TEXTAREA" | "SELECT" => true,
-        // The editor of programs has its fields in a shadow root, and marks the host.
+        // The program editor's fields are inside a shadow root, so it sets `data-writes` on the shadow host.
         _ => element.has_attribute("contenteditable") || element.has_attribute("data-writes"),
     }
 }

@@ -29,7 +29,7 @@ const ANSWER_MS: f64 = 1_800.0;
 
 /// The time for one step of a story at normal speed.
 const STEP_MS: f64 = 200.0;
-/// The longest time in which a story plays to a stop.
+/// The maximum time that a story takes to play up to `OpenDocument::stop`. Steps are shortened to fit.
 const TO_STOP_MS: f64 = 1_400.0;
 
 type Slot = Rc<RefCell<Option<AnimationFrame>>>;
@@ -73,7 +73,8 @@ pub fn use_playback(doc: &Handle<OpenDocument>, speed: f64, shown: Shown) -> Rc<
     beats
 }
 
-/// Returns the handler of a frame's elapsed ms. It takes a story's steps at an even pace, and rests at each of `beats`.
+/// Returns the callback that plays a story, given each frame's elapsed ms. It advances the playhead by steps at an even
+/// pace, and pauses briefly at each of `beats`.
 fn story_player(store: Store<OpenDocument>, beats: Rc<Vec<Key>>, speed: f64) -> Rc<dyn Fn(f64)> {
     let doc = store.get();
     let step_ms = match doc.stop {

@@ -80,7 +80,8 @@ async fn open(actions: &Actions, wanted: &Wanted, file: &str, goes: ImportTarget
         let name = execution.name.clone().unwrap_or_else(|| file.to_owned());
         actions.doc.dispatch(DocumentAction::CompareWith([String::new(), name], Box::new(scenario)));
     } else {
-        // Put the playhead at the end of the notable span if there is one, or else at the end of the log.
+        // Put the playhead at the end of the time range that the importer has chosen to show first, or else at the end
+        // of the log.
         let playhead = Some(Key::end_of(notable.map_or(scenario.until, |(_, to)| to)));
         let mut document = Box::new(Document { playhead, view, ..Document::from(scenario) });
         if let Some((from, to)) = notable {

@@ -1,4 +1,4 @@
-//! The moves so far as text. The run follows as the reader types.
+//! An editor for the run's moves as text. The run is recomputed as the reader types.
 
 use gloo::timers::callback::Timeout;
 use lightcone_moves::{BadMoves, has_random_delays, read_over, with_random_delays, write};
@@ -17,7 +17,7 @@ use crate::state::opening::Opening;
 use crate::state::run::{protocol, protocols};
 use crate::state::view_state::ViewAction;
 
-/// The delay from typing to playing. Each replay is one undo step.
+/// The delay from the last keystroke to replaying the moves. Each replay is one undo step.
 const TYPING_MS: u32 = 400;
 
 const EXAMPLES: &[(&str, &str)] = &[
@@ -109,7 +109,7 @@ fn text_of(scenario: &Scenario) -> String {
     text.map(|text| text.unwrap_or_else(|why| format!("# {why}"))).unwrap_or_default()
 }
 
-/// While the text has an error, the last good run stays.
+/// Parses the text, and replaces the run with its moves. If the text has an error, the run is left unchanged.
 fn play(actions: &Actions, text: String, draft: &UseStateSetter<Option<Draft>>) {
     let old = actions.doc.get().scenario.clone();
     match read_over(&text, &protocols(), Some(&old)) {

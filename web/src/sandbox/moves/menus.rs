@@ -51,7 +51,7 @@ pub fn timer_buttons(
     timers(session, node, now).into_iter().map(button).collect()
 }
 
-/// A click on a lane fires the node's first timer. Its others have buttons.
+/// The *Time out* strip. A click on a lane fires that node's first timer, and each further timer has its own button.
 pub fn time_out(run: &RunProps) -> Html {
     let RunProps { actions, doc, lanes } = run;
     let mut first = Vec::new();

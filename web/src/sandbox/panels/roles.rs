@@ -42,7 +42,7 @@ crate::base::lazy::chunk! {
 #[derive(Clone, Debug, PartialEq)]
 struct Held {
     role: &'static str,
-    /// Whether lanes with this role are thick.
+    /// Whether the diagram draws a server's lane thick while it has this role.
     is_thick: bool,
     counts: Vec<u32>,
 }

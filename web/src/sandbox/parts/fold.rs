@@ -39,7 +39,7 @@ struct HeadingProps {
     folded: bool,
 }
 
-/// A separate component, so that a step does not render it.
+/// A separate component, so that it is not re-rendered at each step of the playhead.
 #[component]
 fn Heading(props: &HeadingProps) -> Html {
     let (preferences, name) = (props.preferences.clone(), props.name);

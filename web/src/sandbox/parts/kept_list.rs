@@ -1,4 +1,4 @@
-//! A list of the texts that the browser keeps, to open or remove them.
+//! A list of the reader's texts in the browser's storage, with buttons to open or remove them.
 
 use gloo::events::EventListener;
 use gloo::utils::window;
@@ -13,7 +13,7 @@ use crate::state::texts::{self, Kept};
 #[derive(Properties, PartialEq)]
 pub struct KeptListProps {
     pub label: &'static str,
-    /// The beginning of the names of the listed families.
+    /// Only texts whose storage key starts with this prefix are listed.
     pub prefix: &'static str,
     /// The text in the editor.
     pub current: AttrValue,

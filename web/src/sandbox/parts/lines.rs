@@ -7,7 +7,7 @@ use crate::base::dom;
 #[derive(Properties, PartialEq)]
 pub struct LinesProps {
     pub label: &'static str,
-    /// One line of each kind, and what it means.
+    /// The summary of the language: an example of each kind of line, with its meaning.
     pub examples: &'static [(&'static str, &'static str)],
     #[prop_or_default]
     pub remark: &'static str,

@@ -157,7 +157,8 @@ fn check_button(checker: &Checker, draft: &Draft, tabs: &Tabs, oncheck: &Callbac
     }
 }
 
-/// The words beside the button that tests.
+/// The status beside the test button: the progress of a running test, or else the shortcut and whether the program is
+/// saved.
 fn progress(results: &Results, draft: &Draft) -> Html {
     if let Progress::Running { share, words } = &results.progress {
         return html! {
@@ -188,7 +189,7 @@ fn checks(checker: &Checker, is_stale: bool) -> Html {
     html! { <div class={classes!(is_stale.then_some("check-stale"))}><CheckList {report} open={results.open_case} {onopen} /></div> }
 }
 
-/// The sentence about a test that has found no failure.
+/// The test's status when there is no failure to report: passed, not begun, running, stopped or out of date.
 fn verdict(results: &Results, is_stale: bool) -> Html {
     let words = match &results.progress {
         _ if is_stale => "The program has changed since the last check.",

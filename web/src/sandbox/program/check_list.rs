@@ -13,7 +13,8 @@ use crate::base::parts::button::Button;
 #[derive(Properties, PartialEq)]
 pub struct CheckListProps {
     pub report: Rc<Report>,
-    /// The case whose run stands below the list. The parts fold to make room for it.
+    /// The case whose run is shown below the list. While there is one, the exercise's parts collapse to make space for
+    /// the run.
     pub open: Option<CaseId>,
     pub onopen: Callback<CaseId>,
 }

@@ -35,7 +35,7 @@ pub enum Progress {
     Failed,
 }
 
-/// The place of a case in a report.
+/// Identifies a case in a report by the index of the exercise's part, and the case's index within that part.
 #[derive(Clone, Copy, PartialEq)]
 pub struct CaseId {
     pub part: usize,
@@ -53,7 +53,7 @@ pub struct Results {
     pub open_case: Option<CaseId>,
     /// The tested program.
     source: Option<String>,
-    /// A test that has passed so far, and can go on.
+    /// A test that has passed so far, which `try_harder` can resume.
     passed: Option<Test>,
 }
 
@@ -165,7 +165,7 @@ impl Checker {
         });
     }
 
-    /// Ends the test. A failure that the reader is already looking at stays open.
+    /// Ends the test as failed, and opens `failure` unless another failure is already open.
     fn fail(&self, failure: Failure) {
         if self.results().failure.is_none() {
             self.open(failure, None);

@@ -1,4 +1,4 @@
-//! The text in the editor, which may be ahead of the run's program.
+//! The text in the editor, which may have changes that the run's program does not have yet.
 
 use std::rc::Rc;
 
@@ -26,16 +26,16 @@ pub struct Draft {
     /// Opens the exercise's stored text, which a hand-in would submit. `Some` only if that differs from the editor's
     /// text, as after an edit in another tab or after opening a link.
     pub onother: Option<Callback<MouseEvent>>,
-    /// Whether the storage has refused the text or its exercise.
+    /// Whether writing the text or its exercise to the browser's storage has failed.
     pub is_unsaved: bool,
     /// Whether the storage holds the text. A text that nobody has changed is not stored.
     pub is_saved: bool,
-    /// Returns the text, with the keys that were pressed since this render.
+    /// Returns the current text, including anything typed since this render.
     pub latest: Callback<(), Rc<str>>,
-    /// Makes the latest text the run's program without a pause. Returns whether it runs.
+    /// Makes the latest text the run's program at once, without waiting for `TYPING_MS`. Returns whether the text runs.
     pub run_now: Callback<(), bool>,
     pub ontext: Callback<String>,
-    /// Makes this text the one that a hand-in takes.
+    /// Stores this text as the exercise's solution, which a homework hand-in submits.
     pub onkeep: Callback<MouseEvent>,
     pub onopen: Callback<Kept>,
 }
@@ -50,7 +50,7 @@ struct State {
     opening: Option<String>,
     /// `None` where the page stores nothing.
     keeper: Option<Keeper>,
-    /// Whether the storage has refused the exercise.
+    /// Whether writing the exercise to the browser's storage has failed.
     lacks_problem: bool,
 }
 
@@ -121,7 +121,8 @@ fn open(actions: &Actions, kept: &Kept) {
     actions.open_scenario(if (entry.start)(own.clone()).is_ok() { own } else { start });
 }
 
-/// While the text is wrong, the last good run stays. The tab keeps such a text over a reload.
+/// Holds the editor's text, and applies it to the run. While the text has an error, the run keeps the last working
+/// program, and the tab stores the text so that it survives a reload.
 #[hook]
 pub fn use_draft(actions: &Actions, doc: &OpenDocument, problem: Option<&Problem>) -> Draft {
     let source: Rc<str> = program::source(&doc.scenario).unwrap_or_default().into();

@@ -1,4 +1,4 @@
-//! The text of a program, and what the run says about it.
+//! The editor of a program's text, which also shows the lines that an event executed and the run's errors.
 
 use std::rc::Rc;
 
@@ -27,7 +27,7 @@ use crate::state::{link, words};
 pub struct EditorProps {
     pub draft: Draft,
     pub has_exercise: bool,
-    /// Whether to light the lines of the event at the playhead.
+    /// Whether to highlight the lines that the event at the playhead executed.
     pub follows_run: bool,
     pub tells_violation: bool,
     /// Brings the run into sight.
@@ -81,7 +81,8 @@ pub fn Editor(props: &EditorProps) -> Html {
     }
 }
 
-/// The event whose lines are lit, and its marks. A client has no lines, so the server that has answered it stands in.
+/// Returns the event whose lines to highlight, and its records of the lines that it executed. A client runs no lines of
+/// the program, so for a client's event, uses its cause: the server's event that answered.
 fn lines_of(session: &dyn Session, event: EventId) -> Option<(EventId, Vec<Mark>)> {
     let event = if event.node.is_client() { session.trace().cause(event)? } else { event };
     Some((event, session.marks(event))).filter(|(_, marks)| !marks.is_empty())
@@ -95,7 +96,8 @@ fn describe_step(doc: &OpenDocument, event: EventId, marks: &[Mark]) -> String {
     format!("The lit lines ran at “{title}”.{}", condition.unwrap_or_default())
 }
 
-/// Tells of the text's error, of a runaway, or else of the run's first violation. Also returns the line at fault.
+/// Reports the text's error, a run that was stopped for creating messages or timers without end, or else the run's
+/// first violation. Also returns the line at fault.
 fn status(actions: &Actions, doc: &OpenDocument, props: &EditorProps) -> (Html, Option<usize>) {
     if let Some(error) = &props.draft.error {
         let diagram = if props.follows_run { " The diagram shows the last program that ran." } else { "" };
@@ -134,7 +136,7 @@ fn frame_notice(doc: &OpenDocument) -> Html {
     }
 }
 
-/// Warns if the text would not reach a hand-in.
+/// Warns if a homework hand-in would not include this text, for example because storing it has failed.
 fn notice(EditorProps { draft, has_exercise, .. }: &EditorProps, in_frame: Option<Html>) -> Html {
     let choice = draft.onother.clone().map(|open| {
         html! {

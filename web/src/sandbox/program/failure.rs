@@ -1,4 +1,4 @@
-//! A test's failure: its sentences, and the ways into its run.
+//! A test's failure: its description, and the buttons that open the failing run.
 
 use std::rc::Rc;
 
@@ -19,7 +19,7 @@ use crate::state::words;
 
 #[derive(PartialEq)]
 pub struct Failure {
-    /// The scenario or the random run of a check.
+    /// The name of the scenario or the random run in which *Check* found the failure.
     place: Option<String>,
     sentence: String,
     run: Option<(Scenario, Rc<Evidence>)>,
@@ -76,7 +76,8 @@ impl Failure {
         }
     }
 
-    /// Shows the failing run with the program that is on the screen: at `moment`, or else at the failure.
+    /// Shows the failing scenario with the current version of the program. Moves the playhead to `moment`, or else to
+    /// the failure.
     fn show(&self, actions: &Actions, moment: Option<Key>) {
         let Some((mut scenario, evidence)) = self.run.clone() else { return };
         let current = program::source(&actions.doc.get().scenario).map(serde_json::Value::from);

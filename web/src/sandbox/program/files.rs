@@ -27,7 +27,7 @@ pub fn panel(actions: &Actions, doc: &OpenDocument, draft: &Draft, problem: Opti
     let text = draft.text.clone();
     let onsave = Callback::from(move |_| download(&name, &for_maelstrom(&text)));
     let onopen = draft.onopen.reform(|kept| {
-        // The list is about to go, and would take the focus with it.
+        // Opening a program removes this list, so move the focus to the tabs before it is lost.
         dom::focus(".bench-tabs > :first-child");
         kept
     });

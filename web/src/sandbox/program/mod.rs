@@ -36,8 +36,8 @@ lazy::chunk! {
     static BENCH: program_editor(bool) = |&is_narrow| html! { <bench::Bench {is_narrow} /> };
 }
 
-/// Whether the editor stands beside the diagram. It takes the place of the rule's card, so the same option hides it. A
-/// prepared scene shows it on request.
+/// Whether the editor is shown beside the diagram. It replaces the pseudocode card, so `view_state.rule` shows or hides
+/// both. By default it is hidden in a hosted sandbox, and in a view that lists its panels.
 pub fn has_editor(config: &Config, doc: &OpenDocument, view_state: &ViewState) -> bool {
     is_program(&doc.scenario) && view_state.rule.unwrap_or(!config.is_hosted && view_state.panels.is_none())
 }

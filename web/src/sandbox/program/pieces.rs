@@ -1,4 +1,4 @@
-//! *Check* as a plan for workers.
+//! Runs *Check* in web workers, as numbered pieces of work.
 
 use std::ops::Range;
 

@@ -26,7 +26,7 @@ pub fn Splitter() -> Html {
     let has_storage = actions.config.has_storage;
     let handle = use_node_ref();
 
-    // Until the reader chooses a width, the stylesheet does, and makes room for panels.
+    // `None` until the reader chooses a width. Until then the stylesheet sets the width, and leaves space for panels.
     let width = use_state_eq(|| {
         let stored: i32 = texts::get(STORAGE_KEY).filter(|_| has_storage)?.parse().ok()?;
         Some(stored.clamp(LEAST, MOST))

@@ -11,13 +11,13 @@ use crate::state::opening::Opening;
 use crate::state::run::protocol;
 use crate::state::texts::{self, Kept};
 
-/// The family of the programs outside any exercise. An exercise's family adds its name.
+/// The storage key of the programs outside any exercise. The key of an exercise's programs appends the exercise's name.
 pub const PROGRAMS: &str = "lightcone.program.";
 
-/// Begins the key of a lecturer's own exercise. The value is the list of its files, in JSON.
+/// The prefix of the storage key of a lecturer's own exercise. The value is the list of the exercise's files, in JSON.
 pub const PROBLEMS: &str = "lightcone.problem.";
 
-/// Begins the key of an exercise's [`LastCheck`].
+/// The prefix of the storage key of an exercise's [`LastCheck`].
 const CHECKS: &str = "lightcone.checked.";
 
 /// The key of the assignment that is open under *Homework*.
@@ -60,7 +60,7 @@ fn problem_of_file(text: &str) -> Option<(Problem, &str)> {
     Some((problem, source))
 }
 
-/// The text that this browser keeps for an exercise. A hand-in holds it.
+/// The program that this browser has stored for an exercise. A homework hand-in submits it.
 pub fn saved_exercise(name: &str) -> Option<String> {
     texts::get(&format!("{PROGRAMS}{name}"))
 }
@@ -118,8 +118,8 @@ pub fn opening(file_name: &str, text: &str) -> Opening {
     };
 
     let scenario = match problem_of_file(text).or_else(by_name) {
-        // The editor replaces unchanged starter code with the reader's stored text. To show the file instead, keep the
-        // line that names the exercise.
+        // If the file is the unchanged starter code, the editor would replace it with the reader's stored text. Keep
+        // the line that names the exercise, so that the text differs and the file is shown.
         Some((problem, source))
             if source == problem.start
                 && saved_exercise(&problem.name).is_some_and(|saved| saved != source) =>

@@ -15,7 +15,7 @@ use crate::state::run::{is_same_run, protocol};
 #[derive(Clone, Copy, PartialEq)]
 pub enum Tab {
     Task,
-    /// Only in a narrow window. A wide one always shows the program.
+    /// A tab only in a narrow window. A wide window always shows the program.
     Program,
     Checks,
     Run,
@@ -44,7 +44,8 @@ pub struct Tabs {
     pub show: Callback<Tab>,
 }
 
-/// A link to a particular run opens at that run. An exercise opens at its task. A lab's reader has asked for the program.
+/// The tab to open first: *Task* for an exercise's usual scenario, *Run* for any other particular run, and otherwise
+/// *Program*. A lab opens *Program* even for a scripted run, since its reader has asked to see the program.
 fn first_tab(actions: &Actions, doc: &OpenDocument, problem: Option<&Problem>) -> Tab {
     let source = program::source(&doc.scenario).unwrap_or_default();
     let usual = problem.zip(protocol(program::NAME)).map(|(problem, entry)| problem.scenario(entry, source));
@@ -68,7 +69,7 @@ pub fn use_tabs(
     let chosen = use_memo(doc.number, |_| Cell::new(first_tab(actions, doc, problem)));
     let has_run = |tab| tab == Tab::Run || (tab == Tab::Checks && has_failing_run);
 
-    // Play, Panels and View act on the run, so they bring it into sight.
+    // The buttons *Play*, *Panels* and *View* act on the run, so switch to the *Run* tab when one of them is turned on.
     let preferences = use_store(&actions.preferences);
     let switches = [doc.playing, !preferences.aside, preferences.tools];
     let before = use_mut_ref(|| switches).replace(switches);

@@ -40,7 +40,7 @@ pub fn Variable(&VariableProps { node, place, name }: &VariableProps) -> Html {
 #[derive(Clone)]
 pub struct Origin {
     request: Request,
-    /// The run, and the event at the playhead, for which the answer holds.
+    /// This answer is valid only for this run, and while `event` is the one being explained.
     run: Run,
     event: Option<EventId>,
     pub line: Option<usize>,
@@ -64,7 +64,8 @@ pub fn use_origin(actions: &Actions, run: &Run, explained: Option<EventId>) -> O
     origin
 }
 
-/// A repeated click goes on to the change before the one that is shown.
+/// Moves the playhead to the event that last changed a variable. If `is_repeated`, skips the change that is already
+/// shown, and goes to the one before.
 fn go_to_change(actions: &Actions, node: NodeId, place: usize, is_repeated: bool) -> Option<Origin> {
     let doc = actions.doc.get();
     let session = doc.run.session();

@@ -1,4 +1,5 @@
-//! The card: the rules that the selected or last event ran, and below them all sections, folded.
+//! The pseudocode card: the rules that the selected or last event executed, and below them the other sections,
+//! collapsed.
 
 use lightcone_sim::rules::{Card, Line, Section, Switch};
 use yew::prelude::*;
@@ -63,7 +64,7 @@ struct FoldedProps {
     section: Section,
 }
 
-/// Renders its lines only while it is open, so that they cost a step nothing.
+/// A collapsed section. Its lines are rendered only while it is expanded, so that stepping stays fast.
 #[component]
 fn Folded(FoldedProps { section }: &FoldedProps) -> Html {
     let is_open = use_state_eq(|| false);
@@ -88,7 +89,7 @@ fn Folded(FoldedProps { section }: &FoldedProps) -> Html {
 
 fn rules(section: &Section) -> Html {
     let rule = |lines: &Vec<Line>| {
-        // Adjacent lines of one switch share its button.
+        // If adjacent lines belong to the same rule that can be switched off, only the first gets the button.
         let row = |(place, own): (usize, &Line)| {
             let is_first =
                 |switch: &&Switch| lines[..place].last().is_none_or(|above| !above.switches.contains(switch));
@@ -123,13 +124,14 @@ struct StrikeProps {
     is_named: bool,
 }
 
-/// The button that switches a rule off, or back on. It is omitted if the view hides the sign that names a switched-off
-/// rule.
+/// The button that switches a rule off, or back on. It is omitted if the view hides `RuleSign`, the notice that names a
+/// switched-off rule.
 #[component]
 fn Strike(StrikeProps { switch, is_named }: &StrikeProps) -> Html {
     let actions = use_actions();
     let has_sign = use_store_by(&actions.view_state, |view_state| view_state.sign).sign;
-    // In a lab, do not offer to strike a rule of a folded section, because the lab may not have introduced it yet.
+    // In a lab, do not offer to switch off a rule in a collapsed section, because the lab may not have introduced it
+    // yet.
     if !has_sign || (*is_named && !switch.is_off && actions.config.arranges_views) {
         return Html::default();
     }

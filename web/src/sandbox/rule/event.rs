@@ -1,4 +1,4 @@
-//! Chooses the event whose lines are lit, in the rule's card and in the editor of a program.
+//! Chooses the event whose executed lines are highlighted, in the pseudocode card and in the editor of a program.
 
 use lightcone_sim::ids::{EventId, NodeId};
 use yew::prelude::*;
@@ -21,7 +21,7 @@ fn resting_event(doc: &OpenDocument, viewer: Option<NodeId>) -> Option<EventId> 
     own.or_else(of_move).or(doc.last_event()).filter(|id| id.index > 0 && !doc.playing)
 }
 
-/// The selected event, or the one that handled the selected message, unless a question still hides it.
+/// The selected event, or the one that handled the selected message. `None` if that event is in a hidden future.
 fn picked_event(doc: &OpenDocument, pick: Pick) -> Option<EventId> {
     let session = doc.run.session();
     let event = match pick {
@@ -40,7 +40,8 @@ pub fn use_explained_event(actions: &Actions) -> Option<EventId> {
     let doc = use_throttled(&actions.doc);
     let pick = *use_store(&actions.pick);
     let viewer = use_store(&actions.view_state).viewer();
-    // A step after a selection shows the step's own rule.
+    // Once the playhead has moved to another event since the selection was made, explain that event instead of the
+    // selection.
     let last = resting_event(&doc, viewer);
     let last_at_pick = *use_memo((pick, doc.run.clone()), |_| last);
     pick.filter(|_| last_at_pick.is_none() || last_at_pick == last)

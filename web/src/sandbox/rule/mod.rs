@@ -1,5 +1,6 @@
-//! Decides whether and where the protocol's pseudocode stands: a strip below the diagram, or a card beside it. Both load
-//! on demand. A sign names the rule that is switched off.
+//! Decides whether and where the protocol's pseudocode is shown. The *strip*, below the diagram, shows only the lines
+//! that decided an event. The *card*, beside the diagram, shows all rules. Both load on demand. The *sign* is a notice
+//! that names the rule that is switched off.
 
 mod card;
 mod event;
@@ -25,7 +26,7 @@ use crate::state::view_state::ViewState;
 const PANEL: &str = "rule";
 
 lazy::chunk! {
-    /// The whole card (`true`), or its deciding lines.
+    /// The card (`true`) or the strip (`false`).
     static CARD: rule_card(bool) = |&is_whole| if is_whole { html! { <RuleCard /> } } else { html! { <RuleStrip /> } };
 }
 
@@ -41,8 +42,8 @@ pub fn is_wanted(doc: &OpenDocument, view_state: &ViewState, is_cramped: bool, b
         && doc.run.session().pseudocode().is_some()
 }
 
-/// Whether the strip of pseudocode is shown by default: in the diagram of a single run that nobody has prepared. In a
-/// prepared scene, the author has chosen what is shown.
+/// Whether the strip is shown by default. It is for a diagram of a single run, but not in a hosted sandbox, a lesson or
+/// a view that lists its panels. There the author has chosen what is shown.
 pub fn is_usual(config: &Config, doc: &OpenDocument, view_state: &ViewState) -> bool {
     let is_prepared = config.is_hosted || view_state.panels.is_some() || view_state.lesson.is_some();
     !is_prepared && Picture::of(doc, view_state).is_diagram() && doc.branches.shown().is_none()
@@ -52,12 +53,13 @@ pub fn is_shown() -> bool {
     document().query_selector(".rule-place, .rule-strip, .programming").is_ok_and(|place| place.is_some())
 }
 
-/// The card's box, for a `.main` in a page of class `ruled`. It has its size before the card has loaded.
+/// The card's container, which belongs in the `.main` element of a page with the class `ruled`. It has its full size
+/// even before the card has loaded.
 pub fn place() -> Html {
     html! { <div class="rule-place"><Lazy part={CARD.with(true)} /></div> }
 }
 
-/// The box of the deciding lines, which stands beside the sentence.
+/// The strip's container, which is shown beside the caption.
 pub fn strip() -> Html {
     html! { <div class="rule-strip" role="group" aria-label="Deciding rule"><Lazy part={CARD.with(false)} /></div> }
 }

@@ -1,4 +1,4 @@
-//! Switches a rule off or on, and shows the sign that names it while it is off.
+//! Switches a rule of the protocol off or on, and shows a notice that names the rule while it is off.
 
 use lightcone_sim::rules::{self, VARIANT};
 use yew::prelude::*;
@@ -17,7 +17,8 @@ pub struct SignProps {
     pub has_card: bool,
 }
 
-/// A row of fixed height below the diagram. It opens with the card, so that striking a rule moves no lane.
+/// The notice, a row of fixed height below the diagram. It already appears when the card opens, so that switching a
+/// rule off does not shift the lanes.
 #[component]
 pub fn RuleSign(&SignProps { has_card }: &SignProps) -> Html {
     let actions = use_actions();
@@ -29,7 +30,7 @@ pub fn RuleSign(&SignProps { has_card }: &SignProps) -> Html {
     }
 
     let session = &*doc.run.session();
-    // Another run would not match an author's text.
+    // In a lab, a lesson or a quiz, offer no buttons that change the run: the author's text would no longer match it.
     let can_open_other_run = !actions.config.arranges_views && view_state.lesson.is_none() && !doc.quiz;
 
     html! {
@@ -52,7 +53,8 @@ pub(super) fn switching(actions: &Actions, variant: Option<String>) -> Callback<
     let actions = actions.clone();
     Callback::from(move |_| {
         let doc = actions.doc.get();
-        // A lab recognises its run by the parameters as its author wrote them.
+        // When all rules are switched back on, restore the original variant if it lacks no rule. A lab recognises its
+        // run by the parameters exactly as its author wrote them.
         let original = rules::variant(&doc.origin);
         let is_sound = !original.is_empty() && doc.run.session().missing_rule(original).is_none();
 

@@ -1,5 +1,5 @@
-//! The strip: the pseudocode that decided the selected or last event. If that does not fit whole, the sentence gets
-//! the room.
+//! The strip: the lines of pseudocode that decided the selected or last event. If they do not fit completely, none are
+//! shown and the caption gets the space.
 
 use lightcone_sim::ids::EventId;
 use lightcone_sim::rules::{Card, Line, Section};
@@ -35,7 +35,8 @@ pub fn RuleStrip() -> Html {
     })
 }
 
-/// The last event, if the sentence is about something else: a stall, or the start of a quiet run.
+/// Returns the last event if the caption is not about it, but about a stall or about what to press first in an
+/// untouched run.
 fn unrelated_event(doc: &OpenDocument) -> Option<EventId> {
     let is_unrelated = !doc.playing && (doc.stall_at(doc.now).is_some() || doc.invitation().is_some());
     doc.last_event().filter(|_| is_unrelated)
@@ -54,8 +55,9 @@ fn strip(actions: &Actions, card: &Card) -> Html {
     }
 }
 
-/// The lines for the strip. Finds the most deeply nested branch that the event took, counting a verdict as one more
-/// level. Returns the executed lines of the largest block around that branch that fits the strip.
+/// Chooses the lines for the strip. Finds the most deeply nested branch that the event took, where a condition that is
+/// shown with its values counts as one level deeper. Returns the executed lines of the largest block around that branch
+/// that fits the strip.
 fn deciding_lines(sections: &[Section]) -> Vec<Line> {
     let rules = sections.iter().flat_map(|section| &section.rules);
     let rules: Vec<Vec<&Line>> = rules.map(|rule| rule.iter().filter(|line| line.is_lit).collect()).collect();
@@ -75,7 +77,7 @@ fn deciding_lines(sections: &[Section]) -> Vec<Line> {
     let fits = |lines: &Vec<Line>| {
         lines.iter().map(|line| width(line, lines[0].depth).div_ceil(COLUMNS)).sum::<usize>() <= ROWS
     };
-    // A line that only opens a block decides nothing.
+    // Show nothing if all the lines merely open blocks, and none shows the values of a condition.
     let decides =
         |lines: &Vec<Line>| lines.iter().any(|line| line.verdict.is_some() || !line.text.ends_with(':'));
     around.map(joined).find(fits).filter(decides).unwrap_or_default()
@@ -107,7 +109,7 @@ fn joined(block: &[&Line]) -> Vec<Line> {
     rows
 }
 
-/// The characters of a line, with its verdict and its indentation from the depth `outer`.
+/// A line's length in characters, including its evaluated condition and its indentation relative to the depth `outer`.
 fn width(line: &Line, outer: usize) -> usize {
     let verdict = line.verdict.as_ref().map_or(0, |verdict| 2 + verdict.text.chars().count());
     2 * (line.depth - outer) + line.text.chars().count() + verdict

@@ -1,4 +1,5 @@
-//! "Find a violation": goes to the run's own violation, or hunts for a run that has one without the same rule.
+//! "Find a violation": goes to the current run's violation. If it has none, looks for another run that has one with the
+//! same rule switched off.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -21,7 +22,7 @@ use crate::state::requests::{Request, use_request};
 use crate::state::run::{Run, fitted, is_same_run, protocol};
 use crate::state::words::grouped;
 
-/// A sentence that stands in for the caption.
+/// A sentence about the search's progress or result, which is shown instead of the caption.
 #[derive(Clone, PartialEq)]
 struct Note {
     /// The run that the sentence is about.
@@ -30,7 +31,7 @@ struct Note {
     next: Next,
 }
 
-/// The button's job.
+/// The action of the button's next press.
 #[derive(Clone, Copy, PartialEq)]
 enum Next {
     Find,
@@ -52,7 +53,8 @@ pub fn FindViolation() -> Html {
         note: note.setter(),
     };
 
-    // A result gives way to the caption at the next step, and to the answer to a question.
+    // Hide the search's result once the playhead moves, so that the caption returns. Also hide it while a question such
+    // as *Why?* is being answered.
     let is_asked =
         use_store_by(&actions.view_state, |view_state| view_state.question.is_some()).question.is_some();
     let note = (*note).clone().filter(|note| is_same_run(&note.scenario, &doc.scenario));
@@ -167,7 +169,8 @@ impl Finder {
     }
 }
 
-/// The moment of the run's first violation, and a sentence if the caption will not tell of it.
+/// The moment of the run's first violation. If the violation is in the client history, which the caption does not
+/// report, also returns a sentence that describes it.
 fn own_violation(doc: &OpenDocument) -> Option<(Key, Option<String>)> {
     let session = &*doc.run.session();
     let trace = session.trace();
@@ -183,8 +186,8 @@ fn own_violation(doc: &OpenDocument) -> Option<(Key, Option<String>)> {
     Some((Key::end_of(failure.at), Some(format!("This run {breaks}"))))
 }
 
-/// One of the protocol's examples that fails in the same variant, with its moment and its words. A hunt needs
-/// thousands of runs to find the like of Raft's Figure 8.
+/// Finds one of the protocol's examples that has the same variant and violates an invariant. Returns it with the
+/// violation's moment and description. A hunt would need thousands of runs to find a case like Raft's Figure 8.
 fn failing_example(own: &Scenario) -> Option<(Scenario, Key, String)> {
     let examples = (protocol(&own.protocol)?.examples)().into_iter().map(|(_, example)| example);
     examples.filter(|example| rules::variant(example) == rules::variant(own)).find_map(|example| {

@@ -37,7 +37,7 @@ pub fn open_blank(actions: &Actions) {
     actions.open.emit(Opening::Link(SKETCH.to_owned()));
 }
 
-/// Three processes without events, which show Lamport clocks.
+/// An empty sketch of three processes, with Lamport clocks switched on.
 pub fn logical_clocks() -> Opening {
     opening("sketch 1\ntitle Logical clocks\nnodes P, Q, R\nclocks lamport\n".to_owned())
 }

@@ -239,7 +239,7 @@ struct Gesture {
 }
 
 impl Gesture {
-    /// Handles an event, and returns the tip to show.
+    /// Handles a pointer event, and returns the pen's state to show.
     fn hear(&self, props: &PenProps, event: &MouseEvent) -> Option<Tip> {
         let kind = event.type_();
         if matches!(kind.as_str(), "click" | "pointerdown")

@@ -3,7 +3,7 @@
 use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 
-/// One line of each kind, and what it means.
+/// An example of each kind of line in a sketch, with its meaning.
 pub const EXAMPLES: &[(&str, &str)] = &[
     ("P -> Q: hello", "message"),
     ("P@1 -> Q@4", "with times"),

@@ -23,7 +23,7 @@ use crate::state::opening::Opening;
 
 /// The entry in the list of protocols that opens the search. No protocol has this name.
 const SEARCH: &str = "?";
-/// The entry that opens a sketch with logical clocks. It stands among the protocols on clocks.
+/// The entry that opens a sketch with logical clocks. It is listed with the protocols that are about clocks.
 const LOGICAL_CLOCKS: &str = "logical-clocks";
 const SPECIFICATIONS: &str = "Specifications, for comparing state counts";
 

@@ -49,7 +49,8 @@ pub struct Chrome {
     /// Whether the toolbar is forced on, such as during a search.
     pub needs_tools: bool,
     pub has_verbs: bool,
-    /// Whether waiting messages stand at the lanes. A prepared scene has no room for them, and lists them instead.
+    /// Whether waiting messages are shown as buttons at the lanes. A prepared scene has no space for the buttons, so
+    /// the *Next* panel lists the messages instead.
     pub has_inboxes: bool,
     /// Whether the transport is the only bar, as in a lab.
     pub is_slim: bool,
@@ -133,7 +134,7 @@ fn follows_reader(config: &Config, view_state: &ViewState) -> bool {
     view_state.panels.is_none() && !config.is_hosted
 }
 
-/// Switches between all panels and those in use.
+/// Switches between showing all panels, and only those that the view lists or currently needs.
 pub fn toggle_panels(actions: &Actions) {
     if follows_reader(&actions.config, &actions.view_state.get()) {
         actions.preferences.dispatch(PreferencesAction::Aside);

@@ -23,7 +23,7 @@ const START: &str = "start";
 /// The prefix of a lesson's name in its option's value.
 const LESSON: &str = "lesson:";
 
-/// A run of a lab, as its option's value and its scenario.
+/// The lab's run that was opened from the list: the value of its `<option>`, and its scenario.
 type Opened = Option<(AttrValue, Scenario)>;
 
 lazy::chunk! {
@@ -67,7 +67,7 @@ pub fn Scenarios(Props { origin }: &Props) -> Html {
         groups.push("Lessons".into());
     }
 
-    // A saved file has no labs beside it.
+    // A page from *Save as HTML* has no lab files beside it to fetch.
     let labs = if entry.is_none() || dom::is_saved_file() { Vec::new() } else { offered(&origin.protocol) };
     for lab in &labs {
         for &(step, title) in &lab.steps {
@@ -131,7 +131,7 @@ fn open(actions: Actions, value: AttrValue, opened: UseStateSetter<Opened>) {
     });
 }
 
-/// `value` has a lab's id and a step's index.
+/// Loads the scenario of a lab's step. `value` is the lab's id and the step's index, separated by a space.
 async fn scenario_of(value: &str) -> Result<Scenario, String> {
     let (lab, step) = value.split_once(' ').unwrap_or_default();
     let text = lab_text(lab).await?;

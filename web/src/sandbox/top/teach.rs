@@ -43,7 +43,7 @@ fn prepare(lesson: &lightcone_labs::Lesson) -> Option<(Document, Lesson)> {
     let mut first = Document { quiz: false, ..source.stops.first()?.document.clone() };
     first.view.insert(LESSON.to_owned(), lesson.name.clone().into());
     if lesson.is_board {
-        // The story takes over after the last beat, and after an edit.
+        // Show the run as a story after the lesson's last beat, and after an edit.
         first.view.insert("story".to_owned(), true.into());
     } else {
         first.view.insert("from".to_owned(), format!("{}ns", lesson.at().0).into());

@@ -35,7 +35,8 @@ pub fn use_index() -> Option<Loaded> {
         Ok(index) => Some(Loaded { index, notice: Html::default() }),
         Err(why) => {
             let again = Callback::from(move |_: MouseEvent| {
-                // The bar's list stays open only while it has the focus, and the button is about to go.
+                // The top bar's list of results stays open only while it has the focus. This button is about to be
+                // removed, so move the focus to the search field.
                 dom::focus(".site-search:focus-within input");
                 outcome.set(None);
             });
@@ -51,7 +52,7 @@ pub fn use_index() -> Option<Loaded> {
 }
 
 async fn download() -> Result<&'static Index, String> {
-    // A page on a disk has no files beside it.
+    // A page from *Save as HTML* cannot fetch the labs' prose.
     if dom::is_saved_file() || at_hand().is_some() {
         return Ok(without_prose());
     }

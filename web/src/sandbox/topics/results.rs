@@ -45,7 +45,7 @@ pub fn Results(Props { words }: &Props) -> Html {
         opener.fragment_row("New sketch", more, "sketch", sketch::open_blank)
     });
 
-    // A saved file has no site around it.
+    // A page from *Save as HTML* has no other pages to link to, so leave out terms and labs.
     let has_site = !dom::is_saved_file();
     let groups: [(&str, Vec<Html>); 7] = [
         ("Your own", sketch.into_iter().collect()),
@@ -79,7 +79,7 @@ fn group(title: &'static str, mut rows: Vec<Html>) -> Html {
             <h3>{ title }</h3>
             <ul>{ for rows }</ul>
             <details hidden={rest.is_empty()}>
-                // Any other click closes the list.
+                // Stop this click here, because a click that reaches the list closes it.
                 <summary onclick={|event: MouseEvent| event.stop_propagation()}>{ format!("{} more", rest.len()) }</summary>
                 <ul>{ for rest }</ul>
             </details>

@@ -33,7 +33,7 @@ pub struct Audit {
     /// Whether all checks came to a verdict.
     pub is_complete: bool,
     pub flaw: Option<Flaw>,
-    /// A banner that says why nobody is served.
+    /// A banner that explains why no client's call succeeds.
     pub advice: Html,
 }
 
@@ -97,7 +97,7 @@ fn examine(Subject { actions, run, until, models }: &Subject) -> Audit {
     let entry = protocol(&session.scenario().protocol);
     if let Some(found) = entry.and_then(|entry| unserved(session, *until, entry)) {
         let text = format!("No call succeeds: {}.", found.reason);
-        // A lab chooses its own parameters, and explains them.
+        // Give no advice in a lab, which chooses its own parameters and explains them.
         let advice =
             if actions.config.arranges_views { Html::default() } else { advice(actions, &text, found) };
         let flaw = Flaw {

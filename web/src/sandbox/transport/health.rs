@@ -29,7 +29,8 @@ impl Health {
         let session = &*doc.run.session();
         let is_hidden = doc.hides();
         let broken = broken_invariant(session, doc.now);
-        // A failure without an event is a statement about the whole run, and would give the future away.
+        // While the future is hidden, omit a failure that has no event. It is a verdict on the whole run, and would
+        // reveal how the run ends.
         let audited = audit.flaw.as_ref().filter(|flaw| !is_hidden || flaw.event.is_some());
         let flaws = || broken.iter().chain(audited);
         if let Some(flaw) = flaws().find(|flaw| flaw.key <= doc.now) {

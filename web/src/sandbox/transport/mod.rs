@@ -29,9 +29,9 @@ pub const NEXT_BEAT: &str = "Next beat";
 
 pub struct Transport {
     pub caption: Caption,
-    /// The id of the lab that the caption leads to.
+    /// The id of the lab that the link *Open its lab* points to.
     pub lab: Option<&'static str>,
-    /// The rule's deciding lines.
+    /// The lines of pseudocode that decided the selected or last event.
     pub rule: Option<Html>,
     pub has_answer_line: bool,
     pub is_narrow: bool,
@@ -50,7 +50,7 @@ pub struct Transport {
     pub quiz: bool,
     pub speeds: Html,
     pub health: Health,
-    /// A banner that says why nobody is served.
+    /// A banner that explains why no client's call succeeds.
     pub advice: Html,
     /// Extra buttons at the end of the row.
     pub buttons: Html,
@@ -108,7 +108,8 @@ pub fn playhead_buttons(actions: &Actions, doc: &OpenDocument) -> Html {
         key(Sign::StepBack, "Back one event", PlayerCommand::StepBack, "←")
     };
 
-    // A lab has its own Back and Continue, for its steps.
+    // A lab has its own *Back* and *Continue* buttons for its sections, so the playhead's buttons are named differently
+    // there.
     let is_in_lab = actions.config.arranges_views;
     let keys = if is_in_lab {
         [

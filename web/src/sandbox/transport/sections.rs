@@ -10,7 +10,8 @@ use crate::state::doc::OpenDocument;
 /// The width of the slider's thumb in `transport.css`. Its centre stays half of that away from either end.
 const THUMB_PX: f64 = 18.0;
 const GAP_PX: f64 = 2.0;
-/// The slider has at most about this many gaps. A busy run's episodes share sections.
+/// The slider has at most about this many gaps between sections. If a run has more episodes, neighbouring ones share a
+/// section.
 const MAX_GAPS: usize = 40;
 
 fn share(doc: &OpenDocument, moment: Key) -> f64 {

@@ -17,10 +17,10 @@ use crate::state::run::is_program;
 use crate::state::view_state::ViewAction;
 use crate::state::{gesture, words};
 
-/// The most *Recover* buttons that a row has room for. *Crash* offers all of them.
+/// The most *Recover* buttons that fit in the row. The *Crash* menu can recover any crashed node.
 const MAX_RECOVERIES: usize = 2;
 
-/// The classes of the button to press first.
+/// The CSS classes that highlight the button that a new reader should press first.
 const MAIN_CALL: &str = "call-key main-call strong";
 
 /// The state at the playhead that the buttons show.
@@ -56,7 +56,7 @@ impl Switches {
     }
 }
 
-/// The calls that have buttons. An author's scene has none, since a call may add a client to it.
+/// The calls that get buttons. An author's scene gets none, since a call may add a client to the scene.
 pub fn offered_calls(actions: &Actions, doc: &OpenDocument) -> Vec<Verb> {
     if actions.config.arranges_views { Vec::new() } else { calls::verbs(&doc.scenario) }
 }
@@ -86,7 +86,7 @@ pub fn verbs(actions: &Actions, doc: &OpenDocument, pop: &Option<Pop>) -> Html {
     row(actions, doc, pop, switches)
 }
 
-/// The calls and faults of a presentation. The switches are under *What if…*.
+/// The buttons for calls and faults during a presentation. Switches such as *Traffic* are in the *What if…* menu.
 #[component]
 pub fn PresentedVerbs() -> Html {
     let actions = use_actions();
@@ -100,7 +100,8 @@ pub fn PresentedVerbs() -> Html {
     row(&actions, &doc, &pop, what_if.worded().class("what-if").html())
 }
 
-/// The button for the number of servers. A program, a log and a hosted run keep their servers.
+/// The button that changes the number of servers. `None` for a JavaScript protocol, a log or a hosted run, whose
+/// servers are fixed.
 pub fn servers_button(actions: &Actions, scenario: &Scenario, pop: &Option<Pop>) -> Option<Html> {
     let is_fixed = actions.config.is_hosted || is_recorded(scenario) || is_program(scenario);
     let button = Button::new(Sign::Plus, "Servers…", actions.toggling(pop, &Pop::Servers)).text("Servers");
@@ -127,7 +128,7 @@ fn row(actions: &Actions, doc: &OpenDocument, pop: &Option<Pop>, rest: Html) -> 
         let onclick = actions.at_and_close(None, Action::Recover { node });
         Button::new(Sign::Play, label, onclick).worded().class("recover-key").html()
     };
-    // A lab's author chooses its tools.
+    // A lab's author chooses which buttons it shows, so add no *Recover* buttons there.
     let down = if actions.config.arranges_views { Vec::new() } else { down };
 
     html! {

@@ -1,4 +1,4 @@
-//! *Next* and *Back*: the way from beat to beat.
+//! *Next* and *Back*, which move the playhead from beat to beat.
 
 use lightcone_sim::order::Key;
 use lightcone_sim::recorded::is_recorded;
@@ -8,7 +8,7 @@ use crate::doc::OpenDocument;
 use crate::gesture;
 use crate::run::Run;
 
-/// One press of *Next*. It may have begun between two beats.
+/// The playhead before and after one press of *Next*. `from` may lie between two beats.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Press {
     from: Key,
@@ -21,7 +21,7 @@ impl OpenDocument {
         self.beats_in(&self.run)
     }
 
-    /// The beats at outcomes and faults, without the phases of calls.
+    /// The beats at outcomes and faults only. Omits those at the intermediate phases of a call.
     pub fn main_beats(&self) -> Vec<Key> {
         let story = self.run.story();
         if story.is_empty() { self.run.session().trace().plain_beats() } else { story.main_beats() }
@@ -43,7 +43,8 @@ impl OpenDocument {
         beats
     }
 
-    /// The story plays to the next beat, and a second press jumps there.
+    /// Handles *Next*. In the story view, it starts playback to the next beat, and a second press during that playback
+    /// jumps there.
     pub(super) fn next_beat(&mut self) {
         if let Some(stop) = self.stop.take().filter(|_| self.is_story()) {
             return self.finish_at(stop);
@@ -57,7 +58,8 @@ impl OpenDocument {
         let beats = self.beats();
         self.playing = false;
 
-        // Most logs have no beats.
+        // Advance by a single step if there are no beats, as in most imported logs, or if the network holds all
+        // messages.
         let goes_by_messages =
             beats.is_empty() && !self.is_story() || gesture::holds_all(&*self.run.session(), from);
         if goes_by_messages {
@@ -84,8 +86,9 @@ impl OpenDocument {
         self.say(text);
     }
 
-    /// The target of *Next* when the run has no beat left: the first beat of a longer run. Two moments take precedence:
-    /// the run's last event, if all messages are shown, and the end of the set-up, such as a follower catching up.
+    /// The target of *Next* when the run has no beat left. In order of preference: the run's last event, unless the
+    /// story is shown; the end of the set-up phase, such as a follower catching up; the next beat of a longer copy of
+    /// the run.
     fn further_beat(&self) -> Option<Key> {
         let last = self.last_moment().filter(|&last| last > self.now.at && !self.is_story());
         let setup = self.run.story().end_of_setup(self.run.session().trace()).filter(|&end| end > self.now);

@@ -11,11 +11,12 @@ use crate::doc::OpenDocument;
 use crate::run::is_same_run;
 use crate::words;
 
-/// A list offers at most this many entries of the script.
+/// The maximum number of script entries that `changes` lists.
 const MAX_ENTRIES: usize = 30;
 
 impl OpenDocument {
-    /// The scenario before the last edit, unless that edit has opened another run.
+    /// The scenario before the last edit. `None` if that edit left the run the same, or replaced it with an unrelated
+    /// one.
     pub fn before_last_edit(&self) -> Option<&Scenario> {
         let before = &*self.history().past.last()?.scenario;
         (!is_same_run(before, &self.scenario) && are_related(before, &self.scenario)).then_some(before)
@@ -51,14 +52,15 @@ impl OpenDocument {
         changes
     }
 
-    /// Whether the last edit has added only calls and steps.
+    /// Whether the last edit has added script entries, and each is a call or satisfies `is_step`.
     fn has_only_gone_on(&self, before: &Scenario) -> bool {
         let is_added = |entry: &&Entry| before.script.iter().all(|it| it.id != entry.id);
         let added: Vec<&Entry> = self.scenario.script.iter().filter(is_added).collect();
         !added.is_empty() && added.iter().all(|entry| is_call(entry) || self.is_step(entry))
     }
 
-    /// Whether an entry only chooses the next step, or changes nothing.
+    /// Whether an entry only steps through the run or annotates it: a note, a `HoldAll`, or the reader's choice of the
+    /// next message or timer while all are held.
     fn is_step(&self, entry: &Entry) -> bool {
         let session = self.run.session();
         let is_chosen =

@@ -17,14 +17,14 @@ use crate::{gesture, words};
 
 /// A run is extended to last this long after a call, or after its traffic begins.
 const AFTERWARDS: Ns = Ns::s(3);
-/// The most steps for which the messages of a call without a result are followed.
+/// The maximum number of steps that `outcome_of` searches for the last message of a call without a result.
 const MAX_STEPS: usize = 500;
 /// The pause between a client's calls in a run that has no workload of its own.
 const PAUSE: Ns = Ns::ms(400);
 
 impl OpenDocument {
-    /// Has a spare client call `op` at `server`. The story waits at the call's first beat, so that a fault can come in
-    /// time. Other views play to the outcome.
+    /// Has the client that `spare_client` chooses call `op` at `server`. The story view pauses at the call's first
+    /// beat, so that the reader can inject a fault before the call completes. Other views play to the call's outcome.
     pub(super) fn call(&mut self, op: String, server: NodeId, is_still: bool) {
         let mut scenario = (*self.scenario).clone();
         if let Some(larger) = with_joining_server(&scenario, &op) {
@@ -124,7 +124,8 @@ impl OpenDocument {
         is_silent && old.trace().nodes().iter().all(is_same)
     }
 
-    /// The groups of a partition that stands at the playhead, and the index of the one with `server`.
+    /// If `entry` is a partition that is in force at the playhead: its groups, and the index of the group with
+    /// `server`.
     fn side<'a>(&self, entry: &'a Entry, server: NodeId) -> Option<(&'a [Vec<NodeId>], usize)> {
         let Action::Partition { groups, .. } = &entry.action else { return None };
         gesture::cuts(self.run.session().trace(), self.now).find(|cut| cut.entry == entry.id)?;
@@ -151,7 +152,8 @@ impl OpenDocument {
             || self.scenario.script.iter().any(is_elsewhere)
     }
 
-    /// Puts `client` on the side of `server` in every standing partition. Otherwise it would just ask the other side.
+    /// Puts `client` on the side of `server` in every partition that is in force. Otherwise the client would just call
+    /// a server on the other side.
     fn seat(&self, scenario: &mut Scenario, client: NodeId, server: NodeId, at: Instant) {
         let must_move = self.must_move(client, server);
         if must_move {

@@ -166,7 +166,7 @@ impl OpenDocument {
     /// sent.
     fn reschedule(&self, scenario: &mut Scenario, message: MsgId, at: Ns) {
         forget_arrivals(scenario, message, Ns::ZERO);
-        // An earlier release would let the message arrive before its new time.
+        // Remove any `Release` entry for the message, which could let it arrive before its new time.
         scenario.script.retain(|entry| entry.action != Action::Release { message });
         self.forget_wait(scenario, message);
         let session = self.run.session();
@@ -194,7 +194,7 @@ impl OpenDocument {
     }
 
     pub(super) fn add(&self, scenario: &mut Scenario, (at, rank): Instant, action: Action) -> EntryId {
-        // Extend the run beyond the burst, so that it shows whether the system recovers.
+        // Extend the run beyond the end of a temporary load, so that it shows whether the system recovers.
         if let Action::Load { until: Some(until), .. } = action {
             scenario.until = scenario.until.max(until + until.since(at));
         }

@@ -21,7 +21,8 @@ impl OpenDocument {
         Rc::new(OpenDocument { wants_story, coming, ..self.clone() })
     }
 
-    /// The step after `now` in this run or a longer copy of it. The story passes over routine.
+    /// The playhead's next position after `now` in `run`, which is this document's run or a longer copy of it. The
+    /// story view skips routine messages, such as heartbeats.
     pub fn step_in(&self, run: &Run, now: Key) -> Option<Key> {
         let session = run.session();
         let step = if self.is_story() { run.story().step(&*session, now) } else { session.trace().step(now) };
@@ -53,7 +54,8 @@ impl OpenDocument {
         self.run.story().caption_at(&*session, at)
     }
 
-    /// Describes a moment. In the story, its outcome comes first. A stall has no event, so both views name it.
+    /// Describes a moment. The story view prefers the heading of an outcome to the description of an event. A stall has
+    /// no event, so every view describes the stall itself.
     pub fn sentence_at(&self, at: Key) -> String {
         if let Some(sentence) = self.scene_caption(at) {
             return sentence.to_owned();

@@ -49,7 +49,8 @@ impl OpenDocument {
         self.lesson.as_deref().filter(is_unedited).map_or(&[], |lesson| &lesson.scenes)
     }
 
-    /// Returns the next scene, once the playhead has entered its time span.
+    /// The lesson's scene to display: the first one at or after the playhead, provided that the playhead has entered
+    /// its time span.
     pub fn scene(&self) -> Option<&LessonScene> {
         let next = self.scenes().iter().find(|scene| scene.at >= self.now);
         next.filter(|scene| scene.focus.from.is_none_or(|from| from <= self.now.at))

@@ -32,8 +32,8 @@ use crate::opening::Opening;
 use crate::run::{Clock, Run, fitted};
 use crate::store::Reducer;
 
-/// The time by which a run of moves is computed past its end for a comparison. Without a fault, the same moves may take
-/// a few more rounds.
+/// For a comparison, a run of moves is computed this far past its end, because the same moves may take a few more
+/// rounds without a fault.
 const MOVES_AHEAD: Ns = Ns::ms(3);
 
 /// A scenario with its run, playhead and undo history. A link or a file holds only a part of it, as a `Document`.
@@ -180,7 +180,7 @@ pub enum DocumentAction {
     Replace(Box<OpenDocument>),
     Step,
     StepBack,
-    /// Goes to the next (`true`) or previous beat. The story plays to the next one.
+    /// Goes to the next (`true`) or previous beat. The story view plays to the next beat instead of jumping.
     Beat(bool),
     ToStart,
     ToEnd,
@@ -199,7 +199,8 @@ pub enum DocumentAction {
     Do(Intervention),
     /// Makes or changes a move, in a run of moves.
     Move(Gesture),
-    /// Has a spare client make a call. The story plays to the call's first beat, and other views to its outcome.
+    /// Has a client, preferably an idle one, make a call. The story view plays to the call's first beat, and other
+    /// views to its outcome.
     Call {
         op: String,
         server: NodeId,

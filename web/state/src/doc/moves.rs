@@ -37,7 +37,7 @@ impl OpenDocument {
         }
     }
 
-    /// A call may add a server to the cluster, and so to the run.
+    /// Makes a call as a move. If `op` adds a server that the scenario lacks, first adds that server to the scenario.
     pub(super) fn call_in_moves(&mut self, op: String, node: NodeId) {
         if let Some(larger) = with_joining_server(&self.scenario, &op) {
             self.apply_to_moves(larger);
@@ -66,7 +66,8 @@ impl OpenDocument {
         }
     }
 
-    /// An edit that is no move stays a plain entry. The later moves are played again, since it may change their ids.
+    /// Applies an intervention as a move if possible, and otherwise as a plain script entry. In that case the later
+    /// moves are replayed, because the entry may change the ids that they refer to.
     pub(super) fn act_in_moves(&mut self, intervention: Intervention) {
         let gesture = match intervention.clone() {
             Intervention::Now(action) => Some(Gesture::Act(action)),
@@ -127,7 +128,7 @@ impl OpenDocument {
         }
     }
 
-    /// Lets time pass after the last move, up to the next outcome. Returns whether it has.
+    /// Lets time pass after the last move, up to the next outcome. Returns whether the run got longer.
     pub(super) fn let_time_pass(&mut self) -> bool {
         let until = self.scenario.until;
         if !self.quiz && !holds_all(&*self.run.session(), self.now) {
@@ -159,7 +160,8 @@ impl OpenDocument {
         all.map(|(name, before)| (name, patch_between(&self.scenario, &before))).collect()
     }
 
-    /// While a move waits at its opening: the servers that the reader can leave out of it by clicking their lanes.
+    /// While the playhead waits with a move's first messages in flight: the servers that the reader can exclude from
+    /// that move by clicking their lanes.
     pub fn reachable(&self) -> Vec<NodeId> {
         demo(&self.scenario).map(|demo| demo.reachable(self.now)).unwrap_or_default()
     }

@@ -125,7 +125,8 @@ impl OpenDocument {
         trace.violations().iter().find(is_new).map(words::violation)
     }
 
-    /// The messages whose way ends with the step from `before`: the one that arrives, and those that are lost.
+    /// The messages that stop being in flight between `before` and the playhead: those received by the last event, and
+    /// those that are lost.
     pub fn travellers(&self, before: Key) -> Vec<MsgId> {
         const SEARCHED: usize = 64;
         let session = self.run.session();
@@ -249,7 +250,7 @@ impl OpenDocument {
         self.pause_at_violation(before);
     }
 
-    /// Plays a story on by some steps.
+    /// Advances the playback of a story by at most `steps` steps.
     pub(super) fn advance(&mut self, steps: usize) {
         let before = self.now;
         let end = self.stop.unwrap_or(Key::end_of(self.scenario.until));

@@ -10,12 +10,12 @@ use crate::doc::{Intervention, OpenDocument};
 use crate::run::{Run, protocol};
 use crate::{gesture, words};
 
-/// Trials on a longer run would block the page.
+/// Limits the total number of events that trial runs may compute, because more would block the page.
 const MAX_EVENTS: usize = 20_000;
 
 impl OpenDocument {
-    /// Those of the held `messages` that would change nothing if they arrived next. Tries as many as time allows.
-    /// The answer to the last delivery is never among them, since the reader waits for it.
+    /// Returns the held `messages` that would change nothing if they arrived next. Tries only as many as `MAX_EVENTS`
+    /// allows. A reply to the message that was just delivered is never included, since the reader is waiting for it.
     pub fn futile(&self, messages: impl Iterator<Item = MsgId>) -> Vec<MsgId> {
         let trials = MAX_EVENTS / self.run.events().max(100);
         let is_answer = |id| {

@@ -92,7 +92,8 @@ fn holds(links: &[Link], some: &[Link]) -> bool {
     some.iter().all(|link| links.contains(link))
 }
 
-/// Reconstructs the groups from the cut links. Returns `None` unless the cuts are exactly those of a two-way partition.
+/// Reconstructs the groups from the cut links. Returns `None` unless the cuts are exactly the links between those
+/// groups, in both directions.
 fn parted(links: &[Link]) -> Option<Vec<Vec<NodeId>>> {
     let mut groups: Vec<Vec<NodeId>> = Vec::new();
     for &(node, _) in links {

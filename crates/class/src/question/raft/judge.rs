@@ -10,7 +10,8 @@ use super::{entries, running};
 use crate::question::Part;
 use crate::question::observe::Server;
 
-/// The servers that vote for `candidate` in a term high enough, by the handler's own comparison of logs (§5.4.1).
+/// The servers that would vote for `candidate` if its term were high enough. Compares logs with the same function as
+/// the real vote handler (§5.4.1).
 fn voters(servers: &[Server<Raft>], candidate: &Server<Raft>) -> Vec<NodeId> {
     let log = &candidate.disk.log;
     let voters = servers.iter().filter(|it| it.disk.log.is_no_newer_than(log.last_term(), log.last_index()));
@@ -48,11 +49,13 @@ fn stores(server: &Server<Raft>, (index, term): Place) -> bool {
     server.disk.log.term_at(index) == Some(term)
 }
 
-/// Whether the servers without the entry are no majority, and none of them has, or can write, an entry of a later term.
+/// Whether the entry is an *anchor*: the servers that lack it are no majority, and none of them has, or can write, an
+/// entry of a later term.
 ///
-/// Such an entry is never lost. Each log without it is less up to date than each log with it, so only servers that have it
-/// are elected. These never delete it, and a log that copies a part of theirs either gets it or stays behind. Leaders of
-/// earlier terms are rejected by the servers that have it, and write only earlier terms.
+/// An anchor is never lost. Every log that lacks it is less up to date than every log that has it, so only servers that
+/// have it can be elected. Such leaders never delete it, and a follower that copies part of their log either gets the
+/// anchor or stays less up to date. Leaders of earlier terms are rejected by the servers that have it, and write only
+/// entries of earlier terms.
 fn is_anchor(servers: &[Server<Raft>], entry: Place) -> bool {
     let latest_term = |server: &Server<Raft>| match running(server).map(|it| &it.role) {
         Some(Role::Leader { .. } | Role::Candidate { .. }) => server.disk.current_term,

@@ -53,7 +53,7 @@ pub(super) fn run(
     Ok(Code::Fine)
 }
 
-/// Reads an assignment, and the folders of its own exercises beside it.
+/// Reads an assignment's file. Exercises that are not from the course are read from folders next to that file.
 pub(crate) fn read_homework(registry: &[ProtocolEntry], path: &Path) -> Result<Homework, Failure> {
     let bad = |why: String| Failure::BadInput(format!("{}: {why}", path.display()));
     if Upload::is_archive(&path.to_string_lossy()) {

@@ -33,7 +33,7 @@ use crate::Streams;
 use crate::args::GradeArgs;
 use crate::failure::{Code, Failure};
 
-/// The most lines of progress that a log gets.
+/// The maximum number of progress lines to print if stderr is not a terminal.
 const PROGRESS_LINES: usize = 20;
 
 #[derive(Default)]
@@ -107,7 +107,8 @@ fn open_grader(
     Ok(grader.with_seed(args.seed))
 }
 
-/// Fails if the class's archive or folder is missing or unreadable, because empty results would replace earlier ones.
+/// Fails if the archive or folder with the class's work is missing or unreadable. Grading would otherwise overwrite the
+/// results of an earlier run with empty ones.
 fn check_arguments(args: &GradeArgs, files: &[StudentFile], roster: Option<&Roster>) -> Result<(), Failure> {
     let has_no_work = files.iter().all(|file| file.work.is_err());
     let is_fatal = |file: &&StudentFile| {
@@ -155,7 +156,7 @@ fn grade_submissions(grader: &Grader, mut class: Class, err: &mut dyn Write) -> 
     class
 }
 
-/// Without a roster, nothing says which files belong together.
+/// Grades each file separately. Without a roster, there is no way to know which files belong to the same student.
 fn grade_each_file(grader: &Grader, files: &[StudentFile], err: &mut dyn Write) -> Class {
     let works: Vec<HandIn> = files.iter().filter_map(|file| file.work.clone().ok()).collect();
     check_programs(grader, &works, err);

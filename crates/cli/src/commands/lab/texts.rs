@@ -122,7 +122,8 @@ fn task_html(step: &Step) -> String {
     html
 }
 
-/// Renders the choices in the order of `for_audience`. `data-orders` holds one permutation of them per seed.
+/// Renders a question's choices in the fixed order that lectures and handouts use. The attribute `data-orders` holds
+/// one permutation of them per seed.
 fn choices(question: &labs::Prediction) -> String {
     if let Some(instruction) = question.instruction() {
         return format!("<p class=\"small\">{}</p>", escape_markup(&instruction));

@@ -24,7 +24,7 @@ pub(super) fn text(figure: &Figure, is_summary: bool, out: &mut dyn Write) -> Re
     Ok(())
 }
 
-/// Each point, with the number of its undecided calls if it has any.
+/// Returns each point of the plot, with the number of calls still open at the run's end that could change it, if any.
 fn points(figure: &Figure) -> impl Iterator<Item = (&Panel, &Line, &Point, Option<f64>)> {
     let counts = figure
         .undecided
@@ -40,7 +40,7 @@ fn points(figure: &Figure) -> impl Iterator<Item = (&Panel, &Line, &Point, Optio
         .map(|((panel, line, point), count)| (panel, line, point, count))
 }
 
-/// Returns a row per quantity. A duration's row names an example call.
+/// Returns a row per quantity. If the quantity is a duration, such as a latency, its row may name a call as an example.
 fn summary(figure: &Figure) -> Vec<Vec<String>> {
     let rows = points(figure).filter_map(|(panel, line, point, undecided)| {
         let call = point.cause.filter(|_| panel.y.unit == "ms" && point.spread.is_none());

@@ -42,7 +42,7 @@ pub(super) fn new(folder: &Path, out: &mut dyn Write) -> Result<(), Failure> {
     Ok(writeln!(out, "Change these files, then run: lightcone program verify {}", folder.display())?)
 }
 
-/// Prints the likely mistakes of an exercise's author.
+/// Warns an exercise's author of likely mistakes in the exercise.
 pub(crate) fn warn(problem: &Problem, entry: &ProtocolEntry, err: &mut dyn Write) -> Result<(), Failure> {
     for warning in problem.warnings(entry) {
         writeln!(err, "Warning: {}: {warning}", problem.name)?;

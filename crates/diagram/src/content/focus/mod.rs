@@ -41,7 +41,7 @@ pub struct Marks {
     pub(crate) phases: Vec<Phase>,
     /// The changes of role that a subject names.
     pub(crate) roles: Set<EventId>,
-    /// The author's remarks and the named headlines, each with the event at which it stands.
+    /// The texts to write at events: the author's remarks, and the headings that a `headline` subject selects.
     pub(crate) remarks: Vec<(EventId, String)>,
     /// The fired timers that a subject names.
     pub(crate) timers: Set<EventId>,
@@ -51,7 +51,7 @@ pub struct Marks {
     pub(crate) stays: Vec<Stay>,
     /// Whether these are the marks of a story, which draws little else.
     pub(crate) is_story: bool,
-    /// Whether an author chose the story's strong marks. If false, they follow from the story's outcomes.
+    /// Whether an author chose which of the story's marks to emphasize. If false, the story's outcomes decide.
     pub(crate) is_authored: bool,
     /// The events of a story's narrow columns, whose marks are smaller.
     pub(crate) narrow: Set<EventId>,
@@ -115,7 +115,7 @@ pub(crate) fn edited(focus: &Focus) -> impl Iterator<Item = MsgId> {
     focus.on.iter().filter_map(|text| split_remark(text).0.strip_prefix("edited ")?.trim().parse().ok())
 }
 
-/// The remarks and named headlines of a focus, each with the event at which it stands.
+/// The texts that a focus writes at events: the author's remarks, and the headings that a `headline` subject selects.
 pub(crate) fn remarks(session: &dyn Session, focus: &Focus) -> Vec<(EventId, String)> {
     let mut search = Search::new(session, focus);
     for text in &focus.on {
@@ -142,7 +142,8 @@ pub(crate) fn gather(session: &dyn Session, focus: &Focus) -> (Marks, Option<Not
     (search.finish(), missing.into_iter().next())
 }
 
-/// Adds a subject and its remark.
+/// Parses an item of `Focus::on`, such as `B#7 // too late`, and adds the marks that it names to `search`. The remark
+/// after `//` is attached to the first event that the item names.
 fn add(search: &mut Search<'_>, focus: &Focus, text: &str) -> Result<(), String> {
     let (subject, remark) = split_remark(text);
     let subject = subject::read(subject, search.session.scenario())?;

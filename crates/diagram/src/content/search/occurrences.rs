@@ -8,7 +8,8 @@ use lightcone_sim::trace::Trace;
 
 use crate::content::search::motif::Motif;
 
-/// The most candidates that are tried from one start. Only events with dozens of messages need more.
+/// The maximum number of candidates to try for one choice of the pattern's first message. Only events with dozens of
+/// messages need more.
 const MAX_TRIES: u32 = 2_000;
 
 /// The send and receive events of a message. For a local event, both are that event.

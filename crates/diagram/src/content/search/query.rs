@@ -15,7 +15,8 @@ use crate::content::table::SORTS;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Query {
     pub(super) steps: Vec<EventPattern>,
-    /// A drawn pattern. If set, the query has a single step, which some event of each occurrence must match.
+    /// A pattern from a `pattern:` term. If set, the query has a single step, which some event of each occurrence must
+    /// match.
     pub(super) motif: Option<Motif>,
 }
 

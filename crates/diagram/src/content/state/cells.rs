@@ -63,7 +63,7 @@ pub(crate) struct Entry {
 pub(crate) enum Contrast {
     #[default]
     Same,
-    /// Another node lacks the piece, or holds it with another standing.
+    /// Another node lacks the piece, or shows it differently, such as tentative instead of committed.
     Differs,
     /// Another log has another entry at this index.
     Conflicts,
@@ -71,7 +71,8 @@ pub(crate) enum Contrast {
     Fork,
 }
 
-/// The importance of a piece. The lowest rank folds first.
+/// The importance of a piece. If a cell is too small, the pieces of the lowest rank are the first to be replaced by a
+/// count such as `+3`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Rank {
     is_fork: bool,
@@ -87,7 +88,7 @@ pub(crate) enum Sign {
     Text(String, &'static str),
     /// The remaining fraction of a countdown.
     Ring(f64),
-    /// A clock's reading, in seconds.
+    /// A clock face, with the number of turns that its long hand has made.
     Face(f64),
     Dots {
         have: u32,
@@ -106,7 +107,7 @@ impl Piece {
         Piece { sign, hue: epoch.map(hue), changed, contrast: Contrast::Same }
     }
 
-    /// The count of folded items. It is marked as changed if one of them is.
+    /// A piece such as `+3`, which replaces items that do not fit. It is marked as changed if one of them has changed.
     pub fn fold(count: u64, changed: bool) -> Piece {
         Piece::new(Sign::Text(format!("+{count}"), ASIDE), None, changed)
     }
@@ -141,7 +142,7 @@ pub(super) fn log_piece(session: &dyn Session, item: &LogItem, changed: bool) ->
     let standing = if item.committed { Standing::Firm } else { Standing::Tentative };
     let text = session.scenario().named_of_all(item.text.clone());
 
-    // The logs of a few moves are short, and have room for each entry's term.
+    // In a run that is played by moves, the logs are short, so there is room to show each entry's term.
     let has_terms = session.trace().has_moves() && session.legend().sentence("term").is_some();
     let version = item.epoch.filter(|_| has_terms).map(|term| format!("t{term}")).unwrap_or_default();
     Piece::new(
@@ -229,7 +230,8 @@ pub(crate) fn cell(
     Cell { pieces, order, title }
 }
 
-/// A picture of the node's present epoch has the colour of its lane.
+/// The number that selects the hue for `epoch` in a node's picture. The node's current epoch gets the hue of the node's
+/// lane, which may be a rival candidate's hue.
 fn colour(session: &dyn Session, (node, now): (NodeId, Key), epoch: Option<u64>) -> Option<u64> {
     let trace = session.trace();
     let present = trace.status(node, now).filter(|status| epoch.is_some() && status.epoch == epoch);
@@ -238,8 +240,8 @@ fn colour(session: &dyn Session, (node, now): (NodeId, Key), epoch: Option<u64>)
     rival.map(u64::from).or_else(|| ordinal(session, epoch))
 }
 
-/// Shows progress towards a quorum as dots and a verdict, such as `too few` or `a majority`. A settled count shows what
-/// was counted in place of the verdict: `of entry 2`.
+/// Shows progress towards a quorum as dots and a verdict, such as `too few` or `a majority`. If `picture.settled` is
+/// set, the verdict is replaced by the thing that was counted: `of entry 2`.
 fn count(have: u32, need: u32, of: u32, picture: &Picture) -> [Sign; 2] {
     let verdict = match need {
         _ if have < need => "too few",
@@ -276,7 +278,7 @@ fn timed(session: &dyn Session, (node, now): (NodeId, Key), form: &Form) -> Vec<
         Form::Clock => {
             let wall = reading.wall.saturating_add(trace.correction(node, now).unwrap_or(0));
             let class = if Skew::of(trace, node, now).is_some() { "state-text wrong-clock" } else { SAID };
-            // The hand turns once in 4 s, so that a whole second shows.
+            // The long hand turns once in 4 s, so that a difference of a whole second is visible.
             let mut signs = vec![Sign::Face(wall as f64 / 4e9), Sign::Text(timestamp(wall), class)];
             if reading.uncertainty > Ns::ZERO {
                 signs.push(Sign::Text(format!("±{}", brief(reading.uncertainty)), ASIDE));

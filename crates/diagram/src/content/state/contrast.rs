@@ -1,4 +1,5 @@
-//! Compares the nodes' pictures of one name, so that a picture that must fold can keep their differences.
+//! Compares the state pictures of one name across nodes, so that a picture that does not fit can keep the pieces in
+//! which the nodes differ.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
@@ -35,7 +36,7 @@ pub(crate) fn are_alike(one: &[Piece], other: &[Piece]) -> bool {
 
 fn compare_items(own: &Cell, other: &Cell, contrasts: &mut [Contrast]) {
     for (place, item) in own.items().enumerate() {
-        // Search from the item's own place, where an equal picture has it.
+        // Start at the item's own index, where it is found at once if the two pictures are equal.
         let mut others = other.items().skip(place).chain(other.items().take(place));
         let contrast = &mut contrasts[place * item.len()];
         if *contrast == Contrast::Same && !others.any(|theirs| are_alike(item, theirs)) {

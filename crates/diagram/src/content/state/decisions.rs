@@ -54,7 +54,7 @@ pub(crate) fn decisions(session: &dyn Session, focus: &Marks, end: Ns) -> Vec<(E
                 open.retain(|(at, count)| (at.node, count.name) != (event.node, picture.name));
             }
             if have >= need && had.is_some_and(|had| had < need) {
-                // At this event the quorum is news, so show the verdict.
+                // The count reaches its quorum at this very event, so show the verdict, such as `a majority`.
                 reached.push((event, picture.settled(None)));
             } else if have < need && had.is_some_and(|had| had < have) {
                 open.push((event, picture));
@@ -94,8 +94,8 @@ pub(crate) fn counts_of_candidates(
     counts
 }
 
-/// The quorum counts at those of `events` that belong to the trace's viewer. A story shows unfinished counts at a
-/// stall, but a run seen from one node has no stalls.
+/// Returns the quorum counts to show at the viewer's own events among `events`. Empty unless the run is seen from one
+/// node (`Trace::viewer`). A story normally shows an unfinished count at a stall, but such a run has no stalls.
 pub(crate) fn counts_of_viewer(
     session: &dyn Session,
     events: impl Iterator<Item = EventId>,

@@ -25,7 +25,8 @@ pub(crate) const NODES: usize = 12;
 pub(crate) struct Survey {
     /// The pictures shown at the lanes' ends, in order.
     pub subjects: Vec<Subject>,
-    /// The number of subjects, at the end of `subjects`, that share a line below the columns.
+    /// The number of subjects, at the end of `subjects`, that get no column. They share one line below the columns,
+    /// which shows a node's *progress*, such as its votes.
     pub progress: usize,
     /// Whether the protocol's legend chose the subjects.
     pub is_declared: bool,
@@ -108,7 +109,7 @@ impl Survey {
         Survey { subjects, blank, progress: legend.progress.len(), is_declared: true, ..survey }
     }
 
-    /// Adds a column for the clocks' readings if one of them is wrong, unless the protocol has its own.
+    /// Adds a column for the clocks' readings if some clock is wrong, unless the protocol has its own `clock` picture.
     pub fn with_clock(mut self, session: &dyn Session) -> Survey {
         let trace = session.trace();
         let end = Key::end_of(trace.reached());

@@ -1,8 +1,9 @@
-//! The costs of a text's place, all on one scale. A point is about as bad as standing one em farther away.
+//! The penalties by which the placer compares positions for a text. They share one scale: a cost of 1 is about as bad
+//! as being one em farther from the text's mark.
 
 /// Another mark is nearly as near as the text's own.
 pub const CLOSE_RIVAL: usize = 2;
-/// The text covers a thin line across its way, such as a vertical lane.
+/// The text covers a thin line that runs across it, such as a vertical lane.
 pub const OVER_RULE: usize = 2;
 /// An optional text is left out rather than cost this much.
 pub const TOO_MUCH_IF_OPTIONAL: usize = 6;
@@ -17,19 +18,19 @@ pub const UPRIGHT_LAST: usize = 6;
 /// An arrow crosses the name or the timestamp of an event that has both. The audit reports that, but the cost is low
 /// because the two texts must stay aligned.
 pub const ARROW_THROUGH_PAIR: usize = 7;
-/// The text needs a leader line. Its length comes on top.
+/// The text needs a leader line. The line's length in em is added to this cost.
 pub const TIED: usize = 10;
 pub const OVER_OWN_ARROW: usize = 11;
 /// The text lies along a lane. A node's own text pays twice for covering another node's lane.
 pub const ON_LANE: usize = 13;
 pub const LEADER_THROUGH_TEXT: usize = 14;
-/// A quorum count stands outside its event's story column, or a message's label stands beyond a lane that its arrow
-/// does not reach.
+/// A quorum count is outside the story column of its event, or a message's label is on the far side of a lane that its
+/// arrow does not reach.
 pub const ASTRAY: usize = 18;
 pub const TOO_MUCH_IF_WANTED: usize = 21;
 /// An arrow crosses a text in its own bar. The audit reports that, but a very long leader line would be worse.
 pub const ARROW_THROUGH_BAR: usize = 28;
-/// The text stands at a time at which it is false, such as "partition" after the healing.
+/// The text is placed at a time on the axis at which it is false, such as "partition" after the partition has healed.
 pub const MISTIMED: usize = 40;
 /// The text is hard to read or misleads: it covers a mark or another arrow, or stands nearer to one.
 pub const FLAW: usize = 80;

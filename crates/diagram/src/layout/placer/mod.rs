@@ -176,7 +176,7 @@ impl Placer<'_> {
         true
     }
 
-    /// Gives a text the place at which the reader has seen it, if that is still free.
+    /// Puts a text where it was in the previous layout, if that area is still free.
     fn keep(&mut self, &(run, ref text): &(usize, Text)) -> Option<()> {
         let (layout, session) = self.runs[run];
         let kept = &layout.cache.borrow().kept;
@@ -234,7 +234,7 @@ impl Page {
 }
 
 impl Caption {
-    /// Sets the lines into their area, flush with the side that faces the mark.
+    /// Positions the text's lines within their area, aligned to the side that faces the mark.
     fn new(
         layout: &Layout,
         text: Text,

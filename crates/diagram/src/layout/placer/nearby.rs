@@ -1,4 +1,4 @@
-//! Places text near a mark in the views that have no lanes to follow.
+//! Places a text near a mark in views other than the detailed space-time diagram, such as the cluster view.
 
 use crate::base::place::PlacedText;
 use crate::base::scene::Anchor;
@@ -7,7 +7,7 @@ use crate::layout::geometry::{Area, Line};
 use crate::layout::placer::costs::{FLAW, OVER_RULE, WRAPPED};
 use crate::layout::placer::occupancy::{Kind, Obstacle, Occupancy};
 
-/// The gap to the mark, and what each step away adds to it, in em.
+/// The gap between a text and its mark, and the distance that each step of the search adds to that gap, in em.
 const GAP: f64 = 0.25;
 const STEP: f64 = 0.7;
 const STEP_COST: usize = 4;
@@ -26,7 +26,7 @@ pub(crate) struct Near {
 }
 
 impl Near {
-    /// For a text that is left out rather than stand far off or cover something.
+    /// The search for an optional text, which is omitted if it would be far from its mark or cover something.
     pub fn optional(mark: Area, toward: (f64, f64), em: f64) -> Near {
         Near { mark, toward, em, steps: 3, limit: FLAW }
     }
@@ -40,7 +40,7 @@ impl Near {
 pub(crate) struct Label {
     pub lines: Vec<PlacedText>,
     pub area: Area,
-    /// Ties the text to its mark, if it stands apart from it.
+    /// The line from the mark to the text, if the two are not adjacent.
     pub leader: Option<Line>,
 }
 
@@ -100,7 +100,8 @@ impl Occupancy {
         self.cheapest(&mut spots, near.limit)
     }
 
-    /// Places a text near a mark, in more lines if that helps, and takes its room.
+    /// Places a text near a mark, wrapped into more lines if that costs less, and adds it as an obstacle for later
+    /// texts.
     pub fn label(&mut self, mut near: Near, words: &PlacedText) -> Option<Label> {
         let size = words.size;
         let mut best = None;

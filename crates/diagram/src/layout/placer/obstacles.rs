@@ -1,4 +1,4 @@
-//! Enters a page's lanes, marks and arrows as obstacles, with the sizes at which `shapes` draws them.
+//! Adds a page's lanes, marks and arrows as obstacles for texts, with the sizes at which `shapes` draws them.
 
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
@@ -65,7 +65,7 @@ impl Survey<'_> {
         }
 
         for (lane, (node, line)) in self.session.trace().lanes().enumerate() {
-            // A text's halo does not hide a thick lane, so that costs extra.
+            // The halo around a text's letters does not hide a thick lane, so a text on such a lane costs extra.
             let known =
                 line.statuses.iter().take_while(|&&(index, _)| self.dot(EventId { node, index }).is_some());
             let is_thick = known.filter_map(|&(_, status)| status).any(|it| it.weight == Weight::Thick);
@@ -232,7 +232,8 @@ impl Survey<'_> {
             {
                 self.arrow(arrow);
             } else if layout.told.is_some() {
-                // A story's faint arrows are strong while they are in flight.
+                // A story emphasizes even a faint arrow while its message is in flight, so make the arrow a minor
+                // obstacle.
                 layout
                     .path(arrow)
                     .into_iter()

@@ -23,7 +23,7 @@ const COLUMN: f64 = 20.0;
 const COUNT_LEAD: f64 = 6.5;
 /// The number of a group's arrows at which its label is tried.
 const MAX_ARROWS: usize = 24;
-/// The number of points at which a leader line is tried.
+/// The maximum number of *feet* to try. A foot is the point on the text's mark at which a leader line begins.
 const MAX_FEET: usize = 12;
 /// The amount by which any other mark must be farther from a text than its own, in px.
 const MARGIN: f64 = 0.8;
@@ -53,7 +53,7 @@ pub(super) struct Search<'a> {
     pub is_sketch: bool,
     /// For a text of the last event: the range of the axis that is surely in sight. Such a text may hide optional ones.
     pub sight: Option<(f64, f64)>,
-    /// The surroundings of other texts in the same series.
+    /// Areas that the text must not overlap, such as the surroundings of other texts in its `Text::series`.
     pub shunned: Vec<Area>,
     /// A place must cost less than this.
     pub limit: usize,
@@ -266,7 +266,8 @@ impl Search<'_> {
         Some(cost + self.occupancy.cost(&spot.area.padded(CLEAR, 0.0), self.limit - cost, &cost_of)?)
     }
 
-    /// Whether a count stands under another heading than its own, or its dots stand long before its event.
+    /// Whether the spot would put a quorum count into another story column than its event, or make it begin more than
+    /// `COUNT_LEAD` before the event.
     fn is_astray(&self, spot: &Spot) -> bool {
         let column = |(x, y)| {
             let along = self.layout.view.flow.place(x, y).along;
@@ -290,7 +291,7 @@ impl Search<'_> {
     fn cost_of_lane(&self, area: &Area) -> usize {
         let flow = self.layout.view.flow;
         let is_parallel = flow.place(area.turn.0, area.turn.1).along.abs() > 0.95;
-        // Hardly any word fits between the lanes of a phone.
+        // On a phone, hardly any word fits between two vertical lanes, so covering a lane costs little there.
         let are_narrow =
             flow == Flow::TopToBottom && self.layout.lanes.gap < 6.5 * self.em() && !self.is_sketch;
         match self.text.owner {
@@ -325,7 +326,8 @@ impl Search<'_> {
         self.occupancy.any(&area.padded(reach, reach), &is_near)
     }
 
-    /// The part of an obstacle to measure from, if it is another mark of the owner's kind.
+    /// If a reader could mistake `obstacle` for the text's own mark, returns the area from which to measure its
+    /// distance to the text.
     fn rival(&self, obstacle: &Obstacle) -> Option<Area> {
         let flow = self.layout.view.flow;
         let area = obstacle.area;
@@ -377,7 +379,7 @@ impl Search<'_> {
             }
         };
 
-        // A foot is clearest where nothing else is near.
+        // Prefer to begin the leader line far from other marks, so that it is clear which mark it points to.
         let crowding = |foot: (f64, f64)| {
             let point = Area::point(foot);
             let rivals =
@@ -390,7 +392,7 @@ impl Search<'_> {
         feet.take(MAX_FEET).collect()
     }
 
-    /// Searches in growing squares around each foot.
+    /// Tries positions that need a leader line, in growing squares around each point at which that line could begin.
     fn tied(&mut self, forms: &[Form]) {
         let feet = self.feet();
         let (wide, high) = self.occupancy.bounds.half;

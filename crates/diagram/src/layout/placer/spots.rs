@@ -114,7 +114,7 @@ impl Spots<'_> {
         }
     }
 
-    /// The text begins at `from`, or a little later within the stretch.
+    /// Spots for a text about the part of a lane from `from` to `until`: around `from`, or a little later.
     pub fn along_lane(&mut self, from: Place, until: f64) {
         let is_short = self.size.half.0 < self.em() * 3.5;
         match self.flow() {
@@ -179,7 +179,8 @@ impl Spots<'_> {
                 parts.iter().flat_map(|&part| sides.iter().map(move |side| (line.point(part), side)))
             {
                 let (x, y) = (foot.0 + side * dx, foot.1 + side * dy);
-                // Beyond the arrow's own lanes, a label looks like an event's name. Beyond its ends, it floats.
+                // A label outside the gap between the arrow's two lanes looks like an event's name, so it costs more.
+                // Skip a spot that is not close to the arrow, since the label would seem to belong to nothing.
                 let is_beyond = crosses_gap && (y - from.across) * (y - to.across) > 0.0;
                 if (Area { x, y, ..self.size }).padded(2.5 * air, 2.5 * air).overlaps(&shaft) {
                     self.add(self.size, (x, y), foot, if is_beyond { 9 } else { 0 });

@@ -163,7 +163,8 @@ fn table_columns(cells: &[&Cell]) -> Option<(&'static [&'static str], Vec<f64>)>
     Some((names, edges))
 }
 
-/// Keeps the `most` items of highest rank in their order, and counts the others. Of equal ranks, the first stay.
+/// Returns the `most` items of highest rank in their original order, and a piece such as `+3` for the rest. Among items
+/// of equal rank, keeps the earlier ones.
 fn keep(cell: &Cell, most: usize) -> (Vec<&[Piece]>, Option<Piece>) {
     let items: Vec<&[Piece]> = cell.items().collect();
     let folded = items.len().saturating_sub(most);
@@ -253,7 +254,8 @@ fn shortened(cell: &Cell, (room, height): (f64, f64)) -> Option<Vec<PlacedPiece>
     (1..=longest).rev().find_map(|em| with_count(Sign::Text(elided(&text, f64::from(em))?, class)))
 }
 
-/// Shortens a value to `room`. Always shows an ellipsis, or the rest would pass for the whole value.
+/// Shortens a value to `room`. A shortened value always has an ellipsis, so that it is not mistaken for the whole
+/// value.
 pub(super) fn elided(text: &str, room: f64) -> Option<String> {
     let is_honest = |short: &String| short == text || short.contains('…');
     shorten(text, BOLD, room).filter(is_honest).or_else(|| {

@@ -16,7 +16,7 @@ pub(crate) struct Column {
     /// The offset within a row.
     pub x: f64,
     pub width: f64,
-    /// The width that would show all.
+    /// The width at which the column's pictures are shown in full.
     wanted: f64,
 }
 
@@ -65,17 +65,18 @@ pub(crate) fn divide(survey: &Survey, view: &View, (room, height): (f64, f64)) -
     all
 }
 
-/// A line for a picture that got no column.
+/// A one-line space in the nodes' rows, for a picture that got no column.
 pub(super) struct Inset {
     /// An index into the survey's subjects.
     pub subject: usize,
     pub width: f64,
-    /// The height that the column gives up.
+    /// The height that this line takes from the first picture's column.
     pub height: f64,
 }
 
-/// Finds a line for the second picture if only the first has a column: in rows that lack the first, or else below it.
-/// A protocol with a legend arranges its rows itself.
+/// Finds a line for the second picture if only the first has a column. If no node has both pictures, the second uses
+/// the first one's space. Otherwise it goes below the first. `None` if the protocol's legend chose the pictures, since
+/// the legend also arranges them.
 pub(super) fn inset(survey: &Survey, columns: &[Column], (room, height): (f64, f64)) -> Option<Inset> {
     let ([_], [first, second]) = (columns, &survey.subjects[..]) else { return None };
     // A log cannot be an inset: it needs the indices in a column's heading.

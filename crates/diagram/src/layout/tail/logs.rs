@@ -1,4 +1,5 @@
-//! Lays out logs, with one slot for each index. Entries without room fold into counts. All lengths are in em.
+//! Lays out logs, with one slot for each index. Entries that do not fit are replaced by *counts* such as `+3`. All
+//! lengths are in em.
 
 use lightcone_sim::sorted::Map;
 
@@ -14,7 +15,8 @@ pub(super) fn fold_width(count: u64) -> f64 {
     if count == 0 { 0.0 } else { width("+", 1.0) + f64::from(count.ilog10() + 1) * width("0", 1.0) + GAP }
 }
 
-/// Shortens the entries that would not fit even alone between their counts. `None` if the cell has no such entry.
+/// Shortens each entry that is too wide for `room` even if all entries before and after it are replaced by counts.
+/// `None` if the cell has no such entry.
 pub(super) fn narrowed(cell: &Cell, room: f64) -> Option<Cell> {
     let mut narrowed = None;
     for (place, (entry, piece)) in cell.entries().enumerate() {
@@ -52,7 +54,8 @@ pub(super) fn slots(cells: &[&Cell], room: f64) -> Slots {
     }
 }
 
-/// Gives each index the first slot that leaves room for the counts before it. Also returns the width of all.
+/// Gives each shown index the leftmost slot that leaves room, in every log, for the counts before it. Also returns the
+/// total width.
 fn spread(cells: &[&Cell], shown: &Map<u64, (Rank, f64)>) -> (Slots, f64) {
     // For each log: the number of entries that are drawn or counted, and the x after them.
     let mut ends = vec![(0, 0.0); cells.len()];

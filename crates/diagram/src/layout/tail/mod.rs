@@ -40,20 +40,21 @@ pub(crate) const EDGE: f64 = 0.8;
 const APART: f64 = 1.2;
 /// The fraction of the viewport's length available to the default pictures, and to pictures that the view names.
 const SHARE: (f64, f64) = (0.28, 0.42);
-/// The same for the pictures that the protocol chooses.
+/// The fraction of the viewport's length available to the pictures that the protocol chooses.
 const AUTO_SHARE: f64 = 0.31;
 
-/// The same beside a story, whose lanes keep two thirds of the viewport.
+/// The fraction of the viewport's length available to the pictures beside a story, whose lanes keep two thirds of the
+/// viewport.
 const STORY_SHARE: f64 = 0.215;
 /// The number of rows always allowed below vertical lanes, however small the viewport.
 const ROWS: usize = 5;
 /// The fraction of the viewport's length that named pictures may take if that gives every node its row.
 const ALL_ROWS_SHARE: f64 = 0.56;
-/// The length in em of a tail that only says that it has no room.
+/// The length in em of a collapsed tail, which holds only a note that the pictures do not fit.
 const STRIP: f64 = 1.6;
 /// The maximum number of nodes side by side below vertical lanes.
 const ABREAST: usize = 3;
-/// The width in em that the clocks' readings add, so that they push no picture out.
+/// The extra width in em for the column of clock readings, so that this column displaces no picture.
 const READING_WIDTH: f64 = 5.5;
 /// The width in em of an answer beside horizontal lanes.
 const ANSWER_WIDTH: f64 = 15.0;
@@ -65,13 +66,14 @@ pub(crate) struct Tail {
     /// The length along the time axis, in px.
     pub size: f64,
     pub columns: Vec<Column>,
-    /// The offset of a node's progress within its row: below the columns, or after them if the row is too low.
+    /// The offset, within a node's row, of the line that shows its progress, such as `votes 1/5`. The line is below the
+    /// columns, or after them if the row is not tall enough.
     pub progress: (f64, f64),
     pub hides_progress: bool,
     /// Whether the tail is on a story's slide. A slide omits quorum counts, and columns after the first that hold only
     /// empty sets, since they would compete with its title.
     pub is_on_slide: bool,
-    /// The index of a subject that has no column, and stands in each row after its name.
+    /// The index of a subject that has no column. Each row shows it as one line, which begins with the subject's name.
     pub inset: Option<usize>,
     /// The note that names the pictures without a column, and the position of its left end.
     pub note: Option<(String, (f64, f64))>,
@@ -94,7 +96,7 @@ pub(crate) struct Tail {
     pub decisions: Rc<Vec<(EventId, Picture)>>,
     /// A story's ticks and timers.
     pub clocks: Rc<Clocks>,
-    /// Set if each column of a story has the rows. The tail itself then has no size.
+    /// Set if the story draws the rows of state pictures inside each of its columns. The tail itself then has no size.
     pub states: Option<States>,
 }
 
@@ -172,7 +174,8 @@ impl Layout {
         (wanted * self.view.text_px).min(self.space.along_px * SHARE.1).ceil()
     }
 
-    /// Pictures that nobody asked for leave at least half of the viewport to the diagram. In px.
+    /// The maximum length in px of pictures that the view does not name. It leaves at least half of the viewport to the
+    /// diagram.
     fn room_for_auto_state(&self) -> f64 {
         (self.space.along_px / 2.0 - self.gutter).max(0.0)
     }
@@ -215,7 +218,8 @@ impl Tail {
         let mut height = (gap / text - 0.3).min(8.0);
         let has_reading = self.survey.subjects.iter().any(|it| it.name == READING);
         let room = layout.tail_room() - 2.0 * EDGE + if has_reading { READING_WIDTH } else { 0.0 };
-        // A story shows the counts at its outcomes, so they take no width from the columns.
+        // A story already shows quorum counts at its outcomes. So if the rows are too short for a progress line, omit
+        // it rather than narrow the columns.
         self.hides_progress = layout.told.is_some() && height < LINE.0 + LINE.1;
         let wide = self.divide(session, &layout.view, (room, height));
         let calls =

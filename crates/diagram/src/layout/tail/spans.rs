@@ -63,7 +63,7 @@ impl Layout {
             }
             all.extend(spans.into_iter().filter(|span| span.to > window.0));
         }
-        // A timer's bar says more than the protocol's own span for it.
+        // Omit a span that overlaps a timer's bar on the same node, since the bar is more informative.
         let has_bar =
             |span: &Span| {
                 self.tail.clocks.bars.iter().any(|bar| {

@@ -1,4 +1,5 @@
-//! The texts of marks that last: partitions and cuts, calls, spans of state, and a call's stays at servers.
+//! The texts of marks that have a duration: partitions and cuts, calls, state spans, and the time that a call spends at
+//! each server.
 
 use lightcone_sim::order::Key;
 use lightcone_sim::pictures::Form;
@@ -120,7 +121,7 @@ impl Collector<'_> {
 
     fn call(&mut self, bar: &Bar) {
         let layout = self.layout;
-        // An answer that comes after the focus needs no room in it.
+        // If the call returns after the focus ends, leave its response out of the label.
         let ends_later = layout.window() == Some(self.span) && bar.to > self.span.1;
         let returned = bar.returned.filter(|&returned| layout.is_known(returned) && !ends_later);
         let least = (bar.from + layout.view.text_px).min(self.span.1);

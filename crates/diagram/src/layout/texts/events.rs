@@ -37,7 +37,7 @@ use crate::layout::ticks::ticks_of;
 /// The least font size of a sketch's timestamps, which are often its whole subject.
 const SKETCH_STAMP_PX: f64 = 15.0;
 
-/// A pause of this many em has room for its word, even beside an arrow.
+/// A pause that is this long on the axis, in em, has room for the label “paused”, even beside an arrow.
 const LONG_PAUSE: f64 = 8.0;
 
 impl Layout {
@@ -60,7 +60,8 @@ impl Layout {
 }
 
 impl Text {
-    /// Keeps each of two texts on one lane from passing the other's dot, where they would be mixed up.
+    /// Keeps this text before the event of `later`, and `later` after this text's event. Both are on one lane, so a
+    /// reader could otherwise match them to the wrong events.
     fn keep_before(&mut self, later: &mut Text) {
         if let (Owner::Lane { from: own, .. }, Owner::Lane { from: other, .. }) = (&self.owner, &later.owner)
         {
@@ -123,7 +124,8 @@ impl Collector<'_> {
         Some(Text { key, need: Need::Required, ..self.at_event(id, class, Topic::Sentence, wording)? })
     }
 
-    /// A page has one sentence for each invariant and event. The rings' tooltips have the rest.
+    /// Adds the sentences of violations: at most one per invariant and one per event on a page. The others appear only
+    /// in the tooltips of their rings.
     ///
     /// At the presenter's font size, a sentence would cover the lanes of a focus or a story, so these show only the
     /// invariant's name.
@@ -177,7 +179,7 @@ impl Collector<'_> {
     pub fn faults(&mut self) {
         let trace = self.session.trace();
         let mut causes = Vec::new();
-        // The last restart's text, by its index, and its lane.
+        // The latest restart label so far, as its index in `self.texts` and its lane.
         let mut restart: Option<(usize, usize)> = None;
         for (lane, id) in self.events() {
             let Some(event) = trace.event(id) else { continue };
@@ -196,7 +198,7 @@ impl Collector<'_> {
                 }
                 EventKind::Recover => ("back-word", self.recovery(lane, id, event.at()).to_owned()),
                 _ => {
-                    // A lane names each of these once.
+                    // Show each of the remaining labels, such as “clock changed”, only once per lane.
                     let is_first = |word: &String| !causes.contains(&(lane, word.clone()));
                     let Some(word) = self.cause(id).filter(is_first) else { continue };
                     causes.push((lane, word.clone()));
@@ -204,8 +206,8 @@ impl Collector<'_> {
                 }
             };
             let text = self.at_event(id, class, Topic::Fault, &word);
-            // A story labels every timer that it draws. No author has asked for these labels, so they need not be
-            // required.
+            // A story labels every timer that it draws. No author has asked for these labels, so they may be omitted if
+            // they do not fit.
             let is_extra =
                 self.layout.told.is_some() && !self.layout.is_board() && event.kind == EventKind::Timer;
             let need = if is_extra && early.is_none() { Need::Wanted } else { Need::Required };
@@ -222,7 +224,8 @@ impl Collector<'_> {
         }
     }
 
-    /// The range of the axis for the middle of the word “paused”, if an event pauses its node.
+    /// If the event pauses its node, returns the range of the axis in which the middle of the label “paused” should
+    /// lie.
     fn pause(&self, lane: usize, id: EventId) -> Option<(f64, f64)> {
         let layout = self.layout;
         let events = &self.session.trace().lane(id.node)?.events[id.index as usize - 1..];
@@ -235,7 +238,8 @@ impl Collector<'_> {
         let end = end.map(|event| event.key.instant()).filter(|&end| layout.is_known(end));
         let Some(to) = end.map(|end| layout.x_on(id.node, end)) else { return Some((from, f64::INFINITY)) };
 
-        // A word that is centred on the start reaches back before the pause. Only a short pause needs that room.
+        // A label that is centred on the start of the pause sticks out before it. Allow that only if the pause is
+        // short.
         let em = layout.view.text_px;
         let is_long = layout.view.flow == Flow::LeftToRight && to - from > LONG_PAUSE * em;
         Some((if is_long { from + em } else { from }, to))
@@ -283,7 +287,8 @@ impl Collector<'_> {
         }
     }
 
-    /// The fields that a restart has lost, of those that the protocol's rules name as reasons for a decision.
+    /// The names of the fields that the node lost in a restart. Lists only those that the protocol's pseudocode marks
+    /// as reasons for a decision, with `?name`.
     fn forgotten(&self, lane: usize, recovery: EventId) -> Option<String> {
         let trace = self.session.trace();
         let events =
@@ -492,7 +497,8 @@ impl Collector<'_> {
             return;
         }
 
-        // A label with the clock's name is long, so any tick with room may take it.
+        // A label that includes the node's name, such as “A's clock: 40 ms”, is long. So offer it at every tick, not
+        // only at every fifth.
         let is_named = layout.view.is_live() && layout.view.flow == Flow::LeftToRight;
         let is_wrong = |segment: &Segment| segment.pace() != 1.0 || segment.offset != 0;
         let lanes = self.session.trace().lanes();
@@ -518,7 +524,8 @@ impl Collector<'_> {
         }
     }
 
-    /// While a clock is wrong: the readings at the events that read a clock, and then send a message or have an outcome.
+    /// While some clock is wrong, adds the local time at each event that reads its clock and also sends a message or
+    /// has an outcome.
     fn deciding_readings(&mut self) {
         let Collector { layout, session, .. } = *self;
         let decides = |id| {

@@ -128,7 +128,8 @@ impl Collector<'_> {
         text.on_arrow(self.layout, first)
     }
 
-    /// The label of an arrow, with the change of its fate. `None` if no script entry has changed that.
+    /// An arrow's label, prefixed with how a script entry changed the message's fate, such as `dropped: ` or `delayed:
+    /// `. `None` if no entry did.
     fn edit_label(&self, place: u32) -> Option<Text> {
         let trace = self.session.trace();
         let message = trace.message(self.arrow(place).id).filter(|it| it.by_hand)?;
@@ -154,7 +155,8 @@ impl Collector<'_> {
         })
     }
 
-    /// A group in focus requires one label. Its other senders repeat the label where it fits.
+    /// Labels a group of messages in focus. One label is required for the whole group. The group's other senders repeat
+    /// it where it fits.
     fn phase(&mut self, phase: &Phase, own: &[u32]) {
         let ids: Set<MsgId> = phase.messages.iter().copied().collect();
         let mut places: Vec<u32> =

@@ -20,11 +20,12 @@ use crate::layout::tail::cells::PlacedPiece;
 
 #[derive(Clone, Debug)]
 pub(crate) struct Text {
-    /// The key of its first line's shape. Further lines and the leader line add to it after a `~`.
+    /// The key of the shape for the text's first line. The keys of further lines and of the leader line append `~` and
+    /// a suffix to it.
     pub key: String,
     pub class: &'static str,
     pub kind: TextKind,
-    /// From long to short.
+    /// Alternative wordings, from long to short. The placer uses the longest that fits.
     pub wordings: Vec<String>,
     pub owner: Owner,
     pub need: Need,
@@ -41,9 +42,10 @@ pub(crate) struct Text {
     pub about: About,
     /// The range of the axis over which the text is true. The placer keeps the text's middle within it if it can.
     pub during: (f64, f64),
-    /// Texts of one series say nearly the same. An optional one keeps this many em away from the others.
+    /// The name of a series of texts that say nearly the same, such as one clock's readings, and a distance in em. An
+    /// optional text keeps that distance from the others in its series.
     pub series: Option<(String, f64)>,
-    /// For a quorum count: the drawing that stands for each wording, with its width in em.
+    /// For a quorum count: the pieces to draw in place of each wording, with their width in em.
     pub figures: Vec<(f64, Vec<PlacedPiece>)>,
 }
 
@@ -62,7 +64,7 @@ pub(crate) enum TextKind {
 pub(crate) enum Owner {
     /// An event's dot.
     Dot(Place),
-    /// A point of a lane, with which the text stands in line: a timestamp or a clock's reading.
+    /// A point on a lane that the text must line up with. Used for a timestamp or a clock's reading.
     Tick(Place),
     /// A stretch of a lane, such as the time in a role.
     Lane { from: Place, until: f64 },
@@ -74,11 +76,11 @@ pub(crate) enum Owner {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Need {
-    /// The text stands whole, however far from its mark. If it cannot, the picture says so.
+    /// The text must be shown in full, however far from its mark. If that is impossible, the picture shows a notice.
     Required,
-    /// The text may be tied to its mark by a short line.
+    /// The text may be placed a little away from its mark, with a short leader line. Otherwise it is omitted.
     Wanted,
-    /// The text stands right at its mark, or is left to the mark's tooltip.
+    /// The text is shown only if it fits right at its mark. Otherwise only the mark's tooltip has it.
     Optional,
 }
 
@@ -88,7 +90,8 @@ impl Need {
     }
 }
 
-/// Among texts of one need, earlier topics are placed first. Short texts come early, since they must stand closest.
+/// Among texts with the same `Need`, earlier topics are placed first. Short texts come early, since they must be
+/// closest to their marks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Topic {
     Stamp,
@@ -160,7 +163,7 @@ struct Collector<'a> {
     session: &'a dyn Session,
     /// The page's range along the axis.
     span: (f64, f64),
-    /// Whether the page is a figure that is read at one look: the window of a focus, or a sketch.
+    /// Whether the reader sees the whole page at once: it is the window of a focus, or a sketch.
     is_figure: bool,
     texts: Vec<Text>,
 }
@@ -225,7 +228,8 @@ impl Layout {
             return texts.map(|text| Text { need: Need::Required, ..text }).collect();
         };
 
-        // A story repeats neither a heading nor the label of the message's group.
+        // In a story, omit a text that would repeat a column's heading, or the label that the message's group already
+        // has.
         let pages = self.pages(session, (0.0, self.length()));
         let captions = || pages.iter().flat_map(|page| &page.captions);
         let sending = |&place: &u32| {

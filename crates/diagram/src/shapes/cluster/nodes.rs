@@ -91,7 +91,7 @@ impl Painter<'_> {
             self.node(pen, node, place, summary, last);
         }
 
-        // Clocks and roles get the room that names and faults leave.
+        // Place the labels of clocks and roles in a second pass, so that names and faults get the best positions.
         for (&own, summary) in nodes.iter().zip(&summaries) {
             if !own.0.is_client() && self.places.are_dots {
                 self.left_out.push(self.title(summary));
@@ -257,7 +257,8 @@ impl Painter<'_> {
         }
     }
 
-    /// Writes a text below a node or, in a crowd, outside the ring.
+    /// Writes a text below a node. If the nodes are so small that only their names fit inside, writes it outside the
+    /// ring instead.
     fn beside(
         &mut self,
         pen: &mut Pen,

@@ -97,7 +97,8 @@ impl Painter<'_> {
                 let words =
                     PlacedText::unplaced(shorten(label, text, text * 12.0).unwrap_or_default(), text, false);
 
-                // A message keeps to the right of its link, so that side is free of the replies.
+                // Each message travels on the right of its link and replies travel on the other side, so put the label
+                // on the right.
                 let Shaft { from, to } = track.shaft;
                 let right = (from.across - to.across, to.along - from.along);
                 let near = Near::optional(self.head(flight, &track), right, text);

@@ -1,4 +1,5 @@
-//! The room of an illustration, and the marks that all kinds share. *Along* is x here, and *across* is y.
+//! The drawing area of an illustration, and the marks that all kinds of illustration share. *Along* is x here, and
+//! *across* is y.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::illustration::Tone;
@@ -92,7 +93,8 @@ impl<'a> Canvas<'a> {
         }
     }
 
-    /// Grows the room. Call it before placing anything.
+    /// Makes the canvas at least `height` px tall. Call it before placing anything, since growing forgets which areas
+    /// are taken.
     pub fn grow_to(&mut self, height: f64) {
         if height > self.height {
             self.height = height;

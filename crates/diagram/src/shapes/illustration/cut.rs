@@ -138,7 +138,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, cut: &Cut, view: &View) {
     let crossing = |&(node, _): &(NodeId, u32)| {
         let last = events.iter().rfind(|&&event| event.node == node && is_inside(event));
         let x = last.and_then(|&event| place(event)).map_or(left, |last| last.along + step / 2.0);
-        // Between close lanes all words stand above their events, and the frontier turns above the words.
+        // If the lanes are close together, all labels are above their events, so the cut's line must bend above the
+        // labels.
         let [above, below] =
             if has_two_sides { [0.45 * row; 2] } else { [words * em, (row - words * em).min(0.4 * row)] };
         [at(x, y(node) - above), at(x, y(node) + below)]
@@ -206,7 +207,8 @@ fn label_arrows(canvas: &mut Canvas<'_>, labels: &[((Place, Place), String)], ro
     }
 }
 
-/// Writes a text on a ground of its own. A halo would let lines show between its words and numbers.
+/// Writes a text on a rectangle in the background colour. A halo around the letters would let lines show between the
+/// words.
 fn on_ground(canvas: &mut Canvas<'_>, place: Place, text: &str) {
     if !text.is_empty() {
         canvas.rect(

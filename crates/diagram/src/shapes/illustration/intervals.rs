@@ -77,7 +77,7 @@ fn spans(canvas: &mut Canvas<'_>, row: &Row, axis: &Axis, (middle, height): (f64
         canvas.text(ink, at(x, floor - up), Anchor::Middle, &canvas.shortened(&value.to_string(), width));
     }
 
-    // A label gives way to a bar's value.
+    // In a row with bars, draw these labels last and only where they fit, so that they cover no bar's value.
     for (x, width, class, label) in labels {
         let y = floor - height + 0.8 * em;
         if row.bars.is_empty() {

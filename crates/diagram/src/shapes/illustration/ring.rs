@@ -44,7 +44,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, ring: &Ring) {
         }
     }
 
-    // A mark moves along its radius until it covers no earlier one.
+    // Try each mark at several distances from the ring's centre, until it covers no earlier mark.
     let spots = |share: f64, offsets: [f64; 4]| offsets.map(|offset| place(share, offset * em));
     for &(share, node) in ring.points.iter().filter(|_| ring.points.len() <= MAX_NAMED) {
         let size = (canvas.text_width(&canvas.name(node)).max(em) + 0.3 * em, 1.3 * em);

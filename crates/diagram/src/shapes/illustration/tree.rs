@@ -32,8 +32,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, vertices: &[Vertex]) {
     }
 }
 
-/// Returns the x of each vertex, and the width that it may take. A level is centred, unless it only continues chains:
-/// then each vertex stands below its parent.
+/// Returns the x of each vertex, and the width that it may take. A level is centred, unless each of its vertices is an
+/// only child: then each is placed below its parent.
 fn spots(vertices: &[Vertex], levels: usize, width: f64, em: f64) -> Vec<(f64, f64)> {
     let mut spots = vec![(0.0, 0.0); vertices.len()];
     for level in 0..levels {

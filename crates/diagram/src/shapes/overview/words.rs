@@ -77,7 +77,8 @@ impl<'a> Words<'a> {
         Some(label)
     }
 
-    /// The run's first violation gets its sentence. The others get their property's name, or their number.
+    /// Draws a ring of violations with its label. The run's first violation gets its whole sentence. Another ring gets
+    /// its invariant's name, and a ring of several violations gets their count.
     fn violation(&mut self, &Ring { area, first, count }: &Ring) {
         let violation = &self.viewport.moment.trace.violations()[first];
         let target = Target::Event(violation.event);
@@ -160,7 +161,7 @@ impl<'a> Words<'a> {
                 };
                 let words = PlacedText::unplaced(viewport.moment.session.role_words(status), em, true);
 
-                // The label follows its lane, unless it would run into the next one.
+                // Put the label right beside its lane, unless it would run into the next lane.
                 let (x, y) = flow.xy(at(from + 2.0, across + em * 0.5));
                 let words = PlacedText { x, y: y + em * 0.86, ..words };
                 let area = Area::of(&words);

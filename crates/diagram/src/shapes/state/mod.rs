@@ -74,7 +74,8 @@ impl Layout {
         Some(Layer { name: LayerKind::Tail.name(), chunk: 0, shapes: Rc::new(pen.shapes) })
     }
 
-    /// Whether a slide leaves out a further picture, because no node has anything in it at `now`.
+    /// Whether to omit the picture `subject` from a slide: it is not the first picture, and is absent or an empty set
+    /// on every node at `now`.
     fn is_needless(&self, session: &dyn Session, now: Key, subject: usize) -> bool {
         let tail = &self.tail;
         let is_empty = |row: &Row| {

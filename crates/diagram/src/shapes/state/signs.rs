@@ -120,7 +120,7 @@ impl Signs {
         self.rect(Class::StateCell.name(), (x, y), (wide, 2.0 * half), 0.0).title(title);
     }
 
-    /// Lets the reader point at the last cell, to ask about `target`.
+    /// Sets the target of the cell that was drawn last, so that the reader can point at the cell to ask about `target`.
     pub fn lead_to(&mut self, target: Option<Target>) {
         if let Some(cell) = self.pen.shapes.last_mut() {
             cell.target = target;
@@ -138,7 +138,7 @@ impl Signs {
             Sign::Ring(left) => self.ring(centre, left, hue),
             Sign::Face(seconds) => {
                 self.circle("state-face", centre, BOX / 2.0).hue(hue);
-                // The long hand goes round once a second.
+                // The value is in turns of the long hand. The short hand is twelve times slower.
                 for (turns, long) in [(seconds, 0.62), (seconds / 12.0, 0.38)] {
                     let (sin, cos) = around(turns);
                     self.line("state-hand", centre, (centre.0 + sin * long, y - cos * long));

@@ -29,7 +29,7 @@ const FRAME_TEXT_PX: f64 = 24.0;
 const PT: f64 = 0.75;
 /// The start of the comment that lists the characters that pdflatex cannot set.
 pub(super) const NEEDS_FONT: &str = "% pdflatex cannot set";
-/// The comment in a picture that had to become an overview.
+/// The LaTeX comment that is added if a run is too long for TeX, and so is drawn as an overview.
 pub(super) const TOO_LONG: &str =
     "% The run is too long for TeX, so it is drawn as an overview. Draw a shorter part to see its messages";
 
@@ -128,7 +128,7 @@ fn command(Primitive { form, style, .. }: &Primitive) -> String {
     format!("\\path[{}] {path};\n", options.join(","))
 }
 
-/// A halo becomes a background fill.
+/// Writes a text as a TikZ node. The halo around its letters becomes the node's background fill.
 fn node(Text { at: (x, y), anchor, rotate, size, content }: &Text, style: &Style) -> String {
     let anchor = match anchor {
         Anchor::Start => "base west",

@@ -49,7 +49,7 @@ pub(super) enum BindingPoint {
     Around,
     /// Binds to the next slice that begins.
     Next,
-    /// Binds to the slice with the `bind_id`.
+    /// Binds to the slice that carries the flow's `bind_id`.
     Named,
 }
 

@@ -36,7 +36,7 @@ struct LoggedMessage {
 }
 
 impl LoggedMessage {
-    /// The node that wrote the line, and the other end.
+    /// The node that wrote the log line, and the node that it sent the message to or received it from.
     fn ends(&self) -> (&str, &str) {
         if self.is_sent { (&self.src, &self.dest) } else { (&self.dest, &self.src) }
     }

@@ -11,7 +11,7 @@ const SAME_TIP_PX: f64 = 4.0;
 /// line widths long, and a large one five.
 const LARGE_FROM: f64 = 4.0;
 
-/// A mark, or an arrow's line up to its tip.
+/// One shape for PowerPoint: a mark as it is, or an arrow's line extended to the tip of its head.
 pub(super) struct Piece {
     pub mark: Primitive,
     /// The arrow's head in DrawingML.
@@ -45,7 +45,7 @@ impl Piece {
     }
 }
 
-/// One arrow, if `head` is a triangle in which `line` ends.
+/// Joins `line` and `head` into one arrow, if `head` is a triangle and `line` ends inside it.
 fn arrow(line: &Primitive, head: &Primitive) -> Option<Piece> {
     let (from, to) = ends(line).filter(|_| line.group == head.group)?;
     let Form::Path(outline) = &head.form else { return None };

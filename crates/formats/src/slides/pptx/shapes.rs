@@ -263,7 +263,8 @@ fn fill(paint: Option<Paint>) -> String {
     paint.map_or("<a:noFill/>".to_owned(), |paint| format!("<a:solidFill>{}</a:solidFill>", colour(paint)))
 }
 
-/// Dashes are the nearest preset, which PowerPoint's menu can show and change.
+/// Writes a line's style. Dashes become the nearest of PowerPoint's preset patterns, so that its menu can show and
+/// change them.
 fn stroke(style: &Style, line_end: &str) -> String {
     let dashes = match style.dashes.first().map(|dash| dash / style.width) {
         None => "solid",

@@ -220,7 +220,8 @@ impl Draw {
         }
     }
 
-    /// Reads at a quorum without faults, so that clients see what the run has damaged.
+    /// Ends a run with reads at connected quorums, without random faults, so that any damage shows in the clients'
+    /// history.
     fn read_back(&mut self) {
         self.director.noise = Noise::default();
         self.read_at_deposed_leaders();

@@ -59,7 +59,8 @@ impl Draw {
         }
 
         if self.dice().percent(30) {
-            // Stragglers of the phase before arrive in the middle of this one.
+            // Deliver the replies to `actor` that were left over from earlier phases, so that they arrive in the middle
+            // of this one.
             let late = self
                 .director
                 .old_messages(|it| !it.has_arrived && it.name.to == actor && it.name.from != actor);

@@ -1,6 +1,6 @@
 //! Draws a short run of a few *reigns*, each an election followed by the new leader's work. In `turns`, a leader gets
-//! its calls while no messages are under way. Here calls arrive at any stage of a round of the leader's messages, so a
-//! reply can be older than the leader's state.
+//! its calls while no messages are in flight. Here a call can arrive while the leader's earlier messages or their
+//! replies are in flight, so a reply can refer to an older state of the leader.
 
 use lightcone_sim::ids::NodeId;
 
@@ -15,7 +15,8 @@ impl Draw {
         for reign in 0..self.dice().one_of([2, 2, 2, 3, 4]) {
             let Some(leader) = self.change_leader() else { continue };
 
-            // Mostly the first leader lacks a quorum, because work done without one matters only to later leaders.
+            // Usually cut the first leader off from a quorum, and later leaders seldom: work done without a quorum
+            // matters only to the leaders that follow.
             let lacks_quorum = self.dice().percent(if reign == 0 { 70 } else { 20 });
             self.regroup(leader, self.quorum - usize::from(lacks_quorum));
             self.lead(leader);
@@ -34,8 +35,8 @@ impl Draw {
         self.director.group.clone().into_iter().find_map(|candidate| self.director.elect(candidate, 3))
     }
 
-    /// Lets a leader start a round of messages, gives it writes after up to two hops of that round, and then delivers
-    /// some more messages.
+    /// Gives a leader writes while its earlier messages are in flight. First lets it time out if none are, and delivers
+    /// up to two rounds of messages. After the writes, delivers some more.
     fn lead(&mut self, leader: NodeId) {
         if self.director.is_quiet() {
             self.director.time_out(leader, false);

@@ -1,4 +1,5 @@
-//! Draws a run of turns. In each, one server acts among a few others, and is often cut off in the middle of its work.
+//! Draws a run of *turns*. In each turn, one server (the *actor*) is connected to a few others, stands for election if
+//! the protocol has leaders, and handles calls. It is often cut off in the middle of that work.
 
 use lightcone_sim::ids::NodeId;
 
@@ -11,7 +12,7 @@ use crate::untimed::director::Noise;
 pub(super) struct Habits {
     /// The turn begins with a restart.
     restart: u64,
-    /// The turn begins with the messages that its server could not deliver earlier.
+    /// The turn begins by delivering to each connected server the latest message from the actor that it has missed.
     resume: u64,
     /// The server's work is interrupted.
     interrupt: u64,
@@ -19,11 +20,12 @@ pub(super) struct Habits {
     switch: u64,
     /// A server gets old messages.
     old: u64,
-    /// A rival begins at the same time as the turn's server.
+    /// A second server stands for election, or takes a call, at the same time as the actor.
     rival: u64,
     /// The turn ends with a read at each leader that is cut off.
     read: u64,
-    /// Whether each turn ends at its first answer or interruption, and the next one leaves its server out.
+    /// Whether each turn ends at its first answer to a client or its first interruption, and the next turn avoids
+    /// connecting the previous actor.
     pub is_brief: bool,
 }
 
@@ -79,7 +81,8 @@ impl Draw {
             is_brief: dice.percent(if self.burst > 0 { 60 } else { 25 }),
         };
         if self.habits.is_brief && dice.percent(60) {
-            // Turn off the other faults: they would almost always disturb a failure that needs four specific turns.
+            // Turn off the other random faults. Some failures need a specific sequence of four turns, and those faults
+            // would almost always disturb it.
             self.director.noise = Noise::default();
             self.habits = Habits { is_brief: true, interrupt: 50, ..Habits::default() };
         }
@@ -122,8 +125,8 @@ impl Draw {
         self.director.noise = usual;
     }
 
-    /// Sends a read to each leader that is cut off, and then delivers the oldest messages that it has missed. It may
-    /// mistake those for proof that it still leads.
+    /// Sends a read to each leader that is cut off, and then delivers to it the oldest messages that it has missed. The
+    /// leader may mistake those messages for proof that it still leads.
     pub(super) fn read_at_deposed_leaders(&mut self) {
         let group = self.director.group.clone();
         for leader in self.leaders().into_iter().filter(|leader| !group.contains(leader)) {
@@ -154,7 +157,7 @@ impl Draw {
             self.resume(actor);
         }
 
-        // An old leader sometimes goes on as if nothing had happened.
+        // An actor that still considers itself leader sometimes skips the election.
         let goes_on = self.director.leads(actor) && self.dice().percent(35);
         if self.has_leaders && !goes_on {
             if self.dice().percent(15) {
@@ -227,7 +230,8 @@ impl Draw {
         }
     }
 
-    /// Lets a server's work get part of the way, and then go on among fewer or other servers.
+    /// Delivers up to three rounds of messages, and then disconnects `actor` from some of its group. `actor` goes on
+    /// with the remaining servers, or sometimes with a new quorum.
     fn interrupt(&mut self, actor: NodeId) {
         let hops = if self.has_leaders { [0, 0, 0, 0, 1, 2] } else { [0, 1, 2, 2, 2, 3] };
         for _ in 0..self.dice().one_of(hops) {

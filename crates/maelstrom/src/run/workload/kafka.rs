@@ -49,9 +49,9 @@ pub(super) struct Kafka {
     /// A send or poll that was deferred so that its key could be assigned first, as in Jepsen.
     postponed: Option<(u64, Option<u32>)>,
     consumers: Vec<Consumer>,
-    /// The highest offset that a successful send or poll showed.
+    /// For each key, the highest offset that a successful send or poll returned.
     highest: Offsets,
-    /// The highest offset that a successful poll showed.
+    /// For each key, the highest offset that a successful poll returned.
     highest_polled: Offsets,
     next_crash: Nanos,
     /// The time limit of the final phase: 10 s with the default timeout.

@@ -29,7 +29,7 @@ impl Operation {
 pub(super) enum NextAction {
     Send(Request),
     Ok(Value),
-    /// Replace the client.
+    /// Ends the operation with an unknown outcome, so that the worker gets a new client.
     Crash,
 }
 

@@ -49,7 +49,7 @@ impl Machine<'_> {
         }
     }
 
-    /// Calls a function on the item at a place. Returns the item and the result.
+    /// Calls `function` with the item at index `place`, as `forEach` does. Returns the item and the result.
     fn visit(&mut self, array: usize, place: usize, function: &Value) -> Result<(Value, Value)> {
         let item = self.heap.filled_item(array, place)?;
         let result = self.call(function, &[item.clone(), Value::count(place), Value::Live(array)])?;

@@ -78,7 +78,8 @@ fn enclose([open, close]: [char; 2], parts: &[String], indent: usize, depth: usi
     format!("{open}{}{}{}{close}", line(depth + 1), parts.join(&format!(",{}", line(depth + 1))), line(depth))
 }
 
-/// serde_json checks the text. It would sort the keys and round some numbers, so the values are built from tokens.
+/// `JSON.parse`. serde_json only checks the syntax, because it would sort the keys and round some numbers. The values
+/// are built from our own lexer's tokens.
 pub(super) fn parse(machine: &mut Machine<'_>, arguments: &[Value]) -> Result<Value> {
     let [Value::Text(text)] = arguments else { return refuse("`JSON.parse` takes one string here") };
     machine.heap.burn(text.len())?;
@@ -89,7 +90,7 @@ pub(super) fn parse(machine: &mut Machine<'_>, arguments: &[Value]) -> Result<Va
     Ok(read(&mut machine.heap, text, &mut tokens, DEEPEST)?.unwrap_or_default())
 }
 
-/// Returns `None` at a closing bracket.
+/// Reads the next value. Returns `None` if the next token is a closing bracket.
 fn read(
     heap: &mut Heap,
     text: &str,

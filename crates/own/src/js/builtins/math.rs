@@ -91,7 +91,8 @@ pub(super) fn method(heap: &mut Heap, number: f64, name: &str, argument: &Value)
     Ok(Some(Value::text(text)))
 }
 
-/// Rust rounds a tie to the even digit, and JavaScript rounds it up.
+/// Nudges a number up if it lies exactly halfway between two results with `digits` decimals. Rust would round such a
+/// tie to the even digit, but JavaScript rounds it up.
 fn away_from_tie(number: f64, digits: usize) -> f64 {
     let is_tie = (number * f64::from(2_u32 << digits)) % 2.0 == 1.0;
     if is_tie { number.next_up() } else { number }

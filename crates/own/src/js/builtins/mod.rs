@@ -163,7 +163,7 @@ impl Machine<'_> {
         }
     }
 
-    /// Makes a set of the values in `source`, or a map or an object of its pairs.
+    /// Builds a `Set` from the values in `source`, or a `Map` or an object from the `[key, value]` pairs in it.
     fn collect(&mut self, kind: Kind, source: &Value) -> Result<Value> {
         let table = self.heap.make(kind, Vec::new())?;
         let is_empty = source.is_nullish() && kind != Kind::Object;
@@ -199,7 +199,7 @@ impl Machine<'_> {
                 self.heap.unlocked_body(object)?.shape.is_locked = true;
                 Ok(first.clone())
             }
-            // The contents of a Map or a Set stay open to change.
+            // As in JavaScript, `Object.freeze` does not protect the contents of a Map or a Set.
             ("Object.freeze", ..) => Ok(first.clone()),
             ("Object.assign", ..) if self.with_class(first).is_some() => {
                 for source in arguments[1..].iter().filter(|source| !source.is_nullish()) {
@@ -333,24 +333,24 @@ impl Machine<'_> {
 }
 
 impl super::heap::Heap {
-    /// An argument that counts places; `usual` if it is `undefined`.
+    /// Converts an index or a count to a whole number. Returns the default `usual` if the argument is `undefined`.
     fn whole(&self, value: &Value, usual: f64) -> Result<f64> {
         if value.is(&Value::Undefined) { Ok(usual) } else { self.number(value).map(f64::trunc) }
     }
 
-    /// A place from 0 to `len`. A negative one counts from the end.
+    /// Converts an argument to an index from 0 to `len`. A negative argument counts from the end.
     fn relative(&self, value: &Value, usual: usize, len: usize) -> Result<usize> {
         let place = self.whole(value, usual as f64)?;
         Ok((if place < 0.0 { place + len as f64 } else { place }).clamp(0.0, len as f64) as usize)
     }
 
-    /// The places that `slice(start, end)` takes.
+    /// The range of indices that `slice(start, end)` selects.
     fn range(&self, arguments: &[Value], len: usize) -> Result<std::ops::Range<usize>> {
         let start = self.relative(argument(arguments, 0), 0, len)?;
         Ok(start..self.relative(argument(arguments, 1), len, len)?.max(start))
     }
 
-    /// The place that `at(index)` reads, if there is one.
+    /// The index that `at(index)` reads, or `None` if it is out of range.
     fn place_at(&self, index: &Value, len: usize) -> Result<Option<usize>> {
         let index = self.whole(index, 0.0)?;
         Ok(Value::Number(if index < 0.0 { index + len as f64 } else { index })

@@ -1,6 +1,6 @@
 //! A number's `toString(radix)`. ECMA-262 leaves the digits of a fraction open, so this follows V8's `DoubleToRadixCString`.
 
-/// From here on, not every whole number is a double.
+/// 2^53. Above it, an `f64` cannot represent every whole number.
 const FIRST_INEXACT: f64 = (1_u64 << f64::MANTISSA_DIGITS) as f64;
 
 /// The number must be finite, and not negative.

@@ -1,4 +1,4 @@
-//! The methods of strings. Places count UTF-16 units, as in JavaScript.
+//! The methods of strings. Indices count UTF-16 units, as in JavaScript.
 
 use std::ops::Range;
 

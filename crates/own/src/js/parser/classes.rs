@@ -19,9 +19,9 @@ pub(super) struct OpenClass {
     is_derived: bool,
     /// Whether the current member is static.
     is_static: bool,
-    /// The function of the constructor, once it has begun.
+    /// The constructor's index in `Program::functions`, once the parser has reached it.
     constructor: Option<usize>,
-    /// The private names in use: their keys and tokens.
+    /// Each use of a private name, such as `#count`: its key and the index of its token.
     private: Vec<(EcoString, usize)>,
 }
 
@@ -205,7 +205,8 @@ impl Parser<'_> {
         function
     }
 
-    /// Takes `this` or `super`, as a use of a hidden parameter. Its first use declares it.
+    /// Parses `this` or `super` as a variable that refers to the method's hidden parameter `this`. The first use in a
+    /// method declares that parameter.
     pub(super) fn this(&mut self) -> Parsed<ExprId> {
         let owner = self.owner_of_this();
         if owner == 0 {

@@ -195,7 +195,7 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// Parses a part that can contain itself. The limit keeps the parser's own stack small.
+    /// Runs `parse` one nesting level deeper. Fails beyond `DEEPEST`, which keeps the parser's own stack small.
     fn nested<T>(&mut self, parse: impl FnOnce(&mut Self) -> Parsed<T>) -> Parsed<T> {
         if self.depth >= DEEPEST {
             return self.error("the program is nested more than 100 deep here");
@@ -249,12 +249,12 @@ impl<'a> Parser<'a> {
         self.program.scopes[self.scope].function
     }
 
-    /// Whether the current token is `async`, and the next stands in its line.
+    /// Whether the current token is `async`, and the next token is on the same line.
     fn is_at_async(&self) -> bool {
         self.peek() == "async" && !self.tokens[self.at + 1].is_first_in_line
     }
 
-    /// Parses a part in which a call cannot be suspended.
+    /// Runs `parse` with `await` forbidden, for code in which the evaluator cannot suspend a call.
     fn without_await<T>(&mut self, parse: impl FnOnce(&mut Self) -> Parsed<T>) -> Parsed<T> {
         let outer = std::mem::replace(&mut self.may_wait, false);
         let parsed = parse(self);
@@ -369,7 +369,8 @@ impl<'a> Parser<'a> {
                 parser.expect(":")?;
             }
             let pattern = parser.pattern(declaration)?;
-            // A default value says that the field may be missing.
+            // Record the key for the warning about fields that are never written. Skip one with a default value, which
+            // shows that the author expects the field to be missing at times.
             if parser.peek() != "=" {
                 parser.program.unpacked_keys.push(key);
             }

@@ -21,7 +21,7 @@ impl<'a> Parser<'a> {
         self.placed(|parser| parser.nested(Self::statement_kind))
     }
 
-    /// Parses a statement, and notes its line and its expressions.
+    /// Parses a statement with `parse`, and records its line and the range of its expressions' ids.
     pub(super) fn placed(
         &mut self,
         parse: impl FnOnce(&mut Self) -> Parsed<StatementKind>,

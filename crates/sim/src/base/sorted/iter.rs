@@ -3,7 +3,7 @@
 //! The search methods are overridden with plain loops. The default implementations use `try_fold`, which generates
 //! several times as much code for each closure.
 
-/// Defines an iterator that yields one part of each entry.
+/// Defines an iterator over a map's entries that yields the key, the value or both, as `$part` selects.
 macro_rules! iterator {
     ($(#[$doc:meta])* $visible:vis $name:ident, $item:ty, |$entry:ident| $part:expr) => {
         $(#[$doc])*

@@ -3,9 +3,9 @@
 //! Inserting at the end of a map is cheap, but inserting in the middle shifts all later entries. So a large map whose
 //! keys come out of order is better collected and sorted once.
 //!
-//! Measured with wrappers over `BTreeMap` and `BTreeSet` instead, on the engine, the explorer, the kit, Raft and
-//! Multi-Paxos at `opt-level` 2: the build takes about 1.4 times as long and gives 1.12 times the code. Runs take the
-//! same instructions, within 2 %.
+//! The alternative, wrappers over `BTreeMap` and `BTreeSet`, makes the build take about 1.4 times as long and produce
+//! 1.12 times as much code. Runs execute the same number of instructions, within 2 %. This was measured on the engine,
+//! the explorer, the protocol kit, Raft and Multi-Paxos at `opt-level` 2.
 
 mod iter;
 mod map;

@@ -134,8 +134,8 @@ impl<V: Clone, K: Ord + Copy> DvvSet<V, K> {
         self.discard(context);
         for (by, count) in context.iter() {
             let column = self.column(by);
-            // A value's dot is derived from `count`. Raising `count` is safe here: if the context is ahead, `discard`
-            // has already removed all of the column's values.
+            // Raising `count` would change the dots of this server's stored values, which are derived from it. But if
+            // the context's count is higher, `discard` has already removed all of those values.
             column.count = column.count.max(count);
         }
         let column = self.column(by);

@@ -1,6 +1,6 @@
-//! A client's call in the terms of verdicts and measurements: its request, its status and its value.
+//! A client's call as typed values, for checkers and measurements: its request, its status and its result.
 //!
-//! The text of an answer cannot serve here, because `ok` and `failed` are also values that a client may store.
+//! Checkers cannot rely on an answer's text, because `ok` and `failed` are also values that a client may store.
 
 mod words;
 
@@ -41,7 +41,7 @@ pub enum Request {
         old: Value,
         new: Value,
     },
-    /// The steps of a transaction that touch an item.
+    /// A transaction, as its reads and writes. Steps that access no data are left out.
     Txn(Vec<TxnStep>),
     /// A change of the cluster's members, which touches no data.
     Members {
@@ -82,7 +82,8 @@ pub struct TxnStep {
     pub access: Access,
     /// A key, or a predicate such as `t*`.
     pub key: String,
-    /// A list is an array, and the items of a predicate are an object. In a request, a number is an increment.
+    /// The value read or written. A list is a JSON array, and the result of a predicate read is an object of the
+    /// matching keys and their values. In a request, a JSON number means an increment.
     pub value: Value,
 }
 

@@ -11,8 +11,8 @@ use crate::scenario::{Action, Scenario};
 const READS: [&str; 6] = ["get", "read", "propose", "echo", "pop", "dequeue"];
 
 impl TypedCall {
-    /// Reads a request and its answer. `is_stored` says whether some client stores a text as a value. A read that
-    /// returns such a text has read that value, even if it is `ok` or `failed`.
+    /// Parses a request and its answer. `is_stored` says whether some client stores a given text as a value. If a read
+    /// returns such a text, the text counts as the value read and not as a status, even if it is `ok` or `failed`.
     pub fn of_words(request: &str, answer: Option<&str>, is_stored: &dyn Fn(&str) -> bool) -> TypedCall {
         let answer = answer.map(|text| Answer::of_words(request, text, is_stored));
         TypedCall { request: Request::of_words(request), answer }
@@ -44,7 +44,8 @@ impl Request {
 }
 
 impl CallStatus {
-    /// Reads the text up to the first colon, for an answer that cannot be a stored value.
+    /// Parses the status from an answer's text up to the first colon. Use it only if the answer cannot be a stored
+    /// value.
     pub fn of_words(answer: &str) -> CallStatus {
         match answer.split_once(':').map_or(answer, |(word, _)| word) {
             "failed" => CallStatus::Failed,
@@ -57,7 +58,7 @@ impl CallStatus {
 }
 
 impl Answer {
-    /// Needs only the first word of the request. See [`TypedCall::of_words`].
+    /// Parses the answer `text`. Only the first word of `request` is used. See [`TypedCall::of_words`].
     pub(crate) fn of_words(request: &str, text: &str, is_stored: &dyn Fn(&str) -> bool) -> Answer {
         let verb = request.split(' ').next().unwrap_or_default();
         let status = CallStatus::of_words(text);
@@ -91,7 +92,7 @@ pub(crate) fn is_stored_in(scenario: &Scenario, text: &str) -> bool {
     ops.any(|op| Request::of_words(op).may_store(text))
 }
 
-/// The beginning of `3/4: 5 found`.
+/// Parses the fraction that begins a partial answer: `3/4: 5 found` gives `(3, 4)`.
 fn fraction(text: &str) -> Option<(u32, u32)> {
     let (part, all) = text.split_once(": ")?.0.split_once('/')?;
     Some((part.parse().ok()?, all.parse().ok()?)).filter(|&(part, all)| part <= all && all > 0)
@@ -106,7 +107,7 @@ fn requested_value(text: &str) -> Value {
     if text.starts_with(['+', '-']) { text.parse::<i64>().ok().into() } else { value_of(text) }
 }
 
-/// Reads `r x, w y 2, r z [1 2], r t* [t1=4 t2=3]`. Skips the steps that touch no item.
+/// Parses a transaction such as `r x, w y 2, r z [1 2], r t* [t1=4 t2=3]`. Skips the steps that access no data.
 fn steps(text: &str, value_of: impl Fn(&str) -> Value) -> Vec<TxnStep> {
     let step = |text: &str| {
         let words: Vec<&str> = text.split_whitespace().collect();

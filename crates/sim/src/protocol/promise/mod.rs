@@ -83,19 +83,21 @@ pub struct Promises {
     /// Operations to call now and then, such as changes of membership. `{s}` stands for any server.
     pub rare_ops: &'static [&'static str],
     /// Operations that a hunt may call besides the workload's, in its scaled runs and its random untimed runs.
+    /// `docs/reference/hunting.md` describes both kinds of run.
     pub more_ops: Vec<String>,
-    /// Unusual values that those runs may write in place of the number that a template makes from `{n}`. Each is
-    /// written at most once in a run.
+    /// Unusual values, such as `0`, that a hunt may write in place of the number that an operation's template makes
+    /// from `{n}`. They are used in the same runs as `more_ops`, each at most once in a run.
     pub awkward_values: Vec<String>,
     /// The read operations that a hunt calls at every server at the end of a scaled run. `{key}` stands for the first
     /// argument of an earlier call. If empty, the hunt uses the workload's reads.
     pub reads: Vec<String>,
-    /// The time after the last fault and write by which servers converge and answer reads. `None`: they have ten
-    /// seconds to converge, and a single read may get no answer.
+    /// The time within which servers must converge and answer reads, counted from the last fault and the last write.
+    /// `None`: they have ten seconds to converge, and a single read may get no answer.
     pub deadline: Option<Ns>,
     /// Answers that no read may get after the deadline.
     pub interim_answers: Vec<String>,
-    /// Whether service and convergence are also due while up to [`faulty`](Promises::faulty) servers stay down.
+    /// Whether the other servers must still serve clients and converge while up to [`faulty`](Promises::faulty) servers
+    /// stay down.
     pub binds_survivors: bool,
     /// Whether servers that have converged stop sending.
     pub falls_quiet: bool,
@@ -108,7 +110,8 @@ impl Default for Promises {
     }
 }
 
-/// The hazards about the number of faulty servers, which gets a clause of its own in a sentence.
+/// The hazards that are about the number of faulty servers. The description of a promise states that number in a
+/// separate clause, and does not list these hazards.
 const MANY: [Hazard; 2] = [Hazard::ManyCrashes, Hazard::ManyLiars];
 /// The most faults that a sentence lists after "all benign faults but".
 const MAX_EXCEPTIONS: usize = 5;

@@ -16,7 +16,7 @@ pub(super) enum Value {
     Text(String),
 }
 
-/// A variable has no value if its expression could not be evaluated.
+/// Values by variable name. `None` if the variable's expression could not be evaluated.
 pub(super) type Variables = BTreeMap<String, Option<Value>>;
 
 impl Value {

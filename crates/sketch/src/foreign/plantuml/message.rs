@@ -3,7 +3,7 @@
 use crate::foreign::Arrow;
 use crate::parse::is_in_name;
 
-/// The name at the beginning of a text, without its quotes, and the rest.
+/// Splits a leading name from `text`. Returns the name without its quotes, and the text after it.
 pub(super) fn name(text: &str) -> Option<(&str, &str)> {
     let is_part = |(at, c): (usize, char)| match c {
         // `web-server` is a name, and `A-x B` is a message.
@@ -60,7 +60,7 @@ impl<'a> Participant<'a> {
 }
 
 pub(super) struct Message<'a> {
-    /// `None` is the edge of the diagram.
+    /// The participant at the arrow's left end; `None` if that end is at the edge of the diagram.
     pub left: Option<Participant<'a>>,
     pub right: Option<Participant<'a>>,
     /// C and D in `A -> B & C & D`.

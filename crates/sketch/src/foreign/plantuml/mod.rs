@@ -208,7 +208,7 @@ impl Reader<'_> {
             "skinparam" | "skin" | "sprite" | "legend" | "header" | "footer" | "caption" | "autonumber"
             | "box" | "hide" | "show" | "scale" | "mainframe" | "footbox" | "url" | "ignore"
             | "autonewpage" | "ignorenewpage" | "rotate" | "minwidth" => {}
-            // Spaces, durations and delays.
+            // Vertical space (`|||`), durations (`{a} <-> {b}`), delays (`…`) and style sheets.
             "" => return ["||", "{", "…", "<style>"].iter().any(|mark| rest.starts_with(mark)),
             word if word.starts_with("...") => {}
             _ if rest.starts_with("++") => self.activate(),
@@ -226,7 +226,8 @@ impl Reader<'_> {
         self.calls.pop();
     }
 
-    /// A participant. A colour, a stereotype, an order or a description in brackets may follow its name.
+    /// Parses a participant's declaration. A colour, a stereotype, an order or a description in brackets may follow its
+    /// name.
     fn declare(&mut self, mut text: &str, lines: Lines<'_, '_>) -> Result<(), String> {
         const FORM: &str = "expected a name, as in `participant \"Web server\" as W`";
         let alias = super::split_alias(text).and_then(|(_, second)| name(second));
@@ -274,7 +275,8 @@ impl Reader<'_> {
         self.sequence.note(lane, &text)
     }
 
-    /// `return` answers the latest open call, or else the last message. A colour may precede its text.
+    /// Parses `return`, which replies to the latest message that activated a participant and is still unanswered, or
+    /// else to the last message. A colour may precede the reply's text.
     fn reply(&mut self, text: &str, line: &str) -> Result<(), String> {
         let text =
             text.strip_prefix('#').and_then(|rest| rest.split_once(' ')).map_or(text, |(_, text)| text);

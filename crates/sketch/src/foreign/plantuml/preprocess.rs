@@ -174,7 +174,7 @@ impl Preprocessor<'_> {
         }
     }
 
-    /// Reads a declaration that has an `!end…`, such as `!unquoted procedure $ask($who)`.
+    /// Reads a declaration such as `!unquoted procedure $ask($who)`, and its body up to the matching `!end…` line.
     fn declare(&mut self, line: &str, lines: super::Lines<'_, '_>) {
         let (head, parameters) = line.split_at(line.find('(').unwrap_or(line.len()));
         let (keywords, name) = head.trim_end().rsplit_once([' ', '\t']).unwrap_or_default();

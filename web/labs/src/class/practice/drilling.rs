@@ -1,4 +1,5 @@
-//! An endless series of questions on one topic, which prefers the cases that the reader has not mastered.
+//! An endless series of questions on one topic. A *case* is one kind of question in that topic. The series prefers the
+//! cases that the reader has not mastered.
 
 use std::rc::Rc;
 
@@ -20,7 +21,7 @@ use crate::reader::drill::DrillAction;
 use crate::reader::mastery::Level;
 use crate::route::{PRACTICE, QUESTION};
 
-/// The number of seeds of each case. It keeps a question's address short.
+/// The number of random seeds to choose from for each case. The limit keeps the seed in a question's URL short.
 const SEEDS: u64 = 10_000;
 
 #[derive(Properties, PartialEq)]
@@ -62,7 +63,8 @@ pub struct Props {
 #[component]
 pub fn Drilling(Props { topic, step }: &Props) -> Html {
     let topic = *topic;
-    // Without a saved drill, a presentation begins with the question that the exported slides have.
+    // Without a saved drill, a presentation begins with seed 1, so that it asks the same question as the exported
+    // slides.
     let drill = use_drill(step, || if step.beat.is_some() { 1 } else { next_seed(topic, step, None) });
     let question = use_question(topic, drill.seed);
     let question = match question {

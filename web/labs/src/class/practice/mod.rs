@@ -29,7 +29,8 @@ pub fn drill(step: PracticeStep) -> Html {
     }
 }
 
-/// `number` is the one that ends the address, or 1.
+/// Renders the practice page. `number` is the number at the end of the URL, or 1 without one. It is the seed of a
+/// single fixed question.
 pub fn page(route: &str, number: usize, progress: &UseReducerHandle<Progress>) -> Html {
     let (area, name) = route.split_once('/').unwrap_or((route, ""));
     let practice = Practice::named(name, None);

@@ -1,4 +1,4 @@
-//! One question on a protocol: the states, the choices, and their marks.
+//! Shows one question on a protocol: the nodes' states, the choices, and which answers are right.
 
 use std::rc::Rc;
 
@@ -17,7 +17,7 @@ use super::verdict::Verdict;
 pub struct Props {
     pub question: Rc<Question>,
     pub answers: Vec<String>,
-    /// A marked sheet shows the right answers, and takes no more.
+    /// Whether the answers have been checked. The sheet then shows the right ones, and accepts no changes.
     pub is_marked: bool,
     #[prop_or_default]
     pub onchange: Callback<Vec<String>>,
@@ -40,7 +40,7 @@ pub fn QuestionSheet(props: &Props) -> Html {
     let refused = use_state_eq(|| None::<Vec<String>>);
     let hint = lacking.filter(|_| refused.as_ref() == Some(answers));
 
-    // The button *Check* goes away, so the verdict takes its focus.
+    // Checking removes the button *Check*, so move the keyboard's focus to the verdict.
     let was_checked = use_mut_ref(|| false);
     let pending = was_checked.clone();
     use_effect_with(*is_marked, move |_| {

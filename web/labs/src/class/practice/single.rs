@@ -22,7 +22,8 @@ fn address(topic: Topic, seed: u32) -> String {
     format!("#{QUESTION}/{}/{seed}", topic.name())
 }
 
-/// Adds no entry to the browser's history, which a frame shares with its host.
+/// Goes to the question with this seed. Adds no entry to the browser's history, because an iframe shares that history
+/// with its host page.
 fn open(topic: Topic, seed: u32) {
     let _ = window().location().replace(&address(topic, seed.max(1)));
 }

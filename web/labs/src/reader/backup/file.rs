@@ -65,7 +65,8 @@ impl Backup {
         serde_json::to_string(self).unwrap_or_default() + "\n"
     }
 
-    /// The error is worded to follow the file's name.
+    /// Parses a backup file. An error, such as "is damaged: …", is worded so that the caller can put the file's name
+    /// before it.
     pub fn read(text: &str) -> Result<Backup, String> {
         match version(text) {
             Some(1..=VERSION) => serde_json::from_str(text).map_err(|error| format!("is damaged: {error}")),

@@ -34,7 +34,7 @@ async fn read(work: HandIn, present: Progress) -> Result<Backup, NotFetched> {
     let items = work.answers.keys().chain(work.edits.keys());
     let labs: BTreeSet<&str> = items.filter_map(|item| Some(item.rsplit_once('/')?.0)).collect();
     for lab in labs.into_iter().filter(|lab| summary_of(lab).is_some()) {
-        // A hand-in holds no marks, so a grader says what was right.
+        // A hand-in does not record which answers were right, so grade it to find out.
         let grader =
             load(&format!("assignment 1\ntitle {lab}\nlab {lab}"), 1).await.map_err(|_| NotFetched)?;
         let done = backup.progress.done(lab);

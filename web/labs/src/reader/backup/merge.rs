@@ -18,7 +18,8 @@ struct Merge {
     is_incomplete: bool,
 }
 
-/// Stores all but the progress in labs. Returns sentences for the reader.
+/// Merges the backup into the browser's storage, except for its `progress`. Returns a report for the reader on what was
+/// added and what conflicted.
 pub fn into_storage(backup: &Backup, before: &Progress) -> String {
     let mut merge = Merge::default();
     if backup.progress.labs().next().is_some() {

@@ -23,7 +23,7 @@ use crate::reader::progress::{Progress, ProgressAction};
 use crate::reader::storage::{self, Draft};
 
 const NAME: &str = "lightcone-progress.json";
-/// More than a browser's storage holds.
+/// The size limit of an imported file. It is more than a browser's storage can hold.
 const MAX_BYTES: u64 = 16 << 20;
 
 /// Sentences about what was restored, or about why nothing was.
@@ -123,7 +123,8 @@ pub fn is_unsaved(progress: &Progress) -> bool {
     progress.is_unsaved() || storage::has_unsaved()
 }
 
-/// The address of this page for a tab that lacks our storage. A lab from a file must be opened afresh there.
+/// The URL for continuing in a new tab that does not share this page's storage. A lab from a file is left out of the
+/// URL, because the reader must open that file again.
 pub fn tab_address() -> String {
     match Place::current() {
         Place::Lab { id, .. } if id == OPENED => dom::base(),

@@ -160,7 +160,8 @@ fn execute(ask: Ask, store: &Store<Position>, last: usize) {
     }
 }
 
-/// Answers the requests that need no render.
+/// Handles the host's requests that can be answered at once, without waiting for a render. `None` leaves the reply
+/// until after the next render.
 fn reply(ask: Ask, store: &Store<Position>, slides: &[Slide], theme: Theme) -> Option<Notice> {
     let position = store.get();
     match ask {

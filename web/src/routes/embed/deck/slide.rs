@@ -1,4 +1,4 @@
-//! Sets a slide in HTML, so that its text wraps on a phone and its choices are buttons.
+//! Renders a slide as HTML, so that its text wraps on a phone and its choices are buttons.
 
 use lightcone_formats::slides::Slide;
 use yew::prelude::*;

@@ -17,7 +17,7 @@ use crate::state::code;
 use crate::state::doc::OpenDocument;
 use crate::state::run::protocol;
 
-/// Each slide's link is the fragment of its run.
+/// Builds the slides. Each slide's `link` is the URL fragment that opens its run.
 pub fn slides(opened: &Opened, options: &Options, theme: Theme) -> Result<Vec<Slide>, String> {
     let registry = code::loaded();
     let maker = SlideMaker::new(&registry, theme, Some(""));

@@ -19,7 +19,7 @@ use crate::state::panels::explore::outcome::{FoundRun, Over};
 use crate::state::requests::{Request, use_request};
 use crate::state::words::{grouped, list};
 
-/// The memory that all searches share.
+/// The memory limit in bytes, which is divided equally among the servers' searches.
 const BYTES: u64 = 600_000_000;
 
 #[derive(Properties, PartialEq)]

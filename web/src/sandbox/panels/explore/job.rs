@@ -56,7 +56,8 @@ async fn search(
     set_status: &UseStateSetter<JobStatus>,
 ) -> Option<JobStatus> {
     let (begin, mut last_report) = (dom::ms(), dom::ms());
-    // A program's step can take a thousand times as long as a compiled one.
+    // A step of a JavaScript protocol can take a thousand times as long as a compiled one, so check the clock after
+    // every state.
     let step = if is_program(scenario) { 1 } else { STEP };
     let over = loop {
         let slice = dom::ms();

@@ -128,7 +128,8 @@ fn failing_run(found: &Found, hunted: &Hunted, present: &Rc<Scenario>, actions: 
         event
     });
     let back = showing((*hunted.own.scenario).clone(), hunted.own.now);
-    // A failure in the client history appears in neither the invariants panel nor the diagram.
+    // A failure in the client history appears in neither the invariants panel nor the diagram, so also open the panel
+    // “What clients saw”.
     let is_of_clients = found.is_of_clients;
     let stores = actions.clone();
     let to_clients = to_failure.reform(move |event| {

@@ -57,7 +57,7 @@ pub struct Found {
     /// The protocol's assumption that the run has broken, if any.
     pub excuse: Option<String>,
     pub is_of_clients: bool,
-    /// The first sign of a program's failure, and its evidence.
+    /// For a JavaScript protocol, the first event that is known to be wrong, and the evidence of the failure.
     pub cause: Option<Cause>,
     pub evidence: Option<Evidence>,
     /// Describes the nodes, parameters and network.

@@ -140,7 +140,8 @@ impl Plan for Search {
     fn open(&self) -> Range<usize> {
         match self.failing() {
             _ if !self.is_cancelled() => self.unfinished(),
-            // The shrinker has yet to hand over its smallest run.
+            // The hunt was cancelled while this block was shrinking its failure. Wait for it to report its smallest run
+            // so far.
             Some((number, Stage::Shrinking(_))) => number..number + 1,
             _ => 0..0,
         }
@@ -150,7 +151,8 @@ impl Plan for Search {
         BlockInput { setup: self.setup.clone(), number: number as u64, runs: self.runs_of(number) }
     }
 
-    /// A resumed hunt repeats the runs of a block that was not finished. They count once.
+    /// Stores a block's status, unless the stored one is further along. A resumed hunt restarts an unfinished block,
+    /// whose runs must not be counted twice.
     fn record(&mut self, number: usize, block: Status) {
         let is_ahead = |known: &Status| match known.stage {
             Stage::Found(_) => true,

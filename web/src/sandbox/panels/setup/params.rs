@@ -25,7 +25,7 @@ pub fn params(form: &Form<'_>, entry: &ProtocolEntry, params: &[Meaning]) -> Vec
     params.iter().map(one).collect()
 }
 
-/// A field for each factor in the parameter `stretch`.
+/// Renders a field for each timer that the parameter `stretch` lengthens, to edit its factor.
 pub fn stretched_timers(form: &Form<'_>) -> Html {
     let field = |(name, factor): (String, u64)| {
         let label = format!("stretch {name}");
@@ -44,7 +44,8 @@ pub fn stretched_timers(form: &Form<'_>) -> Html {
     stretch::factors(form.scenario).unwrap_or_default().into_iter().map(field).collect()
 }
 
-/// The fields for a program's calls of `param`; `None` for a compiled protocol.
+/// Renders a field for each parameter that a JavaScript protocol declares by calling `param`. `None` for a compiled
+/// protocol.
 pub fn of_program(form: &Form<'_>) -> Option<Vec<Html>> {
     let params = is_program(form.scenario).then_some(&form.scenario.params)?;
     let field = |(name, usual): (&String, &Value)| {

@@ -27,7 +27,8 @@ impl Draft {
         Draft { base, given }
     }
 
-    /// Keeps a run's state at time 0, and none of its calls and later faults. A prepared state keeps its one call.
+    /// Builds a draft with the scenario's state at time 0, but without its calls and later faults. A scenario from
+    /// `PREPARED_STATES` is kept whole, with its one call.
     pub fn quiet(scenario: &Scenario) -> Draft {
         let whole = Draft::of(scenario.clone());
         if PREPARED_STATES.iter().any(|state| is_same_run(&state.scenario(), scenario)) {
@@ -61,7 +62,7 @@ impl Draft {
     pub fn set_down(&mut self, node: NodeId, is_down: bool) {
         self.base.script.retain(|entry| !is_first_crash(entry, node));
         if is_down {
-            // Rank 1 comes after the first boot.
+            // Rank 1 orders the crash after the node's boot, which is also at time 0.
             let id = self.base.next_entry();
             self.base.script.push(Entry { id, at: Ns::ZERO, rank: 1, action: Action::Crash { node } });
         }

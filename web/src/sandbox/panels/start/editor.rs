@@ -1,4 +1,5 @@
-//! The sheet: prepared states, the table of servers, the verdict on the state, and the buttons that use it.
+//! The *Start from…* sheet: ready-made states, the table of servers, the verdict on the edited state, and the buttons
+//! that use that state.
 
 use std::rc::Rc;
 
@@ -36,7 +37,7 @@ pub fn Editor(props: &EditorProps) -> Html {
     let is_resumed = *use_memo((), |()| !is_unchanged);
 
     let preview = draft.preview();
-    // While one field is half typed, the others keep their pictures.
+    // Remember the last valid preview, so that the other fields keep their pictures while one field's text is invalid.
     let last_valid = use_mut_ref(|| None::<Run>);
     if let Ok(run) = &preview {
         last_valid.replace(Some(run.clone()));
@@ -91,7 +92,7 @@ fn start(actions: &Actions, draft: &Draft) {
     actions.go(Key::end_of(Ns::ZERO));
     let logs: String = draft.servers().map(|server| draft.given.get(server, "log")).collect();
     if draft.base.protocol == "raft" && !logs.is_empty() {
-        // Entries without commands would all read "no-op".
+        // If no log entry has a command, show only the terms. The full log would label every entry "no-op".
         let picture = if logs.contains(':') { "log" } else { "terms" };
         actions.view_state.dispatch(ViewAction::State(vec![picture.to_owned()]));
     }
@@ -119,7 +120,7 @@ fn prepared(draft: &UseStateHandle<Draft>, is_resumed: bool) -> Html {
     }
 }
 
-/// Each judgement is folded, so that a student can answer first.
+/// Renders questions about the state, each with its solution collapsed so that a student can answer first.
 fn judged(draft: &Draft, run: &Run) -> Option<Html> {
     let down: Vec<_> = draft.servers().filter(|&server| draft.is_down(server)).collect();
     let (assumptions, parts) = judgements(&*run.session(), &down)?;

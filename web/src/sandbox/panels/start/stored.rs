@@ -13,8 +13,8 @@ use crate::state::run::is_same_run;
 
 #[derive(Serialize, Deserialize)]
 struct StoredDraft {
-    /// The document's number, if its run specifies an initial state. Opening that run again gives another number, so
-    /// the editor then shows the run's own state instead of this draft.
+    /// The document's number, if its run specifies an initial state. Reopening the run gives it a new number. This
+    /// draft then no longer matches, and the editor shows the run's own state.
     document: Option<u32>,
     original: Scenario,
     edited: Scenario,

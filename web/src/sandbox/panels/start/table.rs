@@ -16,7 +16,7 @@ use crate::state::run::Run;
 pub const SERVERS_MAX: u16 = 26;
 const ENTRIES_SHOWN: u64 = 100;
 
-/// A field of the given state, its heading, and its name in the server's view.
+/// A column: (the field's name in `Given`, the column's heading, the field's name in the server's `View`).
 type Column = (&'static str, &'static str, &'static str);
 
 fn columns(protocol: &str) -> &'static [Column] {

@@ -23,7 +23,8 @@ const REVIEW_MS: u32 = 600;
 pub struct CodeProps {
     pub text: Rc<str>,
     pub ontext: Callback<String>,
-    /// The lines that the event ran, in their order, from 1.
+    /// The lines to highlight: those that the explained event executed, in the order of execution. Lines are numbered
+    /// from 1.
     pub lit: Rc<[usize]>,
     /// The line that changed the variable which the reader has asked about.
     pub marked: Option<usize>,
@@ -31,9 +32,10 @@ pub struct CodeProps {
 }
 
 impl CodeProps {
-    /// The lines to scroll into sight. The last matters most.
+    /// The lines to scroll into sight, in order of increasing priority.
     fn wanted_lines(&self) -> Vec<usize> {
-        // Another event's exception must not take this event's lines out of sight.
+        // Scroll to the line with an error only if no line is highlighted, or that line is. An exception from another
+        // event must not scroll the highlighted lines out of sight.
         let wrong = self.wrong.filter(|wrong| self.lit.is_empty() || self.lit.contains(wrong));
         [self.lit.last().copied(), self.lit.first().copied(), wrong, self.marked]
             .into_iter()

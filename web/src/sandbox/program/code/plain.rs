@@ -1,4 +1,4 @@
-//! The plain field: a transparent text area over coloured, numbered lines. The browser keeps its undo.
+//! The plain field: a transparent text area over coloured, numbered lines. Undo is the browser's own.
 
 use std::ops::Range;
 use std::rc::Rc;
@@ -72,7 +72,7 @@ fn reveal(lines: &Element, number: usize) {
     scroller.set_scroll_top(scroller.scroll_top() + distance.round() as i32);
 }
 
-/// The texts of a line, each with the class of its colour.
+/// A line split into runs of text, each with the CSS class of its colour.
 type Pieces = Rc<[(String, &'static str)]>;
 
 #[derive(Properties, PartialEq)]
@@ -129,7 +129,8 @@ fn replace(field: &HtmlTextAreaElement, range: Range<usize>, text: &str) {
     let _ = command.map(|command| command.call3(&document(), &name.into(), &false.into(), &text.into()));
 }
 
-/// Enter keeps the indentation, a closing bracket takes it back, and Tab changes it.
+/// Handles indentation. Enter repeats the line's indentation, a closing bracket removes one level, and Tab or Shift+Tab
+/// adds or removes one.
 fn indent(event: KeyboardEvent) {
     let Some(field) = event.target_dyn_into::<HtmlTextAreaElement>() else { return };
     let units: Vec<u16> = field.value().encode_utf16().collect();

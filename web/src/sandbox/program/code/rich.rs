@@ -77,7 +77,8 @@ pub(super) fn use_editor(host: &NodeRef, props: &CodeProps, review: &Review) -> 
     *status
 }
 
-/// The script's function: undefined until it has loaded, and null in a page without the editor.
+/// The global function that CodeMirror's script defines. It is undefined until the script has loaded, and null in a
+/// page that was built without the editor.
 fn entry() -> JsValue {
     Reflect::get(&global(), &"LIGHTCONE_EDITOR".into()).unwrap_or(JsValue::UNDEFINED)
 }

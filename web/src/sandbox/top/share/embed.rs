@@ -32,7 +32,8 @@ pub enum Shown {
 }
 
 impl Shown {
-    /// A story is told up to the playhead, or to its end if it has not begun.
+    /// For a story, the embedded diagram shows the main beats up to the playhead, or all of them if the playhead is
+    /// before the first.
     fn of(doc: &OpenDocument, fragment: String) -> Shown {
         if !doc.is_story() {
             return Shown::Run(fragment);
@@ -72,7 +73,8 @@ impl Shown {
         }
     }
 
-    /// The attribute with the number of key presses before the next slide. A deck counts them itself.
+    /// The `steps` attribute: the number of key presses that the diagram takes before the host moves to its next slide.
+    /// Empty for a deck, which counts its own slides.
     pub(super) fn steps(&self) -> String {
         match self {
             Shown::Run(_) => " steps=\"5\"".to_owned(),
@@ -123,7 +125,7 @@ impl Host {
                 shown.fragment()
             ),
             Host::Element => {
-                // A story's first step is its empty start.
+                // Step 1 of a story is the empty board, so beat n is step n + 1.
                 let step = if let Shown::Story(_, beats) = shown {
                     format!(" step=\"{}\"", beats + 1)
                 } else {
@@ -178,7 +180,7 @@ pub struct CodeProps {
     pub title: String,
 }
 
-/// The code to paste, where it can work, and the download.
+/// Shows the HTML to paste, or the reason why other pages cannot embed this run. Also offers the diagram as a download.
 #[component]
 pub fn Code(props: &CodeProps) -> Html {
     let obstacle = match &props.shown {

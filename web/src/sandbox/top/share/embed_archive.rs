@@ -17,7 +17,8 @@ use crate::base::parts::button::Button;
 use crate::base::{dom, lazy};
 
 lazy::chunk! {
-    /// The scripts are part of this chunk, because a page on a disk cannot fetch them.
+    /// Builds the archive. The embed scripts are compiled into this chunk, because a page opened from a disk cannot
+    /// fetch them.
     static PACK: embed_archive((CodeProps, String)) -> Result<Vec<u8>, Box<dyn Error>> = |(diagram, page)| pack(diagram, page);
 }
 

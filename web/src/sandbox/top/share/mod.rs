@@ -41,7 +41,8 @@ impl PartialEq for ShareProps {
 }
 
 impl ShareProps {
-    /// The view options, with those that the page has chosen by itself and that a link leaves out.
+    /// The view options as they are on the screen. Unlike a link's options, they include the defaults that the page has
+    /// chosen.
     fn on_screen(&self) -> Map<String, Value> {
         let mut options = self.view_state.for_run(&self.doc).to_map();
         let state = self
@@ -58,7 +59,7 @@ impl ShareProps {
 
     /// A sentence about the parts of the screen that pictures and slides leave out, if there are any.
     fn omissions(&self) -> Html {
-        // The table's filter and the host's choice of charts are in no store, so ask the page.
+        // No store records the table's filter or whether charts are shown, so query the DOM.
         let is_shown = |selector: &str| document().query_selector(selector).ok().flatten().is_some();
         let is_searched = self.view_state.sight == ViewKind::Table && self.view_state.search.found.is_some();
         let is_filtered = is_searched || is_shown("select[name^='row-'] option:checked:not(:first-child)");

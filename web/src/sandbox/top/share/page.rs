@@ -72,7 +72,8 @@ fn own() -> Option<String> {
 /// Downloads the bundled script, which is named after the page's script with the suffix `-one.js`.
 async fn fetched() -> Option<String> {
     let address = document().get_element_by_id("page-script")?.get_attribute("href")?;
-    // The script holds the labs too, which may change while its name stays.
+    // Add the build's id to the URL to bypass the cache: the script also holds the labs, which may change while its
+    // name stays the same.
     let build = document().document_element()?.get_attribute("data-build")?;
     let address = format!("{}-one.js?{build}", address.strip_suffix(".js")?);
     let response = JsFuture::from(window().fetch_with_str(&address)).await.ok()?;

@@ -85,7 +85,8 @@ struct Choice {
     is_transparent: bool,
     /// The start and end times, as typed.
     span: (String, String),
-    /// Whether the visible part misses what the run is about, so that a slide should show the whole run instead.
+    /// Whether choosing the size of a slide should also switch to the whole run. True if the visible part probably
+    /// misses what the run is about, as when script entries lie after the playhead.
     prefers_whole_run: bool,
 }
 

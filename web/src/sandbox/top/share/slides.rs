@@ -1,4 +1,5 @@
-//! Saves a run, a lab or a lecture as slides. The writers and their fonts load at the first click.
+//! Saves a run, a lab or a lecture as slides. The code that writes PDF and PowerPoint, and its fonts, load at the first
+//! click.
 
 use std::rc::Rc;
 
@@ -28,7 +29,8 @@ use crate::state::code;
 use crate::state::doc::OpenDocument;
 use crate::state::run::{Run, protocol};
 
-/// Each scene lays out the whole run, so a longer one would block the page for too long.
+/// The longest run, in events, that can become slides. Each slide lays out the whole run, so a longer run would block
+/// the page for too long.
 pub const MAX_EVENTS: usize = 50_000;
 const NOT_LOADED: &str = "The writer could not be loaded: a download failed. Try again.";
 const PACES: [(Pace, &str, &str); 2] =
@@ -36,7 +38,7 @@ const PACES: [(Pace, &str, &str); 2] =
 const ENDS: [(bool, &str, &str); 2] = [(false, "moment", "This moment"), (true, "end", "The end of the run")];
 
 pub type Pending<T> = LocalBoxFuture<'static, Result<T, String>>;
-/// An item's lab if it names one, and the protocols that are loaded.
+/// The downloads for an item of a lecture: its lab, if it names one, and the protocols whose code is loaded.
 pub type FetchedItem = (Option<Rc<Lab>>, Vec<ProtocolEntry>);
 
 #[derive(Clone, PartialEq)]
@@ -206,7 +208,7 @@ impl Job {
         TimeoutFuture::new(20).await;
     }
 
-    /// Returns the sentences to show afterwards.
+    /// Builds and downloads the slides. Returns the status message to show afterwards.
     async fn save(self) -> Result<String, String> {
         let slides = self.slides().await.map_err(|why| format!("The slides could not be drawn: {why}"))?;
         let deck = Deck::new(&self.of.title, self.theme, slides);

@@ -52,7 +52,8 @@ pub struct Outcome {
     pub at: Option<Ns>,
     /// Whether partial-order reduction was on, so that the run found may not be the shortest.
     pub may_be_long: bool,
-    /// Whether the run starts from a given state, which may rightly rule out a usual outcome.
+    /// Whether the scenario specifies the nodes' initial state. Such a state may rule out a usual outcome, so missing
+    /// that outcome does not mean that the search was too small.
     pub is_given: bool,
     pub story: Option<FoundRun>,
 }

@@ -25,13 +25,13 @@ pub(super) fn read(sheet: &Sheet, assignment: &str) -> Result<Roster, String> {
             "" if is_same(&name, POINTS_POSSIBLE) => {
                 maximum = Some(roster::read_maximum(row, column, sheet::number)?)
             }
-            // This row says which assignments are posted manually.
+            // Skip the row without an ID and a name, in which Canvas says which assignments are posted manually.
             "" if name.is_empty() => {}
             _ => students.push(read_student(sheet, row, column)?),
         }
     }
 
-    // The import file has no row of possible points, so it cannot change the assignment.
+    // Write no “Points Possible” row into the import file, so that importing it cannot change the assignment's maximum.
     let heading = import_heading(sheet.header.cell(column));
     let headings = HEADINGS.into_iter().chain([heading.as_str()]);
     Ok(Roster {
@@ -95,13 +95,14 @@ fn name(sheet: &Sheet, row: &Record) -> String {
 fn read_student(sheet: &Sheet, row: &Record, column: usize) -> Result<Student, String> {
     let name = name(sheet, row);
     let id = sheet.cell(row, "ID");
-    // A spreadsheet may have given the column decimals.
+    // A spreadsheet may have saved the ID `4711` as `4711.00`.
     let whole = id.split_once(['.', ',']).filter(|(_, decimals)| matches!(*decimals, "0" | "00"));
     let Ok(id) = whole.map_or(id, |(whole, _)| whole).parse::<u64>() else {
         return Err(format!("line {}: the ID of “{name}” must be a whole number, not “{id}”", row.line));
     };
 
-    // The importer takes any row with these words in its first cell for the assignment's points.
+    // Canvas's importer would mistake a student whose name contains “Points Possible” for the row of maximum points, so
+    // write those words in lower case.
     let mut cells = vec![name.replace(POINTS_POSSIBLE, "points possible"), id.to_string()];
     cells.extend(HEADINGS[2..].iter().map(|heading| sheet.cell(row, heading).to_owned()));
     cells.push(row.cell(column).to_owned());

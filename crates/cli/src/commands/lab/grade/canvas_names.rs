@@ -50,7 +50,8 @@ pub(super) fn claims(students: &[Student], files: &[StudentFile]) -> Vec<Vec<Cla
     files.iter().map(of_file).collect()
 }
 
-/// The paths from the command's argument down to the file.
+/// Returns the path of each folder or archive around the file, from the one named on the command line inwards, and then
+/// the file's own path.
 fn levels(file: &StudentFile) -> impl DoubleEndedIterator<Item = &str> {
     let path = file.upload.path.as_str();
     let above = path.len() - file.short_path.len();
@@ -62,13 +63,14 @@ fn is_anonymous(path: &str) -> bool {
     last_name(path).trim_start_matches("LATE_").starts_with("anon_")
 }
 
-/// Includes the last separator.
+/// Returns `path` up to and including its last separator: `a/b/` for `a/b/c.js`.
 fn parent(path: &str) -> &str {
     &path[..path.len() - last_name(path).len()]
 }
 
 impl Names<'_> {
-    /// Whether a folder or archive such as `cs_451_2026_hw5` holds the class's files, and only looks like an upload.
+    /// Whether `path` is a folder or archive with the whole class's files, whose name only happens to look like that of
+    /// a student's upload, as `cs_451_2026_hw5` does.
     fn is_of_class(&self, path: &str) -> bool {
         let Some(readings) = self.0.get(path) else { return false };
         if readings.iter().any(Reading::has_students_name) {
@@ -111,9 +113,9 @@ impl Names<'_> {
         })
     }
 
-    /// Chooses between the two readings of a name with three numbers in a row, such as `team_3_101_501_a.js`. One of
-    /// the numbers is part of the group's or the file's name. A confirmed reading wins. Otherwise a reading wins if
-    /// it alone matches the roster, and the number that it does not use as an id is the smallest of the three.
+    /// Chooses between the two readings of a name such as `team_3_101_501_a.js`, where the user id may be 3 or 101.
+    /// Prefers a reading that passes `is_confirmed`. Failing that, accepts a reading if only its user id is in the
+    /// roster, and the number that it leaves to the group's or file's name is the smallest of the three.
     fn choose<'r, 's>(&self, first: &'r Reading<'s>, second: &'r Reading<'s>) -> Option<&'r Reading<'s>> {
         let last = second.attachment.unwrap_or(u64::MAX);
         let by_size = match (first.student.is_ok(), second.student.is_ok()) {
@@ -124,7 +126,8 @@ impl Names<'_> {
         [first, second].into_iter().find(|reading| self.is_confirmed(reading)).or(by_size)
     }
 
-    /// Whether the roster, or a file with only one reading, has this name with this id.
+    /// Whether the reading's pair of name and user id also occurs in the roster, or in a file name that has only one
+    /// reading.
     fn is_confirmed(&self, reading: &Reading<'_>) -> bool {
         let agrees = |other: &Reading<'_>| other.id == reading.id && other.name == reading.name;
         reading.has_students_name() || self.0.values().any(|all| matches!(&all[..], [only] if agrees(only)))

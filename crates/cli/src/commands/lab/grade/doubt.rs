@@ -42,7 +42,8 @@ impl Doubt {
         }
     }
 
-    /// A student may upload exported progress or a saved run by mistake.
+    /// Decides whether an ungraded JSON file may hold work. A student may have uploaded their exported progress or a
+    /// saved run by mistake.
     fn of_json(text: &str) -> Doubt {
         match serde_json::from_str::<Value>(text) {
             Ok(json) if json.get("progress").or(json.get("answers")).is_some() => Doubt::Work,
@@ -57,12 +58,12 @@ pub(super) fn is_archive(name: &str) -> bool {
     has_ending(name, &ARCHIVES)
 }
 
-/// Tells a solution from a helper script.
+/// Whether `text` looks like a solution to an exercise, as opposed to a helper script.
 pub(super) fn is_program(text: &str) -> bool {
     text.contains("onCall") || Problem::name_in_file(text).is_some()
 }
 
-/// Looks at all endings, as in `raft.tar.gz`.
+/// Whether any of the name's extensions is in `endings`. `raft.tar.gz` has both `tar` and `gz`.
 fn has_ending(name: &str, endings: &[&str]) -> bool {
     name.to_lowercase().split('.').skip(1).any(|ending| endings.contains(&ending))
 }

@@ -31,7 +31,7 @@ pub(super) struct Feedback<'a> {
     pub address: Option<&'a str>,
 }
 
-/// The feedback on an item, or on one part of a program.
+/// The feedback on one item of the assignment, or on one separately scored part of a programming exercise.
 struct Section {
     title: String,
     earned: Points,
@@ -130,7 +130,7 @@ impl Feedback<'_> {
                 });
             }
 
-            // The grader keeps only the run of the first visible failure.
+            // The grader keeps only one run: that of the first failed case that is not hidden from students.
             let mut run = self.grader.mark(item, work).run;
             for part in &score.parts {
                 sections.push(Section {

@@ -13,7 +13,7 @@ use crate::failure::Failure;
 
 pub(super) struct StudentFile {
     pub upload: Upload,
-    /// The path without the folders above the command's argument.
+    /// The end of the file's path, beginning with the folder, archive or file that was named on the command line.
     pub short_path: String,
     /// The work in the file, or an error message that reads as a sentence when printed after the file's path.
     pub work: Result<HandIn, String>,
@@ -25,7 +25,7 @@ impl StudentFile {
         last_name(&self.upload.path)
     }
 
-    /// Whether this is a file from “Hand in”, as opposed to a plain program.
+    /// Whether the page's “Hand in” wrote this file, as opposed to a plain program that the student uploaded.
     pub fn is_hand_in(&self) -> bool {
         self.upload.content.as_ref().is_ok_and(|bytes| HandIn::read(bytes).is_ok())
     }
@@ -107,8 +107,8 @@ fn try_writing(path: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// Passes on a hand-in, the files of an archive, or all files below a folder. `visited` holds canonical paths, to stop
-/// symlink cycles.
+/// Calls `found` with the file at `path`, or with each file inside it if it is an archive or a folder. `visited` holds
+/// canonical paths, to stop symlink cycles.
 fn visit(path: &Path, visited: &mut BTreeSet<PathBuf>, found: &mut dyn FnMut(Upload)) {
     if path.canonicalize().is_ok_and(|canonical| !visited.insert(canonical)) {
         return;

@@ -11,13 +11,14 @@ use super::sheet::{self, Record, Sheet};
 
 struct Columns {
     identifier: usize,
-    /// Missing if the submissions are anonymous.
+    /// `None` if the submissions are anonymous.
     name: Option<usize>,
     /// The columns that may hold the group.
     groups: Vec<usize>,
     grade: usize,
     maximum: usize,
-    /// The importer needs the date of the last grading, to protect marks that changed after the export.
+    /// The columns that may hold the date of the last grading. Moodle's importer needs that date to protect marks that
+    /// changed after the export.
     dates: Vec<usize>,
 }
 
@@ -60,7 +61,8 @@ impl Columns {
 
         let identifier = headings.iter().take_while(|heading| heading.is_empty()).count();
         let name = (grade > identifier + 2).then_some(identifier + 1);
-        // The group follows the status. Only a marker can stand between it and the grade.
+        // The group's column is one of the two before the grade's, because only the marker's column can come between
+        // them.
         let groups = (identifier + 2..grade).rev().take(2).collect();
         Ok(Columns { identifier, name, groups, grade, maximum, dates })
     }
@@ -75,7 +77,8 @@ impl Columns {
     }
 }
 
-/// Finds the only column of numbers or blanks that is followed by the same number in every row.
+/// Finds the grade column without relying on headings: it holds only numbers or blanks, and the next column (the
+/// maximum grade) holds the same number in every row. Returns `None` unless exactly one column fits.
 fn grade_column(sheet: &Sheet) -> Option<usize> {
     let fits = |&column: &usize| {
         let maximum = number(sheet.rows[0].cell(column + 1));
@@ -96,7 +99,8 @@ fn number(cell: &str) -> Option<f64> {
         .or_else(|| cell.replace(',', ".").parse().ok().filter(|number: &f64| number.is_finite()))
 }
 
-/// A date has a day, a year, an hour and a minute in digits. Moodle writes a dash for none.
+/// Whether the cell could be a date: it has at least four numbers (day, year, hour and minute), or is the dash that
+/// Moodle writes for no date.
 fn may_be_date(cell: &str) -> bool {
     let numbers = cell.split(|c: char| !c.is_numeric()).filter(|digits| !digits.is_empty());
     cell == "-" || (cell.starts_with(char::is_alphanumeric) && numbers.count() >= 4)

@@ -43,7 +43,7 @@ fn claim(students: &[Student], prefix: &str) -> Result<Claim, String> {
     Ok(Claim { feedback_suffix, warning, ..Claim::new(Ok(vec![student.id])) })
 }
 
-/// The group to which Moodle gives this folder name, and its members.
+/// Finds the group whose folder Moodle would call `name`. Returns the group's name and its members' ids.
 fn group_named(students: &[Student], name: &str) -> Result<Option<(String, Vec<u64>)>, String> {
     let name = tidy(name);
     let fits = |group: &&String| {
@@ -70,9 +70,9 @@ fn cleaned(name: &str) -> String {
     tidy(&name.replace('_', " ").replace(|c| "&<>\"`|':\\/".contains(c), ""))
 }
 
-/// Whether a folder's name fits the student: it is anonymous, or has all words of the student's name in any order. If
-/// the assignment has groups, the folder could be a group's, so any further words must be from the name of the
-/// student's group.
+/// Whether `folder` can be the name of this student's folder. It must be Moodle's name for an anonymous participant, or
+/// contain all words of the student's name in any order. If the assignment has groups, the folder could be a group's,
+/// so any further words must come from the name of the student's group.
 fn goes_by(student: &Student, folder: &str) -> bool {
     let found = words(folder);
     let name = words(&student.name);

@@ -1,4 +1,5 @@
-//! A course's students: gives each their files, and writes their marks for import.
+//! The list of a course's students, from Canvas or Moodle. Assigns each file to its students, and writes their marks to
+//! a file that Canvas or Moodle can import.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -24,7 +25,8 @@ pub(super) struct Roster {
     pub head: Vec<Vec<String>>,
     /// The import file's column for the marks.
     pub mark_column: usize,
-    /// Reads the service's file names. Returns every claim in each file's path, the outermost first.
+    /// Finds the files' owners from the names that Canvas or Moodle gave them. Returns, for each file, a `Claim` for
+    /// each name in its path that has that form, the outermost first.
     pub claims: fn(&[Student], &[StudentFile]) -> Vec<Vec<Claim>>,
 }
 
@@ -50,17 +52,17 @@ impl fmt::Display for Student {
     }
 }
 
-/// The owner of a file, according to one name in its path.
+/// The owner of a file, according to one folder, archive or file name in its path.
 pub(super) struct Claim {
     /// The id of a student, or those of a group's members. An error message reads as a sentence when printed after the
     /// file's path.
     pub owners: Result<Vec<u64>, String>,
     pub is_late: bool,
-    /// Lets the service route a feedback file to the owner.
+    /// The end of the feedback file's name, by which Canvas or Moodle delivers that file to the owner.
     pub feedback_suffix: Option<String>,
     /// The group that gets one feedback file for all its members.
     pub group: Option<String>,
-    /// A remark for the lecturer, although the owner is decided.
+    /// A warning for the lecturer. The file is still assigned to `owners`.
     pub warning: Option<String>,
 }
 
@@ -140,7 +142,7 @@ impl Roster {
             .any(|claim| claim.owners.is_ok())
     }
 
-    /// Sorts the files by student, and names the files and students that are left over.
+    /// Groups the files by student. Also reports the files that have no owner, and the students who have no file.
     pub fn sort(&self, grader: &Grader, files: &[StudentFile]) -> Class {
         let mut class = Class::default();
         let mut piles = BTreeMap::new();
@@ -198,7 +200,8 @@ impl Roster {
 
         for &id in &owners {
             let pile = piles.entry(id).or_default();
-            // Moodle can write two groups' names alike. Their ids, which are in the suffix, still differ.
+            // Two groups can get the same name in Moodle's folders. Tell them apart by `feedback_suffix`, which
+            // contains the group's id.
             let is_namesake = pile.group.is_some() && pile.feedback_suffix != claim.feedback_suffix;
             if rival.is_some() || is_namesake {
                 pile.disputed = Some(file);

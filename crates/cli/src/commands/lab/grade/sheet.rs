@@ -6,7 +6,7 @@ use std::io;
 use lightcone_class::tidy;
 
 const SEPARATORS: &[u8] = b",;\t|";
-/// Every roster has this many headings. A shorter row above them is a title.
+/// The header row of every roster has at least this many cells. A shorter row above it is a title.
 const MIN_HEADINGS: usize = 4;
 const MAX_LINES: usize = 100_000;
 

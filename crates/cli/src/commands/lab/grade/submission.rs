@@ -1,4 +1,5 @@
-//! Joins one student's files into one piece of work, unless that would take a guess.
+//! Merges one student's files into one submission. If the files conflict, the student gets no mark instead of a guessed
+//! one.
 
 use lightcone_class::program::is_same_program;
 use lightcone_class::{Grader, HandIn, Item, Row};
@@ -65,7 +66,7 @@ pub(super) fn refusal(file: &StudentFile) -> Option<String> {
     file.work.as_ref().err().map(|why| format!("{} {why}", file.upload.path))
 }
 
-/// Keeps the first sentences about one student's files, and counts the rest.
+/// Keeps the first `MAX_NAMED` messages about one student's files, and replaces the rest with a line that counts them.
 pub(super) fn few(mut sentences: impl Iterator<Item = String>) -> Vec<String> {
     let mut first: Vec<String> = sentences.by_ref().take(MAX_NAMED).collect();
     match sentences.count() {
