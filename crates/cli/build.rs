@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::{env, fs};
 
-const VARIABLE: &str = "LIGHTCONE_PAGE";
+const PAGE_ENV_VAR: &str = "LIGHTCONE_PAGE";
 const WASM: &str = "wasm32-unknown-unknown";
 
 /// True if the user asked cargo for this package, false if it is built as a dependency.
@@ -16,7 +16,7 @@ const IS_NAMED: bool = option_env!("CARGO_PRIMARY_PACKAGE").is_some();
 
 fn main() {
     println!("cargo::rerun-if-changed=build.rs");
-    println!("cargo::rerun-if-env-changed={VARIABLE}");
+    println!("cargo::rerun-if-env-changed={PAGE_ENV_VAR}");
     if env::var("CARGO_CFG_TARGET_ENV").is_ok_and(|name| name == "msvc") {
         // Windows gives the main thread 1 MB of stack. The program is tested with the 8 MB of Linux.
         println!("cargo::rustc-link-arg-bins=/STACK:{}", 8 << 20);
@@ -26,7 +26,8 @@ fn main() {
     let root = env::current_dir().expect("a folder").join("../..");
     // Cargo creates this file in the checkouts that it downloads.
     let is_fetched = root.join(".cargo-ok").is_file();
-    let page = env::var(VARIABLE).unwrap_or(if is_fetched && IS_NAMED { "build" } else { "none" }.to_owned());
+    let page =
+        env::var(PAGE_ENV_VAR).unwrap_or(if is_fetched && IS_NAMED { "build" } else { "none" }.to_owned());
     let packed = match page.as_str() {
         "" | "none" => Ok(None),
         "build" => build(&root, &out, &[]).map(Some),
@@ -44,7 +45,7 @@ fn included(packed: &Path) -> Result<String, String> {
     let list = packed.join("page.rs");
     if !packed.is_absolute() || !list.is_file() {
         return Err(format!(
-            "{VARIABLE} is `{}`. It must be none, build, draft, or the whole path of a folder that `cargo xtask pack` wrote.",
+            "{PAGE_ENV_VAR} is `{}`. It must be none, build, draft, or the whole path of a folder that `cargo xtask pack` wrote.",
             packed.display()
         ));
     }
@@ -54,7 +55,7 @@ fn included(packed: &Path) -> Result<String, String> {
 
 /// Builds the page. It has its own target folder, because the cargo that runs this script has locked the usual one.
 fn build(root: &Path, out: &Path, options: &[&str]) -> Result<PathBuf, String> {
-    let without = format!("To install lightcone without its page, set {VARIABLE}=none.");
+    let without = format!("To install lightcone without its page, set {PAGE_ENV_VAR}=none.");
     if !has_wasm() {
         return Err(format!(
             "The page needs the Rust target {WASM}. Install it with `rustup target add {WASM}`, and run this command again. {without}"
@@ -73,7 +74,7 @@ fn build(root: &Path, out: &Path, options: &[&str]) -> Result<PathBuf, String> {
                 "RUSTFLAGS",
                 "CARGO_BUILD_TARGET",
                 "CARGO_BUILD_BUILD_DIR",
-                VARIABLE,
+                PAGE_ENV_VAR,
             ]
             .contains(&name)
     };
@@ -81,7 +82,7 @@ fn build(root: &Path, out: &Path, options: &[&str]) -> Result<PathBuf, String> {
         cargo.env_remove(name);
     }
     let target = out.join("target");
-    let built = cargo.current_dir(root).env("CARGO_TARGET_DIR", &target).env(VARIABLE, "none").status();
+    let built = cargo.current_dir(root).env("CARGO_TARGET_DIR", &target).env(PAGE_ENV_VAR, "none").status();
     // Delete the nested build's target folder, which takes gigabytes.
     let _ = fs::remove_dir_all(target);
     match built {

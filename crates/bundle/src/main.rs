@@ -40,15 +40,17 @@ fn bundle(words: &[PathBuf]) -> Result<()> {
     }
     fs::create_dir_all(folder)?;
     match kind.to_str() {
-        Some("whole") => bind(program, folder, Bindgen::new().no_modules(true)?),
-        Some("node") => bind(program, folder, Bindgen::new().nodejs(true)?),
+        Some("whole") => write_bindings(program, folder, Bindgen::new().no_modules(true)?),
+        Some("node") => write_bindings(program, folder, Bindgen::new().nodejs(true)?),
         // The chunks use the main module's memory and table, which it has to export.
-        Some("split") => bind(program, folder, Bindgen::new().no_modules(true)?.keep_lld_exports(true)),
+        Some("split") => {
+            write_bindings(program, folder, Bindgen::new().no_modules(true)?.keep_lld_exports(true))
+        }
         _ => Err(USAGE.into()),
     }
 }
 
-fn bind(module: &Path, folder: &Path, bindgen: &mut Bindgen) -> Result<()> {
+fn write_bindings(module: &Path, folder: &Path, bindgen: &mut Bindgen) -> Result<()> {
     bindgen.input_path(module).out_name("program").typescript(false);
     bindgen.remove_name_section(true).remove_producers_section(true);
 

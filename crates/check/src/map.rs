@@ -283,7 +283,7 @@ pub const MAP: &[Node] = &[
 /// CCv implies all four session guarantees, because its single write order satisfies them for every client. Isolation
 /// levels are ordered by the phenomena that they forbid (Adya 1999, and [`crate::transactions`]); adding session or
 /// real-time order strengthens a level.
-const BESIDE: &[(Model, Model)] = &[
+const OFF_MAP_IMPLICATIONS: &[(Model, Model)] = &[
     (Model::Sequential, Model::CausalConvergence),
     (Model::CausalMemory, Model::Causal),
     (Model::CausalConvergence, Model::Causal),
@@ -314,7 +314,7 @@ const BESIDE: &[(Model, Model)] = &[
 /// Returns every direct implication as (stronger, weaker), including models that are not on the map.
 pub fn implications() -> impl Iterator<Item = (Model, Model)> {
     let on_map = MAP.iter().flat_map(|node| node.implies.iter().map(|&weaker| (node.model, weaker)));
-    on_map.chain(BESIDE.iter().copied())
+    on_map.chain(OFF_MAP_IMPLICATIONS.iter().copied())
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -340,8 +340,8 @@ pub fn colours(report: &Report) -> Vec<ColouredNode> {
         report.verdicts.iter().any(|(other, found)| *other == model && verdict(found))
     };
     let of = |node: &'static Node| {
-        let stronger = || reached(node.model, |(strong, weak)| (weak, strong));
-        let weaker = || reached(node.model, |implied| implied);
+        let stronger = || reachable_models(node.model, |(strong, weak)| (weak, strong));
+        let weaker = || reachable_models(node.model, |implied| implied);
         let holds = stronger().into_iter().find(|&model| judged(model, true)).map(|by| (Colour::Holds, by));
         let violated =
             || weaker().into_iter().find(|&model| judged(model, false)).map(|by| (Colour::Violated, by));
@@ -360,7 +360,7 @@ pub(crate) fn implies(strong: Model, weak: Model) -> bool {
 
 /// Returns `model` and all models reachable from it by implications, nearest first. `way` sets the direction of each
 /// edge.
-fn reached(model: Model, way: impl Fn((Model, Model)) -> (Model, Model)) -> Vec<Model> {
+fn reachable_models(model: Model, way: impl Fn((Model, Model)) -> (Model, Model)) -> Vec<Model> {
     let mut found = vec![model];
     let mut met = BTreeSet::from([model]);
     let mut at = 0;

@@ -87,7 +87,7 @@ pub enum Model {
 use Data as D;
 use Model as M;
 
-const DATA: &[(Data, &str)] = &[
+const DATA_NAMES: &[(Data, &str)] = &[
     (D::Register, "register"),
     (D::CasRegister, "cas-register"),
     (D::RegisterMap, "register-map"),
@@ -145,8 +145,8 @@ const MODELS: &[(Model, &str)] = &[
     (M::Valid, "valid"),
 ];
 
-const LINEAR: &[Model] = &[M::Linearizable, M::Sequential];
-const MEMORY: &[Model] = &[
+const LINEAR_MODELS: &[Model] = &[M::Linearizable, M::Sequential];
+const MEMORY_MODELS: &[Model] = &[
     M::Linearizable,
     M::Sequential,
     M::Causal,
@@ -162,7 +162,7 @@ const MEMORY: &[Model] = &[
     M::MrMwRyw,
     M::MrMwRywWfr,
 ];
-const TRANSACTIONS: &[Model] = &[
+const TRANSACTION_MODELS: &[Model] = &[
     M::ReadUncommitted,
     M::ReadCommitted,
     M::MonotonicAtomicView,
@@ -186,22 +186,22 @@ const TRANSACTIONS: &[Model] = &[
 
 impl Data {
     pub fn all() -> impl Iterator<Item = Data> {
-        DATA.iter().map(|&(data, _)| data)
+        DATA_NAMES.iter().map(|&(data, _)| data)
     }
 
     /// Returns the name used in files and on the command line.
     pub fn name(self) -> &'static str {
-        DATA.iter().find(|&&(data, _)| data == self).map_or("", |&(_, name)| name)
+        DATA_NAMES.iter().find(|&&(data, _)| data == self).map_or("", |&(_, name)| name)
     }
 
     /// Returns the models that are defined for this data type.
     pub fn models(self) -> &'static [Model] {
         match self {
-            D::Register | D::RegisterMap => MEMORY,
+            D::Register | D::RegisterMap => MEMORY_MODELS,
             D::CasRegister | D::MultiRegister | D::Kv | D::Queue | D::Stack | D::Mutex | D::Consensus => {
-                LINEAR
+                LINEAR_MODELS
             }
-            D::ListAppend | D::RwRegister => TRANSACTIONS,
+            D::ListAppend | D::RwRegister => TRANSACTION_MODELS,
             D::Set | D::Counter => &[M::Valid, M::Linearizable, M::Sequential],
             D::Bank | D::LongFork | D::Echo | D::UniqueIds | D::Kafka => &[M::Valid],
         }
@@ -254,7 +254,7 @@ impl FromStr for Data {
     type Err = UnknownName;
 
     fn from_str(text: &str) -> Result<Data, UnknownName> {
-        find(DATA, text, "type of data")
+        find(DATA_NAMES, text, "type of data")
     }
 }
 

@@ -31,7 +31,7 @@ pub(crate) fn attempt(
     if (0..NODES.len()).any(|lane| events.iter().filter(|event| event.lane == lane).count() < 2) {
         return None;
     }
-    if grazes(&events) {
+    if has_message_through_event(&events) {
         return None;
     }
     let mut sketch = text(&events);
@@ -41,13 +41,13 @@ pub(crate) fn attempt(
     let (question, blanks) = match kind {
         ExerciseKind::Lamport => (
             "Give each event its Lamport clock. Clocks start at 0, and every event adds 1. Here a start is no event, and a send and a receipt are one event each.".to_owned(),
-            clocks(&events, Form::Number, |id| trace.event(id).map(|event| event.lamport).into_iter().collect())?,
+            clock_blanks(&events, Form::Number, |id| trace.event(id).map(|event| event.lamport).into_iter().collect())?,
         ),
         ExerciseKind::Vector => (
             "Give each event its vector clock, in the order P, Q, R. Clocks start at 0 0 0, and every event counts. Here a start is no event, and a send and a receipt are one event each.".to_owned(),
-            clocks(&events, Form::Vector, |id| trace.vector(id))?,
+            clock_blanks(&events, Form::Vector, |id| trace.vector(id))?,
         ),
-        ExerciseKind::Concurrent => concurrent(&events, trace, dice)?,
+        ExerciseKind::Concurrent => concurrency_question(&events, trace, dice)?,
         _ => {
             let first = 2 + dice.below(events.len() - 5);
             let times = NODES.map(|_| first + dice.below(4));
@@ -56,7 +56,7 @@ pub(crate) fn attempt(
             let inside: Vec<String> = inside.map(|place| events[place].name.to_string()).collect();
             let _ = write!(description, " The cut holds {}.", inside.join(", "));
             let question = "The cut holds the events before its dashed line. Is it consistent?";
-            (question.to_owned(), vec![cut(&events, trace, times, is_yes)?])
+            (question.to_owned(), vec![cut_question(&events, trace, times, is_yes)?])
         }
     };
     Some(Exercise { kind, sketch, description, question, blanks })
@@ -89,7 +89,7 @@ fn random_events(messages: usize, dice: &mut Dice) -> Vec<Event> {
 }
 
 /// Whether a message between the outer lanes passes through an event of the middle one, and so seems to end there.
-fn grazes(events: &[Event]) -> bool {
+fn has_message_through_event(events: &[Event]) -> bool {
     events.iter().enumerate().any(|(to, event)| {
         let from = event.sender.filter(|&from| events[from].lane.abs_diff(event.lane) == 2);
         from.is_some_and(|from| (from + to).is_multiple_of(2) && events[usize::midpoint(from, to)].lane == 1)
@@ -120,12 +120,12 @@ fn describe(events: &[Event]) -> String {
     lanes.chain(messages).collect::<Vec<_>>().join(" ")
 }
 
-fn written(clock: &[u32]) -> String {
+fn format_clock(clock: &[u32]) -> String {
     clock.iter().map(u32::to_string).collect::<Vec<_>>().join(" ")
 }
 
 /// A blank for each event's clock. A Lamport clock is treated as a vector with one entry.
-fn clocks(events: &[Event], form: Form, clock: impl Fn(EventId) -> Vec<u32>) -> Option<Vec<Blank>> {
+fn clock_blanks(events: &[Event], form: Form, clock: impl Fn(EventId) -> Vec<u32>) -> Option<Vec<Blank>> {
     let blank = |event: &Event| {
         let (node, right) = (NODES[event.lane], clock(event.id));
         let own = if form == Form::Vector { event.lane } else { 0 };
@@ -136,31 +136,31 @@ fn clocks(events: &[Event], form: Form, clock: impl Fn(EventId) -> Vec<u32>) -> 
         let plus = |clock: &[u32], more: i32| {
             let mut clock = clock.to_vec();
             clock[own] = clock[own].saturating_add_signed(more);
-            written(&clock)
+            format_clock(&clock)
         };
         let adds = if form == Form::Vector { "adds 1 to its own entry" } else { "adds 1" };
-        let mut why = format!("{node} has {} before {}, and {adds}.", written(&before), event.name);
+        let mut why = format!("{node} has {} before {}, and {adds}.", format_clock(&before), event.name);
         let mut traps = vec![(plus(&right, -1), "Did not add 1")];
         if let Some(sender) = event.sender.map(|place| &events[place]) {
             let sent = clock(sender.id);
             let each = if form == Form::Vector { " of each entry" } else { "" };
             why = format!(
                 "{node} has {}, and the message from {} carries {}. {node} takes the maximum{each}, then {adds}.",
-                written(&before),
+                format_clock(&before),
                 sender.name,
-                written(&sent)
+                format_clock(&sent)
             );
             traps.insert(0, (plus(&before, 1), "Ignored the message's clock"));
             traps.push((plus(&sent, 1), "Ignored the receiver's own clock"));
         }
-        Blank { label: event.name.to_string(), form, answer: written(&right), why, traps }
+        Blank { label: event.name.to_string(), form, answer: format_clock(&right), why, traps }
     };
     let blanks: Vec<Blank> = events.iter().map(blank).collect();
     // At least one message must affect its receiver's clock.
     blanks.iter().any(|blank| blank.traps.len() > 1 && blank.traps[0].0 != blank.answer).then_some(blanks)
 }
 
-fn concurrent(events: &[Event], trace: &Trace, dice: &mut Dice) -> Option<(String, Vec<Blank>)> {
+fn concurrency_question(events: &[Event], trace: &Trace, dice: &mut Dice) -> Option<(String, Vec<Blank>)> {
     let chosen = &events[2 + dice.below(events.len() - 4)];
     let blank = |other: &Event| {
         let label = other.name.to_string();
@@ -199,7 +199,7 @@ fn path(events: &[Event], trace: &Trace, first: &Event, last: &Event) -> String 
 
 /// Builds the question for the cut that crosses each lane at its entry in `times`. Returns `None` if the three times
 /// are equal, no message crosses the cut, or its consistency differs from `is_yes`.
-fn cut(events: &[Event], trace: &Trace, times: [usize; 3], is_yes: bool) -> Option<Blank> {
+fn cut_question(events: &[Event], trace: &Trace, times: [usize; 3], is_yes: bool) -> Option<Blank> {
     let holds = |place: usize| place < times[events[place].lane];
     let count =
         |lane| (0..events.len()).filter(|&place| events[place].lane == lane && holds(place)).count() as u32;

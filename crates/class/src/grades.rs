@@ -7,7 +7,7 @@ use crate::hand_in::sort_key;
 use crate::{Cell, HandIn, Item, Mark, Points};
 
 /// The maximum number of common mistakes listed per item.
-const COMMON: usize = 3;
+const MAX_COMMON_MISTAKES: usize = 3;
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Grades {
@@ -80,7 +80,7 @@ impl Grades {
         }
         let mut counts: Vec<_> = counts.into_iter().collect();
         counts.sort_by_key(|&(_, count)| Reverse(count));
-        counts.truncate(COMMON);
+        counts.truncate(MAX_COMMON_MISTAKES);
         counts
     }
 

@@ -5,10 +5,10 @@ use lightcone_labs::{ExerciseKind, end};
 
 use crate::exercise::{Blank, Dice, Exercise, NODES, run};
 
-/// The minimum duration of an operation. Together with `LONGEST`, which limits the whole history, it ensures that every
+/// The minimum duration of an operation. Together with `MAX_HISTORY_DURATION`, which limits the whole history, it ensures that every
 /// label fits its bar.
-const SHORTEST: usize = 4;
-const LONGEST: usize = 19;
+const MIN_OPERATION_DURATION: usize = 4;
+const MAX_HISTORY_DURATION: usize = 19;
 
 pub(crate) fn attempt(operations: usize, is_yes: bool, dice: &mut Dice) -> Option<Exercise> {
     let lines = random_lines(operations, dice)?;
@@ -72,7 +72,7 @@ fn random_lines(operations: usize, dice: &mut Dice) -> Option<Vec<String>> {
             begun += 1;
             continue;
         };
-        time = time.max(from + SHORTEST);
+        time = time.max(from + MIN_OPERATION_DURATION);
         let operation = match (value, writes - dice.below(2)) {
             (Some(value), _) => format!("write x {value}"),
             (None, 0) => "read x nil".to_owned(),
@@ -80,5 +80,6 @@ fn random_lines(operations: usize, dice: &mut Dice) -> Option<Vec<String>> {
         };
         lines.push(format!("{}@{from}..{time} {operation}", NODES[lane]));
     }
-    (time <= LONGEST && overlaps >= 2 && operations - writes >= 2 && is_used == [true; 3]).then_some(lines)
+    (time <= MAX_HISTORY_DURATION && overlaps >= 2 && operations - writes >= 2 && is_used == [true; 3])
+        .then_some(lines)
 }

@@ -6,7 +6,7 @@ use std::ops::Add;
 use std::str::FromStr;
 
 /// The most points that one line of an assignment can give.
-const MAX: u32 = 10_000;
+const MAX_POINTS: u32 = 10_000;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Points {
@@ -48,9 +48,11 @@ impl FromStr for Points {
         let (whole, decimals) = text.split_once(['.', ',']).unwrap_or((text, ""));
         let is_number = text.ends_with(|c: char| c.is_ascii_digit()) && decimals.len() <= 2;
         match format!("0{whole}{decimals:0<2}").parse() {
-            Ok(hundredths) if is_number && hundredths <= u64::from(MAX) * 100 => Ok(Points { hundredths }),
+            Ok(hundredths) if is_number && hundredths <= u64::from(MAX_POINTS) * 100 => {
+                Ok(Points { hundredths })
+            }
             _ => Err(format!(
-                "end the line with a number from 0 to {MAX} that has at most two decimals: `points 1.5`"
+                "end the line with a number from 0 to {MAX_POINTS} that has at most two decimals: `points 1.5`"
             )),
         }
     }

@@ -8,11 +8,11 @@ use crate::AnyExercise;
 use crate::exercise::{Exercise, Form};
 
 /// Half of an A4 page, in px.
-const PAGE: (f64, f64) = (794.0, 560.0);
+const PAGE_SIZE_PX: (f64, f64) = (794.0, 560.0);
 const MARGIN: f64 = 36.0;
 const PICTURE_PX: f64 = 310.0;
 /// The line length at which text wraps.
-const LINE: usize = 96;
+const MAX_LINE_LENGTH: usize = 96;
 const COLUMNS: usize = 6;
 
 pub fn svg(exercise: &Exercise, version: u64, is_key: bool) -> String {
@@ -20,7 +20,7 @@ pub fn svg(exercise: &Exercise, version: u64, is_key: bool) -> String {
 }
 
 pub fn svg_of_any(exercise: &AnyExercise, version: u64, is_key: bool) -> String {
-    let (width, height) = PAGE;
+    let (width, height) = PAGE_SIZE_PX;
     let mut page = format!(
         r#"<svg xmlns="http://www.w3.org/2000/svg" width="{width}" height="{height}" viewBox="0 0 {width} {height}"><rect width="{width}" height="{height}" fill="white"/>"#
     );
@@ -128,7 +128,7 @@ fn text(page: &mut String, (x, y): (f64, f64), size: u32, words: &str) {
 fn paragraph(page: &mut String, mut y: f64, words: &str) -> f64 {
     let mut lines: Vec<String> = Vec::new();
     for word in words.split_whitespace() {
-        match lines.last_mut().filter(|line| line.len() + word.len() < LINE) {
+        match lines.last_mut().filter(|line| line.len() + word.len() < MAX_LINE_LENGTH) {
             Some(line) => line.extend([" ", word]),
             None => lines.push(word.to_owned()),
         }

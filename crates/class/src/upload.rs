@@ -16,7 +16,7 @@ const MAX_FILES: usize = 20_000;
 /// The nesting limit. Allows a student's archive inside the class's archive, which was then zipped again.
 const MAX_DEPTH: usize = 3;
 /// In the name of a student's Moodle folder, this text follows the student's name and id.
-const MOODLE: &str = "_assignsubmission_";
+const MOODLE_FOLDER_MARKER: &str = "_assignsubmission_";
 const ARCHIVE_TOO_LARGE: &str = "is too large: an archive can hold 512 MiB and 20,000 files";
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -41,7 +41,8 @@ impl Upload {
     pub fn is_hidden(path: &str) -> bool {
         path.split('/').any(|name| {
             // Moodle's folders begin with the student's name, and some people's first name is recorded as a dot.
-            let is_dotted = name.starts_with('.') && !matches!(name, "." | "..") && !name.contains(MOODLE);
+            let is_dotted =
+                name.starts_with('.') && !matches!(name, "." | "..") && !name.contains(MOODLE_FOLDER_MARKER);
             is_dotted
                 || name.starts_with("._")
                 || matches!(name, "__MACOSX" | "Thumbs.db" | "desktop.ini" | "node_modules")
@@ -176,7 +177,7 @@ impl<'a> Archive<'a> {
                 continue;
             }
 
-            let owner = name.split_inclusive(MOODLE).next().unwrap_or_default();
+            let owner = name.split_inclusive(MOODLE_FOLDER_MARKER).next().unwrap_or_default();
             let path = format!("{}/{owner}", self.path);
             match shares.last_mut().filter(|share| share.path == path) {
                 Some(share) if share.records.len() > MAX_FILES => {}

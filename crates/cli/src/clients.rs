@@ -76,7 +76,7 @@ fn points(history: &History, faults: &[Fault]) -> Vec<Point> {
             }
         };
         put(operation.began, call(operation));
-        operation.ended.into_iter().for_each(|ended| put(ended, answer(operation)));
+        operation.ended.into_iter().for_each(|ended| put(ended, call_with_result(operation)));
     }
     // The faults' points, indexed by the number of client events before them.
     let mut done: Vec<Vec<Point>> = (0..=count).map(|_| Vec::new()).collect();
@@ -133,7 +133,7 @@ fn call(operation: &Operation) -> String {
 }
 
 /// Formats a call with its result, such as `write x 1: ok`.
-fn answer(operation: &Operation) -> String {
+fn call_with_result(operation: &Operation) -> String {
     let result = match operation.outcome {
         OpStatus::Ok if operation.told.is_null() || operation.told == operation.asked => "ok".to_owned(),
         OpStatus::Ok => operation.told.to_string(),

@@ -22,9 +22,9 @@ const TEXT_SHARE: u64 = 25;
 /// The percentage of the remaining free memory that parsing the events may use.
 const EVENTS_SHARE: u64 = 50;
 /// The number of bytes to read between memory checks.
-const PIECE: usize = 1 << 20;
+const BYTES_PER_MEMORY_CHECK: usize = 1 << 20;
 /// The approximate memory needed to order the events, in bytes per event or message.
-const ORDERING: u64 = 250;
+const ORDERING_BYTES_PER_ITEM: u64 = 250;
 /// The gzip magic number (RFC 1952, section 2.3.1).
 const GZIP: [u8; 2] = [0x1f, 0x8b];
 
@@ -40,7 +40,7 @@ pub(crate) fn document(
     };
     log.warn(streams)?;
     let mut executions = log.read(&args.log)?;
-    let place = chosen(&executions, args.log.execution.as_deref())?;
+    let place = find_execution(&executions, args.log.execution.as_deref())?;
     if executions.len() > 1 && args.log.execution.is_none() {
         let names = names(&executions);
         writeln!(
@@ -61,7 +61,9 @@ pub(crate) fn document(
 /// Converts a trace into a run. The outer error means out of memory.
 pub(crate) fn opened(trace: &ExternalTrace, title: &str) -> Result<Result<ImportedRun, BadTrace>, Failure> {
     let memory_limits = MemoryLimits::new(EVENTS_SHARE);
-    if (trace.events().len() + trace.messages().len()) as u64 * ORDERING > MemoryLimits::new(100).left() {
+    if (trace.events().len() + trace.messages().len()) as u64 * ORDERING_BYTES_PER_ITEM
+        > MemoryLimits::new(100).left()
+    {
         return Err(out_of_memory());
     }
     memory::finish(import::opened(trace, title, &async || memory_limits.pause().await))
@@ -70,7 +72,7 @@ pub(crate) fn opened(trace: &ExternalTrace, title: &str) -> Result<Result<Import
 
 /// Estimates whether parsing `text` fits in `bytes`. This is checked up front because the JSON readers parse a whole
 /// record without a memory check.
-fn fits(kind: Kind, text: &str, bytes: u64) -> bool {
+fn fits_in_memory(kind: Kind, text: &str, bytes: u64) -> bool {
     /// The approximate size of parsed JSON in bytes: `OBJECT` per `{` or `[`, and `VALUE` per `,`.
     const OBJECT: u64 = 450;
     const VALUE: u64 = 70;
@@ -155,13 +157,15 @@ impl<'a> Log<'a> {
         let reading = Reading::new(self.kind, parser);
         let mut reading = if args.skip_contradictions { reading.without_contradictions() } else { reading };
         let memory_limits = MemoryLimits::new(EVENTS_SHARE);
-        if !fits(self.kind, &self.text, MemoryLimits::new(90).left()) {
+        if !fits_in_memory(self.kind, &self.text, MemoryLimits::new(90).left()) {
             return Err(out_of_memory());
         }
         let read = memory::finish(async {
             let mut rest = &*self.text;
             while !rest.is_empty() {
-                let end = (0..=rest.len().min(PIECE)).rev().find(|&end| rest.is_char_boundary(end));
+                let end = (0..=rest.len().min(BYTES_PER_MEMORY_CHECK))
+                    .rev()
+                    .find(|&end| rest.is_char_boundary(end));
                 let piece;
                 (piece, rest) = rest.split_at(end.unwrap_or(rest.len()));
                 reading.push(piece)?;
@@ -221,7 +225,7 @@ pub(crate) fn text(from: &mut dyn Read) -> io::Result<Text<'static>> {
 }
 
 /// Finds the index of the execution with this name or 1-based number. Defaults to the first.
-fn chosen(executions: &[Recorded], wanted: Option<&str>) -> Result<usize, Failure> {
+fn find_execution(executions: &[Recorded], wanted: Option<&str>) -> Result<usize, Failure> {
     let Some(wanted) = wanted else { return Ok(0) };
     let named = executions.iter().position(|execution| execution.name.as_deref() == Some(wanted));
     let numbered = || wanted.parse::<usize>().ok()?.checked_sub(1).filter(|&place| place < executions.len());

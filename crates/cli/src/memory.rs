@@ -17,8 +17,10 @@ pub(crate) struct MemoryLimits {
 impl MemoryLimits {
     /// Lets the process grow by `percent` of the currently free memory.
     pub(crate) fn new(percent: u64) -> MemoryLimits {
-        let free =
-            [kilobytes("/proc/meminfo", "MemAvailable:"), free_in_container()].into_iter().flatten().min();
+        let free = [read_size_bytes("/proc/meminfo", "MemAvailable:"), free_in_container()]
+            .into_iter()
+            .flatten()
+            .min();
         let limit =
             |taken: Option<u64>, free: Option<u64>| Some(taken?.saturating_add(free? / 100 * percent));
         MemoryLimits {
@@ -58,27 +60,27 @@ pub(crate) fn finish<T>(work: impl Future<Output = T>) -> Option<T> {
 
 /// The address space that `ulimit -v` still allows.
 pub(crate) fn unmapped() -> Option<u64> {
-    Some(number("/proc/self/limits", "Max address space")?.saturating_sub(resident("VmSize:")?))
+    Some(read_number_after("/proc/self/limits", "Max address space")?.saturating_sub(resident("VmSize:")?))
 }
 
 /// Returns the cgroup's memory limit minus its anonymous memory. The page cache counts as free.
 fn free_in_container() -> Option<u64> {
-    let most = number("/sys/fs/cgroup/memory.max", "")?;
-    Some(most.saturating_sub(number("/sys/fs/cgroup/memory.stat", "anon ")?))
+    let most = read_number_after("/sys/fs/cgroup/memory.max", "")?;
+    Some(most.saturating_sub(read_number_after("/sys/fs/cgroup/memory.stat", "anon ")?))
 }
 
 /// Reads this process's resident size (`VmRSS:`), peak resident size (`VmHWM:`) or virtual size (`VmSize:`), in bytes.
 pub(crate) fn resident(name: &str) -> Option<u64> {
-    kilobytes("/proc/self/status", name)
+    read_size_bytes("/proc/self/status", name)
 }
 
 /// Reads a size in kB from a `/proc` file and converts it to bytes.
-fn kilobytes(file: &str, name: &str) -> Option<u64> {
-    number(file, name)?.checked_mul(1_024)
+fn read_size_bytes(file: &str, name: &str) -> Option<u64> {
+    read_number_after(file, name)?.checked_mul(1_024)
 }
 
 /// Reads the number after `name` in `file`. Returns `None` if it is missing, `unlimited` or `max`.
-fn number(file: &str, name: &str) -> Option<u64> {
+fn read_number_after(file: &str, name: &str) -> Option<u64> {
     let text = std::fs::read_to_string(file).ok()?;
     text.lines().find_map(|line| line.strip_prefix(name))?.split_whitespace().next()?.parse().ok()
 }

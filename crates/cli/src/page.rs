@@ -8,7 +8,7 @@ use lightcone_site::{Files, PackedFile, unpacked};
 use crate::failure::Failure;
 
 /// The embedded page. Empty if the binary was built without it.
-const PACKED: &[PackedFile] = include!(concat!(env!("OUT_DIR"), "/page.rs"));
+const EMBEDDED_PAGE: &[PackedFile] = include!(concat!(env!("OUT_DIR"), "/page.rs"));
 
 const DIST: &str = "dist";
 
@@ -18,15 +18,15 @@ pub(crate) fn find(folder: Option<&Path>) -> Result<Files, Failure> {
         return if folder.join("index.html").is_file() {
             Ok(folder.to_owned().into())
         } else {
-            missing(Some(folder))
+            missing_page_error(Some(folder))
         };
     }
-    if !PACKED.is_empty() {
-        return Ok(PACKED.into());
+    if !EMBEDDED_PAGE.is_empty() {
+        return Ok(EMBEDDED_PAGE.into());
     }
-    let folders = places().into_iter().map(|place| place.join(DIST));
+    let folders = possible_checkouts().into_iter().map(|place| place.join(DIST));
     let mut pages = folders.filter(|folder| script_in(folder).is_some());
-    pages.next().map_or_else(|| missing(None), |folder| Ok(folder.into()))
+    pages.next().map_or_else(|| missing_page_error(None), |folder| Ok(folder.into()))
 }
 
 /// Reads the build of the page that consists of a single script. `place` is that script or its folder. If `place` is
@@ -34,13 +34,13 @@ pub(crate) fn find(folder: Option<&Path>) -> Result<Files, Failure> {
 pub(crate) fn script(place: Option<&Path>) -> Result<String, Failure> {
     let path = match place {
         Some(file) if file.is_file() => file.to_owned(),
-        Some(folder) => script_in(folder).map_or_else(|| missing(place), Ok)?,
+        Some(folder) => script_in(folder).map_or_else(|| missing_page_error(place), Ok)?,
         None => match find(None)? {
-            Files::Folder(folder) => script_in(&folder).map_or_else(|| missing(None), Ok)?,
+            Files::Folder(folder) => script_in(&folder).map_or_else(|| missing_page_error(None), Ok)?,
             Files::Packed(files) => {
                 let script = files.iter().find(|(path, _)| is_script(path));
                 return script.map_or_else(
-                    || missing(None),
+                    || missing_page_error(None),
                     |(_, packed)| Ok(String::from_utf8_lossy(&unpacked(packed)).into_owned()),
                 );
             }
@@ -50,7 +50,7 @@ pub(crate) fn script(place: Option<&Path>) -> Result<String, Failure> {
         .or_else(|error| Failure::bad(format!("cannot read {}: {error}", path.display())))
 }
 
-fn missing<T>(folder: Option<&Path>) -> Result<T, Failure> {
+fn missing_page_error<T>(folder: Option<&Path>) -> Result<T, Failure> {
     Failure::bad(match folder {
         Some(folder) => {
             format!("there is no built page in {}. `cargo xtask build` in a checkout writes one to dist/", folder.display())
@@ -71,7 +71,7 @@ fn is_script(name: &str) -> bool {
 }
 
 /// Returns the possible checkouts: all ancestors of the current directory and of the executable.
-fn places() -> Vec<PathBuf> {
+fn possible_checkouts() -> Vec<PathBuf> {
     let starts = [env::current_dir(), env::current_exe()];
     let around = starts.iter().flatten().flat_map(|start| start.ancestors());
     around.map(Path::to_owned).collect()

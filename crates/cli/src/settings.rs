@@ -40,7 +40,7 @@ pub(crate) fn apply(
     scenario.seed = args.seed.unwrap_or(scenario.seed);
     scenario.until = args.until.unwrap_or(scenario.until);
     if let Some(transport) = args.transport {
-        carry(scenario, entry, transport)?;
+        set_transport(scenario, entry, transport)?;
     }
     let is_transport = |setting: &&String| setting.starts_with("transport=");
     let (first, rest): (Vec<&String>, Vec<&String>) = args.settings.iter().partition(is_transport);
@@ -102,7 +102,11 @@ fn set(
     Ok(())
 }
 
-fn carry(scenario: &mut Scenario, entry: &ProtocolEntry, transport: Transport) -> Result<(), Failure> {
+fn set_transport(
+    scenario: &mut Scenario,
+    entry: &ProtocolEntry,
+    transport: Transport,
+) -> Result<(), Failure> {
     let own = usual_params(entry);
     let name = match transport {
         Transport::Connections => "connections",

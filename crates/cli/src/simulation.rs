@@ -21,11 +21,11 @@ use crate::source::Source;
 
 /// The percentage of free memory that a run may use. The rest is headroom, because many of its vectors can double at
 /// once.
-const SHARE: u64 = 70;
+const FREE_MEMORY_PERCENT: u64 = 70;
 /// The maximum number of events between memory checks.
-const PORTION: u64 = 1_024;
+const MAX_EVENTS_PER_CHECK: u64 = 1_024;
 /// The number of messages between memory checks, assuming that every event sends a message to every node.
-const MESSAGES: u64 = 65_536;
+const MESSAGES_PER_CHECK: u64 = 65_536;
 
 /// Whether the address space has room for the vectors that may double in size within the next `events` events. If all
 /// nodes behave alike, their vectors double at the same time, which needs more than the usual headroom.
@@ -66,8 +66,10 @@ impl<'a> Simulation<'a> {
             // Drop the saved checksum (`sealed`), which may cover events after `until`.
             (document.scenario.until, document.sealed) = (until, None);
         }
-        let (memory_limits, mut left, mut is_full) = (MemoryLimits::new(SHARE), budget.max_events, false);
-        let most = (MESSAGES / session.trace().nodes().len().max(1) as u64).clamp(1, PORTION);
+        let (memory_limits, mut left, mut is_full) =
+            (MemoryLimits::new(FREE_MEMORY_PERCENT), budget.max_events, false);
+        let most =
+            (MESSAGES_PER_CHECK / session.trace().nodes().len().max(1) as u64).clamp(1, MAX_EVENTS_PER_CHECK);
         let is_guarded = budget.max_events <= Budget::USUAL.max_events;
         let progress = loop {
             let portion = left.min(most);

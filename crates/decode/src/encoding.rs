@@ -6,7 +6,7 @@ use encoding_rs::{Decoder, Encoding, UTF_16BE, UTF_16LE};
 use crate::refused::{NotText, refuse};
 
 /// The number of bytes, starting at an invalid UTF-8 byte, that are examined to detect a code page.
-const WINDOW: usize = 1 << 16;
+const CODE_PAGE_SAMPLE_BYTES: usize = 1 << 16;
 
 #[derive(Debug)]
 pub(crate) struct CharDecoder {
@@ -49,7 +49,7 @@ impl CharDecoder {
                 Decoding::other(encoding, false)
             }
             Some(_) => Decoding::Utf8,
-            None => match wide(head) {
+            None => match detect_utf16(head) {
                 Some(encoding) => Decoding::other(encoding, false),
                 None => refuse(head).map_or(Ok(Decoding::Utf8), Err)?,
             },
@@ -71,7 +71,7 @@ impl CharDecoder {
         } else {
             self.push_other(bytes, &mut text, is_all);
         }
-        self.lines += breaks(&text);
+        self.lines += count_newlines(&text);
         text
     }
 
@@ -95,7 +95,7 @@ impl CharDecoder {
             let wants_more = match error.error_len() {
                 // The character may continue in the next chunk.
                 None => !is_all,
-                Some(_) => self.may_be_code_page() && !is_all && rest.len() - at < WINDOW,
+                Some(_) => self.may_be_code_page() && !is_all && rest.len() - at < CODE_PAGE_SAMPLE_BYTES,
             };
             if wants_more {
                 self.rest = rest[at..].to_vec();
@@ -108,14 +108,14 @@ impl CharDecoder {
                 self.rest = rest[at..].to_vec();
                 return;
             }
-            self.strays.get_or_insert_with(|| (0, self.lines + breaks(text) + 1)).0 += 1;
+            self.strays.get_or_insert_with(|| (0, self.lines + count_newlines(text) + 1)).0 += 1;
             text.push(char::REPLACEMENT_CHARACTER);
             at += error.error_len().unwrap_or(rest.len() - at);
         }
     }
 
     /// Whether to try code page detection at the next invalid byte. Tries are limited, since each reads a whole
-    /// [`WINDOW`].
+    /// [`CODE_PAGE_SAMPLE_BYTES`].
     fn may_be_code_page(&self) -> bool {
         const TRIES: u32 = 32;
         !self.is_surely_utf8 && self.strays.is_none_or(|(count, _)| count < TRIES)
@@ -129,7 +129,7 @@ impl CharDecoder {
         if is_lossy {
             let lost = letters.matches(char::REPLACEMENT_CHARACTER).count() as u32;
             let before = letters.split(char::REPLACEMENT_CHARACTER).next().unwrap_or_default();
-            let line = self.lines + breaks(text) + breaks(before) + 1;
+            let line = self.lines + count_newlines(text) + count_newlines(before) + 1;
             self.strays.get_or_insert((0, line)).0 += lost;
         }
         text.push_str(&letters);
@@ -153,7 +153,7 @@ impl CharDecoder {
 }
 
 /// Detects UTF-16 without a byte order mark: in most characters, one of the two bytes is 0.
-fn wide(head: &[u8]) -> Option<&'static Encoding> {
+fn detect_utf16(head: &[u8]) -> Option<&'static Encoding> {
     let pairs = head.len() / 2;
     let zeros = |place: usize| head.chunks_exact(2).filter(|pair| pair[place] == 0).count();
     let [first, second] = [zeros(0), zeros(1)];
@@ -168,7 +168,7 @@ fn wide(head: &[u8]) -> Option<&'static Encoding> {
 /// Guesses the code page of `rest`, which follows the ASCII text `before`. Returns `None` if the input looks like UTF-8
 /// with a few corrupt bytes.
 fn code_page(before: &str, rest: &[u8]) -> Option<&'static Encoding> {
-    let window = &rest[..rest.len().min(WINDOW)];
+    let window = &rest[..rest.len().min(CODE_PAGE_SAMPLE_BYTES)];
     if is_mostly_utf8(window) {
         return None;
     }
@@ -179,13 +179,13 @@ fn code_page(before: &str, rest: &[u8]) -> Option<&'static Encoding> {
     let encoding = detector.guess(None, Utf8Detection::Deny);
     let (letters, _) = encoding.decode_without_bom_handling(window);
     let word = before.rsplit(|letter: char| !letter.is_alphabetic()).next().unwrap_or_default();
-    let (likely, unlikely) = looks(&(word.to_owned() + &letters));
+    let (likely, unlikely) = plausibility_counts(&(word.to_owned() + &letters));
     (likely > unlikely).then_some(encoding)
 }
 
 /// Judges a trial decoding: counts its non-ASCII characters as `(plausible, implausible)`. Letters within words and
 /// symbols such as dashes are plausible.
-fn looks(text: &str) -> (usize, usize) {
+fn plausibility_counts(text: &str) -> (usize, usize) {
     let (mut likely, mut unlikely) = (0, 0);
     for word in text.split(|letter: char| !letter.is_alphabetic()) {
         let foreign = word.chars().filter(|letter| !letter.is_ascii()).count();
@@ -209,6 +209,6 @@ fn is_mostly_utf8(bytes: &[u8]) -> bool {
     good > 0 && good + 1 >= bad
 }
 
-fn breaks(text: &str) -> u32 {
+fn count_newlines(text: &str) -> u32 {
     text.bytes().filter(|&byte| byte == b'\n').count() as u32
 }

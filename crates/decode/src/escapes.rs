@@ -2,7 +2,7 @@
 
 pub(crate) const ESCAPE: u8 = 0x1b;
 /// The longest escape sequence that is recognised; anything longer is text.
-const LONGEST: usize = 1 << 12;
+const MAX_ESCAPE_BYTES: usize = 1 << 12;
 
 #[derive(Debug, Default)]
 pub(crate) struct Escapes {
@@ -22,7 +22,7 @@ impl Escapes {
             left = &left[at..];
             match length(left) {
                 Some(length) => left = &left[length..],
-                None if is_all || left.len() > LONGEST => left = &left[1..],
+                None if is_all || left.len() > MAX_ESCAPE_BYTES => left = &left[1..],
                 None => {
                     self.rest = left.to_owned();
                     return out;

@@ -14,7 +14,7 @@ impl fmt::Display for NotText {
 impl std::error::Error for NotText {}
 
 /// Magic numbers from each format's specification, with advice for the user.
-const KNOWN: [(&[u8], NotText); 6] = [
+const MAGIC_NUMBERS: [(&[u8], NotText); 6] = [
     (b"PK\x03\x04", NotText("this is a zip archive: take the files out of it first")),
     (b"\x28\xb5\x2f\xfd", NotText("this is packed with zstd: unpack it first (`zstd -d`)")),
     (b"\xfd7zXZ\x00", NotText("this is packed with xz: unpack it first (`xz -d`)")),
@@ -24,7 +24,7 @@ const KNOWN: [(&[u8], NotText); 6] = [
 ];
 
 pub(crate) fn refuse(head: &[u8]) -> Option<NotText> {
-    let known = KNOWN.iter().find(|(magic, _)| head.starts_with(magic)).map(|&(_, why)| why);
+    let known = MAGIC_NUMBERS.iter().find(|(magic, _)| head.starts_with(magic)).map(|&(_, why)| why);
     // Text may contain a few NULs where a program wrote an unfilled buffer.
     let zeros = head.iter().filter(|&&byte| byte == 0).count();
     let is_binary = zeros > 4 && zeros > head.len() / 100;

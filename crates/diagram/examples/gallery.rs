@@ -13,15 +13,18 @@ use lightcone_sim::story::Story;
 
 const PROTOCOLS: [&str; 3] = ["raft", "paxos", "2pc"];
 /// The examples of each of [`PROTOCOLS`]. A protocol that is named gets all its examples.
-const FEW: usize = 2;
+const EXAMPLES_PER_PROTOCOL: usize = 2;
 /// About the diagram's room in a window of 1280×720, in px.
 const WIDTH: f64 = 1180.0;
 const HEIGHT: f64 = 480.0;
 
 fn main() -> Result<(), Box<dyn Error>> {
     let named: Vec<String> = env::args().skip(1).collect();
-    let (names, examples) =
-        if named.is_empty() { (PROTOCOLS.map(String::from).into(), FEW) } else { (named, usize::MAX) };
+    let (names, examples) = if named.is_empty() {
+        (PROTOCOLS.map(String::from).into(), EXAMPLES_PER_PROTOCOL)
+    } else {
+        (named, usize::MAX)
+    };
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../target/gallery");
     fs::create_dir_all(&folder)?;
 

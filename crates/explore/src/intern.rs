@@ -6,10 +6,10 @@ use foldhash::quality::FixedState;
 use hashbrown::HashTable;
 
 /// A fixed hash seed, so that fingerprints are reproducible.
-const PRINT: u64 = 0x9e37_79b9_7f4a_7c15;
+const FINGERPRINT_SEED: u64 = 0x9e37_79b9_7f4a_7c15;
 
 pub(crate) fn print_of(item: &impl Hash) -> u64 {
-    FixedState::with_seed(PRINT).hash_one(item)
+    FixedState::with_seed(FINGERPRINT_SEED).hash_one(item)
 }
 
 /// Mixes 64 bits bijectively (the splitmix64 finalizer).

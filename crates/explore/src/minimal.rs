@@ -31,14 +31,14 @@ pub fn in_causal_order<P: Explored>(space: &mut Space<P>, found: &Counterexample
 }
 
 fn shorten(space: &mut StateSpace, found: &Counterexample) -> Counterexample {
-    let Some(mut best) = again(space, found, &found.path) else { return found.clone() };
+    let Some(mut best) = replay_to_counterexample(space, found, &found.path) else { return found.clone() };
     let mut size = best.path.len().div_ceil(2);
     while size > 0 {
         let (before, mut at) = (best.path.len(), 0);
         while at < best.path.len() {
             let mut fewer = best.path.clone();
             fewer.drain(at..(at + size).min(fewer.len()));
-            match again(space, &best, &fewer) {
+            match replay_to_counterexample(space, &best, &fewer) {
                 Some(shorter) => best = shorter,
                 None => at += size,
             }
@@ -70,11 +70,15 @@ fn order(space: &mut StateSpace, found: &Counterexample) -> Counterexample {
     }
     let path: Vec<Choice> = order.into_iter().map(|deed| found.path[deed].clone()).collect();
     // Replay, since the new order may reach the violation earlier.
-    again(space, found, &path).unwrap_or_else(|| found.clone())
+    replay_to_counterexample(space, found, &path).unwrap_or_else(|| found.clone())
 }
 
 /// Replays actions, skipping disabled ones, until the same property is violated. Returns `None` if it never is.
-fn again(space: &mut StateSpace, found: &Counterexample, deeds: &[Choice]) -> Option<Counterexample> {
+fn replay_to_counterexample(
+    space: &mut StateSpace,
+    found: &Counterexample,
+    deeds: &[Choice],
+) -> Option<Counterexample> {
     let (moves, text) = play(space, found, deeds)?;
     let path = moves.into_iter().map(|led| space.choice(led)).collect();
     Some(Counterexample { path, text, ..found.clone() })

@@ -36,19 +36,19 @@ impl std::error::Error for ReplayError {}
 pub use crate::compat::story::*;
 
 /// The time between two steps of the replay.
-const STEP: Ns = Ns::ms(20);
+const STEP_INTERVAL: Ns = Ns::ms(20);
 /// The time between the parts of one step, such as a duplication or an immediate delivery.
-const PART: Ns = Ns::ms(1);
-/// If the search used discrete clocks, `STEP` and `PART` are divided by this factor. Between ticks the replay's clocks
+const SUBSTEP_INTERVAL: Ns = Ns::ms(1);
+/// If the search used discrete clocks, `STEP_INTERVAL` and `SUBSTEP_INTERVAL` are divided by this factor. Between ticks the replay's clocks
 /// are nearly stopped, so they then advance by less than 1 ns in total, and read the same as in the search.
 const WHILE_CLOCKS_STAND: u64 = 1_000;
-/// Clock drifts in ppm: `STAND` nearly stops a clock, and `RUN` makes it 1,000 times as fast as true time.
-const STAND: i64 = MIN_DRIFT_PPM;
-const RUN: i64 = 999_000_000;
-/// The rate of a clock with drift `RUN`, relative to true time.
-const PACE: u64 = 1_000;
+/// Clock drifts in ppm: `STOPPED_DRIFT_PPM` nearly stops a clock, and `FAST_DRIFT_PPM` makes it 1,000 times as fast as true time.
+const STOPPED_DRIFT_PPM: i64 = MIN_DRIFT_PPM;
+const FAST_DRIFT_PPM: i64 = 999_000_000;
+/// The rate of a clock with drift `FAST_DRIFT_PPM`, relative to true time.
+const FAST_CLOCK_RATE: u64 = 1_000;
 /// The number of seeds tried in order to reproduce the nodes' random choices.
-const SEEDS: u64 = 2_000;
+const MAX_SEEDS_TRIED: u64 = 2_000;
 
 /// Builds a scenario that replays a counterexample. `base` gives the protocol, parameters and nodes.
 pub fn scenario<P: Explored>(
@@ -68,7 +68,7 @@ pub(crate) fn build_scenario(
         return ScenarioBuilder::continuing(space, start).build(found);
     }
     let picks = !found.path.iter().all(|choice| choice.answers.is_empty()) || found.start > 0;
-    let seeds = if picks { SEEDS } else { 1 };
+    let seeds = if picks { MAX_SEEDS_TRIED } else { 1 };
     let mut why = ReplayError("there is nothing to tell".to_owned());
     // Messages may contain clock readings. The replay then matches only with stopped clocks, as in the search.
     for clocks_stand in [false, true] {
@@ -86,7 +86,7 @@ struct ScenarioBuilder<'a> {
     space: &'a StateSpace,
     scenario: Scenario,
     now: Ns,
-    /// `step` and `part` are `STEP` and `PART`, scaled down if clocks tick.
+    /// `step` and `part` are `STEP_INTERVAL` and `SUBSTEP_INTERVAL`, scaled down if clocks tick.
     step: Ns,
     part: Ns,
 }
@@ -99,19 +99,19 @@ impl<'a> ScenarioBuilder<'a> {
         scenario.workload.clients = space.tables.nodes.clients;
         let slowly = if space.rules.ticks.is_some() { WHILE_CLOCKS_STAND } else { 1 };
         let clock = match space.rules.ticks {
-            Some(_) => Some(ClockSpec { drift_ppm: STAND, ..ClockSpec::default() }),
+            Some(_) => Some(ClockSpec { drift_ppm: STOPPED_DRIFT_PPM, ..ClockSpec::default() }),
             None => clocks_stand.then(|| ClockSpec { rate_ppm: -1_000_000, ..ClockSpec::default() }),
         };
         for node in space.tables.nodes.iter() {
             scenario.clocks.extend(clock.map(|clock| (node, clock)));
         }
-        let (step, part) = (Ns(STEP.0 / slowly), Ns(PART.0 / slowly));
+        let (step, part) = (Ns(STEP_INTERVAL.0 / slowly), Ns(SUBSTEP_INTERVAL.0 / slowly));
         ScenarioBuilder { space, scenario, now: Ns::ZERO, step, part }.holding_all()
     }
 
     fn continuing(space: &'a StateSpace, start: &AnyStart) -> ScenarioBuilder<'a> {
         let (scenario, now) = (start.base.clone(), start.at + Ns(1));
-        ScenarioBuilder { space, scenario, now, step: STEP, part: PART }.holding_all()
+        ScenarioBuilder { space, scenario, now, step: STEP_INTERVAL, part: SUBSTEP_INTERVAL }.holding_all()
     }
 
     /// Adds a script entry that holds all messages and timers until later entries release them. Its id comes after
@@ -252,7 +252,9 @@ impl<'a> ScenarioBuilder<'a> {
         let ticking = |other: &NodeId| node.is_none_or(|node| node == *other);
         let has_clock = |other: &NodeId| ticks.clients || !other.is_client();
         let nodes: Vec<NodeId> = self.space.tables.nodes.iter().filter(ticking).filter(has_clock).collect();
-        for (at, drift) in [(self.now, RUN), (self.now + Ns(ticks.unit.0 / PACE), STAND)] {
+        for (at, drift) in
+            [(self.now, FAST_DRIFT_PPM), (self.now + Ns(ticks.unit.0 / FAST_CLOCK_RATE), STOPPED_DRIFT_PPM)]
+        {
             self.now = at;
             for &node in &nodes {
                 self.scenario.push(at, Action::clock(node, None, Some(drift)));

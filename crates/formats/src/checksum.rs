@@ -15,12 +15,12 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::text::{from_hex, to_hex};
 
-const SHORT: usize = 6;
+const SHORT_HASH_BYTES: usize = 6;
 const MARKS: usize = 12;
 const MARKS_MAX: usize = 64;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct ShortHash([u8; SHORT]);
+pub struct ShortHash([u8; SHORT_HASH_BYTES]);
 
 impl fmt::Display for ShortHash {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -78,12 +78,12 @@ impl Seal {
         let events = u32::try_from(trace.count_until(at)).unwrap_or(u32::MAX);
         let marks = MARKS.min(events as usize);
         let places = (1..=marks).filter_map(|mark| place(events, marks, mark).checked_sub(1));
-        let moments = places.filter_map(|last| timed(trace, last)).map(|(_, key)| key).chain([at]);
+        let moments = places.filter_map(|last| event_and_key_at(trace, last)).map(|(_, key)| key).chain([at]);
         let mut hashes = hashes(session, &moments.collect::<Vec<Key>>());
         let hash = hashes
             .pop()
             .map(|[a, b, c, d, e, f, ..]| ShortHash([a, b, c, d, e, f]))
-            .unwrap_or(ShortHash([0; SHORT]));
+            .unwrap_or(ShortHash([0; SHORT_HASH_BYTES]));
         Seal {
             at,
             hash,
@@ -101,7 +101,7 @@ impl Seal {
         if trace.reached() < self.at.at.min(session.scenario().until) {
             return SealVerdict::NotComputed;
         }
-        if short(session, self.at) == self.hash {
+        if short_hash_at(session, self.at) == self.hash {
             return SealVerdict::Same;
         }
         // Marks match before the divergence and differ after it, so binary search finds it.
@@ -110,13 +110,13 @@ impl Seal {
             mark_of(session, place(self.events, self.marks.len(), mark)) == Some(self.marks[mark - 1])
         });
         let same = if agreeing == 0 { 0 } else { place(self.events, self.marks.len(), agreeing) };
-        match timed(trace, same).filter(|&(_, key)| key <= self.at) {
+        match event_and_key_at(trace, same).filter(|&(_, key)| key <= self.at) {
             Some((event, key)) => SealVerdict::DiffersFrom(event, key.at),
             None => SealVerdict::DiffersAfter(
                 trace
                     .count_until(self.at)
                     .checked_sub(1)
-                    .and_then(|last| timed(trace, last))
+                    .and_then(|last| event_and_key_at(trace, last))
                     .map(|(e, k)| (e, k.at)),
             ),
         }
@@ -152,17 +152,17 @@ fn place(events: u32, marks: usize, mark: usize) -> usize {
 }
 
 fn mark_of(session: &dyn Session, events: usize) -> Option<[u8; 2]> {
-    let (_, key) = timed(session.trace(), events.checked_sub(1)?)?;
+    let (_, key) = event_and_key_at(session.trace(), events.checked_sub(1)?)?;
     let [first, second, ..] = hashes(session, &[key]).pop()?;
     Some([first, second])
 }
 
-fn timed(trace: &Trace, place: usize) -> Option<(EventId, Key)> {
+fn event_and_key_at(trace: &Trace, place: usize) -> Option<(EventId, Key)> {
     let event = *trace.order().get(place)?;
     Some((event, trace.event(event)?.key))
 }
 
-fn short(session: &dyn Session, at: Key) -> ShortHash {
+fn short_hash_at(session: &dyn Session, at: Key) -> ShortHash {
     let [a, b, c, d, e, f, ..] = hashes(session, &[at]).pop().unwrap_or_default();
     ShortHash([a, b, c, d, e, f])
 }

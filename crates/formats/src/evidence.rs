@@ -19,7 +19,7 @@ use serde_json::{Map, Value, json};
 
 use crate::link::Document;
 
-const OPTION: &str = "failure";
+const FAILURE_OPTION_KEY: &str = "failure";
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Evidence {
@@ -58,11 +58,11 @@ impl Evidence {
     }
 
     pub fn read(options: &Map<String, Value>) -> Option<Evidence> {
-        serde_json::from_value(options.get(OPTION)?.clone()).ok()
+        serde_json::from_value(options.get(FAILURE_OPTION_KEY)?.clone()).ok()
     }
 
     pub fn write(&self, options: &mut Map<String, Value>) {
-        options.insert(OPTION.to_owned(), json!(self));
+        options.insert(FAILURE_OPTION_KEY.to_owned(), json!(self));
     }
 
     /// Makes the failing run's document open at the first sign, with this evidence.

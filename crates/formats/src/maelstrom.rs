@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-const LABEL: usize = 40;
+const MAX_LABEL_CHARS: usize = 40;
 
 /// A body's type and its other values, without ids: `broadcast 7`, `cas from=1 key=0 to=2`.
 pub fn label(body: &Value) -> String {
@@ -19,7 +19,7 @@ pub fn label(body: &Value) -> String {
 }
 
 fn shortened(text: &str) -> String {
-    crate::text::shorten(text, LABEL)
+    crate::text::shorten(text, MAX_LABEL_CHARS)
 }
 
 /// Whether a line of a node's log only repeats a message that the node sent or received.

@@ -3,16 +3,16 @@
 use lightcone_sim::time::Ns;
 
 /// The maximum number of characters of input quoted in an error.
-const EXCERPT: usize = 60;
+const MAX_EXCERPT_CHARS: usize = 60;
 /// The maximum length of an error message, in characters.
-const SENTENCE: usize = 300;
+const MAX_ERROR_CHARS: usize = 300;
 
 pub(crate) fn excerpt(text: &str) -> String {
-    shorten(text, EXCERPT)
+    shorten(text, MAX_EXCERPT_CHARS)
 }
 
 pub(crate) fn one_line(text: &str) -> String {
-    shorten(text, SENTENCE)
+    shorten(text, MAX_ERROR_CHARS)
 }
 
 pub(crate) fn shorten(text: &str, most: usize) -> String {
@@ -125,6 +125,6 @@ mod tests {
     #[test]
     fn an_excerpt_is_one_short_line() {
         assert_eq!(excerpt("a\nb"), "a b");
-        assert_eq!(excerpt(&"x".repeat(1_000)).chars().count(), EXCERPT + 1);
+        assert_eq!(excerpt(&"x".repeat(1_000)).chars().count(), MAX_EXCERPT_CHARS + 1);
     }
 }

@@ -41,14 +41,14 @@ const CALM_RUNS: u64 = 200;
 const SCALED_EVERY: u64 = 4;
 
 /// The percentage of runs that are repeated with a permanent fault.
-const LASTING: u64 = 8;
+const PERMANENT_FAULT_PERCENT: u64 = 8;
 
 /// The maximum number of runs kept per situation, each from a different system.
-const SYSTEMS: usize = 4;
+const MAX_RUNS_PER_SITUATION: usize = 4;
 
 /// The block stores one run per situation and system. A new run replaces the stored one, unless it reaches the
 /// situation more than this much later.
-const LATER: Ns = Ns::ms(30);
+const MAX_REPLACEMENT_DELAY: Ns = Ns::ms(30);
 
 /// A hunt gives up once this many runs of a program count as endless (see `count_endless`), provided that they are more
 /// than half of the block's runs.
@@ -144,9 +144,9 @@ impl Reached {
         self.visits += u64::from(!link.needs_many_tries());
         let (seed, count) = (link.trial.scenario.seed, self.links.len());
         match self.links.iter_mut().find(|other| other.trial.scenario.seed == seed) {
-            Some(other) if link.from <= other.from + LATER => *other = link,
+            Some(other) if link.from <= other.from + MAX_REPLACEMENT_DELAY => *other = link,
             Some(_) => {}
-            None if count < SYSTEMS => self.links.push(link),
+            None if count < MAX_RUNS_PER_SITUATION => self.links.push(link),
             None => self.links[dice.place(count)] = link,
         }
     }
@@ -278,8 +278,11 @@ impl Block {
     /// a run, because the fault never ends.
     fn try_lasting_fault(&mut self, parent: &Trial, dice: &mut Dice) -> Option<Finding> {
         let scope = Scope { only: Some(Guarantee::ServiceDuringFaults), ..self.hunt.scope };
-        let is_wanted =
-            self.hunt.scope.only.map_or_else(|| dice.percent(LASTING), |only| Some(only) == scope.only);
+        let is_wanted = self
+            .hunt
+            .scope
+            .only
+            .map_or_else(|| dice.percent(PERMANENT_FAULT_PERCENT), |only| Some(only) == scope.only);
         if !is_wanted {
             return None;
         }

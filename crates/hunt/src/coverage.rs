@@ -16,7 +16,7 @@ use lightcone_sim::trace::{Cause, EventKind, Trace};
 const LONGEST_LOG: u64 = 150;
 
 /// The message count above which `Situation::Reelected` sets `are_many`.
-const MANY: u32 = 24;
+const MANY_MESSAGES_THRESHOLD: u32 = 24;
 
 /// The window within which a message counts as recent.
 const A_MOMENT: Ns = Ns::ms(100);
@@ -114,9 +114,10 @@ impl Moments {
             if is_elected {
                 let has_led = moments.leads.iter().any(|(_, earlier)| earlier.node == id.node);
                 let kinds = kinds_sent(&sent_by_kind, id.node).filter(|_| is_own && has_led);
-                situations.extend(
-                    kinds.map(|(kind, sent)| Situation::Reelected { kind, are_many: sent.count > MANY }),
-                );
+                situations.extend(kinds.map(|(kind, sent)| Situation::Reelected {
+                    kind,
+                    are_many: sent.count > MANY_MESSAGES_THRESHOLD,
+                }));
                 let overtaken = deposed_leader(trace, event.key)
                     .filter(|&old| is_own && is_in_touch(trace, old, event.key));
                 situations.extend(
@@ -126,7 +127,9 @@ impl Moments {
                         .map(|(kind, _)| Situation::Overtaken(kind)),
                 );
                 moments.leads.push(moment);
-                situations.extend(is_own.then(|| logs(session, id.node, event.key)).into_iter().flatten());
+                situations.extend(
+                    is_own.then(|| leader_log_situations(session, id.node, event.key)).into_iter().flatten(),
+                );
             }
             let is_answer = || {
                 trace
@@ -235,7 +238,7 @@ fn receipt(trace: &Trace, event: EventId, message: MsgId, kind: &'static str) ->
     })
 }
 
-fn logs(session: &dyn Session, leader: NodeId, now: Key) -> Vec<Situation> {
+fn leader_log_situations(session: &dyn Session, leader: NodeId, now: Key) -> Vec<Situation> {
     let log =
         |node| session.log(node, now, 0, LONGEST_LOG).filter(|log| log.shared.is_some()).map(|log| log.items);
     let Some(mut own) = log(leader) else { return Vec::new() };

@@ -14,11 +14,11 @@ use crate::{script, service};
 
 /// The deadline does not apply to a run with one of these faults: an affected server cannot be expected to meet it,
 /// even after the fault.
-const EXCUSES: [Hazard; 3] = [Hazard::Jump, Hazard::Drift, Hazard::SlowDisk];
+const EXEMPTING_HAZARDS: [Hazard; 3] = [Hazard::Jump, Hazard::Drift, Hazard::SlowDisk];
 
 /// A call must meet the deadline only if at most one write, counting the call itself, begins in this span after the
 /// call's start.
-const ALONE: Ns = Ns::s(1);
+const SINGLE_WRITE_WINDOW: Ns = Ns::s(1);
 
 /// Whether the call `op` has the same first word, such as `get`, as one of the calls in `reads`.
 pub(crate) fn is_read(op: &str, reads: &[String]) -> bool {
@@ -48,7 +48,7 @@ pub(crate) fn has_passed(session: &dyn Session, scenario: &Scenario, promises: &
     let calm = script::last_fault(scenario).max(last_write(session, promises, earlier));
     let hazards = promises.hazards(scenario);
     calm + deadline <= now
-        && hazards == hazards.without(&EXCUSES)
+        && hazards == hazards.without(&EXEMPTING_HAZARDS)
         && service::is_working(session.trace(), scenario, promises, calm)
 }
 
@@ -59,7 +59,7 @@ pub(crate) fn violation(session: &dyn Session, scenario: &Scenario, promises: &P
         let soon = session
             .trace()
             .ops()
-            .filter(|call| (at..at + ALONE).contains(&time_of(session, call, call.invoked)));
+            .filter(|call| (at..at + SINGLE_WRITE_WINDOW).contains(&time_of(session, call, call.invoked)));
         soon.filter_map(|call| session.op(call.id)).filter(|(op, _)| !is_read(op, &promises.reads)).count()
             <= 1
     };

@@ -16,7 +16,7 @@ use crate::model_name;
 use crate::trial::{Evidence, Failure};
 
 /// The checker's step budget. Exhausting it takes about as long as simulating a hundred runs.
-const STEPS: u64 = 100_000;
+const MAX_CHECKER_STEPS: u64 = 100_000;
 
 /// Checks the history up to `until` against `model`. Returns evidence of a violation, if any, or an error if the
 /// checker cannot decide.
@@ -54,7 +54,7 @@ fn verdict(session: &dyn Session, model: &str, until: Ns) -> Result<Option<(Stri
         let data = runs::data(history).ok_or("the operations have no known type of data")?;
         let question = Question {
             models: vec![model],
-            budget: Budget { steps: STEPS, ..Budget::default() },
+            budget: Budget { steps: MAX_CHECKER_STEPS, ..Budget::default() },
             ..Question::all(data)
         };
         let report = lightcone_check::judge(history, &question).map_err(|bad| bad.text)?;

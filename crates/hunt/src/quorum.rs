@@ -30,12 +30,15 @@ pub(crate) fn find(trace: &Trace, promises: &Promises, from: Ns) -> Option<Vec<N
     let up: Vec<NodeId> =
         servers(trace).filter(|&node| trace.status(node, Key::end_of(from)).is_some()).collect();
     up.iter().find_map(|&first| {
-        let side: Vec<NodeId> =
-            up.iter().copied().filter(|&other| links(trace, first, other, from) == [true; 2]).collect();
+        let side: Vec<NodeId> = up
+            .iter()
+            .copied()
+            .filter(|&other| links_stay_uncut(trace, first, other, from) == [true; 2])
+            .collect();
         let has_enough =
             |group: &Vec<NodeId>| group.iter().filter(|node| side.contains(node)).count() >= needed;
         let is_apart = |&member: &NodeId| {
-            up.iter().all(|other| links(trace, member, *other, from) == [side.contains(other); 2])
+            up.iter().all(|other| links_stay_uncut(trace, member, *other, from) == [side.contains(other); 2])
         };
         (groups.iter().all(has_enough) && side.iter().all(is_apart)).then_some(side)
     })
@@ -56,11 +59,12 @@ pub(crate) fn is_open_to(
         }
         _ => false,
     });
-    !is_sent_elsewhere && quorum.iter().all(|&server| links(trace, client, server, from) == [true; 2])
+    !is_sent_elsewhere
+        && quorum.iter().all(|&server| links_stay_uncut(trace, client, server, from) == [true; 2])
 }
 
 /// Whether the links `one` → `other` and `other` → `one`, in that order, stay uncut from time `from` on.
-fn links(trace: &Trace, one: NodeId, other: NodeId, from: Ns) -> [bool; 2] {
+fn links_stay_uncut(trace: &Trace, one: NodeId, other: NodeId, from: Ns) -> [bool; 2] {
     [(one, other), (other, one)]
         .map(|link| trace.cuts().iter().all(|cut| (cut.sender, cut.receiver) != link || cut.to.0 <= from))
 }

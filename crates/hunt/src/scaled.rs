@@ -135,7 +135,7 @@ impl Reading {
             }
         };
         (!promises_service(&trial.promises) || is_served())
-            && !differs(trial)
+            && !has_diverged(trial)
             && convergence::last_traffic(session, &trial.promises, session.trace().reached()).is_none()
             && deadline::unanswered(session, &trial.scenario, &trial.promises, self.begins).next().is_none()
     }
@@ -147,7 +147,7 @@ impl Reading {
             return true;
         }
 
-        let is_overdue = || deadline::has_passed(&**session, scenario, promises, now) && differs(trial);
+        let is_overdue = || deadline::has_passed(&**session, scenario, promises, now) && has_diverged(trial);
         service::is_working(session.trace(), scenario, promises, now)
             && !self.is_settled(trial)
             && !is_overdue()
@@ -163,7 +163,7 @@ fn promises_service(promises: &Promises) -> bool {
     promises.list.iter().any(|promise| promise.guarantee == Guarantee::Service && promise.under.is_some())
 }
 
-fn differs(Trial { session, promises, .. }: &Trial) -> bool {
+fn has_diverged(Trial { session, promises, .. }: &Trial) -> bool {
     let mut fields =
         promises.list.iter().filter_map(|promise| model_name::converging_field(promise.guarantee));
     fields.any(|field| convergence::difference(&**session, field, session.trace().reached()).is_some())

@@ -19,7 +19,7 @@ use crate::trial::Failure;
 /// The most fields that a story names as lost in one restart.
 const LOST_FIELDS: usize = 3;
 /// The most events that a story quotes from a violation's evidence.
-const EVIDENCE: usize = 6;
+const MAX_QUOTED_EVENTS: usize = 6;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
@@ -155,14 +155,15 @@ fn headlines(session: &dyn Session, failure: &Failure) -> Vec<Line> {
 fn deciding_events(session: &dyn Session, failure: &Failure) -> Vec<Line> {
     let trace = session.trace();
     let violation = trace.violations().iter().find(|violation| Some(violation.event) == failure.event);
-    let evidence = violation.into_iter().flat_map(|violation| violation.evidence.iter().rev().take(EVIDENCE));
+    let evidence =
+        violation.into_iter().flat_map(|violation| violation.evidence.iter().rev().take(MAX_QUOTED_EVENTS));
     let mut events: Vec<EventId> = evidence.copied().chain(failure.event).collect();
     // If the failure shows at a client, also quote the event that sent the answer: the decision was made there.
     events.extend(failure.event.filter(|id| id.node.is_client()).and_then(|id| trace.cause(id)));
     let mut sentences = Vec::new();
     for &id in trace.order() {
         let matters = events.iter().any(|&later| id == later || trace.happens_before(id, later));
-        if matters && let Some((text, origins)) = forgotten(session, id) {
+        if matters && let Some((text, origins)) = state_lost_at_restart(session, id) {
             sentences.push((id, text));
             events.extend(origins);
         }
@@ -176,7 +177,7 @@ fn deciding_events(session: &dyn Session, failure: &Failure) -> Vec<Line> {
 }
 
 /// If `boot` is a restart that lost state, returns a sentence about the loss, and the events that had set that state.
-fn forgotten(session: &dyn Session, boot: EventId) -> Option<(String, Vec<EventId>)> {
+fn state_lost_at_restart(session: &dyn Session, boot: EventId) -> Option<(String, Vec<EventId>)> {
     let (trace, node) = (session.trace(), boot.node);
     trace.event(boot).filter(|event| event.kind == EventKind::Boot)?;
     let view = |index| session.node(node, trace.event(EventId { node, index })?.key)?.view;

@@ -19,16 +19,16 @@ const MAX_EVENTS: u64 = 200_000;
 
 /// The minimum number of events that `play_to_onset` simulates between two checks for the start of a runaway (messages
 /// or timers that multiply or loop without end).
-const PORTION: u64 = 200;
+const MIN_EVENTS_BETWEEN_CHECKS: u64 = 200;
 
 /// A run is computed in slices of this length, so that it can end soon after a failure.
 const SLICE: Ns = Ns::ms(100);
 
 /// The minimum time that a run continues after its last fault.
-const AFTERMATH: Ns = Ns::ms(300);
+const MIN_TIME_AFTER_FAULTS: Ns = Ns::ms(300);
 
 /// The time that clients wait on a lossy network before the run is repeated with the network healed.
-const PATIENCE: Ns = Ns::s(2);
+const LOSSY_NETWORK_WAIT: Ns = Ns::s(2);
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -270,7 +270,7 @@ impl Trial {
     fn play_to_onset(mut self) -> (Trial, Judgement) {
         loop {
             let work = self.work();
-            let progress = self.session.run_until(self.scenario.until, PORTION + work / 4);
+            let progress = self.session.run_until(self.scenario.until, MIN_EVENTS_BETWEEN_CHECKS + work / 4);
             let failure = Onset::find_early(self.session.trace())
                 .and_then(|onset| Failure::of_onset(&*self.session, onset));
             if failure.is_some()
@@ -330,12 +330,12 @@ impl Trial {
         scope: Scope,
     ) -> Result<(Trial, Judgement), BadScenario> {
         let calm = script::last_fault(&scenario);
-        let least = scenario.until.max(calm + AFTERMATH).min(MAX_UNTIL);
+        let least = scenario.until.max(calm + MIN_TIME_AFTER_FAULTS).min(MAX_UNTIL);
         let is_lasting = scope.only == Some(Guarantee::ServiceDuringFaults);
         // Ignore replies that were already in flight when a lasting fault began: they do not show that service
         // continues.
         let (since, grace) = if is_lasting {
-            (calm + AFTERMATH, service::quorum_grace(&scenario))
+            (calm + MIN_TIME_AFTER_FAULTS, service::quorum_grace(&scenario))
         } else {
             (calm, service::GRACE)
         };
@@ -354,7 +354,7 @@ impl Trial {
                 |field| convergence::difference(&**session, field, session.trace().reached()).is_some();
             waits && !service::are_all_served(&**session, since) || field.is_some_and(differ)
         };
-        let most = if network == Hazards::NONE { until } else { calm + PATIENCE };
+        let most = if network == Hazards::NONE { until } else { calm + LOSSY_NETWORK_WAIT };
         let (trial, judgement) =
             trial.play(scope, |trial, now| now >= least && (now >= most || !is_unsettled(trial)));
         if judgement.failure.is_none()

@@ -42,7 +42,7 @@ impl Default for Options {
     }
 }
 
-const MEANINGS: [Meaning; 2] = [
+const SWITCH_PARAM_MEANINGS: [Meaning; 2] = [
     ("service", "how long the switch takes to forward a packet, in ns"),
     ("queue", "how many packets each of its queues has room for"),
 ];
@@ -76,7 +76,7 @@ pub enum Timer<T> {
 }
 
 impl<P: Protocol> Switched<P> {
-    const MEANINGS: [Meaning; 24] = joined(&MEANINGS, P::PARAMS);
+    const MEANINGS: [Meaning; 24] = joined(&SWITCH_PARAM_MEANINGS, P::PARAMS);
 
     fn enqueue(&self, queues: &mut Queues<P::Msg>, packet: &Packet<P::Msg>, ctx: &mut Ctx<'_, Self>) {
         let me = ctx.me();
@@ -149,7 +149,8 @@ impl<P: Protocol> Protocol for Switched<P> {
     const NAME: &'static str = P::NAME;
     const TITLE: &'static str = P::TITLE;
     const SUMMARY: &'static str = P::SUMMARY;
-    const PARAMS: &'static [Meaning] = Self::MEANINGS.split_at(MEANINGS.len() + P::PARAMS.len()).0;
+    const PARAMS: &'static [Meaning] =
+        Self::MEANINGS.split_at(SWITCH_PARAM_MEANINGS.len() + P::PARAMS.len()).0;
     const IS_DURATION: fn(&str) -> bool = |param| param == "service" || P::IS_DURATION(param);
     const LEGEND: Legend = P::LEGEND;
     const OPS: &'static [&'static str] = P::OPS;

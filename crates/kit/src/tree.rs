@@ -42,7 +42,7 @@ fn new_node<K, V>(item: (K, V), rank: u32, below: [Link<K, V>; 2]) -> Arc<Node<K
 }
 
 /// Returns the node for mutation, cloning it first if it is shared.
-fn own<K: Clone, V: Clone>(node: &mut Arc<Node<K, V>>) -> &mut Node<K, V> {
+fn make_mut<K: Clone, V: Clone>(node: &mut Arc<Node<K, V>>) -> &mut Node<K, V> {
     if Arc::strong_count(node) > 1 {
         let Node { item, rank, below: [less, more] } = &**node;
         *node = new_node(item.clone(), *rank, [less.clone(), more.clone()]);
@@ -51,13 +51,13 @@ fn own<K: Clone, V: Clone>(node: &mut Arc<Node<K, V>>) -> &mut Node<K, V> {
 }
 
 /// Rotates the child on `side` above the node at `link`.
-fn lift<K: Clone, V: Clone>(link: &mut Link<K, V>, side: usize) {
+fn rotate_child_up<K: Clone, V: Clone>(link: &mut Link<K, V>, side: usize) {
     let Some(upper) = link else { return };
-    let gap = &mut own(upper).below[side];
+    let gap = &mut make_mut(upper).below[side];
     let Some(mut other) = gap.take() else { return };
-    swap(gap, &mut own(&mut other).below[1 - side]);
+    swap(gap, &mut make_mut(&mut other).below[1 - side]);
     swap(upper, &mut other);
-    own(upper).below[1 - side] = Some(other);
+    make_mut(upper).below[1 - side] = Some(other);
 }
 
 fn insert<K: Ord + Clone, V: Clone>(link: &mut Link<K, V>, item: (K, V), rank: u32) -> Option<V> {
@@ -65,7 +65,7 @@ fn insert<K: Ord + Clone, V: Clone>(link: &mut Link<K, V>, item: (K, V), rank: u
         *link = Some(new_node(item, rank, [None, None]));
         return None;
     };
-    let node = own(node);
+    let node = make_mut(node);
     let side = match item.0.cmp(&node.item.0) {
         Ordering::Less => 0,
         Ordering::Equal => return Some(replace(&mut node.item.1, item.1)),
@@ -73,14 +73,14 @@ fn insert<K: Ord + Clone, V: Clone>(link: &mut Link<K, V>, item: (K, V), rank: u
     };
     let before = insert(&mut node.below[side], item, rank);
     if matches!(&node.below[side], Some(below) if below.rank > node.rank) {
-        lift(link, side);
+        rotate_child_up(link, side);
     }
     before
 }
 
 /// Removes a key, which must be present.
 fn remove<K: Ord + Clone, V: Clone>(link: &mut Link<K, V>, key: &K) -> Option<V> {
-    let node = own(link.as_mut()?);
+    let node = make_mut(link.as_mut()?);
     let side = match key.cmp(&node.item.0) {
         Ordering::Less => 0,
         Ordering::Greater => 1,
@@ -95,8 +95,8 @@ fn remove<K: Ord + Clone, V: Clone>(link: &mut Link<K, V>, key: &K) -> Option<V>
                 [Some(less), Some(more)] => usize::from(more.rank > less.rank),
                 [less, _] => usize::from(less.is_none()),
             };
-            lift(link, side);
-            return remove(&mut own(link.as_mut()?).below[1 - side], key);
+            rotate_child_up(link, side);
+            return remove(&mut make_mut(link.as_mut()?).below[1 - side], key);
         }
     };
     remove(&mut node.below[side], key)

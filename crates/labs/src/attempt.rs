@@ -83,7 +83,7 @@ impl Scenes<'_> {
 
         let from = task.outcome.from.filter(|&from| from <= first && decisive.is_some());
         let span = (from.unwrap_or(opening.span.0).min(start.at).min(playhead.at), playhead.at);
-        let is_crowded = || groups(&*run, &[ALL.to_owned()], span) > MAX_ON_BOARD;
+        let is_crowded = || count_message_groups(&*run, &[ALL.to_owned()], span) > MAX_ON_BOARD;
         let is_board = task.outcome.board.or(of.board()).unwrap_or_else(|| {
             opening.is_board || !sequel.is_empty(playhead) && !needs_axis(of, &facts) && is_crowded()
         });
@@ -103,7 +103,7 @@ impl Scenes<'_> {
         let mut wanted = sequel.subjects(playhead, is_board);
         wanted.extend(obstacles.into_iter().chain(solutions).chain(openings));
         let focus_of = |most| {
-            let on = filled(&*run, &on, &wanted, span, most);
+            let on = add_subjects_that_fit(&*run, &on, &wanted, span, most);
             Some(within(all_found(&*run, &on, span), span))
         };
 
@@ -178,18 +178,24 @@ fn needs_axis(step: &Step, facts: &[Fact<'_>]) -> bool {
 }
 
 /// Adds each of the `wanted` subjects that keeps the picture within `most` groups of messages.
-fn filled(run: &dyn Session, on: &[String], wanted: &[String], span: (Ns, Ns), most: usize) -> Vec<String> {
+fn add_subjects_that_fit(
+    run: &dyn Session,
+    on: &[String],
+    wanted: &[String],
+    span: (Ns, Ns),
+    most: usize,
+) -> Vec<String> {
     let mut on = all_found(run, on, span);
-    let most = if on.is_empty() { most } else { groups(run, &on, span).max(most) };
+    let most = if on.is_empty() { most } else { count_message_groups(run, &on, span).max(most) };
     for subject in all_found(run, wanted, span) {
         on.push(subject);
-        if groups(run, &on, span) > most {
+        if count_message_groups(run, &on, span) > most {
             on.pop();
         }
     }
     on
 }
 
-fn groups(run: &dyn Session, on: &[String], span: (Ns, Ns)) -> usize {
+fn count_message_groups(run: &dyn Session, on: &[String], span: (Ns, Ns)) -> usize {
     find(run, &within(on.to_vec(), span)).map_or(0, |marks| marks.groups())
 }

@@ -7,10 +7,10 @@ use crate::mentions::mentions_table;
 use crate::prose::{Block, Inline, Target, plain};
 
 /// The number of characters in two lines of a slide.
-const SHORT: usize = 200;
+const TWO_LINE_CHARS: usize = 200;
 /// The number of characters in three lines. A caption may be this long only if it then ends with a sentence that links
 /// into the run, or with the text's last sentence.
-const LONG: usize = 300;
+const THREE_LINE_CHARS: usize = 300;
 
 #[derive(Default)]
 struct Sentence {
@@ -42,10 +42,11 @@ impl Step {
             all.truncate(table);
         }
 
-        let reaches = |start: &usize| all.get(*start..=linked).is_some_and(|part| length(part) <= LONG);
+        let reaches =
+            |start: &usize| all.get(*start..=linked).is_some_and(|part| length(part) <= THREE_LINE_CHARS);
         let mut starts = (0..=linked).filter(reaches);
         let start = starts.clone().find(|&start| all[start].opens_paragraph).or_else(|| starts.next());
-        opening(&all[start.unwrap_or(linked)..], SHORT)
+        opening(&all[start.unwrap_or(linked)..], TWO_LINE_CHARS)
     }
 
     /// The sentences that introduce the step's table. They start at the first sentence that mentions the table, or else
@@ -59,12 +60,12 @@ impl Step {
         };
 
         let more = all[start + 1..].iter().take_while(|it| !it.is_linked && !it.opens_paragraph).count();
-        opening(&all[start..=start + more], LONG)
+        opening(&all[start..=start + more], THREE_LINE_CHARS)
     }
 
     /// The first sentences of the paragraph that follows the step's table, question or task.
     pub fn conclusion(&self) -> String {
-        opening(&self.sentences(&self.after[..self.after.len().min(1)]), SHORT)
+        opening(&self.sentences(&self.after[..self.after.len().min(1)]), TWO_LINE_CHARS)
     }
 
     /// The sentences of the paragraphs that are not folded away.
@@ -88,7 +89,7 @@ fn length(sentences: &[Sentence]) -> usize {
 fn opening(all: &[Sentence], usual: usize) -> String {
     let fits = |&count: &usize| {
         let last = &all[count - 1];
-        let most = if last.is_linked || count == all.len() { LONG } else { usual };
+        let most = if last.is_linked || count == all.len() { THREE_LINE_CHARS } else { usual };
         // Do not end on a colon: it would announce a list or a code block that the caption lacks.
         count == 1 || (length(&all[..count]) <= most && !last.text.ends_with(':'))
     };

@@ -7,19 +7,19 @@ use lightcone_sim::trace::Trace;
 use crate::place::Place;
 use crate::predicate::{ConsistentCut, HappensBefore, Lamport};
 
-fn found(trace: &Trace, places: &[Place], now: Key) -> Option<Vec<EventId>> {
+fn find_all_events(trace: &Trace, places: &[Place], now: Key) -> Option<Vec<EventId>> {
     places.iter().map(|place| place.find(trace, now)).collect()
 }
 
 pub(crate) fn happens_before(trace: &Trace, claim: &HappensBefore, now: Key) -> bool {
-    match found(trace, &[claim.first, claim.then], now).as_deref() {
+    match find_all_events(trace, &[claim.first, claim.then], now).as_deref() {
         Some(&[first, then]) => trace.happens_before(first, then) == claim.is,
         _ => false,
     }
 }
 
 pub(crate) fn concurrent(trace: &Trace, places: &[Place], now: Key) -> bool {
-    found(trace, places, now).is_some_and(|events| {
+    find_all_events(trace, places, now).is_some_and(|events| {
         let mut pairs = (0..events.len()).flat_map(|one| (0..one).map(move |other| (one, other)));
         pairs.all(|(one, other)| trace.concurrent(events[one], events[other]))
     })
@@ -38,7 +38,7 @@ pub(crate) fn lamport(trace: &Trace, claim: &Lamport, now: Key) -> bool {
 }
 
 pub(crate) fn consistent_cut(trace: &Trace, claim: &ConsistentCut, now: Key) -> bool {
-    found(trace, &claim.last, now).is_some_and(|events| {
+    find_all_events(trace, &claim.last, now).is_some_and(|events| {
         let mut cut = vec![0; trace.nodes().len()];
         for event in events {
             if let Some(count) = trace.nodes().index(event.node).and_then(|lane| cut.get_mut(lane)) {

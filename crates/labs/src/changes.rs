@@ -11,7 +11,7 @@ pub(crate) fn count<'a>(entries: impl Iterator<Item = &'a Entry>) -> usize {
     // The first entry of each change that later entries may still join.
     let mut open: Vec<&Entry> = Vec::new();
     let mut changes = 0;
-    for entry in gestures(entries) {
+    for entry in distinct_edits(entries) {
         if let Some(place) = open.iter().position(|first| are_a_pair(first, entry)) {
             open.remove(place);
         } else {
@@ -29,8 +29,8 @@ pub(crate) fn next_of(solution: &[Entry], own: &[&Entry]) -> Option<Ns> {
         Target::Message(_) => None,
         _ => Some(entry.action.name()),
     };
-    let mut rest = gestures(solution.iter());
-    for entry in gestures(own.iter().copied()) {
+    let mut rest = distinct_edits(solution.iter());
+    for entry in distinct_edits(own.iter().copied()) {
         let same = rest.iter().position(|it| it.action == entry.action);
         rest.remove(same.or_else(|| rest.iter().position(|it| means(it) == means(entry)))?);
     }
@@ -39,7 +39,7 @@ pub(crate) fn next_of(solution: &[Entry], own: &[&Entry]) -> Option<Ns> {
 
 /// The time at which the reader's latest gesture begins.
 pub(crate) fn latest(own: &[&Entry]) -> Option<Ns> {
-    Some(gestures(own.iter().copied()).into_iter().max_by_key(|entry| entry.id)?.at)
+    Some(distinct_edits(own.iter().copied()).into_iter().max_by_key(|entry| entry.id)?.at)
 }
 
 /// The focus subject that marks an entry.
@@ -55,17 +55,17 @@ pub(crate) fn subject(entry: &Entry) -> Option<String> {
 
 /// The entries in time order, without notes. If several entries change the arrival time of the same message, only the
 /// first is kept.
-fn gestures<'a>(entries: impl Iterator<Item = &'a Entry>) -> Vec<&'a Entry> {
+fn distinct_edits<'a>(entries: impl Iterator<Item = &'a Entry>) -> Vec<&'a Entry> {
     let mut entries: Vec<&Entry> =
         entries.filter(|entry| !matches!(entry.action, Action::Note { .. })).collect();
     entries.sort_by_key(|entry| (entry.at, entry.rank, entry.id));
 
     let mut messages = Set::new();
-    entries.retain(|entry| retimed(entry).is_none_or(|message| messages.insert(message)));
+    entries.retain(|entry| retimed_message(entry).is_none_or(|message| messages.insert(message)));
     entries
 }
 
-fn retimed(entry: &Entry) -> Option<MsgId> {
+fn retimed_message(entry: &Entry) -> Option<MsgId> {
     match entry.action {
         Action::Hold { message } | Action::Release { message } | Action::Deliver { message } => Some(message),
         _ => None,

@@ -74,11 +74,11 @@ fn checked(lab: &Lab, registry: &[ProtocolEntry], is_strict: bool) -> CheckRepor
             }
         };
         let judge = Judge::new(&*session, &scenario.script);
-        points(step, &*session, &mut say);
+        check_selection_and_script(step, &*session, &mut say);
         for that in &step.shows {
             say(
                 judge.holds(that, end(&*session)),
-                format!("it shows {}{}", as_written(that), numbers(that, &*session)),
+                format!("it shows {}{}", as_written(that), format_measured_values(that, &*session)),
             );
         }
         for (row, column, cell) in step.tables.iter().flat_map(|table| table.cells()) {
@@ -94,7 +94,7 @@ fn checked(lab: &Lab, registry: &[ProtocolEntry], is_strict: bool) -> CheckRepor
         if let Some(prediction) = &step.prediction {
             match scenes.runs.right(prediction, scenario) {
                 Err(why) => say(false, why),
-                Ok(right) => predicted(prediction, &right, &mut say),
+                Ok(right) => check_prediction(prediction, &right, &mut say),
             }
         }
         if let Some(task) = &step.task {
@@ -105,7 +105,7 @@ fn checked(lab: &Lab, registry: &[ProtocolEntry], is_strict: bool) -> CheckRepor
         faults.extend(scenes.missing_marks(place));
         faults.extend(scenes.stray_pause(place));
         faults.extend(bad_endings(step, scenario));
-        faults.extend(unanswered(&scenes, step, place));
+        faults.extend(unanswered_ask_errors(&scenes, step, place));
         if is_strict && faults.is_empty() {
             say(true, "its scenes keep the strict rules".to_owned());
         }
@@ -115,7 +115,7 @@ fn checked(lab: &Lab, registry: &[ProtocolEntry], is_strict: bool) -> CheckRepor
 }
 
 /// An error message for each `ask` key of a step whose question has no answer in the step's scene.
-fn unanswered(scenes: &Scenes<'_>, step: &Step, place: usize) -> Vec<String> {
+fn unanswered_ask_errors(scenes: &Scenes<'_>, step: &Step, place: usize) -> Vec<String> {
     let of_answer = step.prediction.as_ref().and_then(|prediction| prediction.outcome.question);
     let fault = |(beat, question): (StepBeat, Option<Question>)| {
         let text =
@@ -138,7 +138,7 @@ fn bad_endings(step: &Step, scenario: &Scenario) -> Option<String> {
 }
 
 /// Checks that the step's selection and times lie within the run, and that every script entry has an effect.
-fn points(step: &Step, session: &dyn Session, say: &mut impl FnMut(bool, String)) {
+fn check_selection_and_script(step: &Step, session: &dyn Session, say: &mut impl FnMut(bool, String)) {
     if let Some(select) = step.look.select.filter(|select| !select.is_in(session.trace())) {
         say(false, format!("there is no {select} in this run to be selected"));
     }
@@ -165,7 +165,7 @@ pub fn right(
     Runs::new(std::slice::from_ref(entry)).right(prediction, scenario)
 }
 
-fn predicted(prediction: &Prediction, right: &[bool], say: &mut impl FnMut(bool, String)) {
+fn check_prediction(prediction: &Prediction, right: &[bool], say: &mut impl FnMut(bool, String)) {
     let right = prediction.choices.iter().zip(right).filter(|&(_, &right)| right);
     let right: Vec<&str> = right.map(|(choice, _)| choice.text.as_str()).collect();
     let text = match right[..] {
@@ -196,10 +196,10 @@ fn solved(task: &Task, runs: &Runs<'_>, scenario: &Scenario, say: &mut impl FnMu
 }
 
 /// Formats the actual values of a predicate's measures, to help the author choose bounds.
-fn numbers(predicate: &Predicate, session: &dyn Session) -> String {
+fn format_measured_values(predicate: &Predicate, session: &dyn Session) -> String {
     match predicate {
         Predicate::All(parts) | Predicate::Any(parts) => {
-            parts.iter().map(|part| numbers(part, session)).collect()
+            parts.iter().map(|part| format_measured_values(part, session)).collect()
         }
         Predicate::Measured(measured) => {
             let number = measured.what.number(session, end(session));

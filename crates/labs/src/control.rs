@@ -115,7 +115,7 @@ impl Lab {
         let moved: Vec<(&Control, &Setting)> =
             moved.filter_map(|(control, &setting)| Some((control, control.settings.get(setting)?))).collect();
         let changes: Vec<&Change> = moved.iter().map(|(_, setting)| &setting.change).collect();
-        applied(self.scenario_of(step), &changes, registry).map_err(|error| {
+        with_changes(self.scenario_of(step), &changes, registry).map_err(|error| {
             let named =
                 moved.iter().map(|(control, setting)| format!("{} at {}", control.label, setting.name));
             format!("There is no run with {}: {}", named.collect::<Vec<_>>().join(" and "), error.text)
@@ -125,7 +125,11 @@ impl Lab {
 
 /// Applies `changes` to `base`. All `Change::Value`s are applied together at the end, because one value may be valid
 /// only in combination with another.
-fn applied(base: &Scenario, changes: &[&Change], registry: &[ProtocolEntry]) -> Result<Scenario, TextError> {
+fn with_changes(
+    base: &Scenario,
+    changes: &[&Change],
+    registry: &[ProtocolEntry],
+) -> Result<Scenario, TextError> {
     let entry = |scenario: &Scenario| protocol_of(scenario, registry).map_err(TextError::new);
     let mut scenario = base.clone();
     for change in changes {
@@ -158,7 +162,7 @@ impl Control {
         if settings.len() < 2 {
             return Err(TextError::new("a control has at least two settings"));
         }
-        let tried = |setting: &Setting| applied(scenario, &[&setting.change], registry);
+        let tried = |setting: &Setting| with_changes(scenario, &[&setting.change], registry);
         let initial = match &block.key {
             Some(key) => {
                 initial(key, &settings, scenario, protocol_of(scenario, registry).map_err(TextError::new)?)?
@@ -226,7 +230,7 @@ fn settings(block: &ControlBlock) -> Result<Vec<Setting>, TextError> {
         }
         (Some(_), Some(from), Some(to), []) if block.option.is_empty() => range(block, from, to)?,
         (Some(_), None, None, values @ [_, ..]) if block.option.is_empty() => {
-            values.iter().map(|value| listed(value, block.factor)).collect()
+            values.iter().map(|value| listed_setting(value, block.factor)).collect()
         }
         _ => {
             let text =
@@ -244,9 +248,9 @@ fn settings(block: &ControlBlock) -> Result<Vec<Setting>, TextError> {
     Ok(values.into_iter().enumerate().map(setting).collect())
 }
 
-fn listed(value: &toml::Value, factor: Option<f64>) -> (String, Value) {
+fn listed_setting(value: &toml::Value, factor: Option<f64>) -> (String, Value) {
     match (value, number(value)) {
-        (_, Some(number)) => numbered(number, value.is_str(), factor),
+        (_, Some(number)) => numeric_setting(number, value.is_str(), factor),
         (toml::Value::Boolean(is_on), _) => (if *is_on { "on" } else { "off" }.to_owned(), json(value)),
         (toml::Value::String(text), _) => (text.clone(), json(value)),
         _ => (value.to_string(), json(value)),
@@ -272,7 +276,7 @@ fn range(
             MAX_SETTINGS - 1
         )));
     }
-    let at = |place: u32| numbered(first + f64::from(place) * step, from.is_str(), block.factor);
+    let at = |place: u32| numeric_setting(first + f64::from(place) * step, from.is_str(), block.factor);
     Ok((0..=steps as u32).map(at).collect())
 }
 
@@ -290,7 +294,7 @@ fn number(value: &toml::Value) -> Option<f64> {
 }
 
 /// Returns a setting's display name and its value in the scenario.
-fn numbered(number: f64, is_time: bool, factor: Option<f64>) -> (String, Value) {
+fn numeric_setting(number: f64, is_time: bool, factor: Option<f64>) -> (String, Value) {
     // Round away floating-point error: three steps of 0.1 add up to 0.30000000000000004.
     let tidy = |number: f64| if number.fract() == 0.0 { number } else { (number * 1e6).round() / 1e6 + 0.0 };
     let sign = if number < 0.0 { "-" } else { "" };

@@ -12,9 +12,9 @@ use crate::predicate::{Field, Operation, Predicate, Role};
 /// The maximum number of moments sampled before a binary search. In a short run, every event is sampled.
 const SAMPLES: usize = 128;
 /// The maximum number of messages shown in a causal chain.
-const CHAIN: usize = 4;
-const CALLS: usize = 3;
-const MESSAGES: usize = 8;
+const MAX_CHAIN_MESSAGES: usize = 4;
+const MAX_SHOWN_CALLS: usize = 3;
+const MAX_SHOWN_MESSAGES: usize = 8;
 
 /// A leaf of a predicate, with its value at `now`.
 #[derive(Clone, Copy, Debug)]
@@ -125,7 +125,7 @@ impl Judge<'_> {
                 let is_within =
                     |id: &_| trace.message(*id).is_some_and(|it| (from..=to).contains(&it.sent.0));
                 let messages = self.messages(sent, fact.now).into_iter().filter(is_within);
-                return messages.take(MESSAGES).map(|id| id.to_string()).collect();
+                return messages.take(MAX_SHOWN_MESSAGES).map(|id| id.to_string()).collect();
             }
             Predicate::Operation(wanted) => return self.calls_shown(wanted, fact.now, (from, to)),
             Predicate::HappensBefore(claim) => return events(&[claim.first, claim.then]),
@@ -165,7 +165,7 @@ impl Judge<'_> {
             }
             _ => vec![format!("call {}", text(op))],
         };
-        calls.into_iter().filter(is_within).take(CALLS).flat_map(subjects).collect()
+        calls.into_iter().filter(is_within).take(MAX_SHOWN_CALLS).flat_map(subjects).collect()
     }
 
     /// Returns a predicate's value at `now` if the run up to `seen` already reveals it.
@@ -235,5 +235,7 @@ pub(crate) fn with_causes(trace: &Trace, event: EventId, from: Ns) -> Vec<String
         _ => None,
     };
     let chain = std::iter::successors(message(event), |&later| message(trace.sender(later)?));
-    std::iter::once(event.to_string()).chain(chain.take(CHAIN).map(|id| id.to_string())).collect()
+    std::iter::once(event.to_string())
+        .chain(chain.take(MAX_CHAIN_MESSAGES).map(|id| id.to_string()))
+        .collect()
 }

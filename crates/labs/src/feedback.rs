@@ -15,8 +15,8 @@ use crate::predicate::{Bound, Field, Operation, Predicate, Role};
 use crate::runs::Runs;
 
 /// The maximum number of problems reported.
-const TOLD: usize = 2;
-const DELETED: &str = "You have deleted a fault or a call that belongs to the task. Start again, and reach the goal with it in place.";
+const MAX_REPORTED_PROBLEMS: usize = 2;
+const DELETED_ENTRY_FEEDBACK: &str = "You have deleted a fault or a call that belongs to the task. Start again, and reach the goal with it in place.";
 
 impl Judge<'_> {
     /// Returns feedback sentences for the reader. Empty if the run reaches the task's goal. If the reader has left
@@ -34,7 +34,9 @@ impl Judge<'_> {
     fn feedback_on_whole_run(&self, task: &Task, registry: &[ProtocolEntry]) -> Vec<String> {
         let now = end(self.session);
         if self.holds(&task.when, now) {
-            return Vec::from_iter(self.rests_on_deletion(task, registry).then(|| DELETED.to_owned()));
+            return Vec::from_iter(
+                self.rests_on_deletion(task, registry).then(|| DELETED_ENTRY_FEEDBACK.to_owned()),
+            );
         }
         let is_late = self.is_late(task, registry);
         if let (Some(true), Some(late)) = (is_late, &task.late) {
@@ -46,7 +48,7 @@ impl Judge<'_> {
         let facts = self.facts(&task.when, now, None);
         let mut happened: Vec<String> = facts.iter().filter_map(|&fact| self.happened(fact)).collect();
         happened.dedup();
-        happened.truncate(TOLD);
+        happened.truncate(MAX_REPORTED_PROBLEMS);
         let sentences = match is_late {
             Some(is_late) => {
                 let (verdict, when) = if is_late { ("Too late", "earlier") } else { ("Too early", "later") };

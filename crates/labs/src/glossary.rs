@@ -70,21 +70,21 @@ pub fn explained(lab: &Lab, step: usize) -> NewTerms {
         open = rest;
         found
     };
-    let lead = take(marked(lab.lead()).chain(texts(&lab.intro)).collect());
+    let lead = take(split_at_markup(lab.lead()).chain(texts(&lab.intro)).collect());
     let mut explained = NewTerms::default();
     for of in lab.steps.iter().take(step + 1) {
         explained = NewTerms {
             lead: Vec::new(),
             prose: take(texts(&of.prose)),
-            question: take(of.prediction.iter().flat_map(|asks| marked(&asks.question)).collect()),
-            goal: take(of.task.iter().flat_map(|task| marked(&task.goal)).collect()),
+            question: take(of.prediction.iter().flat_map(|asks| split_at_markup(&asks.question)).collect()),
+            goal: take(of.task.iter().flat_map(|task| split_at_markup(&task.goal)).collect()),
             after: take(texts(&of.after)),
         };
     }
     NewTerms { lead: if step == 0 { lead } else { Vec::new() }, ..explained }
 }
 
-fn marked(text: &str) -> impl Iterator<Item = &str> {
+fn split_at_markup(text: &str) -> impl Iterator<Item = &str> {
     text.split(['*', '`'])
 }
 

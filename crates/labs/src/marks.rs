@@ -21,10 +21,10 @@ const CLOSE: &str = "</page>";
 /// The tags around a direction for the page. They are no part of a lab's text.
 pub const DIRECTION_TAGS: [&str; 2] = [OPEN, CLOSE];
 
-const UNCLOSED: &str = "this `<page>` is not closed: write `</page>` in the same paragraph";
-const UNOPENED: &str = "this `</page>` has no `<page>` before it";
-const NESTED: &str = "`<page>` and `</page>` cannot stand inside a heading, a link or emphasis";
-const ALONE: &str = "write `<page>` and `</page>` on the same line as the direction's words";
+const UNCLOSED_TAG_ERROR: &str = "this `<page>` is not closed: write `</page>` in the same paragraph";
+const UNOPENED_TAG_ERROR: &str = "this `</page>` has no `<page>` before it";
+const NESTED_TAG_ERROR: &str = "`<page>` and `</page>` cannot stand inside a heading, a link or emphasis";
+const TAG_ALONE_ERROR: &str = "write `<page>` and `</page>` on the same line as the direction's words";
 const STRAY_FOLD: &str =
     "a fold's mark goes on a line of its own, before a paragraph or a whole list of a step";
 
@@ -80,8 +80,8 @@ impl MarkReader {
                 prose.inline(self.tag(tag, at)?);
                 return Ok(true);
             }
-            Event::Start(Tag::Heading { .. }) if has_tag(source) => return Err(error(at, NESTED)),
-            Event::Html(line) if has_tag(line) => return Err(error(at, ALONE)),
+            Event::Start(Tag::Heading { .. }) if has_tag(source) => return Err(error(at, NESTED_TAG_ERROR)),
+            Event::Html(line) if has_tag(line) => return Err(error(at, TAG_ALONE_ERROR)),
             Event::Html(line) | Event::InlineHtml(line) if line.contains("<!-- fold:") => {
                 return Err(error(at, STRAY_FOLD));
             }
@@ -106,7 +106,7 @@ impl MarkReader {
     /// Fails if a mark is incomplete.
     pub fn finish(&self) -> Result<(), TextError> {
         match (self.open, self.fold) {
-            (Some(at), _) => Err(error(at, UNCLOSED)),
+            (Some(at), _) => Err(error(at, UNCLOSED_TAG_ERROR)),
             (_, Some((_, at))) => Err(error(at, STRAY_FOLD)),
             _ => Ok(()),
         }
@@ -114,10 +114,10 @@ impl MarkReader {
 
     fn tag(&mut self, tag: &str, at: usize) -> Result<Inline, TextError> {
         if self.depth > 0 {
-            return Err(error(at, NESTED));
+            return Err(error(at, NESTED_TAG_ERROR));
         }
         if tag == CLOSE {
-            self.open.take().ok_or_else(|| error(at, UNOPENED))?;
+            self.open.take().ok_or_else(|| error(at, UNOPENED_TAG_ERROR))?;
             return Ok(Markup::DirectionEnd.inline());
         }
 

@@ -56,7 +56,7 @@ pub enum Measure {
     Quantity(Box<Quantity>),
 }
 
-const TRACED: [&str; 12] = [
+const TRACE_MEASURE_NAMES: [&str; 12] = [
     "answered",
     "stale",
     "harvest",
@@ -95,10 +95,11 @@ impl<'de> Deserialize<'de> for Measure {
             Err(_) if name.parse::<lightcone_measure::Quantity>().is_ok() => Quantity::read(&name, keys)
                 .map(|it| Measure::Quantity(Box::new(it)))
                 .map_err(D::Error::custom),
-            Err(error) if TRACED.contains(&&*name) => Err(D::Error::custom(error)),
+            Err(error) if TRACE_MEASURE_NAMES.contains(&&*name) => Err(D::Error::custom(error)),
             Err(_) => {
-                let others = lightcone_measure::Quantity::names().filter(|name| !TRACED.contains(name));
-                let known = instead(&name, TRACED.into_iter().chain(others));
+                let others =
+                    lightcone_measure::Quantity::names().filter(|name| !TRACE_MEASURE_NAMES.contains(name));
+                let known = instead(&name, TRACE_MEASURE_NAMES.into_iter().chain(others));
                 Err(D::Error::custom(format!("unknown name `{name}`: {known}")))
             }
         }
@@ -194,8 +195,8 @@ impl Measure {
         let patience = self.calls().within.unwrap_or(FOR_EVER);
         let share = match self {
             Measure::Quantity(_) => return None,
-            Measure::Median(_) => return waited(&calls, 50, patience),
-            Measure::P99(_) => return waited(&calls, 99, patience),
+            Measure::Median(_) => return latency_percentile_ms(&calls, 50, patience),
+            Measure::P99(_) => return latency_percentile_ms(&calls, 99, patience),
             Measure::Messages(_) => return messages_each(session, self.calls(), &calls, now, |_, _| true),
             Measure::Far(_) => {
                 let network = &session.scenario().network;
@@ -273,7 +274,7 @@ fn commits(calls: &[Call]) -> f64 {
 }
 
 /// A latency percentile in ms. Calls slower than `patience` count as infinite.
-fn waited(calls: &[Call], percent: usize, patience: Ns) -> Option<f64> {
+fn latency_percentile_ms(calls: &[Call], percent: usize, patience: Ns) -> Option<f64> {
     let in_time = |call: &Call| if call.waited <= patience { time(call) } else { f64::INFINITY };
     let mut times: Vec<f64> = calls.iter().map(in_time).collect();
     times.sort_by(f64::total_cmp);

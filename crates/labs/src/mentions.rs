@@ -13,7 +13,7 @@ impl Mentions {
         let mut texts = paragraphs(&step.prose);
         texts.extend(step.prediction.iter().map(|prediction| prediction.question.clone()));
         texts.extend(step.task.iter().map(|task| task.goal.clone()));
-        Mentions(spaced(&texts.join(" ")))
+        Mentions(padded_lowercase_words(&texts.join(" ")))
     }
 
     /// The closing prose, the choices with their explanations, and the hint.
@@ -23,7 +23,7 @@ impl Mentions {
         let mut texts = paragraphs(&step.after);
         texts.extend(choices.flat_map(|choice| [choice.text.clone(), choice.because.clone()]));
         texts.extend(step.task.iter().filter_map(|task| task.hint.clone()));
-        Mentions(spaced(&texts.join(" ")))
+        Mentions(padded_lowercase_words(&texts.join(" ")))
     }
 
     pub fn has_clients(&self) -> bool {
@@ -31,7 +31,7 @@ impl Mentions {
     }
 
     pub fn has_name(&self, name: &str) -> bool {
-        self.0.contains(&spaced(name))
+        self.0.contains(&padded_lowercase_words(name))
     }
 }
 
@@ -40,7 +40,7 @@ pub(crate) fn mentions_table(sentence: &str) -> bool {
     sentence.contains("the table") || sentence.contains("this table")
 }
 
-fn spaced(text: &str) -> String {
+fn padded_lowercase_words(text: &str) -> String {
     let is_gap = |it: char| it.is_ascii_punctuation() || it.is_whitespace() || "’“”".contains(it);
     format!(" {} ", text.to_ascii_lowercase().replace(is_gap, " "))
 }

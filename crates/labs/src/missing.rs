@@ -181,7 +181,7 @@ pub(crate) fn count(bound: Bound, holds: bool) -> (String, bool) {
 }
 
 /// Builds a clause such as “at least 2 nodes are leader”.
-fn counted(bound: Bound, holds: bool, noun: &str, more: &str, state: &str) -> String {
+fn count_clause(bound: Bound, holds: bool, noun: &str, more: &str, state: &str) -> String {
     let (count, is_one) = count(bound, holds);
     let (ending, are) = if is_one { ("", "is") } else { ("s", "are") };
     format!("{count} {noun}{ending}{more} {are} {state}")
@@ -196,7 +196,7 @@ fn role(session: &dyn Session, role: &Role, holds: bool) -> String {
         None => {
             let same = if role.same_epoch { " in the same epoch" } else { "" };
             let bound = Bound { at_least: role.at_least, at_most: role.at_most };
-            counted(bound, holds, "node", "", &format!("{is}{same}"))
+            count_clause(bound, holds, "node", "", &format!("{is}{same}"))
         }
     }
 }
@@ -240,7 +240,7 @@ fn sent(sent: &Sent, holds: bool) -> String {
         Some(FateWord::Cut) => "stopped by a cut link",
         Some(FateWord::ToCrashed) => "sent to a node that is down",
     };
-    counted(Bound { at_least: sent.at_least, at_most: sent.at_most }, holds, "message", &more, state)
+    count_clause(Bound { at_least: sent.at_least, at_most: sent.at_most }, holds, "message", &more, state)
 }
 
 fn operation(operation: &Operation, holds: bool) -> String {
@@ -265,7 +265,7 @@ fn operation(operation: &Operation, holds: bool) -> String {
         (None, None) => "made".to_owned(),
     };
     let of = client.map(|client| format!(" of {client}")).unwrap_or_default();
-    counted(bound, holds, "call", &(text + &of), &state)
+    count_clause(bound, holds, "call", &(text + &of), &state)
 }
 
 fn measured(measured: &Measured, holds: bool) -> String {

@@ -5,7 +5,7 @@ use crate::look::Flag;
 use crate::scene::Room;
 
 /// A pseudo-panel for the toolbar buttons that edit the run.
-const VERBS: &str = "verbs";
+const EDIT_BUTTONS_PANEL: &str = "verbs";
 
 /// The width that panels take from the diagram on a desktop.
 const PANEL_PX: f64 = 308.0;
@@ -27,7 +27,7 @@ pub(crate) const PANELS: [&str; 14] = [
     "roles",
     "write",
     "rule",
-    VERBS,
+    EDIT_BUTTONS_PANEL,
 ];
 
 impl Step {
@@ -35,7 +35,7 @@ impl Step {
     /// edit buttons.
     pub fn panels(&self) -> Vec<&'static str> {
         let is_shown = |panel: &&str| match &self.look.panels {
-            _ if *panel == VERBS && self.task.is_some() => true,
+            _ if *panel == EDIT_BUTTONS_PANEL && self.task.is_some() => true,
             Some(named) => named.iter().any(|name| name == panel),
             None => *panel == "event" && self.look.select.is_some(),
         };
@@ -49,13 +49,14 @@ impl Step {
 
     /// The space left for the diagram on a 1280×720 screen.
     pub fn desk(&self) -> Room {
-        let taken = if self.panels().iter().any(|panel| *panel != VERBS) { PANEL_PX } else { 0.0 };
+        let taken =
+            if self.panels().iter().any(|panel| *panel != EDIT_BUTTONS_PANEL) { PANEL_PX } else { 0.0 };
         Room { width: Room::DESK.width - taken, ..Room::DESK }
     }
 
     /// The space left for the diagram on a 390×844 screen.
     pub fn phone(&self) -> Room {
-        let taken = if self.panels().contains(&VERBS) { VERBS_PX } else { 0.0 };
+        let taken = if self.panels().contains(&EDIT_BUTTONS_PANEL) { VERBS_PX } else { 0.0 };
         Room { height: Room::PHONE.height - taken, ..Room::PHONE }
     }
 }

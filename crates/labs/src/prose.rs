@@ -247,19 +247,19 @@ pub fn linked(text: &str) -> Vec<Inline> {
 }
 
 /// The number of characters that an audience can read at a glance.
-const GLANCE: usize = 150;
+const MAX_GLANCE_CHARS: usize = 150;
 
 /// Shortens prose to the first paragraph's opening sentences: as many as fit in 150 characters, and at least one.
 /// Always extends to the paragraph's first link to a moment or event, since that sentence describes the picture.
 pub fn summed_up(prose: &[Block]) -> String {
     let first = paragraphs(prose).into_iter().next().unwrap_or_default();
-    let moment_end = moment(prose).and_then(|words| Some(first.find(&words)? + words.len()));
+    let moment_end = moment_link_text(prose).and_then(|words| Some(first.find(&words)? + words.len()));
     let sentence_end = |at: usize| ends(&first).into_iter().find(|&end| end >= at).unwrap_or(first.len());
     let end = lead_length(&first).max(moment_end.map_or(0, sentence_end));
     first[..end].to_owned()
 }
 
-fn moment(prose: &[Block]) -> Option<String> {
+fn moment_link_text(prose: &[Block]) -> Option<String> {
     let Some(Block::Paragraph(content)) = prose.first() else { return None };
     content.iter().find_map(|part| match part {
         Inline::Link { to: Target::Moment(_) | Target::Event(_), content } => Some(plain(content)),
@@ -274,10 +274,11 @@ fn ends(text: &str) -> Vec<usize> {
     ends.filter(|&end| text[end..].chars().next().is_none_or(char::is_whitespace)).collect()
 }
 
-/// The byte length of the opening sentences that fit in `GLANCE`, or else of the first sentence.
+/// The byte length of the opening sentences that fit in `MAX_GLANCE_CHARS`, or else of the first sentence.
 fn lead_length(first: &str) -> usize {
     let ends = ends(first);
-    let end = ends.iter().rev().find(|&&end| first[..end].chars().count() <= GLANCE).or(ends.first());
+    let end =
+        ends.iter().rev().find(|&&end| first[..end].chars().count() <= MAX_GLANCE_CHARS).or(ends.first());
     end.copied().unwrap_or(first.len())
 }
 

@@ -15,7 +15,7 @@ use crate::read::protocol_of;
 
 const MAX_SEEDS: u64 = 100;
 /// The capacity of the `RESULTS` cache.
-const KEPT: usize = 32;
+const MAX_CACHED_RESULTS: usize = 32;
 
 /// A number and its unit.
 pub(crate) type Number = (f64, &'static str);
@@ -119,7 +119,7 @@ pub(crate) fn remembered(
             return found.clone();
         }
         let found = measured(start()?, query);
-        results.truncate(KEPT - 1);
+        results.truncate(MAX_CACHED_RESULTS - 1);
         results.insert(0, (scenario.clone(), query.clone(), found.clone()));
         found
     })

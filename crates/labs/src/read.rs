@@ -126,7 +126,7 @@ impl<'a> Reader<'a> {
                     && let Some(name) = fold_name(source)
                 {
                     marks.fold(name, range.start).map_err(bad)?;
-                    inside(&mut events, TagEnd::HtmlBlock);
+                    text_until_end_tag(&mut events, TagEnd::HtmlBlock);
                     continue;
                 }
                 if marks.read(&event, source, range.start, &mut prose).map_err(bad)? {
@@ -137,13 +137,13 @@ impl<'a> Reader<'a> {
             match event {
                 Event::Start(Tag::Heading { level: HeadingLevel::H2, .. }) => {
                     self.add_prose(prose.take());
-                    let title = inside(&mut events, TagEnd::Heading(HeadingLevel::H2));
+                    let title = text_until_end_tag(&mut events, TagEnd::Heading(HeadingLevel::H2));
                     let line = first + body[..range.start].matches('\n').count();
                     self.lab.steps.push(Step::new(title, line));
                 }
                 Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(kind))) if !kind.is_empty() => {
                     let start = body[range.clone()].find('\n').map_or(range.end, |at| range.start + at + 1);
-                    let source = inside(&mut events, TagEnd::CodeBlock);
+                    let source = text_until_end_tag(&mut events, TagEnd::CodeBlock);
                     // Flush the prose first: after a question, text goes to `Step::after`.
                     self.add_prose(prose.take());
                     let line = first + body[..start].matches('\n').count();
@@ -515,7 +515,10 @@ impl Step {
     }
 }
 
-fn inside<'a>(events: &mut impl Iterator<Item = (Event<'a>, Range<usize>)>, end: TagEnd) -> String {
+fn text_until_end_tag<'a>(
+    events: &mut impl Iterator<Item = (Event<'a>, Range<usize>)>,
+    end: TagEnd,
+) -> String {
     let mut text = String::new();
     for (event, _) in events {
         match event {

@@ -12,7 +12,7 @@ use crate::lab::{Choice, Prediction};
 use crate::read::{protocol_of, run};
 
 /// The cache's capacity: enough for the runs of a step, its choices and the previous step.
-const KEPT: usize = 6;
+const MAX_CACHED_RUNS: usize = 6;
 
 /// An LRU cache of finished runs, the most recent last.
 pub(crate) struct Runs<'a> {
@@ -31,7 +31,7 @@ impl<'a> Runs<'a> {
             Some(place) => kept.remove(place).1,
             None => Rc::from(run(protocol_of(scenario, self.registry)?, scenario)?),
         };
-        if kept.len() == KEPT {
+        if kept.len() == MAX_CACHED_RUNS {
             kept.remove(0);
         }
         kept.push((scenario.clone(), Rc::clone(&session)));

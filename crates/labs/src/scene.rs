@@ -246,14 +246,14 @@ impl<'a> Scenes<'a> {
         };
         let span = (from.min(to), to);
         let mut on = match select.filter(|select| keeps_meaning(&select.to_string())) {
-            _ if !look.focus.is_empty() => resolved(&focus, &*run, &aimed.shows, span),
+            _ if !look.focus.is_empty() => resolve_shows_subject(&focus, &*run, &aimed.shows, span),
             Some(select) => all_found(&*run, &highlighted(&*run, select, from), span),
             None => Vec::new(),
         };
         if is_changed {
             on = all_found(&*run, &without_remarks(&on), span);
         }
-        let focus = Some(around(&*run, within(on, span), look.to.is_some(), playhead.at));
+        let focus = Some(focus_including_playhead(&*run, within(on, span), look.to.is_some(), playhead.at));
         let state = own.look.state.clone().or_else(|| look.state.clone());
         let view = View { focus, state, order, hide_future: hides_future, ..view_of(&own.look) };
         let scene = Scene {
@@ -310,7 +310,7 @@ impl<'a> Scenes<'a> {
         let of = self.step(step).ok().filter(|_| subjects.iter().any(|subject| subject == SHOWS));
         let resolve = |of: &Step| {
             let scene = self.opening(step, self.lab.scenario_of(step), false).ok()?;
-            Some(resolved(subjects, &*scene.run, &of.shows, scene.span))
+            Some(resolve_shows_subject(subjects, &*scene.run, &of.shows, scene.span))
         };
         of.and_then(resolve).unwrap_or_else(|| subjects.to_vec())
     }
@@ -463,7 +463,7 @@ pub(crate) fn within(on: Vec<String>, (from, to): (Ns, Ns)) -> Focus {
 }
 
 /// Adjusts a focus so that its frame includes the playhead. `has_end` is true if the author set an end time.
-fn around(run: &dyn Session, mut focus: Focus, has_end: bool, playhead: Ns) -> Focus {
+fn focus_including_playhead(run: &dyn Session, mut focus: Focus, has_end: bool, playhead: Ns) -> Focus {
     let from = focus.from.unwrap_or_default();
     if focus.on.is_empty() {
         let all = Focus { on: vec![ALL.to_owned()], ..focus.clone() };
@@ -504,7 +504,12 @@ fn highlighted(run: &dyn Session, select: Selection, from: Ns) -> Vec<String> {
     event.into_iter().flat_map(|id| with_causes(run.trace(), id, from)).chain([select.to_string()]).collect()
 }
 
-fn resolved(subjects: &[String], run: &dyn Session, shows: &[Predicate], span: (Ns, Ns)) -> Vec<String> {
+fn resolve_shows_subject(
+    subjects: &[String],
+    run: &dyn Session,
+    shows: &[Predicate],
+    span: (Ns, Ns),
+) -> Vec<String> {
     let judge = Judge::new(run, &run.scenario().script);
     let needed = shows.iter().filter(|_| subjects.iter().any(|subject| subject == SHOWS));
     let facts: Vec<Fact<'_>> = needed.flat_map(|that| judge.facts(that, end(run), None)).collect();

@@ -48,18 +48,18 @@ pub fn find_protocols<'a>(
 
 /// Ranks a matching lab, lowest first: a title match beats a keyword match, and earlier keywords beat later ones.
 fn rank(words: &str, lab: &Summary) -> usize {
-    let phrase = plain(words.trim());
+    let phrase = normalize_for_search(words.trim());
     let about = || std::iter::once(&lab.title).chain(&lab.keywords);
-    let place = about().position(|text| plain(text).contains(&phrase));
+    let place = about().position(|text| normalize_for_search(text).contains(&phrase));
     place.unwrap_or_else(|| about().count())
 }
 
 /// Whether each word occurs in one of the texts. Case, hyphens and the spelling of -ise or -ize do not matter.
 pub fn has_all_words<'a>(words: &str, texts: impl IntoIterator<Item = &'a str>) -> bool {
-    let text = plain(&texts.into_iter().collect::<Vec<_>>().join("\n"));
-    words.split_whitespace().all(|word| text.contains(&plain(word)))
+    let text = normalize_for_search(&texts.into_iter().collect::<Vec<_>>().join("\n"));
+    words.split_whitespace().all(|word| text.contains(&normalize_for_search(word)))
 }
 
-fn plain(text: &str) -> String {
+fn normalize_for_search(text: &str) -> String {
     text.to_lowercase().replace('-', " ").replace("iz", "is")
 }

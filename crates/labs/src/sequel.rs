@@ -35,14 +35,14 @@ impl<'a> Sequel<'a> {
         start: Key,
         decisive: Option<EventId>,
     ) -> Sequel<'a> {
-        let unedited = between(unedited, &Story::of(unedited.trace()), start, end(unedited))
+        let unedited = episodes_between(unedited, &Story::of(unedited.trace()), start, end(unedited))
             .map(|episode| (episode.end(), episode.heading(unedited).title))
             .collect();
         Sequel { run, story, start, decisive, unedited }
     }
 
     fn episodes(&self, now: Key) -> impl Iterator<Item = Episode<'a>> {
-        between(self.run, self.story, self.start, now)
+        episodes_between(self.run, self.story, self.start, now)
     }
 
     fn differs(&self, episode: Episode<'_>) -> bool {
@@ -65,7 +65,7 @@ impl<'a> Sequel<'a> {
     /// Up to two episodes that sum up the attempt until `now`, in order. The second is the last episode set off by the
     /// same call, timer or boot as the `decisive` event, or else the last notable episode. The first is the
     /// highest-ranked earlier episode that the unedited run lacks.
-    fn highlights(&self, now: Key) -> Vec<Episode<'a>> {
+    fn summary_episodes(&self, now: Key) -> Vec<Episode<'a>> {
         let mut all: Vec<Episode<'a>> = self.episodes(now).collect();
         let decides =
             |it: &Episode<'_>| self.decisive.is_some_and(|id| self.story.are_of_one_wave(id, it.event()));
@@ -89,7 +89,7 @@ impl<'a> Sequel<'a> {
     /// unless `is_board` is set: a board draws headings by itself.
     pub fn subjects(&self, now: Key, is_board: bool) -> Vec<String> {
         let mut subjects = Vec::new();
-        for episode in self.highlights(now).into_iter().rev() {
+        for episode in self.summary_episodes(now).into_iter().rev() {
             let event = episode.event();
             subjects.push(event.to_string());
             subjects.extend(
@@ -102,11 +102,11 @@ impl<'a> Sequel<'a> {
         subjects
     }
 
-    /// Focus subjects that show why the attempt gets no further than its last outcome up to `now`. They are the
+    /// Returns subjects that show why the attempt gets no further than its last outcome up to `now`. They are the
     /// refusals set off by the same calls or timers as that outcome's episode, the messages that the outcome's event
     /// sends, and the latest reply to those messages.
     pub fn obstacles(&self, now: Key) -> Vec<String> {
-        let Some(episode) = self.highlights(now).pop() else { return Vec::new() };
+        let Some(episode) = self.summary_episodes(now).pop() else { return Vec::new() };
         let trace = self.run.trace();
         let is_related = |id| episode.events().any(|own| self.story.are_of_one_wave(own, id));
         let refuses = |id| self.run.message(id).is_some_and(|it| self.run.legend().is_refusal(&it.label));
@@ -139,14 +139,14 @@ impl<'a> Sequel<'a> {
         }
 
         let headings: Vec<String> =
-            self.highlights(now).iter().map(|it| it.heading(self.run).to_string()).collect();
+            self.summary_episodes(now).iter().map(|it| it.heading(self.run).to_string()).collect();
         (!headings.is_empty()).then(|| format!("In your run, {}.", headings.join(". Then ")))
     }
 }
 
 /// The episodes up to `now` whose main outcome, the one in the heading, happens after `start`. At most `MAX_COMPARED`
 /// are returned.
-fn between<'a>(
+fn episodes_between<'a>(
     run: &'a dyn Session,
     story: &'a Story,
     start: Key,

@@ -33,8 +33,8 @@ impl Scenes<'_> {
             if is_strict && wrong.is_empty() && shows_diagram(step) {
                 let aimed = &self.lab.steps[self.aimed(place)];
                 let may_be_crowded = step.look.crowded.is_some() || aimed.look.crowded.is_some();
-                wrong.extend(crowd(scene).filter(|_| !may_be_crowded));
-                wrong.extend(flawed(step, scene));
+                wrong.extend(crowded_focus_error(scene).filter(|_| !may_be_crowded));
+                wrong.extend(layout_flaw_errors(step, scene));
             }
             wrong.extend(no_board(step, scene).filter(|_| shows_diagram(step)));
             wrong.extend(unknown_state(scene));
@@ -193,7 +193,7 @@ fn unknown_state(scene: &Scene) -> Option<String> {
     Some(format!("the state has no `{name}` in this run: {}", instead(name, names.all())))
 }
 
-fn crowd(scene: &Scene) -> Option<String> {
+fn crowded_focus_error(scene: &Scene) -> Option<String> {
     let groups = find(&*scene.run, scene.view.focus.as_ref()?).ok()?.groups();
     let (from, to) = scene.span;
     (groups > MOST_GROUPS).then(|| {
@@ -232,7 +232,7 @@ fn off_board(step: &Step, scene: &Scene, focus: &Focus) -> Option<String> {
     (!is_drawn).then(|| "the board does not draw it. Add it to `focus`".to_owned())
 }
 
-fn flawed(step: &Step, scene: &Scene) -> Vec<String> {
+fn layout_flaw_errors(step: &Step, scene: &Scene) -> Vec<String> {
     let in_room = |(screen, room): (&str, Room)| {
         let (layout, frame) = scene.framed(room);
         let flaws = flaws(&layout, &*scene.run, &frame);

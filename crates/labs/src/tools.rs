@@ -48,7 +48,7 @@ pub(crate) static TOOLS: [Tool; 12] = [
 
 /// Kinds of script entry that also satisfy a goal that asks for a crash or a delay. A goal that accepts one of them is
 /// no reason to offer its tool.
-const VARIANTS: [&str; 5] = ["crash-inside", "amnesia", "hold-all", "pause", "slow"];
+const CRASH_AND_DELAY_KINDS: [&str; 5] = ["crash-inside", "amnesia", "hold-all", "pause", "slow"];
 
 pub(crate) fn named(name: &str) -> Result<&'static Tool, String> {
     let found = TOOLS.iter().find(|tool| tool.name == name);
@@ -64,7 +64,7 @@ impl Lab {
         let task = self.steps.get(step)?.task.as_ref().filter(|task| !task.solution.is_empty())?;
 
         let mut kinds = wanted_changes(&task.when);
-        kinds.retain(|kind| !VARIANTS.contains(kind));
+        kinds.retain(|kind| !CRASH_AND_DELAY_KINDS.contains(kind));
         for entry in &task.solution {
             kinds.push(entry.action.name());
         }

@@ -84,7 +84,7 @@ fn of_story(item: &Item, story: &Story) -> Result<Vec<Page>, String> {
         let focus = Focus { on: Vec::new(), from, to: Some(moment(stop).at) };
         Ok(Page {
             context: format!("scene {} of {}", place + 1, stops.len()),
-            text: happened(run, moment(stop)).into_iter().collect(),
+            text: explain_last_event(run, moment(stop)).into_iter().collect(),
             ..page(stop, Some(focus))?.0
         })
     };
@@ -95,7 +95,7 @@ fn moment(stop: &Stop) -> Key {
     stop.document.playhead.unwrap_or(Key::START)
 }
 
-fn happened(run: &dyn Session, now: Key) -> Option<String> {
+fn explain_last_event(run: &dyn Session, now: Key) -> Option<String> {
     let explained = run.explain(run.trace().last_event(now)?)?;
     let why = explained.notes.first().map_or("", String::as_str);
     Some(format!("{}. {why}", explained.title.trim_end_matches('.')))

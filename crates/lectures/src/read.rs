@@ -60,7 +60,7 @@ impl Lecture {
                     continue;
                 }
                 "title" if title.is_none() && items.is_empty() => {
-                    title = Some(words("title", rest).map_err(bad)?);
+                    title = Some(required_text("title", rest).map_err(bad)?);
                     continue;
                 }
                 keyword @ ("sketch" | "moves") => {
@@ -120,7 +120,7 @@ fn version(text: &str) -> Result<(), String> {
     }
 }
 
-fn words(keyword: &str, text: &str) -> Result<String, String> {
+fn required_text(keyword: &str, text: &str) -> Result<String, String> {
     if text.is_empty() {
         Err(format!("`{keyword}` needs a text on the same line"))
     } else {
@@ -130,8 +130,8 @@ fn words(keyword: &str, text: &str) -> Result<String, String> {
 
 fn item(keyword: &str, rest: &str) -> Result<Item, String> {
     match keyword {
-        "title" => words(keyword, rest).map(Item::Title),
-        "note" => words(keyword, rest).map(Item::Note),
+        "title" => required_text(keyword, rest).map(Item::Title),
+        "note" => required_text(keyword, rest).map(Item::Note),
         "lab" => lab(rest),
         "lesson" => lesson(rest),
         "run" => run(rest),

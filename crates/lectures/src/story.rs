@@ -59,7 +59,7 @@ impl Item {
             Item::Lesson(name) => of_lesson(lesson(name)?, registry)?,
             Item::Run { fragment, .. } => {
                 let document = link::from_fragment(fragment, registry).map_err(|bad| bad.to_string())?;
-                of_run(completed(document, registry), registry)?
+                of_run(with_sketch_view(document, registry), registry)?
             }
             Item::Sketch(text) => of_sketch(text, registry)?,
             Item::Title(_) | Item::Note(_) | Item::Lab { .. } => return Ok(None),
@@ -135,7 +135,7 @@ fn of_run(mut document: Document, registry: &[ProtocolEntry]) -> Result<Story, S
 }
 
 /// Gives a sketch the view that its text asks for.
-fn completed(mut document: Document, registry: &[ProtocolEntry]) -> Document {
+fn with_sketch_view(mut document: Document, registry: &[ProtocolEntry]) -> Document {
     if let Some(entry) = registry.iter().find(|entry| entry.name == document.scenario.protocol) {
         document.complete_sketch(entry);
     }
@@ -144,7 +144,7 @@ fn completed(mut document: Document, registry: &[ProtocolEntry]) -> Document {
 
 /// A sketch has a beat at each distinct event time.
 fn of_sketch(text: &str, registry: &[ProtocolEntry]) -> Result<Story, String> {
-    let document = completed(lightcone_sketch::scenario(text).into(), registry);
+    let document = with_sketch_view(lightcone_sketch::scenario(text).into(), registry);
     let run = simulate(&document.scenario, registry)?;
     let trace = run.trace();
     let mut times: Vec<_> = trace.order().iter().filter_map(|&id| Some(trace.event(id)?.at())).collect();

@@ -8,10 +8,11 @@ use std::time::{Duration, UNIX_EPOCH};
 use crate::record::Workload;
 
 /// The start of our `index.html`. An existing file that starts differently is never overwritten.
-const HEAD: &str = "<!doctype html>\n<meta charset=\"utf-8\">\n<title>Runs of lightcone maelstrom</title>\n";
+const INDEX_HTML_HEAD: &str =
+    "<!doctype html>\n<meta charset=\"utf-8\">\n<title>Runs of lightcone maelstrom</title>\n";
 
 /// The files that the list links to, if a run has them.
-const FILES: [&str; 8] = [
+const LINKED_FILES: [&str; 8] = [
     "run.html",
     "story.svg",
     "messages.svg",
@@ -34,8 +35,8 @@ pub(crate) fn create(store: &Path, workload: Workload) -> io::Result<PathBuf> {
             Err(error) if error.kind() == ErrorKind::AlreadyExists => time += Duration::from_millis(1),
             Err(error) => return Err(error),
             Ok(()) => {
-                link(&parent.join("latest"), Path::new(&name));
-                link(&store.join("latest"), &Path::new(workload.name()).join(&name));
+                replace_symlink(&parent.join("latest"), Path::new(&name));
+                replace_symlink(&store.join("latest"), &Path::new(workload.name()).join(&name));
                 return Ok(parent.join(name));
             }
         }
@@ -43,7 +44,7 @@ pub(crate) fn create(store: &Path, workload: Workload) -> io::Result<PathBuf> {
 }
 
 /// Replaces a symlink. Ignores errors, because some file systems do not support symlinks.
-fn link(path: &Path, target: &Path) {
+fn replace_symlink(path: &Path, target: &Path) {
     if path.is_symlink() {
         let _ = fs::remove_file(path);
     }
@@ -106,13 +107,13 @@ pub(crate) fn find(store: &Path, run: &Path) -> Result<PathBuf, String> {
 /// Writes `index.html`: all runs, the newest first.
 pub(crate) fn write_list(store: &Path) -> io::Result<()> {
     let path = store.join("index.html");
-    if fs::read(&path).is_ok_and(|old| !old.starts_with(HEAD.as_bytes())) {
+    if fs::read(&path).is_ok_and(|old| !old.starts_with(INDEX_HTML_HEAD.as_bytes())) {
         return Ok(());
     }
-    let mut html = format!("{HEAD}<h1>Runs</h1>\n<ul>\n");
+    let mut html = format!("{INDEX_HTML_HEAD}<h1>Runs</h1>\n<ul>\n");
     for (time, workload) in runs(store).iter().rev() {
         html += &format!("<li>{time} {workload}:");
-        for file in FILES.iter().filter(|file| store.join(workload).join(time).join(file).is_file()) {
+        for file in LINKED_FILES.iter().filter(|file| store.join(workload).join(time).join(file).is_file()) {
             html += &format!(" <a href=\"{workload}/{time}/{file}\">{file}</a>");
         }
         html += "\n";

@@ -39,7 +39,7 @@ pub fn changed(
 }
 
 /// Keys that hold an enum, such as a distribution, and so are replaced instead of merged.
-const CHOICES: [&str; 4] = ["latency", "timing", "work", "slow_work"];
+const ENUM_KEYS: [&str; 4] = ["latency", "timing", "work", "slow_work"];
 
 /// Merges objects recursively, and replaces other values. When an object is merged into a list, its keys select items
 /// by index or name.
@@ -48,7 +48,7 @@ pub fn merge(base: &mut Value, changes: Value) -> Result<(), String> {
         Value::Object(changes) if base.is_object() || base.is_array() => {
             for (name, change) in changes {
                 let place = part_mut(base, &name)?;
-                if CHOICES.contains(&&*name) { *place = change } else { merge(place, change)? }
+                if ENUM_KEYS.contains(&&*name) { *place = change } else { merge(place, change)? }
             }
         }
         changes => *base = changes,

@@ -4,7 +4,7 @@ use lightcone_sim::ids::OpId;
 use lightcone_sim::time::Ns;
 
 /// Each power of two has 2⁷ buckets, so a bucket is at most 0.8 % wide.
-const BITS: u32 = 7;
+const SUB_BUCKET_BITS: u32 = 7;
 
 /// A request that is shown as an example of a measured value, such as a request that took the p99 latency.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -55,8 +55,8 @@ impl Histogram {
     }
 
     fn bucket(&mut self, empty: Bucket) -> &mut Bucket {
-        let shift = empty.value.0.ilog2().saturating_sub(BITS);
-        let number = ((shift as usize) << BITS) + (empty.value.0 >> shift) as usize;
+        let shift = empty.value.0.ilog2().saturating_sub(SUB_BUCKET_BITS);
+        let number = ((shift as usize) << SUB_BUCKET_BITS) + (empty.value.0 >> shift) as usize;
         if self.places.is_empty() {
             self.first = number;
         } else if number < self.first {

@@ -9,7 +9,7 @@ use crate::plan::Plan;
 use crate::recorder::{Readings, Recorder};
 
 /// The approximate cost of starting a run, in events.
-const START: u64 = 500;
+const RUN_START_COST_EVENTS: u64 = 500;
 
 pub struct Job {
     plan: Plan,
@@ -31,7 +31,7 @@ impl Job {
                 self.running = Some(run);
                 break;
             }
-            max_events = max_events.saturating_sub(run.events() - before + START);
+            max_events = max_events.saturating_sub(run.events() - before + RUN_START_COST_EVENTS);
             self.finished.push(run.readings());
         }
         Ok(self.finished.len() == self.plan.runs())

@@ -11,13 +11,13 @@ use crate::plan::Plan;
 use crate::query::{Quantity, name_of};
 use crate::recorder::{Readings, Sample, Series};
 
-const BINS: f64 = 40.0;
+const TARGET_BIN_COUNT: f64 = 40.0;
 /// A line with fewer time windows than this is drawn as a step chart.
 const FEW_WINDOWS: usize = 25;
 /// Scripted calls are marked on a chart only if there are at most this many.
 const MARKED_CALLS: usize = 3;
 /// Points that are closer than this share of a panel's height hide each other.
-const SAME: f64 = 0.01;
+const OVERLAP_HEIGHT_SHARE: f64 = 0.01;
 
 /// The data of one line: a series from each run that has one.
 struct Source<'a> {
@@ -30,7 +30,7 @@ struct Source<'a> {
 
 pub(crate) fn plot(plan: &Plan, readings: &[&Readings]) -> Plot {
     let (chart, sources) = (&plan.chart, sources(plan, readings));
-    let mut plot = frame(plan);
+    let mut plot = empty_plot(plan);
     let edges = edges(&sources, chart.log_x);
     let mut kinds: Vec<(usize, &str)> = Vec::new();
     let mut units: Vec<&str> = Vec::new();
@@ -53,7 +53,7 @@ pub(crate) fn plot(plan: &Plan, readings: &[&Readings]) -> Plot {
                 }
                 Kind::Time => over_time(plan, source, readings, plot.range.unwrap_or_default()),
                 Kind::Histogram => (Style::Bars, bars(source.runs[0], &edges)),
-                Kind::Cdf => (Style::Plain, cumulative(source.runs[0])),
+                Kind::Cdf => (Style::Plain, cdf_points(source.runs[0])),
             };
             let label = plan.queries[source.query].label();
             let mut names = vec![&*chart.line[source.variant].name, &label, source.group];
@@ -81,18 +81,20 @@ pub(crate) fn plot(plan: &Plan, readings: &[&Readings]) -> Plot {
         };
         let mut lines: Vec<Line> = (0..own.len()).map(line).collect();
         if !chart.log {
-            uncover(&mut lines);
+            dash_overlapping_lines(&mut lines);
         }
-        plot.panels
-            .push(Panel { y: Axis { is_logarithmic: chart.log, ..vertical(plan, &queries, unit) }, lines });
+        plot.panels.push(Panel {
+            y: Axis { is_logarithmic: chart.log, ..vertical_axis(plan, &queries, unit) },
+            lines,
+        });
     }
     plot
 }
 
 /// Gives dashes to each line that would hide an earlier one.
-fn uncover(lines: &mut [Line]) {
+fn dash_overlapping_lines(lines: &mut [Line]) {
     let values = lines.iter().flat_map(|line| &line.points).filter_map(|point| point.y);
-    let near = values.filter(|value| value.is_finite()).fold(0.0, f64::max) * SAME;
+    let near = values.filter(|value| value.is_finite()).fold(0.0, f64::max) * OVERLAP_HEIGHT_SHARE;
     let covers = |upper: &Line, lower: &Line| {
         let is_on = |(one, other): &(&Point, &Point)| {
             one.x == other.x && one.y.zip(other.y).is_some_and(|(one, other)| (one - other).abs() <= near)
@@ -139,7 +141,7 @@ fn sources<'a>(plan: &Plan, readings: &[&'a Readings]) -> Vec<Source<'a>> {
     sources
 }
 
-fn frame(plan: &Plan) -> Plot {
+fn empty_plot(plan: &Plan) -> Plot {
     let chart = &plan.chart;
     let mut plot = Plot { title: chart.title.clone(), is_over_time: plan.is_over_time(), ..Plot::default() };
     if let Some(sweep) = &chart.sweep {
@@ -155,7 +157,7 @@ fn frame(plan: &Plan) -> Plot {
             let mut own: Vec<Span> =
                 scenario.script.iter().filter_map(|entry| mark(entry, scenario)).collect();
             own.sort_by(|one, other| one.from.total_cmp(&other.from));
-            joined(own).into_iter().for_each(|mark| _ = place_of(&mut plot.marks, mark));
+            merge_fault_spans(own).into_iter().for_each(|mark| _ = place_of(&mut plot.marks, mark));
         }
         plot.marks.sort_by(|one, other| one.from.total_cmp(&other.from));
     } else {
@@ -184,7 +186,7 @@ fn mark(entry: &Entry, scenario: &Scenario) -> Option<Span> {
 }
 
 /// Merges each pause with its resume, and each crash with its recovery, into one span. `marks` must be sorted by time.
-fn joined(marks: Vec<Span>) -> Vec<Span> {
+fn merge_fault_spans(marks: Vec<Span>) -> Vec<Span> {
     let mut spans: Vec<Span> = Vec::new();
     for mark in marks {
         let begin = [("resume ", "pause "), ("recover ", "crash ")]
@@ -198,7 +200,7 @@ fn joined(marks: Vec<Span>) -> Vec<Span> {
     spans
 }
 
-fn vertical(plan: &Plan, queries: &[usize], unit: &str) -> Axis {
+fn vertical_axis(plan: &Plan, queries: &[usize], unit: &str) -> Axis {
     let has_gauge = queries.iter().any(|&query| plan.queries[query].quantity == Quantity::Gauge);
     let name = match (plan.chart.kind, queries, unit) {
         (Kind::Histogram, ..) => return Axis::linear("calls", "%"),
@@ -237,7 +239,7 @@ fn point(x: f64, samples: &[(usize, Sample)]) -> Point {
 
 /// Returns the sample for a group that had no requests in a run: 0 for rates, counts and errors by outcome, otherwise
 /// no value.
-fn absent(plan: &Plan, source: &Source<'_>, like: &Sample) -> Sample {
+fn sample_without_requests(plan: &Plan, source: &Source<'_>, like: &Sample) -> Sample {
     let query = &plan.queries[source.query];
     let is_zero = match query.quantity {
         Quantity::Errors => query.keys.by == Some(crate::By::Outcome),
@@ -257,7 +259,7 @@ fn samples(
 ) -> Vec<(usize, Sample)> {
     let sample = |run: usize| match source.runs.binary_search_by_key(&run, |&(run, _)| run) {
         Ok(found) => source.runs[found].1.samples.get(place).copied(),
-        Err(_) => Some(absent(plan, source, source.runs[0].1.samples.get(place)?)),
+        Err(_) => Some(sample_without_requests(plan, source, source.runs[0].1.samples.get(place)?)),
     };
     runs.filter_map(|run| Some((run, sample(run)?))).collect()
 }
@@ -296,12 +298,12 @@ fn edges(sources: &[Source<'_>], is_logarithmic: bool) -> Vec<f64> {
     let (least, most) =
         (durations().reduce(f64::min).unwrap_or(1.0), durations().reduce(f64::max).unwrap_or(1.0));
     if is_logarithmic {
-        let each = (BINS / (most / least).log10().max(1.0)).round();
+        let each = (TARGET_BIN_COUNT / (most / least).log10().max(1.0)).round();
         let (first, last) = ((least.log10() * each).floor() as i32, (most.log10() * each).floor() as i32 + 1);
         return (first..=last).map(|step| 10f64.powf(f64::from(step) / each)).collect();
     }
     let mut round = (-6..9).flat_map(|power| [1.0, 2.0, 5.0].map(|factor| factor * 10f64.powi(power)));
-    let width = round.find(|width| width * BINS * 1.5 >= most).unwrap_or(most);
+    let width = round.find(|width| width * TARGET_BIN_COUNT * 1.5 >= most).unwrap_or(most);
     (0..=(most / width) as u32 + 1).map(|step| f64::from(step) * width).collect()
 }
 
@@ -314,19 +316,19 @@ fn bars((run, series): (usize, &Series), edges: &[f64]) -> Vec<Point> {
     let mut points: Vec<Point> = edges.windows(2).map(bin).collect();
     for (value, count, example) in series.durations.buckets().filter(|(value, ..)| *value != Ns::NEVER) {
         let place = edges.partition_point(|&edge| edge <= ms(value)).clamp(1, points.len()) - 1;
-        *points[place].y.get_or_insert(0.0) += share(count, &series.durations);
+        *points[place].y.get_or_insert(0.0) += percent_of(count, &series.durations);
         points[place].cause.get_or_insert(cause(run, example));
     }
     points
 }
 
 /// The points of a cumulative distribution: about one per percentile, and more in the tail.
-fn cumulative((run, series): (usize, &Series)) -> Vec<Point> {
+fn cdf_points((run, series): (usize, &Series)) -> Vec<Point> {
     let (mut points, mut below, mut next) = (Vec::new(), 0, 0.0);
     for (value, count, example) in series.durations.buckets().filter(|(value, ..)| *value != Ns::NEVER) {
-        let before = share(below, &series.durations);
+        let before = percent_of(below, &series.durations);
         below += count;
-        let y = share(below, &series.durations);
+        let y = percent_of(below, &series.durations);
         if y >= next {
             let point =
                 Point { x: ms(value), y: Some(y), cause: Some(cause(run, example)), ..Point::default() };
@@ -339,6 +341,6 @@ fn cumulative((run, series): (usize, &Series)) -> Vec<Point> {
     points
 }
 
-fn share(count: u64, of: &Histogram) -> f64 {
+fn percent_of(count: u64, of: &Histogram) -> f64 {
     100.0 * count as f64 / of.count() as f64
 }

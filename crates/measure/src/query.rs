@@ -43,7 +43,7 @@ pub enum Quantity {
     Undecided,
 }
 
-const NAMES: [(&str, Quantity); 15] = [
+const QUANTITY_NAMES: [(&str, Quantity); 15] = [
     ("median", Quantity::Percentile(50.0)),
     ("max", Quantity::Percentile(100.0)),
     ("mean", Quantity::Mean),
@@ -64,7 +64,7 @@ const NAMES: [(&str, Quantity); 15] = [
 impl Quantity {
     /// The names of all quantities, except numbered percentiles such as `p99`.
     pub fn names() -> impl Iterator<Item = &'static str> {
-        NAMES.into_iter().map(|(name, _)| name)
+        QUANTITY_NAMES.into_iter().map(|(name, _)| name)
     }
 
     pub fn is_duration(self) -> bool {
@@ -89,7 +89,7 @@ impl FromStr for Quantity {
     fn from_str(text: &str) -> Result<Quantity, String> {
         let percent = text.strip_prefix('p').and_then(|number| number.parse().ok());
         let percentile = percent.filter(|percent| (0.0..=100.0).contains(percent)).map(Quantity::Percentile);
-        let named = NAMES.into_iter().find(|(name, _)| *name == text).map(|(_, quantity)| quantity);
+        let named = QUANTITY_NAMES.into_iter().find(|(name, _)| *name == text).map(|(_, quantity)| quantity);
         named.or(percentile).ok_or_else(|| {
             let names = listed(Quantity::names());
             format!("there is no quantity `{text}`. There are percentiles such as `p99` and \"p99.9\", and {names}")
@@ -99,7 +99,7 @@ impl FromStr for Quantity {
 
 impl fmt::Display for Quantity {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match (NAMES.into_iter().find(|(_, quantity)| quantity == self), self) {
+        match (QUANTITY_NAMES.into_iter().find(|(_, quantity)| quantity == self), self) {
             (None, Quantity::Percentile(percent)) => write!(f, "p{percent}"),
             (named, _) => f.write_str(named.map_or("", |(name, _)| name)),
         }

@@ -19,7 +19,7 @@ use crate::windows::Windows;
 const MAX_EVENTS: (u64, u64) = (200_000_000, 2_000_000);
 /// The number of recent calls whose class is remembered, since a server may finish a request long after its client gave
 /// up.
-const REMEMBERED: usize = 100_000;
+const MAX_REMEMBERED_CALLS: usize = 100_000;
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 #[non_exhaustive]
@@ -234,7 +234,7 @@ impl Observer for Counters {
         let Some((classes, order)) = &mut self.classes else { return };
         classes.insert(call.id, call.class);
         order.push_back(call.id);
-        if order.len() > REMEMBERED {
+        if order.len() > MAX_REMEMBERED_CALLS {
             order.pop_front().map(|oldest| classes.remove(&oldest));
         }
     }

@@ -12,7 +12,7 @@ use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::Progress;
 use lightcone_sim::time::Ns;
 
-const OTHERS: usize = 300;
+const MAX_OTHER_CALLS: usize = 300;
 
 /// Replays a run to collect the spans of a chart point's example request, and of other calls in the same period.
 pub struct Stretch {
@@ -59,7 +59,10 @@ impl Observer for SpanCollector {
         let span = || call_span(call.id, call.at, now).ended(outcome);
         if Some(call.id) == self.cause.call {
             self.spans.push(span());
-        } else if self.cause.call.is_none() && call.at >= self.cause.from && self.others.len() < OTHERS {
+        } else if self.cause.call.is_none()
+            && call.at >= self.cause.from
+            && self.others.len() < MAX_OTHER_CALLS
+        {
             self.others.push(span());
         }
     }
@@ -73,7 +76,10 @@ impl Observer for SpanCollector {
             for (from, lasted, words) in parts.into_iter().filter(|part| part.1 > Ns::ZERO) {
                 self.spans.push(Span { parent, ..Span::new(node, from, lasted, words) });
             }
-        } else if arrived + waited >= self.cause.from && worked > Ns::ZERO && self.others.len() < OTHERS {
+        } else if arrived + waited >= self.cause.from
+            && worked > Ns::ZERO
+            && self.others.len() < MAX_OTHER_CALLS
+        {
             let span = Span::new(node, arrived + waited, worked, "works on another request");
             self.others.push(Span { is_other: self.cause.call.is_some(), ..span });
         }

@@ -14,9 +14,9 @@ use crate::recorder::{Sample, Series};
 use crate::windows::Windows;
 
 const OK: &str = "ok";
-/// A chart leaves a window empty if more than one in `UNDECIDED` of its calls is undecided. Otherwise only the fast
+/// A chart leaves a window empty if more than one in `MIN_CALLS_PER_UNDECIDED` of its calls is undecided. Otherwise only the fast
 /// calls would count, and an overload would seem to ease at the end of each run.
-const UNDECIDED: u64 = 20;
+const MIN_CALLS_PER_UNDECIDED: u64 = 20;
 
 /// A call at a client, or a request at a server.
 #[derive(Clone, Copy)]
@@ -305,7 +305,7 @@ impl Tally {
             && sample.example.is_some_and(|call| call.to == now);
         self.windows.len() > 1
             && self.query.quantity != Quantity::Undecided
-            && (sample.undecided * UNDECIDED > sample.begun || sample.undecided > 0 && is_age)
+            && (sample.undecided * MIN_CALLS_PER_UNDECIDED > sample.begun || sample.undecided > 0 && is_age)
     }
 
     /// `among` is the denominator for shares and per-call means.

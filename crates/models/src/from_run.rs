@@ -58,12 +58,12 @@ pub struct Capabilities {
     pub grows: bool,
 }
 
-fn searchable() -> impl Iterator<Item = (&'static Model, &'static ScenarioSearch)> {
+fn searchable_models() -> impl Iterator<Item = (&'static Model, &'static ScenarioSearch)> {
     all().iter().filter_map(|model| Some((model, model.of_runs.as_ref()?)))
 }
 
 fn find(protocol: &str) -> Option<(&'static Model, &'static ScenarioSearch)> {
-    searchable().find(|(model, _)| model.name == protocol)
+    searchable_models().find(|(model, _)| model.name == protocol)
 }
 
 /// Returns a protocol's search options, or `None` if its scenarios cannot be explored.
@@ -135,7 +135,7 @@ pub fn assumes_synchrony(protocol: &str) -> bool {
 }
 
 /// Three servers are enough to expose most bugs.
-const FEW: u16 = 3;
+const MAX_SERVERS: u16 = 3;
 
 /// Reduces a scenario to its first client and at most three servers, so that it can be explored completely.
 pub fn few(scenario: &Scenario) -> Scenario {
@@ -144,7 +144,7 @@ pub fn few(scenario: &Scenario) -> Scenario {
         workload: scenario.workload.clone(),
         seed: scenario.seed,
         until: scenario.until,
-        ..Scenario::new(&scenario.protocol, scenario.nodes.min(FEW))
+        ..Scenario::new(&scenario.protocol, scenario.nodes.min(MAX_SERVERS))
     };
     // Drop the given initial state: with fewer servers, its majorities would be different.
     if few.nodes < scenario.nodes && Given::of(scenario).is_some() {
@@ -178,7 +178,7 @@ pub fn ask_synchronous(scenario: &Scenario, question: &RunQuestion) -> Result<Qu
 
 fn query(scenario: &Scenario, question: &RunQuestion, is_synchronous: bool) -> Result<Query, String> {
     let Some((_, of_runs)) = find(&scenario.protocol) else {
-        let names: Vec<&str> = searchable().map(|(model, _)| model.name).collect();
+        let names: Vec<&str> = searchable_models().map(|(model, _)| model.name).collect();
         return Err(format!("{} cannot be explored. The models are {}", scenario.protocol, names.join(", ")));
     };
     if scenario.params.contains_key(TRANSPORT) {

@@ -63,19 +63,19 @@ const BLANK: PreparedState = PreparedState {
     switches: &[],
 };
 /// The defaults for Raft's prepared states. `noop` is off, because the leaders in the paper's figures append no no-op.
-const RAFT: PreparedState = PreparedState {
+const RAFT_DEFAULTS: PreparedState = PreparedState {
     protocol: "raft",
     fields: &["log", "term", "vote", "role", "commit"],
     switches: &[("noop", false)],
     ..BLANK
 };
-const PAXOS: PreparedState = PreparedState {
+const PAXOS_DEFAULTS: PreparedState = PreparedState {
     protocol: "paxos",
     fields: &["promised", "accepted"],
     call: Some(("propose milk", E)),
     ..BLANK
 };
-const COMMIT: PreparedState = PreparedState {
+const TWO_PHASE_COMMIT_DEFAULTS: PreparedState = PreparedState {
     protocol: "2pc",
     fields: &["log"],
     down: Some(A),
@@ -98,57 +98,57 @@ pub const PREPARED_STATES: &[PreparedState] = &[
             &["1 1 1 2 2 2 3 3 3 3 3"],
         ],
         call: Some(("put x 1", A)),
-        ..RAFT
+        ..RAFT_DEFAULTS
     },
     PreparedState {
         title: "Figure 8 (a)",
         question: "From the Raft paper, with A to E for S1 to S5: A leads term 2, and has copied entry 2 only to B. Who can be elected if A crashes?",
         servers: &[&["1 2", "2", "A", "leader", "1"], &["1 2"], &["1"], &["1"], &["1"]],
-        ..RAFT
+        ..RAFT_DEFAULTS
     },
     PreparedState {
         title: "Figure 8 (b)",
         question: "A has crashed. E has won term 3 with the votes of C and D, and has accepted a different entry 2. Can A's entry still win?",
         servers: &[&["1 2", "2"], &["1 2", "2"], &["1"], &["1"], &["1 3", "3", "E", "leader", "1"]],
         down: Some(A),
-        ..RAFT
+        ..RAFT_DEFAULTS
     },
     PreparedState {
         title: "Figure 8 (c)",
         question: "E has crashed, A leads term 4, and a majority stores A's entry 2. Is that entry committed? If E can be elected, it overwrites the entry, as in (d).",
         servers: &[&["1 2 4", "4", "A", "leader", "1"], &["1 2"], &["1 2"], &["1"], &["1 3", "3"]],
         down: Some(E),
-        ..RAFT
+        ..RAFT_DEFAULTS
     },
     PreparedState {
         title: "Figure 8 (e)",
         question: "A has copied an entry of its own term to a majority, which commits entry 2 as well. Can E still be elected?",
         servers: &[&["1 2 4", "4", "A", "leader", "3"], &["1 2 4"], &["1 2 4"], &["1"], &["1 3", "3"]],
         down: Some(E),
-        ..RAFT
+        ..RAFT_DEFAULTS
     },
     PreparedState {
         title: "Three have accepted",
         question: "Three of five acceptors have accepted tea in one ballot, but nobody knows that yet. A client asks E for milk. Which value will E propose?",
         servers: &[&["1.A", "tea 1.A"], &["1.A", "tea 1.A"], &["1.A", "tea 1.A"], &["none"], &["none"]],
-        ..PAXOS
+        ..PAXOS_DEFAULTS
     },
     PreparedState {
         title: "Two values, no majority",
         question: "A has accepted tea, and B coffee. A client asks E for milk. Which promises must reach E first for each of the three values to win?",
         servers: &[&["1.A", "tea 1.A"], &["2.B", "coffee 2.B"], &["2.B"], &["2.B"], &["2.B"]],
-        ..PAXOS
+        ..PAXOS_DEFAULTS
     },
     PreparedState {
         title: "All are uncertain",
         question: "Both participants have voted yes, and the coordinator is down. They may ask each other. Can they decide?",
         servers: &[&["start-2pc t1, commit t1"], &["yes t1"], &["yes t1"]],
-        ..COMMIT
+        ..TWO_PHASE_COMMIT_DEFAULTS
     },
     PreparedState {
         title: "One knows the decision",
         question: "The coordinator is down, and only B has heard its decision. The participants may ask each other. Can C decide?",
         servers: &[&["start-2pc t1, commit t1"], &["yes t1, commit t1"], &["yes t1"]],
-        ..COMMIT
+        ..TWO_PHASE_COMMIT_DEFAULTS
     },
 ];

@@ -75,9 +75,9 @@ fn usual(entry: &ProtocolEntry, nodes: Option<u16>, base: Option<&Scenario>) -> 
     let settings = || entry.opens_with().iter().filter_map(|setting| setting.split_once('='));
     let nodes = nodes.or_else(|| settings().find(|(key, _)| *key == "nodes")?.1.parse().ok());
     let mut scenario = Scenario { protocol: entry.name.to_owned(), ..(entry.scenario)(nodes) };
-    scenario
-        .params
-        .extend(settings().filter_map(|(key, text)| Some((key.strip_prefix("p.")?.to_owned(), value(text)))));
+    scenario.params.extend(
+        settings().filter_map(|(key, text)| Some((key.strip_prefix("p.")?.to_owned(), parse_value(text)))),
+    );
     (entry.fit)(&mut scenario);
     with_tidy_network(bare(scenario), entry)
 }
@@ -117,7 +117,7 @@ pub(crate) fn read<'a>(
     let nodes = counts.last().and_then(|it| server_count(it)).transpose()?;
 
     let mut scenario = usual(entry, nodes, base);
-    others.into_iter().try_for_each(|setting| set(&mut scenario, setting))?;
+    others.into_iter().try_for_each(|setting| apply_setting(&mut scenario, setting))?;
     (entry.fit)(&mut scenario);
     if nodes.is_some_and(|nodes| nodes != scenario.nodes) {
         return Err(format!("with these parameters, {} has {} servers", entry.name, scenario.nodes));
@@ -134,7 +134,7 @@ fn server_count(setting: &str) -> Option<Result<u16, String>> {
     Some(count.ok_or_else(|| format!("a run has 1 to {MAX_SERVERS} servers, not {}", quoted(number))))
 }
 
-fn set(scenario: &mut Scenario, setting: &str) -> Result<(), String> {
+fn apply_setting(scenario: &mut Scenario, setting: &str) -> Result<(), String> {
     let (key, text) = setting.split_once('=').or(setting.split_once(' ')).unwrap_or((setting, "true"));
     let (key, text) = if key.parse::<u64>().is_ok() { (text, key) } else { (key, text.trim()) };
     match key.trim().to_ascii_lowercase().as_str() {
@@ -144,13 +144,13 @@ fn set(scenario: &mut Scenario, setting: &str) -> Result<(), String> {
             scenario.seed =
                 text.parse().map_err(|_| format!("a seed is a whole number, not {}", quoted(text)))?
         }
-        name => drop(scenario.params.insert(name.replace([' ', '-'], "_"), value(text))),
+        name => drop(scenario.params.insert(name.replace([' ', '-'], "_"), parse_value(text))),
     }
     Ok(())
 }
 
 /// JSON, a time with its unit, or a word.
-fn value(text: &str) -> Value {
+fn parse_value(text: &str) -> Value {
     let word = text.to_ascii_lowercase();
     let json = serde_json::from_str(text).or_else(|_| serde_json::from_str(&word)).ok();
     json.or_else(|| Some(duration(text).ok()?.0.into())).unwrap_or(Value::String(word))
@@ -174,7 +174,7 @@ pub(crate) fn write(scenario: &Scenario, entry: &ProtocolEntry) -> String {
     {
         let text = match (own.as_u64(), own.as_str()) {
             (Some(ns), _) if entry.durations().contains(&name.as_str()) => exact(Ns(ns)),
-            (_, Some(word)) if value(word) == *own && letters(word) == word.replace('-', "") => {
+            (_, Some(word)) if parse_value(word) == *own && letters(word) == word.replace('-', "") => {
                 word.to_owned()
             }
             _ => own.to_string(),

@@ -52,7 +52,7 @@ pub(crate) const NAMES: [&str; 30] = [
 ];
 
 /// The fuel that a message, a timer or a note costs. They cost extra because the engine stores each for the whole run.
-const EFFECT: usize = 40;
+const FUEL_PER_EFFECT: usize = 40;
 const MAX_DECLARED: usize = 100;
 /// The maximum number of `if` conditions that a step reports when it is replayed to explain it to the reader.
 const MAX_CONDITIONS: usize = 300;
@@ -212,7 +212,7 @@ impl<'a, 'c> Api<'a, 'c> {
     }
 
     fn emit(&mut self, heap: &mut Heap, function: &str, receivers: &[NodeId], msg: &Msg) -> Result<()> {
-        heap.burn(EFFECT * receivers.len())?;
+        heap.burn(FUEL_PER_EFFECT * receivers.len())?;
         self.write_disk(heap)?;
         self.declare_headlines();
         if let Some(ctx) = self.ctx(function)? {
@@ -272,7 +272,7 @@ impl<'a, 'c> Api<'a, 'c> {
         if most < least {
             return refuse("a timer's longest delay must not be below its shortest");
         }
-        heap.burn(EFFECT)?;
+        heap.burn(FUEL_PER_EFFECT)?;
         self.ctx("setTimer")
             .map(|ctx| ctx.into_iter().for_each(|ctx| ctx.set_timer(timer.clone(), least, most)))
     }
@@ -381,7 +381,7 @@ impl<'a, 'c> Api<'a, 'c> {
     }
 
     fn note(&mut self, heap: &mut Heap, values: &[Value]) -> Result<()> {
-        heap.burn(EFFECT * values.len().max(1) / 2)?;
+        heap.burn(FUEL_PER_EFFECT * values.len().max(1) / 2)?;
         if let Effects::Real(ctx) = &mut self.effects {
             ctx.note(|| {
                 values.iter().map(|value| heap.show_bare(value, 1_000)).collect::<Vec<_>>().join(" ")
@@ -391,7 +391,7 @@ impl<'a, 'c> Api<'a, 'c> {
     }
 
     fn headline(&mut self, heap: &mut Heap, function: &str, arguments: [&Value; 3]) -> Result<()> {
-        heap.burn(EFFECT / 2)?;
+        heap.burn(FUEL_PER_EFFECT / 2)?;
         self.ctx(function)?;
         self.headlines.push(Headline::read(heap, function, arguments)?);
         self.has_called_toward |= function == "toward";
@@ -427,7 +427,7 @@ impl<'a, 'c> Api<'a, 'c> {
             "protocol" => return self.declarations(function)?.settings.read(heap, first),
             "cancelTimer" => {
                 let timer = name(heap, function, first)?;
-                heap.burn(EFFECT)?;
+                heap.burn(FUEL_PER_EFFECT)?;
                 return self
                     .ctx(function)
                     .map(|ctx| ctx.into_iter().for_each(|ctx| ctx.cancel(timer.clone())));

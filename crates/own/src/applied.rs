@@ -18,10 +18,10 @@ use crate::system::Snapshot;
 use crate::watch::mistake;
 
 pub(crate) const SAME_ENTRIES: &str = "state machine safety";
-const FUNCTION: &str = "reportApplied";
+const REPORT_FUNCTION_NAME: &str = "reportApplied";
 
 /// The maximum number of characters of an entry to quote in a violation's message.
-const SHOWN: usize = 120;
+const MAX_QUOTED_CHARS: usize = 120;
 
 /// The applied entries that one server's `reportApplied` function has returned.
 #[derive(Default)]
@@ -59,12 +59,12 @@ impl Entries {
     }
 }
 
-fn clause(server: NodeId, place: usize, entry: &str) -> String {
-    format!("{server} has applied {} as entry {}", shorten(entry, SHOWN), place + 1)
+fn describe_applied_entry(server: NodeId, place: usize, entry: &str) -> String {
+    format!("{server} has applied {} as entry {}", shorten(entry, MAX_QUOTED_CHARS), place + 1)
 }
 
 /// Returns a violation's message if a server's list of applied entries has become shorter.
-fn shrinkage(server: NodeId, before: usize, after: usize) -> Option<String> {
+fn shrinkage_violation(server: NodeId, before: usize, after: usize) -> Option<String> {
     (after < before).then(|| {
         format!("{server} loses an entry that it has applied: its list shrinks from {before} to {after}.")
     })
@@ -83,11 +83,13 @@ impl Own {
         disk: &Disk,
         earlier: &[Option<u64>],
     ) -> std::result::Result<Entries, String> {
-        let Some(slot) = server.slot(Purpose::Applied, FUNCTION).filter(|_| server.failure.is_none()) else {
+        let Some(slot) =
+            server.slot(Purpose::Applied, REPORT_FUNCTION_NAME).filter(|_| server.failure.is_none())
+        else {
             return Ok(Entries::default());
         };
         let entries = self.script.observe(
-            (&self.world, Some(server.me), FUNCTION),
+            (&self.world, Some(server.me), REPORT_FUNCTION_NAME),
             (server, &disk.stored),
             |machine| {
                 let report = machine.call_slot(slot, &[])?;
@@ -106,7 +108,7 @@ impl Own {
         let milestone = |(place, entry): (usize, String)| Milestone {
             property: SAME_ENTRIES,
             about: place as u64,
-            text: clause(server.me, place, &entry),
+            text: describe_applied_entry(server.me, place, &entry),
             is: Value::text(entry).summary().hash,
         };
         Ok(self.applied(server, disk, &[])?.fresh.into_iter().map(milestone).collect())
@@ -119,7 +121,7 @@ impl Own {
         }
         let earlier = self.applied(before.0, before.1, &[]).ok()?.hashes;
         let later = self.applied(after.0, after.1, &earlier).ok()?.hashes;
-        shrinkage(after.0.me, earlier.len(), later.len())
+        shrinkage_violation(after.0.me, earlier.len(), later.len())
     }
 }
 
@@ -153,16 +155,20 @@ impl SameEntries {
                 continue;
             };
             if *first != entry {
-                let shown = shorten(&entry, SHOWN);
+                let shown = shorten(&entry, MAX_QUOTED_CHARS);
                 let sentence = if place < earlier.len() {
-                    format!("{}, but changes it to {shown}.", clause(server.me, place, first))
+                    format!("{}, but changes it to {shown}.", describe_applied_entry(server.me, place, first))
                 } else {
-                    format!("{}, but {} applies {shown} there.", clause(since.node, place, first), server.me)
+                    format!(
+                        "{}, but {} applies {shown} there.",
+                        describe_applied_entry(since.node, place, first),
+                        server.me
+                    )
                 };
                 return Some((sentence, Some(*since)));
             }
         }
-        if let Some(sentence) = shrinkage(server.me, earlier.len(), hashes.len()) {
+        if let Some(sentence) = shrinkage_violation(server.me, earlier.len(), hashes.len()) {
             return Some((sentence, Some(self.first[hashes.len()].1)));
         }
 

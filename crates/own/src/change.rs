@@ -15,7 +15,7 @@ use crate::server::Script;
 /// The search looks back over at most this many of the server's events.
 const SEARCHED_EVENTS: u32 = 5_000;
 /// The most bytes of one value's text that are compared. `MAX_COMPARED` limits the total for one search.
-const COMPARED: usize = 200_000;
+const MAX_VALUE_TEXT_BYTES: usize = 200_000;
 const MAX_COMPARED: usize = 50_000_000;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -123,7 +123,7 @@ impl Probe {
             return false;
         }
 
-        let text = heap.show(value, COMPARED);
+        let text = heap.show(value, MAX_VALUE_TEXT_BYTES);
         self.compared += text.len();
         let has_changed = hashes.is_some() || self.value.as_ref().is_none_or(|(_, old)| *old != text);
         self.value = Some((hash, text));

@@ -15,11 +15,11 @@ pub(crate) const NO_ANSWER: &str = "no answer";
 pub(crate) const REFUSED: &str = "refused";
 
 /// The time after which a client gives up a call.
-const PATIENCE: Ns = Ns::s(1);
-/// With `retries`: the time after which a client repeats an unanswered call. `PAUSE` is its wait after a refusal that
+const CALL_TIMEOUT: Ns = Ns::s(1);
+/// With `retries`: the time after which a client repeats an unanswered call. `PAUSE_AFTER_REFUSAL` is its wait after a refusal that
 /// names no other server to try.
-const RETRY: Ns = Ns::ms(300);
-const PAUSE: Ns = Ns::ms(50);
+const RETRY_TIMEOUT: Ns = Ns::ms(300);
+const PAUSE_AFTER_REFUSAL: Ns = Ns::ms(50);
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Ret {
@@ -69,7 +69,7 @@ impl Caller<Own> for Client {
 
     fn timeout(own: &Own, ctx: &Ctx<'_, Own>) -> Timeout<EcoString> {
         let settings = &own.rules().settings;
-        let wait = settings.timeout.unwrap_or(if settings.retries { RETRY } else { PATIENCE });
+        let wait = settings.timeout.unwrap_or(if settings.retries { RETRY_TIMEOUT } else { CALL_TIMEOUT });
         Timeout::new("time-out".into(), wait, Fallback::Next(ctx.server_count()))
     }
 
@@ -124,7 +124,7 @@ impl Client {
                 if Some(serial) == open && retries =>
             {
                 if from == server {
-                    self.follow_hint(own, hint, PAUSE, ctx);
+                    self.follow_hint(own, hint, PAUSE_AFTER_REFUSAL, ctx);
                 }
             }
             Event::Message { from, msg: &Msg::Refusal { serial, hint } } if Some(serial) == open => {

@@ -147,7 +147,7 @@ fn texts(heap: &mut Heap, value: &Value, key: &str) -> Result<Vec<String>> {
         .map_or_else(|| refuse(format!("`{key}` must be a short string, or a short list of them")), Ok)
 }
 
-fn choose(what: &str, given: &str, known: &[&'static str]) -> Result<usize> {
+fn index_of_name(what: &str, given: &str, known: &[&'static str]) -> Result<usize> {
     let unknown = || {
         refuse(format!(
             "there is no {what} `{given}`{}. There are: {}",
@@ -164,7 +164,7 @@ impl Settings {
             return refuse("`protocol` takes an object, as in `protocol({ servers: 3 })`");
         }
         for (key, value) in heap.entries(settings)? {
-            let key = SETTINGS[choose("setting", &heap.show_bare(&key, 40), &SETTINGS)?];
+            let key = SETTINGS[index_of_name("setting", &heap.show_bare(&key, 40), &SETTINGS)?];
             let whole = |least: u16, most: u16| match value
                 .as_index()
                 .and_then(|number| u16::try_from(number).ok())
@@ -196,15 +196,17 @@ impl Settings {
                 "survivors" => self.hunted.binds_survivors = value.is_truthy(),
                 "quiet" => self.hunted.falls_quiet = value.is_truthy(),
                 "promises" => {
-                    let promise =
-                        |name: &String| choose("promise", name, &PROMISES).map(|place| PROMISES[place]);
+                    let promise = |name: &String| {
+                        index_of_name("promise", name, &PROMISES).map(|place| PROMISES[place])
+                    };
                     self.promises = texts(heap, &value, key)?.iter().map(promise).collect::<Result<_>>()?;
                 }
                 _ => {
                     self.faults = Hazards::NONE;
                     for name in texts(heap, &value, key)? {
-                        self.faults =
-                            self.faults.with(FAULTS[choose("fault", &name, &FAULTS.map(|fault| fault.0))?].1);
+                        self.faults = self
+                            .faults
+                            .with(FAULTS[index_of_name("fault", &name, &FAULTS.map(|fault| fault.0))?].1);
                     }
                 }
             }

@@ -9,7 +9,7 @@ use crate::protocol::{Own, State};
 use crate::system::Snapshot;
 
 /// The maximum number of keys in a ring, and of vertices in a tree.
-const MOST: usize = 64;
+const MAX_ITEMS: usize = 64;
 
 pub(crate) fn kind(own: &Own) -> Option<Kind> {
     own.script
@@ -34,7 +34,7 @@ pub(crate) fn illustrate(own: &Own, run: &Replay<'_, Own>) -> Option<Illustratio
         } else {
             Form::Tree(tree(heap, &value)?)
         };
-        Ok(Illustration { form, sentence: text(heap, &value, "sentence", 300)? })
+        Ok(Illustration { form, sentence: text_field(heap, &value, "sentence", 300)? })
     });
     Some(drawn.unwrap_or_else(|problem| Illustration {
         form: Form::Tree(Vec::new()),
@@ -42,14 +42,18 @@ pub(crate) fn illustrate(own: &Own, run: &Replay<'_, Own>) -> Option<Illustratio
     }))
 }
 
-fn text(heap: &mut Heap, object: &Value, name: &str, limit: usize) -> Result<String> {
+fn text_field(heap: &mut Heap, object: &Value, name: &str, limit: usize) -> Result<String> {
     heap.field(object, name)
         .map(|value| if value.is_nullish() { String::new() } else { heap.show_bare(&value, limit) })
 }
 
 fn entries(heap: &mut Heap, object: &Value, name: &str) -> Result<Vec<(Value, Value)>> {
     let entries = heap.field(object, name).and_then(|table| heap.entries(&table))?;
-    if entries.len() > MOST { refuse(format!("`{name}` may have {MOST} entries")) } else { Ok(entries) }
+    if entries.len() > MAX_ITEMS {
+        refuse(format!("`{name}` may have {MAX_ITEMS} entries"))
+    } else {
+        Ok(entries)
+    }
 }
 
 fn ring(heap: &mut Heap, value: &Value, servers: u16) -> Result<Ring> {
@@ -98,8 +102,8 @@ fn ring(heap: &mut Heap, value: &Value, servers: u16) -> Result<Ring> {
 /// been listed yet becomes a root.
 fn tree(heap: &mut Heap, value: &Value) -> Result<Vec<Vertex>> {
     let given = heap.field(value, "vertices").and_then(|vertices| heap.spread(&vertices))?;
-    if given.len() > MOST {
-        return refuse(format!("a tree may have {MOST} vertices"));
+    if given.len() > MAX_ITEMS {
+        return refuse(format!("a tree may have {MAX_ITEMS} vertices"));
     }
     let (mut vertices, mut ids) = (Vec::<Vertex>::new(), Vec::<Value>::new());
     for vertex in &given {
@@ -113,8 +117,8 @@ fn tree(heap: &mut Heap, value: &Value) -> Result<Vec<Vertex>> {
         };
         let level = parent.map_or(0, |parent| vertices[parent].level + 1);
         vertices.push(Vertex {
-            label: text(heap, vertex, "label", 24)?,
-            note: text(heap, vertex, "note", 24)?,
+            label: text_field(heap, vertex, "label", 24)?,
+            note: text_field(heap, vertex, "note", 24)?,
             level,
             tone,
             ..Vertex::default()

@@ -11,12 +11,12 @@ use ecow::EcoString;
 
 /// The longest name, in bytes.
 pub(crate) const LONGEST: usize = 80;
-const MOST: usize = 50_000;
+const MAX_POOL_SIZE: usize = 50_000;
 
 /// Returns the pool's copy of `item`, or `None` if the pool is full.
-fn pooled<T: Ord + ?Sized>(pool: &Mutex<BTreeSet<&'static T>>, item: Box<T>) -> Option<&'static T> {
+fn intern_in_pool<T: Ord + ?Sized>(pool: &Mutex<BTreeSet<&'static T>>, item: Box<T>) -> Option<&'static T> {
     let mut pool = pool.lock().unwrap_or_else(PoisonError::into_inner);
-    if !pool.contains(&*item) && pool.len() < MOST {
+    if !pool.contains(&*item) && pool.len() < MAX_POOL_SIZE {
         let kept: &'static T = Box::leak(item);
         pool.insert(kept);
         return Some(kept);
@@ -26,12 +26,12 @@ fn pooled<T: Ord + ?Sized>(pool: &Mutex<BTreeSet<&'static T>>, item: Box<T>) -> 
 
 pub(crate) fn lasting(name: &str) -> &'static str {
     static NAMES: Mutex<BTreeSet<&'static str>> = Mutex::new(BTreeSet::new());
-    pooled(&NAMES, crate::js::shorten(name, 2 * LONGEST).into()).unwrap_or("…")
+    intern_in_pool(&NAMES, crate::js::shorten(name, 2 * LONGEST).into()).unwrap_or("…")
 }
 
 pub(crate) fn lasting_list(names: Vec<&'static str>) -> &'static [&'static str] {
     static LISTS: Mutex<BTreeSet<&'static [&'static str]>> = Mutex::new(BTreeSet::new());
-    pooled(&LISTS, names.into()).unwrap_or_default()
+    intern_in_pool(&LISTS, names.into()).unwrap_or_default()
 }
 
 /// The strings and identifiers in one program's source. Each enters the pool when it is first needed.

@@ -20,7 +20,7 @@ use crate::watch::{NO_EXCEPTION, exception};
 
 /// Leaves the clients' time-outs out of the search. A client that gives up learns nothing, and each time-out would
 /// multiply the states.
-const PATIENT: Narrowed<Own> = Narrowed {
+const NO_CLIENT_TIMEOUTS: Narrowed<Own> = Narrowed {
     words: "clients never time out",
     fires: |_, me, _, _| !me.is_client(),
     arrives: |_, _, _, _| true,
@@ -46,11 +46,11 @@ pub fn assumptions(source: &str) -> &'static str {
     if Program::parse(source).is_ok_and(|program| program.uses_builtin("Math.random")) {
         "clients never time out, and Math.random() is 1/8, 3/8, 5/8 or 7/8"
     } else {
-        PATIENT.words
+        NO_CLIENT_TIMEOUTS.words
     }
 }
 
-fn store(contents: &mut Contents, op: &Op) -> EcoString {
+fn apply_to_store(contents: &mut Contents, op: &Op) -> EcoString {
     let current = |key: &str| contents.get(key).map_or("nil", String::as_str);
     let (key, value) = match op.0.split(' ').collect::<Vec<_>>()[..] {
         ["put", key, value] => (key, value),
@@ -73,7 +73,7 @@ impl Searched for Own {
                 let own: Own = validate::protocol(scenario)?;
                 let watches_applied = own.watches_applied();
 
-                let mut model = AnyModel::new(own, scenario.node_set(), Some(PATIENT), runs);
+                let mut model = AnyModel::new(own, scenario.node_set(), Some(NO_CLIENT_TIMEOUTS), runs);
                 if !watches_applied {
                     model.skip_between();
                 }
@@ -88,7 +88,7 @@ impl Searched for Own {
                 params,
                 3,
                 &[vec!["put x 1".to_owned()], vec!["get x".to_owned()]],
-                Some(PATIENT),
+                Some(NO_CLIENT_TIMEOUTS),
             )
         })
     };
@@ -98,7 +98,7 @@ impl Explored for Own {
     const PROPERTIES: &'static [&'static str] = &[NO_EXCEPTION];
     const LOOKS_AT_ALL: bool = true;
     const LOOKS_BETWEEN: bool = true;
-    const OBJECT: Option<Object<Own>> = Some(|contents, op| Ret::Reply(store(contents, op)));
+    const OBJECT: Option<Object<Own>> = Some(|contents, op| Ret::Reply(apply_to_store(contents, op)));
 
     fn milestones(&self, _: NodeId, local: &Local<Own>) -> Vec<Milestone> {
         let Some(server) = local.state.as_ref().and_then(State::server) else { return Vec::new() };

@@ -15,9 +15,9 @@ use crate::protocol::{Msg, Own, World};
 use crate::quorums::Quorums;
 
 /// A server's lane is drawn as a thick line while it has one of these roles.
-const LEADING: [&str; 5] = ["leader", "primary", "coordinator", "master", "sequencer"];
+const LEADER_ROLES: [&str; 5] = ["leader", "primary", "coordinator", "master", "sequencer"];
 
-const PLAIN: Status = Status { role: "node", weight: Weight::Thin, epoch: None };
+const DEFAULT_STATUS: Status = Status { role: "node", weight: Weight::Thin, epoch: None };
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Server {
@@ -46,7 +46,11 @@ pub(crate) struct Script {
 
 impl Server {
     fn failed(self, problem: Problem) -> Server {
-        Server { status: Status { role: "failed", ..PLAIN }, failure: Some(Arc::new(problem)), ..self }
+        Server {
+            status: Status { role: "failed", ..DEFAULT_STATUS },
+            failure: Some(Arc::new(problem)),
+            ..self
+        }
     }
 
     /// Returns the graph into which the references in `values` point.
@@ -130,7 +134,7 @@ impl Script {
             me: NodeId::server(0),
             values: [].into(),
             declared: [].into(),
-            status: PLAIN,
+            status: DEFAULT_STATUS,
             failure: None,
             shared: None,
             quorums: Quorums::default(),
@@ -163,7 +167,7 @@ impl Script {
             me,
             values: vec![Value::Hole; values.len()].into(),
             declared: declared.into(),
-            status: PLAIN,
+            status: DEFAULT_STATUS,
             failure: None,
             shared: None,
             quorums: Quorums::default(),
@@ -294,7 +298,7 @@ impl Script {
                 ));
             };
             let weight = match name {
-                _ if LEADING.iter().any(|role| role.eq_ignore_ascii_case(name)) => Weight::Thick,
+                _ if LEADER_ROLES.iter().any(|role| role.eq_ignore_ascii_case(name)) => Weight::Thick,
                 _ if name.eq_ignore_ascii_case(Status::CANDIDATE) => Weight::Dashed,
                 _ => Weight::Thin,
             };

@@ -16,18 +16,18 @@ use crate::names::lasting;
 use crate::protocol::{Disk, Msg, Own, State};
 use crate::server::Server;
 
-/// The maximum lengths, in characters, of a field's value (`FIELD`), an item of a picture (`ITEM`) and a message's
-/// label (`LABEL`).
-const FIELD: usize = 200;
-const ITEM: usize = 24;
-const LABEL: usize = 32;
+/// The maximum lengths, in characters, of a field's value (`MAX_FIELD_CHARS`), an item of a picture (`MAX_ITEM_CHARS`) and a message's
+/// label (`MAX_LABEL_CHARS`).
+const MAX_FIELD_CHARS: usize = 200;
+const MAX_ITEM_CHARS: usize = 24;
+const MAX_LABEL_CHARS: usize = 32;
 const MAX_FIELDS: usize = 100;
 const MAX_WAITING: usize = 8;
 /// The maximum number of items in a picture. A larger set ends in "N more", and a longer log shows only its last
 /// entries.
 const MAX_ITEMS: usize = 24;
 /// The fields of a message or a log entry that set its colour.
-const EPOCHS: [&str; 5] = ["term", "ballot", "epoch", "view", "round"];
+const EPOCH_FIELDS: [&str; 5] = ["term", "ballot", "epoch", "view", "round"];
 
 /// The name of the field that shows a server's answer to the call that the setting `converges` names.
 pub(crate) fn answer_field(own: &Own) -> Option<String> {
@@ -35,12 +35,17 @@ pub(crate) fn answer_field(own: &Own) -> Option<String> {
 }
 
 /// Shortens a long text and appends its hash, so that different texts stay different.
-fn digest(text: &str) -> String {
-    let short = shorten(text, FIELD);
+fn shorten_with_hash(text: &str) -> String {
+    let short = shorten(text, MAX_FIELD_CHARS);
     if short == text { short } else { format!("{short} #{:08x}", Value::text(text).summary().hash as u32) }
 }
 
-fn converging(own: &Own, server: &Server, disk: &Graph, name: &str) -> std::result::Result<String, Problem> {
+fn converging_value(
+    own: &Own,
+    server: &Server,
+    disk: &Graph,
+    name: &str,
+) -> std::result::Result<String, Problem> {
     let Some(slot) = server.slot(Purpose::Converge, name) else { return Ok(String::new()) };
     own.script.observe((&own.world, Some(server.me), "converge"), (server, disk), |machine| {
         machine.call_slot(slot, &[]).and_then(|value| machine.heap.words(&value))
@@ -71,7 +76,7 @@ pub(crate) fn view(own: &Own, state: &State, disk: &Disk) -> View {
                     names
                         .into_iter()
                         .zip(&entries)
-                        .map(|(name, (_, value))| (name, heap.show(value, FIELD), true)),
+                        .map(|(name, (_, value))| (name, heap.show(value, MAX_FIELD_CHARS), true)),
                 );
                 continue;
             }
@@ -79,7 +84,7 @@ pub(crate) fn view(own: &Own, state: &State, disk: &Disk) -> View {
         if !value.is_hole() && (!heap.is_function(value) || heap.has_static_fields(value)) {
             let is_on_disk = matches!(value, Value::Shared(number) if *number < graph.on_disk);
             let is_durable = heap.is_disk(value) || (is_on_disk && !global.is_assigned);
-            fields.push((lasting(global.name), heap.show(value, FIELD), is_durable));
+            fields.push((lasting(global.name), heap.show(value, MAX_FIELD_CHARS), is_durable));
         }
     }
 
@@ -97,15 +102,15 @@ pub(crate) fn view(own: &Own, state: &State, disk: &Disk) -> View {
     fields.retain(|field| !own.watched(Purpose::Converge).any(|name| name == field.0));
     view.fields.extend(fields.into_iter().map(|(name, value, durable)| Field { name, value, durable }));
     for name in own.watched(Purpose::Converge) {
-        let text = converging(own, server, &disk.stored, name)
+        let text = converging_value(own, server, &disk.stored, name)
             .unwrap_or_else(|problem| format!("error at {}, {problem}", server.me));
-        view = view.field(lasting(name), digest(&text));
+        view = view.field(lasting(name), shorten_with_hash(&text));
     }
     if let Some((name, call)) = answer_field(own).zip(own.rules().settings.converges.as_ref()) {
         let answer = own.script.would_answer(&own.world, server, &disk.stored, call);
         view = view.field(
             lasting(&name),
-            digest(&answer.unwrap_or_else(|| format!("none at once from {}", server.me))),
+            shorten_with_hash(&answer.unwrap_or_else(|| format!("none at once from {}", server.me))),
         );
     }
     view
@@ -118,7 +123,7 @@ pub(crate) fn try_pictures(own: &Own) -> std::result::Result<(), Problem> {
     server
         .all(Purpose::Picture)
         .try_for_each(|declared| picture(own, server, disk, &declared.name).map(drop))?;
-    own.watched(Purpose::Converge).try_for_each(|name| converging(own, server, disk, name).map(drop))
+    own.watched(Purpose::Converge).try_for_each(|name| converging_value(own, server, disk, name).map(drop))
 }
 
 /// Returns a server's pictures. For a server that is down, returns only those whose function reads the disk.
@@ -162,18 +167,18 @@ fn picture(
 }
 
 fn epoch(heap: &mut Heap, value: &Value) -> Option<u64> {
-    EPOCHS.iter().find_map(|name| heap.field(value, name).ok()?.as_index()).map(|epoch| epoch as u64)
+    EPOCH_FIELDS.iter().find_map(|name| heap.field(value, name).ok()?.as_index()).map(|epoch| epoch as u64)
 }
 
-/// Formats a value briefly. For an object, lists only its fields' values, and omits the fields named in `EPOCHS`.
-fn brief(heap: &mut Heap, value: &Value, limit: usize) -> Result<String> {
+/// Formats a value briefly. For an object, lists only its fields' values, and omits the fields named in `EPOCH_FIELDS`.
+fn format_briefly(heap: &mut Heap, value: &Value, limit: usize) -> Result<String> {
     if heap.kind(value) != Some(Kind::Object) {
         return Ok(heap.show_bare(value, limit));
     }
     let entries = heap
         .entries(value)?
         .into_iter()
-        .filter(|(key, _)| !EPOCHS.iter().any(|&name| key.as_text() == Some(name)));
+        .filter(|(key, _)| !EPOCH_FIELDS.iter().any(|&name| key.as_text() == Some(name)));
     Ok(shorten(
         &entries.take(limit).map(|(_, value)| heap.show_bare(&value, limit)).collect::<Vec<_>>().join(" "),
         limit,
@@ -200,42 +205,48 @@ fn picture_of(
     } else {
         version
     };
-    let picture = match (heap.kind(value), have.zip(need.as_index()), timer.as_text()) {
-        _ if value.is_nullish() || inner.is(&Value::Null) => return Ok(None),
-        (None, ..) => Picture::value(name, Item::new(heap.show_bare(value, ITEM))),
-        (Some(Kind::Array), ..) => log_picture(heap, name, value, usize::MAX)?,
-        (_, Some((have, need)), _) => {
-            let of = of.as_index().or(voters).map_or(0, |voters| voters.max(need).max(have));
-            Picture::count(name, have.min(99), need.min(99), of.min(99))
-        }
-        (_, _, Some(timer)) => Picture::timer(name, timer.to_owned()),
-        _ if heap.kind(&log) == Some(Kind::Array) => {
-            log_picture(heap, name, &log, committed.as_index().unwrap_or(0))?
-        }
-        _ if !inner.is_nullish() => {
-            let item = Item::new(heap.show_bare(&inner, ITEM)).standing(if tentative.is_truthy() {
-                Standing::Tentative
-            } else {
-                Standing::Firm
-            });
-            Picture::value(
-                name,
-                if version.is_nullish() { item } else { item.version(heap.show_bare(&version, ITEM)) },
-            )
-        }
-        (kind, ..) => {
-            let entries = heap.entries(value)?;
-            let text = |(key, item): &(Value, Value)| match kind {
-                Some(Kind::Set) => heap.show_bare(key, ITEM),
-                _ => format!("{}={}", heap.show_bare(key, ITEM), heap.show_bare(item, ITEM)),
-            };
-            let more = (entries.len() > MAX_ITEMS).then(|| format!("{} more", entries.len() - MAX_ITEMS));
-            return Ok(Some(Picture::set(
-                name,
-                entries.iter().take(MAX_ITEMS).map(text).chain(more).map(Item::new),
-            )));
-        }
-    };
+    let picture =
+        match (heap.kind(value), have.zip(need.as_index()), timer.as_text()) {
+            _ if value.is_nullish() || inner.is(&Value::Null) => return Ok(None),
+            (None, ..) => Picture::value(name, Item::new(heap.show_bare(value, MAX_ITEM_CHARS))),
+            (Some(Kind::Array), ..) => log_picture(heap, name, value, usize::MAX)?,
+            (_, Some((have, need)), _) => {
+                let of = of.as_index().or(voters).map_or(0, |voters| voters.max(need).max(have));
+                Picture::count(name, have.min(99), need.min(99), of.min(99))
+            }
+            (_, _, Some(timer)) => Picture::timer(name, timer.to_owned()),
+            _ if heap.kind(&log) == Some(Kind::Array) => {
+                log_picture(heap, name, &log, committed.as_index().unwrap_or(0))?
+            }
+            _ if !inner.is_nullish() => {
+                let item = Item::new(heap.show_bare(&inner, MAX_ITEM_CHARS))
+                    .standing(if tentative.is_truthy() { Standing::Tentative } else { Standing::Firm });
+                Picture::value(
+                    name,
+                    if version.is_nullish() {
+                        item
+                    } else {
+                        item.version(heap.show_bare(&version, MAX_ITEM_CHARS))
+                    },
+                )
+            }
+            (kind, ..) => {
+                let entries = heap.entries(value)?;
+                let text = |(key, item): &(Value, Value)| match kind {
+                    Some(Kind::Set) => heap.show_bare(key, MAX_ITEM_CHARS),
+                    _ => format!(
+                        "{}={}",
+                        heap.show_bare(key, MAX_ITEM_CHARS),
+                        heap.show_bare(item, MAX_ITEM_CHARS)
+                    ),
+                };
+                let more = (entries.len() > MAX_ITEMS).then(|| format!("{} more", entries.len() - MAX_ITEMS));
+                return Ok(Some(Picture::set(
+                    name,
+                    entries.iter().take(MAX_ITEMS).map(text).chain(more).map(Item::new),
+                )));
+            }
+        };
     Ok(Some(epoch(heap, value).into_iter().fold(picture, Picture::of_epoch)))
 }
 
@@ -247,7 +258,7 @@ fn log_picture(heap: &mut Heap, name: &'static str, log: &Value, committed: usiz
         items.push(LogItem {
             index: place as u64 + 1,
             epoch: epoch(heap, &entry),
-            text: brief(heap, &entry, ITEM)?,
+            text: format_briefly(heap, &entry, MAX_ITEM_CHARS)?,
             committed: place < committed,
         });
     }
@@ -257,7 +268,7 @@ fn log_picture(heap: &mut Heap, name: &'static str, log: &Value, committed: usiz
 pub(crate) fn describe(own: &Own, msg: &Msg) -> MsgView {
     let plain = |kind, label: &str, sentence| MsgView {
         kind,
-        label: shorten(label, LABEL),
+        label: shorten(label, MAX_LABEL_CHARS),
         sentence,
         epoch: None,
         routine: false,
@@ -265,7 +276,7 @@ pub(crate) fn describe(own: &Own, msg: &Msg) -> MsgView {
     let (kind, body) = match msg {
         Msg::Call { op, .. } => return plain("Call", &op.0, format!("The client calls “{op}”.")),
         Msg::Answer { text, .. } => {
-            return plain("Reply", text, format!("The server answers “{}”.", shorten(text, FIELD)));
+            return plain("Reply", text, format!("The server answers “{}”.", shorten(text, MAX_FIELD_CHARS)));
         }
         Msg::Refusal { hint: None, .. } => {
             return plain("Refusal", REFUSED, "The server refuses the call.".to_owned());
@@ -286,15 +297,15 @@ pub(crate) fn describe(own: &Own, msg: &Msg) -> MsgView {
     let request = kind.strip_suffix("Reply").filter(|_| is_reply).and_then(|kind| own.script.words.get(kind));
     let (sentence, live) = match envelope.map(|envelope| envelope.contents) {
         Some(Value::Undefined) => (kind.to_string(), Value::Undefined),
-        Some(contents) => (format!("{kind} {}", heap.show(&contents, 2 * FIELD)), contents),
-        None => (format!("{kind} {}", body.show(2 * FIELD)), live),
+        Some(contents) => (format!("{kind} {}", heap.show(&contents, 2 * MAX_FIELD_CHARS)), contents),
+        None => (format!("{kind} {}", body.show(2 * MAX_FIELD_CHARS)), live),
     };
 
     let own_label = own.script.sample.slot(Purpose::Label, kind).map(|slot| {
         let label = own.script.observe_system((&own.world, "label"), slot, &[], |machine, _| {
             let body = machine.heap.thaw(body.clone())?;
             let body = Envelope::contents(&own.script.program, &mut machine.heap, body);
-            machine.call_slot(slot, &[body]).map(|label| machine.heap.show_bare(&label, LABEL))
+            machine.call_slot(slot, &[body]).map(|label| machine.heap.show_bare(&label, MAX_LABEL_CHARS))
         });
         label.unwrap_or_else(|problem| format!("error in line {}", problem.line))
     });

@@ -37,17 +37,17 @@ pub(crate) fn fetched(protocol: &str) -> Option<&'static ProtocolEntry> {
 }
 
 /// The chunk that a scenario needs, unless it has been loaded.
-fn missing(scenario: &Scenario) -> Option<&'static Chunk> {
+fn missing_chunk(scenario: &Scenario) -> Option<&'static Chunk> {
     let is_first = scenario.protocol == Raft::NAME && !scenario.params.contains_key(TRANSPORT);
     chunk(&scenario.protocol).filter(|chunk| !is_first && chunk.here.get().is_none())
 }
 
 pub fn is_here(scenario: &Scenario) -> bool {
-    missing(scenario).is_none()
+    missing_chunk(scenario).is_none()
 }
 
 pub async fn fetch(scenario: &Scenario) -> Result<(), NotFetched> {
-    load(missing(scenario)).await
+    load(missing_chunk(scenario)).await
 }
 
 /// Fetches the code that resumes a run of Raft after an edit. Without that code, every edit recomputes the run from its

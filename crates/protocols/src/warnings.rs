@@ -10,7 +10,7 @@ use serde_json::Value;
 
 /// A time below this was probably written without its unit, and so read as nanoseconds. That does not hold for a
 /// protocol whose default network latency is this short too.
-const SHORT: Ns = Ns(10_000);
+const MIN_PLAUSIBLE_TIME: Ns = Ns(10_000);
 
 /// Returns a warning for each time that seems to lack its unit, for a network that seems to be left out, and for
 /// each `services` setting that has no effect.
@@ -25,14 +25,14 @@ pub fn warnings(scenario: &Scenario, entry: &ProtocolEntry) -> Vec<String> {
 
     let own = (entry.scenario)(None).network;
     let warnings = general_network(scenario, &own).into_iter().collect();
-    if own.latency.usual() < SHORT {
+    if own.latency.usual() < MIN_PLAUSIBLE_TIME {
         return warnings;
     }
 
     let latency = scenario.network.latency.usual();
-    let mut times = BareTimes { least_wait: latency.clamp(SHORT, Ns::ms(1)), warnings };
+    let mut times = BareTimes { least_wait: latency.clamp(MIN_PLAUSIBLE_TIME, Ns::ms(1)), warnings };
     times.check("`until`", scenario.until, times.least_wait);
-    times.check("`workload`: `every`", scenario.workload.every, SHORT.min(latency));
+    times.check("`workload`: `every`", scenario.workload.every, MIN_PLAUSIBLE_TIME.min(latency));
     // By convention, 1 ns means no latency.
     if latency > Ns(1) {
         times.check("`network`: `latency`", latency, Ns(1_000));
@@ -41,13 +41,13 @@ pub fn warnings(scenario: &Scenario, entry: &ProtocolEntry) -> Vec<String> {
     let usual = (entry.default_params)();
     for name in entry.durations() {
         let usual = usual[name].as_u64().filter(|&ns| ns > 0).map_or(Ns::NEVER, Ns);
-        times.check(&format!("`{name}`"), longest(param(name)), SHORT.min(usual));
+        times.check(&format!("`{name}`"), longest(param(name)), MIN_PLAUSIBLE_TIME.min(usual));
     }
     if scenario.protocol == Services::NAME {
         times.check_fields("`clients`: ", param("clients"), CALL);
         times.check_list("tier", param("tiers"), TIER);
         for entry in scenario.script.iter().filter(|entry| entry.at > Ns(1)) {
-            times.check(&format!("script entry {}: `at`", entry.id), entry.at, SHORT);
+            times.check(&format!("script entry {}: `at`", entry.id), entry.at, MIN_PLAUSIBLE_TIME);
         }
         times.warnings.extend(services::warnings(scenario));
     }
@@ -112,7 +112,7 @@ impl BareTimes {
                     self.check_list(&format!("{place}{item}"), &written[name], fields)
                 }
                 Kind::Time | Kind::Distribution => {
-                    let least = if name.ends_with("work") { SHORT } else { self.least_wait };
+                    let least = if name.ends_with("work") { MIN_PLAUSIBLE_TIME } else { self.least_wait };
                     self.check(&format!("{place}`{name}`"), longest(&written[name]), least);
                 }
                 _ => {}

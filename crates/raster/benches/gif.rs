@@ -16,7 +16,7 @@ use std::{env, fs};
 use lightcone_raster::Painter;
 
 /// For the comparison, one in this many frames is rendered in full.
-const SAMPLE: usize = 20;
+const FRAMES_PER_SAMPLE: usize = 20;
 /// Output pixels per SVG px.
 const DENSITY: f32 = 1.0;
 
@@ -39,7 +39,7 @@ fn main() {
         return;
     }
     let start = Instant::now();
-    let sample: Vec<&String> = svgs.iter().step_by(SAMPLE).collect();
+    let sample: Vec<&String> = svgs.iter().step_by(FRAMES_PER_SAMPLE).collect();
     sample.iter().for_each(|svg| drop(painter.png(svg, DENSITY)));
     let whole = start.elapsed().as_secs_f64() / sample.len() as f64 * svgs.len() as f64;
 

@@ -9,13 +9,13 @@ use color_quant::NeuQuant;
 use gif::{DisposalMethod, Encoder, Frame, Repeat};
 
 /// The delay of the last frame before the loop restarts, in hundredths of a second.
-const REST: u16 = 200;
+const LAST_FRAME_DELAY_CENTISECONDS: u16 = 200;
 /// The approximate number of pixels sampled to choose the palette.
 const SAMPLE_PX: usize = 200_000;
 /// The transparent palette index, used for unchanged pixels. Long runs of it compress well.
-const CLEAR: u8 = 255;
+const TRANSPARENT_INDEX: u8 = 255;
 /// The size of the cache from colours to palette indices.
-const SLOTS: usize = 1 << 14;
+const COLOUR_CACHE_SLOTS: usize = 1 << 14;
 
 /// The maximum width and height of a GIF.
 pub const MOST_PX: u32 = u16::MAX as u32;
@@ -77,13 +77,13 @@ impl Film {
     /// # Errors
     /// If the GIF encoder fails.
     pub fn finish(mut self, frame: &[u8]) -> Result<Vec<u8>, gif::EncodingError> {
-        self.write(frame, REST)?;
+        self.write(frame, LAST_FRAME_DELAY_CENTISECONDS)?;
         self.encoder.into_inner()
     }
 
     fn write(&mut self, frame: &[u8], delay: u16) -> Result<(), gif::EncodingError> {
         let width = usize::from(self.width);
-        let DirtyRect { left, top, right, bottom } = changed(&self.before, frame, width);
+        let DirtyRect { left, top, right, bottom } = changed_bounds(&self.before, frame, width);
         let mut buffer = Vec::with_capacity((right - left) * (bottom - top));
         let is_first = self.before.len() != frame.len();
         for y in top..bottom {
@@ -96,7 +96,7 @@ impl Film {
             let before = &mut self.before[row.clone()];
             let pairs = std::iter::zip(px, before.as_chunks::<4>().0);
             let kept = |(new, old): (&[u8; 4], &[u8; 4])| {
-                if new == old { CLEAR } else { self.palette.index_of(new) }
+                if new == old { TRANSPARENT_INDEX } else { self.palette.index_of(new) }
             };
             buffer.extend(pairs.map(kept));
             before.copy_from_slice(&frame[row]);
@@ -111,7 +111,7 @@ impl Film {
             height: (bottom - top) as u16,
             buffer: Cow::Owned(buffer),
             delay,
-            transparent: (!is_first).then_some(CLEAR),
+            transparent: (!is_first).then_some(TRANSPARENT_INDEX),
             dispose: DisposalMethod::Keep,
             ..Frame::default()
         })
@@ -120,7 +120,7 @@ impl Film {
 
 struct Palette {
     colours: NeuQuant,
-    /// A cache of (colour, palette index), indexed by `slot`, since searching the palette is slow.
+    /// A cache of (colour, palette index), indexed by `cache_slot`, since searching the palette is slow.
     recent: Vec<([u8; 3], u8)>,
 }
 
@@ -128,14 +128,14 @@ impl Palette {
     fn new(samples: &[u8]) -> Palette {
         // NeuQuant's sampling factor: 1 is best, 30 fastest.
         let care = (samples.len() / 4 / SAMPLE_PX).clamp(1, 30);
-        let colours = NeuQuant::new(care as i32, usize::from(CLEAR), samples);
+        let colours = NeuQuant::new(care as i32, usize::from(TRANSPARENT_INDEX), samples);
         let black = colours.index_of(&[0, 0, 0, 255]) as u8;
-        Palette { colours, recent: vec![([0; 3], black); SLOTS] }
+        Palette { colours, recent: vec![([0; 3], black); COLOUR_CACHE_SLOTS] }
     }
 
     fn index_of(&mut self, &[red, green, blue, _]: &[u8; 4]) -> u8 {
         let colour = [red, green, blue];
-        let recent = &mut self.recent[slot(colour)];
+        let recent = &mut self.recent[cache_slot(colour)];
         if recent.0 != colour {
             *recent = (colour, self.colours.index_of(&[red, green, blue, 255]) as u8);
         }
@@ -144,9 +144,9 @@ impl Palette {
 }
 
 /// Hashes a colour to its cache slot. Similar colours get different slots.
-fn slot([red, green, blue]: [u8; 3]) -> usize {
+fn cache_slot([red, green, blue]: [u8; 3]) -> usize {
     let [red, green, blue] = [red, green, blue].map(usize::from);
-    (red ^ green << 3 ^ blue << 6) % SLOTS
+    (red ^ green << 3 ^ blue << 6) % COLOUR_CACHE_SLOTS
 }
 
 fn too_large() -> gif::EncodingError {
@@ -154,7 +154,7 @@ fn too_large() -> gif::EncodingError {
 }
 
 /// The bounding box of the changed pixels, or a single pixel if the frames are equal.
-fn changed(before: &[u8], frame: &[u8], width: usize) -> DirtyRect {
+fn changed_bounds(before: &[u8], frame: &[u8], width: usize) -> DirtyRect {
     let height = frame.len() / 4 / width.max(1);
     if before.len() != frame.len() {
         return DirtyRect { left: 0, top: 0, right: width, bottom: height };

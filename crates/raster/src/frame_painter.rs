@@ -11,7 +11,7 @@ use crate::paint::{PaintError, Painter};
 /// The margin repainted around a shape, for anti-aliasing.
 const EDGE_PX: i32 = 2;
 /// Two areas are merged if their bounding box is at most this many times their combined size.
-const SLACK: f64 = 1.3;
+const MAX_MERGED_AREA_RATIO: f64 = 1.3;
 
 /// The bounding box of each measured shape. The outer key is the SVG line of the shape's group, and the inner key is
 /// the shape's own line. `None` if the shape is not visible.
@@ -97,7 +97,7 @@ impl<'painter> FramePainter<'painter> {
         };
         let mut areas = [places(old, false), places(new, false)].concat();
         match (&places(old, true)[..], &places(new, true)[..]) {
-            ([before], [after]) => areas.extend(between(before, after)),
+            ([before], [after]) => areas.extend(strips_between_edges(before, after)),
             (before, after) => areas.extend(before.iter().chain(after)),
         }
         Some(merged(areas))
@@ -207,7 +207,7 @@ fn is_veil(line: &str) -> bool {
 }
 
 /// The strips between the corresponding edges of two rectangles, with the anti-aliasing margin.
-fn between(one: &IntRect, other: &IntRect) -> Vec<IntRect> {
+fn strips_between_edges(one: &IntRect, other: &IntRect) -> Vec<IntRect> {
     let (left, right) = (one.left().min(other.left()), one.right().max(other.right()));
     let (top, bottom) = (one.top().min(other.top()), one.bottom().max(other.bottom()));
     // An edge that has not moved gives an empty strip.
@@ -288,7 +288,7 @@ fn merged(mut areas: Vec<IntRect>) -> Vec<IntRect> {
     while let Some(area) = areas.pop() {
         let near = merged.iter().enumerate().find_map(|(place, other)| {
             let both = union(&area, other)?;
-            (size(&both) <= SLACK * (size(&area) + size(other))).then_some((place, both))
+            (size(&both) <= MAX_MERGED_AREA_RATIO * (size(&area) + size(other))).then_some((place, both))
         });
         match near {
             Some((place, both)) => {

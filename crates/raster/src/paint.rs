@@ -13,7 +13,7 @@ use crate::film::Film;
 use crate::frame_painter::{FramePainter, without_clip};
 use crate::glyphs::{fallback, load_fonts_for};
 
-const FAMILY: &str = "Lightcone Sans";
+const FONT_FAMILY: &str = "Lightcone Sans";
 /// The maximum width and height of an image.
 const MOST_PX: f32 = 32_000.0;
 /// The maximum number of pixels: 256 MB at four bytes each.
@@ -64,10 +64,10 @@ impl Painter {
             fonts.load_font_data(font.to_vec());
         }
         let missing = load_fonts_for(&mut fonts, texts.chars().filter(|&c| !is_ours(c)).collect());
-        fonts.set_serif_family(FAMILY);
-        fonts.set_sans_serif_family(FAMILY);
+        fonts.set_serif_family(FONT_FAMILY);
+        fonts.set_sans_serif_family(FONT_FAMILY);
         let mut options =
-            Options { font_family: FAMILY.to_owned(), fontdb: Arc::new(fonts), ..Options::default() };
+            Options { font_family: FONT_FAMILY.to_owned(), fontdb: Arc::new(fonts), ..Options::default() };
         options.font_resolver.select_fallback = Box::new(fallback);
         Painter { options, missing }
     }

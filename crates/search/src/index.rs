@@ -13,7 +13,7 @@ use crate::{Hit, Target};
 /// BM25's saturation. It is above the usual 1.2, because a match in a title counts as several.
 const K1: f32 = 4.0;
 /// BM25's penalty for length.
-const B: f32 = 0.5;
+const BM25_LENGTH_PENALTY: f32 = 0.5;
 /// The power to which the inverse document frequency is raised. Plain BM25 uses 1. A higher value keeps the common
 /// words of a long question from outweighing its one rare word.
 const RARITY_EXPONENT: f32 = 1.3;
@@ -137,8 +137,8 @@ impl Index {
         let mut total = self.zero_scores();
         for clue in &query.clues {
             let scores = self.score_clue(clue);
-            add(&mut total.documents, &scores.documents);
-            add(&mut total.sentences, &scores.sentences);
+            add_scores(&mut total.documents, &scores.documents);
+            add_scores(&mut total.sentences, &scores.sentences);
         }
 
         for (score, document) in total.documents.iter_mut().zip(&self.documents) {
@@ -183,7 +183,7 @@ impl Index {
             Field::Heading => 1.5,
             Field::Prose => {
                 let length = self.documents[sentence.document].length as f32 / self.mean_lab_length;
-                1.0 / (1.0 - B + B * length)
+                1.0 / (1.0 - BM25_LENGTH_PENALTY + BM25_LENGTH_PENALTY * length)
             }
         }
     }
@@ -236,7 +236,7 @@ fn highest(scores: &[f32]) -> f32 {
     scores.iter().copied().fold(0.0, f32::max)
 }
 
-fn add(totals: &mut [f32], scores: &[f32]) {
+fn add_scores(totals: &mut [f32], scores: &[f32]) {
     for (total, score) in totals.iter_mut().zip(scores) {
         *total += score;
     }

@@ -58,7 +58,7 @@ impl Measured {
     ///
     /// Falls back to a traced run if there are slow disks or forged messages, which need a node's history.
     pub fn of(session: &dyn Session) -> Result<Measured, BadScenario> {
-        let (scenario, factory) = parts(session)?;
+        let (scenario, factory) = scenario_and_factory(session)?;
         let calls = Calls::new(&scenario);
         match Untraced::start(scenario, factory)? {
             Some(run) => Ok(Measured { run: Run::Untraced(Box::new(run)), calls }),
@@ -68,7 +68,7 @@ impl Measured {
 
     /// Like `of`, but always keeps a trace. Gives the same numbers, using more time and memory.
     pub fn traced(session: &dyn Session) -> Result<Measured, BadScenario> {
-        let (scenario, factory) = parts(session)?;
+        let (scenario, factory) = scenario_and_factory(session)?;
         let calls = Calls::new(&scenario);
         Ok(Measured { run: Run::Traced(Engine::start(scenario, factory)?), calls })
     }
@@ -151,7 +151,7 @@ impl Measured {
     }
 }
 
-fn parts(session: &dyn Session) -> Result<(Scenario, &'static Factory), BadScenario> {
+fn scenario_and_factory(session: &dyn Session) -> Result<(Scenario, &'static Factory), BadScenario> {
     match session.blueprint() {
         Some(Blueprint(factory)) => Ok((session.scenario().clone(), factory)),
         None => Err(BadScenario("a recorded run has no workload to measure".to_owned())),

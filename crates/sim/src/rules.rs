@@ -46,7 +46,7 @@ pub fn sign(session: &dyn Session) -> Option<String> {
 /// Whether the pseudocode marks any line as part of a rule that a variant leaves out: see [`Switch`].
 pub fn has_switches(session: &dyn Session) -> bool {
     let lines = session.pseudocode().unwrap_or_default().lines().filter_map(|line| line.split_once("| "));
-    lines.flat_map(|(head, _)| signed(head, '-')).any(|name| session.missing_rule(name).is_some())
+    lines.flat_map(|(head, _)| words_with_prefix(head, '-')).any(|name| session.missing_rule(name).is_some())
 }
 
 /// A rule that a variant leaves out.
@@ -202,7 +202,7 @@ pub(crate) fn purpose<'a>(session: &'a dyn Session, event: EventId, decision: &s
 fn field_of<'a>(session: &'a dyn Session, marks: &[Mark]) -> Option<&'a str> {
     let scenario = session.scenario();
     session.pseudocode()?.lines().rev().filter_map(|line| line.split_once("| ")).find_map(|(head, code)| {
-        let field = signed(head, '?').next()?;
+        let field = words_with_prefix(head, '?').next()?;
         (suits_params(head, scenario) && Line::read(head, code, session, marks)?.is_lit).then_some(field)
     })
 }
@@ -244,8 +244,8 @@ impl Line {
     /// Returns `None` for a line of another variant.
     fn read(head: &str, code: &str, session: &dyn Session, marks: &[Mark]) -> Option<Line> {
         let variant = variant(session.scenario());
-        let names_variant = |sign| signed(head, sign).any(|name| name == variant);
-        if signed(head, '+').next().is_some() && !names_variant('+') {
+        let names_variant = |sign| words_with_prefix(head, sign).any(|name| name == variant);
+        if words_with_prefix(head, '+').next().is_some() && !names_variant('+') {
             return None;
         }
         let is_own = |mark: &Mark| head.split_whitespace().any(|word| word == mark.label);
@@ -266,7 +266,7 @@ impl Line {
             is_else: text.starts_with("else"),
             is_lit: order.is_some() && !is_struck,
             is_struck,
-            switches: signed(head, '-').filter_map(switch).collect(),
+            switches: words_with_prefix(head, '-').filter_map(switch).collect(),
             verdict: condition.map(|(values, holds)| Verdict { text: format!("{values} is {holds}"), holds }),
             order,
         })
@@ -278,6 +278,6 @@ fn order(rule: &[Line]) -> Option<usize> {
 }
 
 /// The words that begin with `sign`, without it.
-fn signed(head: &str, sign: char) -> impl Iterator<Item = &str> {
+fn words_with_prefix(head: &str, sign: char) -> impl Iterator<Item = &str> {
     head.split_whitespace().filter_map(move |word| word.strip_prefix(sign))
 }

@@ -5,7 +5,7 @@ use crate::order::Key;
 use crate::time::LocalNs;
 use crate::trace::Trace;
 
-const MS: i64 = 1_000_000;
+const NS_PER_MS: i64 = 1_000_000;
 
 /// The largest offset in ns that does not count as a wrong clock: real clocks have such errors too.
 const MIN_OFFSET: u64 = 10_000_000;
@@ -100,5 +100,5 @@ pub fn timestamp(reading: LocalNs) -> String {
     // Importing a log may move an event a few ns later, to put it after its cause. Allow for that, or a negative
     // reading would be truncated by a whole ms.
     let reading = if reading < 0 { reading.saturating_sub(100) } else { reading };
-    format!("{}{} ms", if reading <= -MS { "−" } else { "" }, (reading / MS).unsigned_abs())
+    format!("{}{} ms", if reading <= -NS_PER_MS { "−" } else { "" }, (reading / NS_PER_MS).unsigned_abs())
 }

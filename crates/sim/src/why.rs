@@ -120,7 +120,10 @@ pub(crate) fn awaited_peers(session: &dyn Session, timer: TimerId, now: Key) -> 
 
     // A timer set by a boot that sends nothing, such as Raft's first election timer, waits for no particular peer. A
     // message from any other server would do.
-    if awaits_message && trace.event(set)?.kind == EventKind::Boot && sent(trace, set).next().is_none() {
+    if awaits_message
+        && trace.event(set)?.kind == EventKind::Boot
+        && messages_sent_by(trace, set).next().is_none()
+    {
         return Some(others.collect::<Vec<_>>()).filter(|all| all.iter().all(is_silent));
     }
 
@@ -129,12 +132,12 @@ pub(crate) fn awaited_peers(session: &dyn Session, timer: TimerId, now: Key) -> 
     // for its leader's next heartbeat.
     let is_peer = |&peer: &NodeId| {
         awaits_message && trace.received_at(set).any(|id| id.node == peer)
-            || sent(trace, set).any(|id| trace.message(id).is_some_and(|it| it.to == peer))
+            || messages_sent_by(trace, set).any(|id| trace.message(id).is_some_and(|it| it.to == peer))
     };
     Some(others.filter(is_peer).filter(is_silent).collect())
 }
 
-fn sent(trace: &Trace, event: EventId) -> impl Iterator<Item = MsgId> {
+fn messages_sent_by(trace: &Trace, event: EventId) -> impl Iterator<Item = MsgId> {
     trace.sends(event).map(move |seq| MsgId::new(event.node, seq))
 }
 
@@ -192,8 +195,9 @@ impl Wait<'_> {
     /// request had nothing to reply to.
     fn missing_message(&self, peer: NodeId) -> Option<((EventId, String), Option<MsgId>)> {
         let answers = self.events(peer).take_while(|&(_, _, key)| key > self.from);
-        let answers = answers.flat_map(|(id, ..)| sent(self.trace, id)).map(|id| (id, self.set.node));
-        let requests = sent(self.trace, self.set).map(|id| (id, peer));
+        let answers =
+            answers.flat_map(|(id, ..)| messages_sent_by(self.trace, id)).map(|id| (id, self.set.node));
+        let requests = messages_sent_by(self.trace, self.set).map(|id| (id, peer));
         answers.chain(requests).find_map(|(id, to)| Some((self.fault_of(id, to)?, Some(id))))
     }
 

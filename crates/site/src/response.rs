@@ -23,7 +23,7 @@ pub(crate) struct Response {
 
 impl Response {
     pub(crate) fn to(request: &Request<'_, '_>, site: &Site) -> Response {
-        let hosts: Vec<&str> = values(request, "Host").collect();
+        let hosts: Vec<&str> = header_values(request, "Host").collect();
         let response = match hosts[..] {
             // HTTP/1.0 needs no host.
             [] if request.version == Some(0) => Response::of_site(request, site),
@@ -116,7 +116,7 @@ impl Response {
 }
 
 /// Returns the values of all headers with this name. Invalid UTF-8 becomes an empty string.
-fn values<'a>(request: &'a Request<'_, '_>, name: &'a str) -> impl Iterator<Item = &'a str> {
+fn header_values<'a>(request: &'a Request<'_, '_>, name: &'a str) -> impl Iterator<Item = &'a str> {
     let named = request.headers.iter().filter(move |header| header.name.eq_ignore_ascii_case(name));
     named.map(|header| str::from_utf8(header.value).unwrap_or_default())
 }
@@ -144,7 +144,7 @@ fn has_hash(url: &str, prefix: &str) -> bool {
 /// `*`.
 fn takes_gzip(request: &Request<'_, '_>) -> bool {
     let weight_of = |wanted: &str| {
-        values(request, "Accept-Encoding").flat_map(|value| value.split(',')).find_map(|coding| {
+        header_values(request, "Accept-Encoding").flat_map(|value| value.split(',')).find_map(|coding| {
             let (name, weight) = coding.split_once(';').unwrap_or((coding, "q=1"));
             let weight = weight.trim().strip_prefix(['q', 'Q']).and_then(|rest| rest.strip_prefix('='));
             let weight = weight.and_then(|number| number.parse::<f32>().ok()).unwrap_or(0.0);

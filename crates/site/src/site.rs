@@ -113,7 +113,7 @@ impl Site {
                 Answer::NotFound
             };
         };
-        let Some(name) = inside(rest) else { return Answer::Refused };
+        let Some(name) = safe_relative_path(rest) else { return Answer::Refused };
         let layers = self.layers.read().unwrap_or_else(PoisonError::into_inner);
         let is_folder = layers.iter().any(|files| files.has_folder(&name))
             || (self.make)(&format!("{name}/index.html")).is_some();
@@ -140,7 +140,7 @@ impl Site {
 }
 
 /// Decodes a request path. Rejects hidden files, `..`, backslashes, drive letters and control characters.
-fn inside(path: &str) -> Option<String> {
+fn safe_relative_path(path: &str) -> Option<String> {
     let decoded = percent_decoded(path)?;
     let words: Vec<&str> = decoded.split('/').filter(|word| !word.is_empty()).collect();
     let is_bad =

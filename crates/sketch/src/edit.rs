@@ -31,7 +31,7 @@ pub struct EditedText {
 }
 
 /// The placeholder line number of an item that is not in the text yet.
-const NEW: usize = usize::MAX;
+const NEW_ITEM_LINE: usize = usize::MAX;
 
 /// Applies a stroke to a sketch's text. Mermaid and PlantUML input is converted to the sketch format.
 pub fn draw(text: &str, tool: Tool, from: Point, to: Point) -> Result<EditedText, String> {
@@ -40,16 +40,16 @@ pub fn draw(text: &str, tool: Tool, from: Point, to: Point) -> Result<EditedText
             return Err("the sketch has no such node".to_owned());
         }
         let added = match tool {
-            Tool::Pen => pen(sketch, from, to)?,
-            Tool::Loss => loss(sketch, from, to)?,
-            Tool::Crash => crash(sketch, from, to),
-            Tool::Cut => cut(sketch, from, to),
+            Tool::Pen => apply_pen(sketch, from, to)?,
+            Tool::Loss => toggle_loss(sketch, from, to)?,
+            Tool::Crash => crash_or_recover_items(sketch, from, to),
+            Tool::Cut => add_or_move_cut(sketch, from, to),
             Tool::Note => vec![Item::Note(from, "note".to_owned())],
             Tool::Read if from == to && change_read(sketch, from).is_some() => Vec::new(),
-            Tool::Write | Tool::Read => vec![call(sketch, tool, from, to)],
+            Tool::Write | Tool::Read => vec![call_for_stroke(sketch, tool, from, to)],
             Tool::Erase => erase(sketch, from, to)?,
         };
-        sketch.items.extend(added.into_iter().map(|item| (NEW, item)));
+        sketch.items.extend(added.into_iter().map(|item| (NEW_ITEM_LINE, item)));
         Ok(())
     })
 }
@@ -84,7 +84,7 @@ fn message(from: Point, to: Point, is_lost: bool) -> Item {
     Item::Message { from, to, is_lost, label: String::new() }
 }
 
-fn pen(sketch: &mut Sketch, from: Point, to: Point) -> Result<Vec<Item>, String> {
+fn apply_pen(sketch: &mut Sketch, from: Point, to: Point) -> Result<Vec<Item>, String> {
     if from.lane != to.lane {
         return Ok(vec![message(from, to, false)]);
     }
@@ -114,7 +114,7 @@ fn is_message_at(item: &Item, stroke: (Point, Point)) -> bool {
     matches!(*item, Item::Message { from, to, .. } if [(from, to), (from, from), (to, to)].contains(&stroke))
 }
 
-fn loss(sketch: &mut Sketch, from: Point, to: Point) -> Result<Vec<Item>, String> {
+fn toggle_loss(sketch: &mut Sketch, from: Point, to: Point) -> Result<Vec<Item>, String> {
     match sketch.items.iter_mut().rfind(|(_, item)| is_message_at(item, (from, to))) {
         Some((_, Item::Message { is_lost, .. })) => *is_lost = !*is_lost,
         _ if from.lane != to.lane => return Ok(vec![message(from, to, true)]),
@@ -123,7 +123,7 @@ fn loss(sketch: &mut Sketch, from: Point, to: Point) -> Result<Vec<Item>, String
     Ok(Vec::new())
 }
 
-fn crash(sketch: &Sketch, from: Point, to: Point) -> Vec<Item> {
+fn crash_or_recover_items(sketch: &Sketch, from: Point, to: Point) -> Vec<Item> {
     if from.lane == to.lane && from != to {
         return vec![Item::Crash(from.min(to)), Item::Recover(from.max(to))];
     }
@@ -135,7 +135,7 @@ fn crash(sketch: &Sketch, from: Point, to: Point) -> Vec<Item> {
     vec![if is_down { Item::Recover(from) } else { Item::Crash(from) }]
 }
 
-fn cut(sketch: &mut Sketch, from: Point, to: Point) -> Vec<Item> {
+fn add_or_move_cut(sketch: &mut Sketch, from: Point, to: Point) -> Vec<Item> {
     let last = sketch.items.iter_mut().rfind(|(_, item)| matches!(item, Item::Cut(..)));
     if let Some((_, Item::Cut(points, _))) = last.filter(|_| from.lane == to.lane) {
         points[to.lane] = to;
@@ -158,7 +158,7 @@ fn cut(sketch: &mut Sketch, from: Point, to: Point) -> Vec<Item> {
 
 /// Builds the operation for a stroke: a write of a fresh value to `x`, or a read that returns the last value written
 /// before the read ends.
-fn call(sketch: &Sketch, tool: Tool, from: Point, to: Point) -> Item {
+fn call_for_stroke(sketch: &Sketch, tool: Tool, from: Point, to: Point) -> Item {
     let at = Point { time: from.time.min(to.time), ..from };
     let end = if from.time == to.time { at.time.next().next() } else { from.time.max(to.time) };
     let writes = sketch.items.iter().filter_map(|(_, item)| match item {
@@ -256,15 +256,15 @@ fn rewrite(text: &str, before: &Sketch, after: &Sketch, is_whole: bool) -> Strin
     let mut clocks = (before.clocks != after.clocks && !after.clocks.is_empty())
         .then(|| format!("clocks {}", after.clocks));
     let (has_other_nodes, mut lines) = (nodes.is_some(), Vec::new());
-    for (number, line) in (1..).zip(text.trim_end().lines()).chain([(NEW, "")]) {
+    for (number, line) in (1..).zip(text.trim_end().lines()).chain([(NEW_ITEM_LINE, "")]) {
         let (old, new) = (items(before, number), items(after, number));
         match parse::keyword(line) {
             Some("nodes") if has_other_nodes => lines.extend(nodes.take()),
             Some("clocks") if before.clocks != after.clocks => lines.extend(clocks.take()),
-            _ if old.is_empty() && number != NEW => lines.push(line.to_owned()),
+            _ if old.is_empty() && number != NEW_ITEM_LINE => lines.push(line.to_owned()),
             _ => {
                 lines.extend(nodes.take().into_iter().chain(clocks.take()));
-                match old == new && !is_whole && number != NEW {
+                match old == new && !is_whole && number != NEW_ITEM_LINE {
                     true => lines.push(line.to_owned()),
                     false => lines.extend(new.iter().map(|item| after.line_of(number, item))),
                 }

@@ -4,7 +4,7 @@ use crate::model::{Remark, excerpt};
 
 /// For subscripts, then superscripts: the opening markup, the characters that Unicode can write in that position, and
 /// their Unicode forms.
-const SCRIPTS: [(&str, &str, &str); 2] = [
+const SUB_AND_SUPERSCRIPTS: [(&str, &str, &str); 2] = [
     ("_{", "0123456789+-=()aehijklmnoprstuvx", "₀₁₂₃₄₅₆₇₈₉₊₋₌₍₎ₐₑₕᵢⱼₖₗₘₙₒₚᵣₛₜᵤᵥₓ"),
     ("^{", "0123456789+-=()in", "⁰¹²³⁴⁵⁶⁷⁸⁹⁺⁻⁼⁽⁾ⁱⁿ"),
 ];
@@ -14,9 +14,9 @@ pub(crate) fn convert(text: &str) -> (String, Vec<Remark>) {
     let (mut converted, mut warnings) = (String::new(), Vec::new());
     for (line, source) in (1..).zip(text.split_inclusive('\n')) {
         let mut warn = |text| warnings.push(Remark { line, text });
-        converted += &SCRIPTS
+        converted += &SUB_AND_SUPERSCRIPTS
             .into_iter()
-            .fold(source.to_owned(), |source, script| replace(&source, script, &mut warn));
+            .fold(source.to_owned(), |source, script| replace_script_groups(&source, script, &mut warn));
     }
     warnings.dedup_by_key(|warning| warning.line);
     (converted, warnings)
@@ -27,7 +27,7 @@ pub(crate) fn convert(text: &str) -> (String, Vec<Remark>) {
 pub(crate) fn shift(mark: char, group: &str, following: &str) -> String {
     // Add a space before a following letter or digit, so that `g^{a}b` becomes `g^a b` and not `g^ab`.
     let gap = if following.starts_with(char::is_alphanumeric) { " " } else { "" };
-    let (_, plain, small) = SCRIPTS[usize::from(mark == '^')];
+    let (_, plain, small) = SUB_AND_SUPERSCRIPTS[usize::from(mark == '^')];
     small_form(group, plain, small).unwrap_or_else(|| format!("{mark}{}{gap}", bracketed(group)))
 }
 
@@ -40,7 +40,11 @@ fn small_form(group: &str, plain: &str, small: &str) -> Option<String> {
     group.chars().map(|c| small.chars().nth(plain.find(c)?)).collect()
 }
 
-fn replace(line: &str, (mark, plain, small): (&str, &str, &str), warn: &mut impl FnMut(String)) -> String {
+fn replace_script_groups(
+    line: &str,
+    (mark, plain, small): (&str, &str, &str),
+    warn: &mut impl FnMut(String),
+) -> String {
     let mut parts = line.split(mark);
     let mut result = parts.next().unwrap_or_default().to_owned();
     for part in parts {

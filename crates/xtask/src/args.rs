@@ -56,7 +56,7 @@ pub enum Task {
     },
 }
 
-const PLAIN: [(&str, Task, &str); 6] = [
+const TASKS_WITHOUT_OPTIONS: [(&str, Task, &str); 6] = [
     (
         "trunk-hook",
         Task::TrunkHook,
@@ -109,7 +109,7 @@ fn task(name: &str, options: &ArgMatches) -> Option<Task> {
             build: !options.get_flag("no-build"),
             against: options.get_one("against").cloned(),
         },
-        _ => PLAIN.into_iter().find(|(plain, ..)| *plain == name)?.1,
+        _ => TASKS_WITHOUT_OPTIONS.into_iter().find(|(plain, ..)| *plain == name)?.1,
     })
 }
 
@@ -177,7 +177,7 @@ fn command() -> Command {
         .flatten_help(true)
         .args_override_self(true)
         .subcommands([serve, build, package, pack, test_command(), screenshots])
-        .subcommands(PLAIN.map(|(name, _, about)| Command::new(name).about(about)))
+        .subcommands(TASKS_WITHOUT_OPTIONS.map(|(name, _, about)| Command::new(name).about(about)))
         .subcommand(bench_web)
 }
 

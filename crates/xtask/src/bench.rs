@@ -15,22 +15,22 @@ use crate::tools;
 type Package = (&'static str, &'static str);
 
 /// The benchmark of runs and the explorer.
-const RUNS: Package = ("lightcone-bench", "bench");
+const ENGINE_BENCHMARK: Package = ("lightcone-bench", "bench");
 /// The benchmark of the history checkers, which needs no protocols.
-const CHECKERS: Package = ("lightcone-bench-check", "bench-check");
+const CHECKER_BENCHMARK: Package = ("lightcone-bench-check", "bench-check");
 /// The benchmark of runs without a trace.
-const LOAD: Package = ("lightcone-bench-load", "bench-load");
+const LOAD_BENCHMARK: Package = ("lightcone-bench-load", "bench-load");
 /// The Node.js script that runs a benchmark's WebAssembly build.
 const SCRIPT: &str = "run.cjs";
 
 pub fn run(project: &Project) -> Result<(), Failure> {
-    in_turn(project, RUNS, "engine")?;
-    in_turn(project, RUNS, "programs")
+    in_turn(project, ENGINE_BENCHMARK, "engine")?;
+    in_turn(project, ENGINE_BENCHMARK, "programs")
 }
 
 /// Benchmarks the explorer, then compares it with Stateright.
 pub fn explore(project: &Project) -> Result<(), Failure> {
-    in_turn(project, RUNS, "explore")?;
+    in_turn(project, ENGINE_BENCHMARK, "explore")?;
     println!("The explorer beside Stateright (some minutes).");
     let mut beside = command::cargo();
     // No `--locked`: this workspace's lock file also lists our crates' dependencies, and no test keeps it up to date.
@@ -42,12 +42,12 @@ pub fn explore(project: &Project) -> Result<(), Failure> {
 
 /// Benchmarks the history checkers against naive implementations.
 pub fn check(project: &Project) -> Result<(), Failure> {
-    in_turn(project, CHECKERS, "check")
+    in_turn(project, CHECKER_BENCHMARK, "check")
 }
 
 /// Benchmarks an untraced queue simulation against a traced run and SimPy.
 pub fn load(project: &Project) -> Result<(), Failure> {
-    in_turn(project, LOAD, "load")
+    in_turn(project, LOAD_BENCHMARK, "load")
 }
 
 fn in_turn(project: &Project, package: Package, bench: &str) -> Result<(), Failure> {

@@ -37,7 +37,7 @@ pub fn in_background(cargo: &Command) -> Command {
 
 pub fn run(command: &mut Command) -> Result<(), Failure> {
     let status = command.status().map_err(|source| not_started(command, source))?;
-    succeeded(command, status)
+    require_success(command, status)
 }
 
 /// Like `run`, but also passes each line of stdout to `watch`.
@@ -52,7 +52,7 @@ pub fn run_watched(command: &mut Command, mut watch: impl FnMut(&str)) -> Result
         }
     }
     let status = child.wait().map_err(|source| not_started(command, source))?;
-    succeeded(command, status)
+    require_success(command, status)
 }
 
 /// The line without terminal colours, which some environments force on.
@@ -84,7 +84,7 @@ pub fn run_reading_stderr(command: &mut Command, mut read: impl FnMut(&str)) -> 
     }
 
     let status = child.wait().map_err(|source| not_started(command, source))?;
-    succeeded(command, status)
+    require_success(command, status)
 }
 
 /// Whether a command runs and succeeds, without showing what it prints.
@@ -111,7 +111,7 @@ pub fn in_folder(folder: &Path, name: &str) -> Option<PathBuf> {
     endings.iter().map(|ending| folder.join(format!("{name}{ending}"))).find(|program| program.is_file())
 }
 
-fn succeeded(command: &Command, status: ExitStatus) -> Result<(), Failure> {
+fn require_success(command: &Command, status: ExitStatus) -> Result<(), Failure> {
     if status.success() {
         Ok(())
     } else {

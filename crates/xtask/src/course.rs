@@ -15,9 +15,9 @@ use crate::manual;
 use crate::project::Project;
 
 /// The placeholder in `index.html` for the path of the labs' folder.
-const UNBUILT: &str = "data-course=\"unbuilt\"";
+const COURSE_PATH_PLACEHOLDER: &str = "data-course=\"unbuilt\"";
 /// The placeholder in the labs' `index.html` for the list of lab ids.
-const NAMELESS: &str = "data-labs=\"\"";
+const LAB_IDS_PLACEHOLDER: &str = "data-labs=\"\"";
 
 /// Writes the labs and the manual into dist/labs, and writes their folder's path into the sandbox page and the labs
 /// page.
@@ -64,7 +64,7 @@ pub fn write_names(project: &Project) -> Result<(), Failure> {
     let failed = |doing| move |source| Failure::File { doing, path: page.to_owned(), source };
     let ids: Vec<String> = labs(project)?.iter().map(|(path, _)| id(path)).collect();
     let html = fs::read_to_string(page).map_err(failed("read"))?;
-    let named = html.replace(NAMELESS, &format!("data-labs=\"{}\"", ids.join(" ")));
+    let named = html.replace(LAB_IDS_PLACEHOLDER, &format!("data-labs=\"{}\"", ids.join(" ")));
     fs::write(page, named).map_err(failed("write"))
 }
 
@@ -75,13 +75,13 @@ fn write_course_path(dist: &Path, course: &str) -> Result<(), Failure> {
         path: page.clone(),
         source,
     })?;
-    if !html.contains(UNBUILT) {
+    if !html.contains(COURSE_PATH_PLACEHOLDER) {
         return Err(Failure::Missing {
-            thing: format!("{UNBUILT} in {}", page.display()),
+            thing: format!("{COURSE_PATH_PLACEHOLDER} in {}", page.display()),
             remedy: "it belongs into the html element of the page's source".to_owned(),
         });
     }
-    fs::write(&page, html.replace(UNBUILT, &format!("data-course=\"{course}\"")))
+    fs::write(&page, html.replace(COURSE_PATH_PLACEHOLDER, &format!("data-course=\"{course}\"")))
         .map_err(|source| Failure::File { doing: "write", path: page, source })
 }
 
@@ -90,7 +90,7 @@ pub type LabFile = (PathBuf, String);
 
 pub fn labs(project: &Project) -> Result<Vec<LabFile>, Failure> {
     let mut labs = Vec::new();
-    collect(&project.course(), Path::new(""), &mut labs)?;
+    collect_lab_files(&project.course(), Path::new(""), &mut labs)?;
     labs.sort();
     Ok(labs)
 }
@@ -108,7 +108,7 @@ fn folder(files: &[impl Hash]) -> String {
     format!("course-{:016x}", hasher.finish())
 }
 
-fn collect(folder: &Path, under: &Path, labs: &mut Vec<LabFile>) -> Result<(), Failure> {
+fn collect_lab_files(folder: &Path, under: &Path, labs: &mut Vec<LabFile>) -> Result<(), Failure> {
     let unread = |path: &Path| {
         let path = path.to_owned();
         |source| Failure::File { doing: "read", path, source }
@@ -117,7 +117,7 @@ fn collect(folder: &Path, under: &Path, labs: &mut Vec<LabFile>) -> Result<(), F
         let path = entry.map_err(unread(folder))?.path();
         let name = under.join(path.file_name().unwrap_or_default());
         if path.is_dir() {
-            collect(&path, &name, labs)?;
+            collect_lab_files(&path, &name, labs)?;
         } else if path.extension().is_some_and(|ending| ending == "md") {
             labs.push((name, fs::read_to_string(&path).map_err(unread(&path))?));
         }

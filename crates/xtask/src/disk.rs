@@ -10,14 +10,14 @@ use crate::project::Project;
 
 /// Below this much free space, in kB, a failure is probably due to the full disk. The linker then reports only a bus
 /// error.
-const LITTLE: u64 = 1_000_000;
+const NEARLY_FULL_FREE_KB: u64 = 1_000_000;
 
 /// Below this much free space, in kB, `--lean` deletes build output that later stages do not need.
-const SCARCE: u64 = 25_000_000;
+const LEAN_MIN_FREE_KB: u64 = 25_000_000;
 
 /// Whether the disk may be too full for all stages' build output. True if the free space is unknown.
 pub fn is_scarce(project: &Project) -> bool {
-    free(project).is_none_or(|free| free < SCARCE)
+    free(project).is_none_or(|free| free < LEAN_MIN_FREE_KB)
 }
 
 fn free(project: &Project) -> Option<u64> {
@@ -27,7 +27,7 @@ fn free(project: &Project) -> Option<u64> {
 /// Returns a warning if the disk is full enough to explain a failure.
 pub fn warning(project: &Project) -> Option<String> {
     let free = free(project)?;
-    (free < LITTLE).then(|| {
+    (free < NEARLY_FULL_FREE_KB).then(|| {
         format!(
             "only {} MB are free on this disk, which may be why: a clean checkout needs about 5 GB",
             free / 1_000

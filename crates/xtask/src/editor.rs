@@ -15,7 +15,7 @@ pub const ENDING: &str = "-editor.js";
 /// The licences of the bundled libraries. Only a page with the editor has this file.
 pub const LICENCES: &str = "editor-licences.txt";
 /// The script that tells a page that it was built without the editor.
-const ABSENT: &str = "globalThis.LIGHTCONE_EDITOR = null;\n";
+const NO_EDITOR_SCRIPT: &str = "globalThis.LIGHTCONE_EDITOR = null;\n";
 
 /// Installs the editor's libraries, unless they are there.
 pub fn install(project: &Project) -> Result<(), Failure> {
@@ -30,7 +30,7 @@ pub fn install(project: &Project) -> Result<(), Failure> {
 pub fn bundle(project: &Project) -> Result<String, Failure> {
     if let Err(failure) = install(project) {
         println!("The page gets a plain field instead of the editor of programs, because {failure}");
-        return Ok(ABSENT.to_owned());
+        return Ok(NO_EDITOR_SCRIPT.to_owned());
     }
 
     let path = project.target().join("editor.js");

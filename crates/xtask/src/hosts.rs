@@ -35,7 +35,7 @@ pub fn scripts(project: &Project) -> Result<(), Failure> {
     for name in ["lightcone", "reveal"] {
         let script = project.read(&format!("web/embed/{name}.js"))?;
         let types = project.read(&format!("web/embed/{name}.d.mts"))?;
-        fs::write(scripts.join(format!("{name}.mjs")), module(name, &script)?).map_err(unwritten)?;
+        fs::write(scripts.join(format!("{name}.mjs")), to_es_module(name, &script)?).map_err(unwritten)?;
         fs::write(scripts.join(format!("{name}.js")), script).map_err(unwritten)?;
         fs::write(scripts.join(format!("{name}.d.mts")), types).map_err(unwritten)?;
     }
@@ -92,7 +92,7 @@ pub fn placeholders(project: &Project) -> Result<(), Failure> {
 }
 
 /// Converts a classic script into an ES module, which gets its own URL from `import.meta.url`.
-fn module(name: &str, script: &str) -> Result<String, Failure> {
+fn to_es_module(name: &str, script: &str) -> Result<String, Failure> {
     const ADDRESS: &str = "document.currentScript?.src";
     if !script.contains(ADDRESS) {
         return Err(Failure::Page(format!("web/embed/{name}.js does not ask for `{ADDRESS}`")));

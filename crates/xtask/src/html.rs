@@ -19,7 +19,7 @@ use crate::sheets;
 const INDEX: &str = "index.html";
 
 /// The attribute that marks a tag to be replaced by a link to a built file.
-const MARK: &str = "data-trunk";
+const TRUNK_ATTRIBUTE: &str = "data-trunk";
 
 /// The sandbox's links to its program, which web/start.js finds by their ids. The page has no inline scripts, so that
 /// its content security policy can forbid them.
@@ -32,7 +32,7 @@ const LABS_LINKS: &str = r#"<link id="page-script" rel="alternate" type="text/ja
 /// single-script build of the page, for the caller to write.
 pub fn write(project: &Project, program: &Program) -> Result<OneScript, Failure> {
     let dist = &project.dist();
-    fs::create_dir_all(dist).map_err(failed("create", dist))?;
+    fs::create_dir_all(dist).map_err(file_failure("create", dist))?;
     let sandbox = text(&project.root().join(INDEX))?;
     let mut sheet = String::new();
     for tag in sandbox.lines().filter(|line| is_marked(line, "css")) {
@@ -70,17 +70,23 @@ fn checksum(bytes: &[u8]) -> u32 {
 
 /// Writes one page. `source` holds its `index.html`, and `links` are the program's link tags.
 fn write_page(source: &Path, dist: &Path, links: &str) -> Result<(), Failure> {
-    fs::create_dir_all(dist).map_err(failed("create", dist))?;
+    fs::create_dir_all(dist).map_err(file_failure("create", dist))?;
     let mut page = String::new();
     for line in text(&source.join(INDEX))?.lines() {
         let line = match line {
             tag if is_marked(tag, "css") => {
-                format!("    <link rel=\"stylesheet\" href=\"./{}\">", copied(source, tag, "href", dist)?)
+                format!(
+                    "    <link rel=\"stylesheet\" href=\"./{}\">",
+                    copy_with_hashed_name(source, tag, "href", dist)?
+                )
             }
             tag if is_marked(tag, "rust") => format!("    {links}"),
-            tag if tag.contains(MARK) => {
+            tag if tag.contains(TRUNK_ATTRIBUTE) => {
                 let defer = if tag.contains(" defer ") { " defer" } else { "" };
-                format!("    <script{defer} src=\"./{}\"></script>", copied(source, tag, "src", dist)?)
+                format!(
+                    "    <script{defer} src=\"./{}\"></script>",
+                    copy_with_hashed_name(source, tag, "src", dist)?
+                )
             }
             line => line.to_owned(),
         };
@@ -106,9 +112,14 @@ fn links(pattern: &str, program: &str, chunks: &str) -> String {
 }
 
 /// Copies the file that a tag names, with a hash in its name, and returns that name.
-fn copied(source: &Path, tag: &str, attribute_name: &str, dist: &Path) -> Result<String, Failure> {
+fn copy_with_hashed_name(
+    source: &Path,
+    tag: &str,
+    attribute_name: &str,
+    dist: &Path,
+) -> Result<String, Failure> {
     let path = source.join(attribute(tag, attribute_name)?);
-    let bytes = fs::read(&path).map_err(failed("read", &path))?;
+    let bytes = fs::read(&path).map_err(file_failure("read", &path))?;
     let part = |part: Option<&std::ffi::OsStr>| part.unwrap_or_default().to_string_lossy().into_owned();
     let name = format!("{}-{}.{}", part(path.file_stem()), hash(&bytes), part(path.extension()));
     write_file(dist, &name, &bytes)?;
@@ -116,7 +127,7 @@ fn copied(source: &Path, tag: &str, attribute_name: &str, dist: &Path) -> Result
 }
 
 fn is_marked(line: &str, kind: &str) -> bool {
-    line.contains(MARK) && line.contains(&format!("rel=\"{kind}\""))
+    line.contains(TRUNK_ATTRIBUTE) && line.contains(&format!("rel=\"{kind}\""))
 }
 
 fn attribute<'tag>(tag: &'tag str, name: &str) -> Result<&'tag str, Failure> {
@@ -134,14 +145,14 @@ pub fn hash(value: &impl Hash) -> String {
 
 fn write_file(folder: &Path, name: &str, bytes: &[u8]) -> Result<(), Failure> {
     let path = folder.join(name);
-    fs::write(&path, bytes).map_err(failed("write", &path))
+    fs::write(&path, bytes).map_err(file_failure("write", &path))
 }
 
 fn text(path: &Path) -> Result<String, Failure> {
-    fs::read_to_string(path).map_err(failed("read", path))
+    fs::read_to_string(path).map_err(file_failure("read", path))
 }
 
-fn failed(doing: &'static str, path: &Path) -> impl FnOnce(std::io::Error) -> Failure {
+fn file_failure(doing: &'static str, path: &Path) -> impl FnOnce(std::io::Error) -> Failure {
     let path = path.to_owned();
     move |source| Failure::File { doing, path, source }
 }

@@ -14,7 +14,7 @@ use crate::project::Project;
 
 pub const FILE: &str = "licences.txt";
 
-const HEAD: &str = "\
+const PREAMBLE: &str = "\
 Lightcone is under the MIT licence or Apache-2.0, at your option. So is Rust's standard library, by The Rust Project Contributors.
 This file has the licences of Lightcone, its fonts, and the Rust crates in its page and in its program for any system.
 The libraries of the editor are in editor-licences.txt.
@@ -30,16 +30,16 @@ const IN_CHECKOUT: [(&str, &str); 4] = [
 
 /// The cargo arguments that list the crates linked into the `lightcone` binary or the page. `cargo metadata` alone
 /// would also include the features that only tests enable.
-const TREE: &str = "tree --locked -p lightcone-cli -p lightcone-web-page --all-features --target all \
+const CARGO_TREE_ARGS: &str = "tree --locked -p lightcone-cli -p lightcone-web-page --all-features --target all \
                     --edges normal,no-proc-macro --prefix none --color never";
-const METADATA: &str = "metadata --locked --all-features --format-version 1";
+const CARGO_METADATA_ARGS: &str = "metadata --locked --all-features --format-version 1";
 
 /// The beginnings of licence files' names, in lower case.
-const PREFIXES: [&str; 5] = ["licen", "unlicense", "copying", "copyright", "notice"];
+const LICENCE_FILE_PREFIXES: [&str; 5] = ["licen", "unlicense", "copying", "copyright", "notice"];
 
 /// Writes the file into dist/.
 pub fn write(project: &Project) -> Result<(), Failure> {
-    let mut text = HEAD.to_owned();
+    let mut text = PREAMBLE.to_owned();
     for (title, path) in IN_CHECKOUT {
         text += &section(title, &project.read(path)?);
     }
@@ -64,11 +64,11 @@ fn linked_crates(project: &Project) -> Result<Vec<Value>, Failure> {
             .ok_or_else(|| missing(words))
     };
 
-    let tree = cargo(TREE)?;
+    let tree = cargo(CARGO_TREE_ARGS)?;
     let linked: BTreeSet<&str> = tree.lines().filter_map(|line| line.split(" (").next()).collect();
 
-    let metadata: Value = serde_json::from_str(&cargo(METADATA)?).unwrap_or_default();
-    let packages = metadata["packages"].as_array().ok_or_else(|| missing(METADATA))?;
+    let metadata: Value = serde_json::from_str(&cargo(CARGO_METADATA_ARGS)?).unwrap_or_default();
+    let packages = metadata["packages"].as_array().ok_or_else(|| missing(CARGO_METADATA_ARGS))?;
     let is_wanted =
         |package: &&Value| !package["source"].is_null() && linked.contains(label(package).as_str());
     Ok(packages.iter().filter(is_wanted).cloned().collect())
@@ -114,7 +114,9 @@ fn licence_texts(folder: &Path) -> Result<Vec<String>, Failure> {
     let is_licence = |path: &&String| {
         let name = path.rsplit('/').next().unwrap_or_default().to_lowercase();
         let is_shipped = !path.contains('/') || path.starts_with("src/");
-        is_shipped && !name.ends_with(".rs") && PREFIXES.iter().any(|prefix| name.starts_with(prefix))
+        is_shipped
+            && !name.ends_with(".rs")
+            && LICENCE_FILE_PREFIXES.iter().any(|prefix| name.starts_with(prefix))
     };
 
     let mut texts = Vec::new();

@@ -9,7 +9,7 @@ use crate::failure::Failure;
 use crate::project::Project;
 
 /// The folders and files of `docs/` that the page shows. The page's search lists its results in this order.
-const SHOWN: [&str; 3] = ["guide/", "reference/", "README.md"];
+const SHOWN_DOC_PATHS: [&str; 3] = ["guide/", "reference/", "README.md"];
 
 /// Returns `manual.json`, and the pictures that no live diagram replaces.
 pub fn files(project: &Project) -> Result<Vec<(PathBuf, Vec<u8>)>, Failure> {
@@ -22,7 +22,7 @@ pub fn files(project: &Project) -> Result<Vec<(PathBuf, Vec<u8>)>, Failure> {
     };
 
     let mut pages = Vec::new();
-    for path in SHOWN.into_iter().flat_map(pages_in) {
+    for path in SHOWN_DOC_PATHS.into_iter().flat_map(pages_in) {
         let markdown = with_live_diagrams(&project.read(&path)?);
         pages.push([path, markdown]);
     }

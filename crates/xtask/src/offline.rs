@@ -12,12 +12,12 @@ use crate::html::hash;
 use crate::one;
 use crate::project::Project;
 
-const WORKER: &str = "sw.js";
+const SERVICE_WORKER_FILE: &str = "sw.js";
 
-const PAGE: &str = "index.html";
+const PAGE_FILE: &str = "index.html";
 
 /// The placeholder in `index.html` for the build's version.
-const UNBUILT: &str = "data-build=\"unbuilt\"";
+const VERSION_PLACEHOLDER: &str = "data-build=\"unbuilt\"";
 
 /// The files that the service worker caches.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -33,32 +33,32 @@ pub fn write(project: &Project, keep: Keep) -> Result<(), Failure> {
     let dist = project.dist();
     let source = project.read("web/sw.js")?;
     let mut files = Vec::new();
-    collect(&dist, "", &mut files)?;
+    collect_built_files(&dist, "", &mut files)?;
     files.sort();
     let mut build = Build::of(&source, &files)?;
     for folder in build.pages.keys() {
-        let path = dist.join(folder).join(PAGE);
-        put(&path, &stamped(folder, &read(&path)?, &build.version)?)?;
+        let path = dist.join(folder).join(PAGE_FILE);
+        write_file(&path, &with_build_version(folder, &read(&path)?, &build.version)?)?;
     }
     if keep == Keep::Nothing {
         build.pages.clear();
     }
-    put(&dist.join(WORKER), &build.worker(&source))
+    write_file(&dist.join(SERVICE_WORKER_FILE), &build.worker(&source))
 }
 
 /// A file of the build: its path from the root, with slashes, and a hash of its content unless the path has one.
 type BuiltFile = (String, String);
 
-fn collect(folder: &Path, under: &str, files: &mut Vec<BuiltFile>) -> Result<(), Failure> {
+fn collect_built_files(folder: &Path, under: &str, files: &mut Vec<BuiltFile>) -> Result<(), Failure> {
     let unread = |source| Failure::File { doing: "read", path: folder.to_owned(), source };
     for entry in fs::read_dir(folder).map_err(unread)? {
         let path = entry.map_err(unread)?.path();
         let name = format!("{under}{}", path.file_name().unwrap_or_default().to_string_lossy());
         if path.is_dir() {
-            collect(&path, &format!("{name}/"), files)?;
+            collect_built_files(&path, &format!("{name}/"), files)?;
         } else if has_hash(&name) {
             files.push((name, String::new()));
-        } else if name != WORKER {
+        } else if name != SERVICE_WORKER_FILE {
             let bytes = fs::read(&path).map_err(|source| Failure::File { doing: "read", path, source })?;
             files.push((name, hash(&bytes)));
         }
@@ -80,7 +80,7 @@ impl Build {
         if let Some(name) = names().find(|name| is_part(name) && !has_hash(name)) {
             return Err(Failure::Unhashed(name.to_owned()));
         }
-        let folders = names().filter_map(|name| name.strip_suffix(PAGE));
+        let folders = names().filter_map(|name| name.strip_suffix(PAGE_FILE));
         let folders = folders.filter(|folder| folder.is_empty() || folder.ends_with('/'));
         let mut pages: BTreeMap<_, _> = folders.map(|folder| (folder.to_owned(), Vec::new())).collect();
         // Do not cache unhashed files, or the single-script build, which duplicates the whole page.
@@ -103,14 +103,14 @@ impl Build {
     }
 }
 
-fn stamped(folder: &str, page: &str, version: &str) -> Result<String, Failure> {
-    if !page.contains(UNBUILT) {
+fn with_build_version(folder: &str, page: &str, version: &str) -> Result<String, Failure> {
+    if !page.contains(VERSION_PLACEHOLDER) {
         return Err(Failure::Missing {
-            thing: format!("{UNBUILT} in dist/{folder}{PAGE}"),
+            thing: format!("{VERSION_PLACEHOLDER} in dist/{folder}{PAGE_FILE}"),
             remedy: "it belongs into the html element of the page's source".to_owned(),
         });
     }
-    Ok(page.replace(UNBUILT, &format!("data-build=\"{version}\"")))
+    Ok(page.replace(VERSION_PLACEHOLDER, &format!("data-build=\"{version}\"")))
 }
 
 /// Whether the file is code or a style sheet, and so needs a hashed path.
@@ -131,7 +131,7 @@ fn read(path: &Path) -> Result<String, Failure> {
     fs::read_to_string(path).map_err(|source| Failure::File { doing: "read", path: path.to_owned(), source })
 }
 
-fn put(path: &Path, text: &str) -> Result<(), Failure> {
+fn write_file(path: &Path, text: &str) -> Result<(), Failure> {
     fs::write(path, text).map_err(|source| Failure::File { doing: "write", path: path.to_owned(), source })
 }
 
@@ -175,8 +175,11 @@ mod tests {
     #[test]
     fn a_page_is_told_its_build() {
         let page = "<html lang=\"en\" data-build=\"unbuilt\">\n  <p>\n";
-        assert_eq!(stamped("", page, "17").unwrap(), "<html lang=\"en\" data-build=\"17\">\n  <p>\n");
-        assert!(error_text(stamped("labs/", "<html>", "17")).contains("dist/labs/index.html"));
+        assert_eq!(
+            with_build_version("", page, "17").unwrap(),
+            "<html lang=\"en\" data-build=\"17\">\n  <p>\n"
+        );
+        assert!(error_text(with_build_version("labs/", "<html>", "17")).contains("dist/labs/index.html"));
     }
 
     #[test]

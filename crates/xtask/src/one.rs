@@ -21,7 +21,7 @@ use crate::project::Project;
 
 /// The suffix of the script's file name. Must match web/early.js.
 pub const ENDING: &str = "-one.js";
-const HEAD: &str = include_str!("one.js");
+const HEAD_SCRIPT: &str = include_str!("one.js");
 
 /// The single-script build without its WebAssembly. `write` compresses and adds the WebAssembly, which takes seconds.
 #[must_use]
@@ -57,7 +57,7 @@ pub fn code(project: &Project, program: &Program, sheet: &str, scripts: &str) ->
         &format!("const SHEET = {};", literal(&sheet.into())),
         &format!("globalThis.LIGHTCONE_LABS = {};", literal(&labs.collect())),
         scripts,
-        HEAD,
+        HEAD_SCRIPT,
         "globalThis.LIGHTCONE_PAGE = async () => {\nawait ended();",
         &program.classic(),
         "return begin(wasm_bindgen);\n};\n})();",

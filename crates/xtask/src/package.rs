@@ -59,9 +59,9 @@ pub fn write(project: &Project, program: &Path) -> Result<(), Failure> {
     let folder = folder(project);
     let version = version(project)?;
     if folder.exists() {
-        fs::remove_dir_all(&folder).map_err(failed("clear", &folder))?;
+        fs::remove_dir_all(&folder).map_err(file_failure("clear", &folder))?;
     }
-    fs::create_dir_all(&folder).map_err(failed("create", &folder))?;
+    fs::create_dir_all(&folder).map_err(file_failure("create", &folder))?;
 
     let mut files = licence_files(project, "");
     files.insert(program.file_name().unwrap_or_default().to_string_lossy().into_owned(), program.to_owned());
@@ -81,7 +81,7 @@ pub fn write(project: &Project, program: &Path) -> Result<(), Failure> {
     }
 
     npm(project, &folder)?;
-    checksums(&folder)?;
+    write_checksums(&folder)?;
     println!("The packages are in {}.", folder.display());
     Ok(())
 }
@@ -120,17 +120,17 @@ fn machine() -> Result<String, Failure> {
 fn archive(folder: &Path, name: &str, files: &Contents) -> Result<(), Failure> {
     let mut archive = tar::Builder::new(Vec::new());
     for (path, file) in files {
-        let bytes = fs::read(file).map_err(failed("read", file))?;
+        let bytes = fs::read(file).map_err(file_failure("read", file))?;
         let mut header = tar::Header::new_gnu();
         header.set_size(bytes.len() as u64);
         let is_program = Path::new(path).with_extension("") == Path::new("lightcone");
         header.set_mode(if is_program { 0o755 } else { 0o644 });
         let packed = archive.append_data(&mut header, format!("{name}/{path}"), bytes.as_slice());
-        packed.map_err(failed("pack", file))?;
+        packed.map_err(file_failure("pack", file))?;
     }
     let path = folder.join(format!("{name}.tar.gz"));
-    let bytes = archive.into_inner().map_err(failed("pack", &path))?;
-    fs::write(&path, pack::gzip(&bytes, Compression::best())).map_err(failed("write", &path))
+    let bytes = archive.into_inner().map_err(file_failure("pack", &path))?;
+    fs::write(&path, pack::gzip(&bytes, Compression::best())).map_err(file_failure("write", &path))
 }
 
 /// Runs `npm pack`. Scripts are skipped, because the page is already built.
@@ -142,21 +142,21 @@ fn npm(project: &Project, folder: &Path) -> Result<(), Failure> {
 }
 
 /// Writes the file that `sha256sum --check` reads.
-fn checksums(folder: &Path) -> Result<(), Failure> {
+fn write_checksums(folder: &Path) -> Result<(), Failure> {
     let mut sums = String::new();
     for name in pack::files(folder)? {
         let path = folder.join(&name);
-        for byte in Sha256::digest(fs::read(&path).map_err(failed("read", &path))?) {
+        for byte in Sha256::digest(fs::read(&path).map_err(file_failure("read", &path))?) {
             // Writing into a string cannot fail.
             let _ = write!(sums, "{byte:02x}");
         }
         sums += &format!("  {name}\n");
     }
     let path = folder.join("SHA256SUMS");
-    fs::write(&path, sums).map_err(failed("write", &path))
+    fs::write(&path, sums).map_err(file_failure("write", &path))
 }
 
-fn failed(doing: &'static str, path: &Path) -> impl FnOnce(std::io::Error) -> Failure {
+fn file_failure(doing: &'static str, path: &Path) -> impl FnOnce(std::io::Error) -> Failure {
     let path = path.to_owned();
     move |source| Failure::File { doing, path, source }
 }
@@ -179,7 +179,7 @@ mod tests {
         fs::File::options().write(true).open(&file).unwrap().set_modified(std::time::UNIX_EPOCH).unwrap();
         assert_eq!(made("one", "program"), first);
         assert_ne!(made("one", "another"), first);
-        checksums(&folder).unwrap();
+        write_checksums(&folder).unwrap();
         assert_eq!(fs::read_to_string(folder.join("SHA256SUMS")).unwrap().lines().count(), 2);
     }
 }

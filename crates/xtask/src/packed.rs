@@ -14,11 +14,11 @@ use crate::project::Project;
 
 /// The file types to compress. HTML pages are excluded: they are small, and are rewritten when the site's address
 /// changes.
-const KINDS: [&str; 6] = [".js", ".css", ".wasm", ".svg", ".txt", ".json"];
+const COMPRESSED_EXTENSIONS: [&str; 6] = [".js", ".css", ".wasm", ".svg", ".txt", ".json"];
 /// The labs' HTML fragments, which are compressed, unlike full pages.
-const TEXTS: &str = "labs/text/";
+const LAB_TEXT_FOLDER: &str = "labs/text/";
 /// Files below this many bytes fit in one packet, and are not compressed.
-const LEAST: usize = 1_000;
+const MIN_COMPRESSIBLE_BYTES: usize = 1_000;
 
 pub fn write(project: &Project) -> Result<(), Failure> {
     let dist = project.dist();
@@ -35,13 +35,14 @@ pub fn write(project: &Project) -> Result<(), Failure> {
 }
 
 fn is_wanted(name: &str) -> bool {
-    (KINDS.iter().any(|kind| name.ends_with(kind)) || name.starts_with(TEXTS)) && !name.ends_with(one::ENDING)
+    (COMPRESSED_EXTENSIONS.iter().any(|kind| name.ends_with(kind)) || name.starts_with(LAB_TEXT_FOLDER))
+        && !name.ends_with(one::ENDING)
 }
 
 fn pack(path: &Path) -> Result<(), Failure> {
     let failed = |doing| move |source| Failure::File { doing, path: path.to_owned(), source };
     let bytes = fs::read(path).map_err(failed("read"))?;
-    if bytes.len() < LEAST {
+    if bytes.len() < MIN_COMPRESSIBLE_BYTES {
         return Ok(());
     }
     fs::write(lightcone_site::copy_of(path), gzip(&bytes, Compression::default())).map_err(failed("write"))

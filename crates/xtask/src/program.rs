@@ -15,9 +15,9 @@ use crate::project::Project;
 /// Fetches chunks when they are needed.
 const CHUNKS: &str = include_str!("chunks.js");
 /// Fetches a program file from the script's folder.
-const MODULE: &str = include_str!("module.js");
+const MODULE_LOADER_SCRIPT: &str = include_str!("module.js");
 /// Starts web workers. When the script runs inside a worker, it answers the page's requests.
-const WORKER: &str = include_str!("worker.js");
+const WORKER_SCRIPT: &str = include_str!("worker.js");
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
@@ -91,8 +91,8 @@ impl Program {
 
     /// Returns the script as an ES module that loads its files from its own folder.
     pub fn module(&self) -> String {
-        let module = if self.chunks.is_empty() { "" } else { MODULE };
-        format!("{module}{WORKER}{}export default wasm_bindgen;\n", self.classic())
+        let module = if self.chunks.is_empty() { "" } else { MODULE_LOADER_SCRIPT };
+        format!("{module}{WORKER_SCRIPT}{}export default wasm_bindgen;\n", self.classic())
     }
 
     /// Returns the script as a classic script. The surrounding code must define a function `bytes` that loads the
@@ -144,6 +144,9 @@ mod tests {
         assert!(module.contains(r#"const CHUNKS = {"help":["help"],"table":["shared","table"]};"#));
         assert!(module.ends_with("let wasm_bindgen;\nexport default wasm_bindgen;\n"), "{module}");
         let whole = Program { script: "let wasm_bindgen;\n".to_owned(), ..Program::default() };
-        assert_eq!(whole.module(), format!("{WORKER}let wasm_bindgen;\nexport default wasm_bindgen;\n"));
+        assert_eq!(
+            whole.module(),
+            format!("{WORKER_SCRIPT}let wasm_bindgen;\nexport default wasm_bindgen;\n")
+        );
     }
 }

@@ -26,10 +26,10 @@ pub struct Changes {
 
 impl Changes {
     pub fn find(project: &Project) -> Result<Changes, Failure> {
-        let mut files = git(project, &["diff", "--name-only", "-z", "HEAD"])?;
-        files.extend(git(project, &["ls-files", "--others", "--exclude-standard", "-z"])?);
+        let mut files = paths_from_git(project, &["diff", "--name-only", "-z", "HEAD"])?;
+        files.extend(paths_from_git(project, &["ls-files", "--others", "--exclude-standard", "-z"])?);
         if files.is_empty() {
-            files = git(project, &["diff", "--name-only", "-z", "HEAD~1", "HEAD"])?;
+            files = paths_from_git(project, &["diff", "--name-only", "-z", "HEAD~1", "HEAD"])?;
         }
         let mut changes = Packages::find(project)?.changes(&files);
         // ESLint fails on the name of a deleted file.
@@ -38,7 +38,7 @@ impl Changes {
     }
 }
 
-fn git(project: &Project, words: &[&str]) -> Result<Vec<PathBuf>, Failure> {
+fn paths_from_git(project: &Project, words: &[&str]) -> Result<Vec<PathBuf>, Failure> {
     let listed = command::output(Command::new("git").args(words).current_dir(project.root()));
     let listed = listed.ok_or_else(|| Failure::Missing {
         thing: format!("what `git {}` lists", words.join(" ")),

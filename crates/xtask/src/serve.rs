@@ -21,7 +21,7 @@ use crate::waiting::WaitingPage;
 
 /// The interval at which `--draft` polls for edits. A scan takes about 10 ms, and a file-watching library would slow
 /// down xtask's first build.
-const POLL: Duration = Duration::from_millis(200);
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 /// Serves until the program is stopped. `build` is the quality of the final build.
 pub fn run(
@@ -37,7 +37,7 @@ pub fn run(
             let server = start(Site::new(project.built_page()?, under), port)?;
             let cards = compile_in_background(project, &[Binary::Lightcone])
                 .and_then(|()| hosts::cards(project, Some(server.address())));
-            report(cards, "Links to labs have no previews.");
+            succeeded_or_warn(cards, "Links to labs have no previews.");
             server
         }
         Some(quality) => {
@@ -111,7 +111,7 @@ fn optimise(project: &Project, served: &Served, address: &str) {
         })
         .and_then(|()| page::write(project, &version))
         .and_then(|()| hosts::cards(project, Some(address)));
-    if report(built, "The draft is still served.") {
+    if succeeded_or_warn(built, "The draft is still served.") {
         served.show_optimised(project.dist());
         println!("The optimised page is ready. Reload to use it: a tab keeps its run.");
     }
@@ -131,7 +131,7 @@ fn follow_edits(project: &Project, served: &Served, address: &str, mut version: 
             println!("Building the draft again.");
             let start = Instant::now();
             let built = show_edit(project, served, &version);
-            if report(built, "The draft before this edit is still served.") {
+            if succeeded_or_warn(built, "The draft before this edit is still served.") {
                 println!("The draft is ready after {} s. Reload to see it.", start.elapsed().as_secs());
                 // Ignore the error: sending fails once the figures are drawn, because the thread that draws them then
                 // drops the receiver.
@@ -158,7 +158,7 @@ fn show_edit(project: &Project, served: &Served, version: &str) -> Result<(), Fa
         let folder = served.draft(&version);
         thread::spawn(move || {
             let written = one_script.write(&folder, &program, Quality::Draft.compression());
-            report(written, "Saving as HTML and sandboxed frames do not work in this draft.")
+            succeeded_or_warn(written, "Saving as HTML and sandboxed frames do not work in this draft.")
         });
     }
     Ok(())
@@ -169,7 +169,7 @@ fn show_edit(project: &Project, served: &Served, version: &str) -> Result<(), Fa
 fn next_version(project: &Project, built: &str) -> String {
     let mut before = sources::version(project);
     loop {
-        thread::sleep(POLL);
+        thread::sleep(POLL_INTERVAL);
         let now = sources::version(project);
         if now == before && now != built {
             return now;
@@ -184,7 +184,7 @@ fn draw_figures(project: &Project, served: &Served, address: &str) -> bool {
     let drawn = compile_in_background(project, &[Binary::Lightcone])
         .and_then(|()| hosts::figures(project))
         .and_then(|()| hosts::cards(project, Some(address)));
-    let is_drawn = report(drawn, "The labs' figures are not drawn.");
+    let is_drawn = succeeded_or_warn(drawn, "The labs' figures are not drawn.");
     if is_drawn {
         println!("The labs' figures are ready.");
     }
@@ -196,6 +196,6 @@ fn compile_in_background(project: &Project, binaries: &[Binary]) -> Result<(), F
 }
 
 /// Returns whether a step worked. A failure is printed with its consequence, and does not stop the server.
-fn report(result: Result<(), Failure>, consequence: &str) -> bool {
+fn succeeded_or_warn(result: Result<(), Failure>, consequence: &str) -> bool {
     result.inspect_err(|failure| eprintln!("xtask: {failure} {consequence}")).is_ok()
 }

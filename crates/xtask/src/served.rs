@@ -10,9 +10,9 @@ use lightcone_site::{Files, Prefix, Site};
 use crate::failure::Failure;
 
 /// The name prefix of a completed draft's folder.
-const DRAFT: &str = "draft-";
+const DRAFT_FOLDER_PREFIX: &str = "draft-";
 /// The number of drafts to keep. Each takes about 40 MB.
-const KEPT: usize = 8;
+const MAX_DRAFTS: usize = 8;
 
 pub struct Served {
     folder: PathBuf,
@@ -35,7 +35,7 @@ impl Served {
     }
 
     pub fn draft(&self, version: &str) -> PathBuf {
-        self.folder.join(format!("{DRAFT}{version}"))
+        self.folder.join(format!("{DRAFT_FOLDER_PREFIX}{version}"))
     }
 
     /// Serves the draft for `version` of the sources. If it is not cached, first calls `write` with the folder to build
@@ -54,7 +54,7 @@ impl Served {
         }
         let mut earlier = self.drafts();
         earlier.retain(|other| *other != draft);
-        let oldest = earlier.split_off(earlier.len().min(KEPT - 1));
+        let oldest = earlier.split_off(earlier.len().min(MAX_DRAFTS - 1));
         self.show([self.figures(), draft].into_iter().chain(earlier));
         crate::disk::remove(oldest);
         Ok(())
@@ -71,7 +71,8 @@ impl Served {
     /// Returns the completed drafts, newest first.
     fn drafts(&self) -> Vec<PathBuf> {
         let entries = fs::read_dir(&self.folder).into_iter().flatten().flatten();
-        let drafts = entries.filter(|entry| entry.file_name().to_string_lossy().starts_with(DRAFT));
+        let drafts =
+            entries.filter(|entry| entry.file_name().to_string_lossy().starts_with(DRAFT_FOLDER_PREFIX));
         let mut drafts: Vec<PathBuf> = drafts.map(|entry| entry.path()).collect();
         drafts.sort_by_cached_key(|draft| Reverse(draft.metadata().and_then(|about| about.modified()).ok()));
         drafts
@@ -154,7 +155,7 @@ mod tests {
     fn the_oldest_drafts_are_removed() {
         let folder = Scratch::new("served-kept");
         let served = Served::new(folder.to_owned(), Prefix::root());
-        for edit in 0..=KEPT as u64 {
+        for edit in 0..=MAX_DRAFTS as u64 {
             let dated = |folder: &Path| {
                 write(folder, &edit.to_string())?;
                 let time = std::time::UNIX_EPOCH + std::time::Duration::from_secs(edit);
@@ -163,7 +164,7 @@ mod tests {
             };
             served.show_draft(&edit.to_string(), dated).unwrap();
         }
-        assert_eq!(served.drafts().len(), KEPT);
+        assert_eq!(served.drafts().len(), MAX_DRAFTS);
         assert_eq!(get(&served.site(), "/0.txt"), None);
         assert_eq!(get(&served.site(), "/1.txt").unwrap(), "1");
     }

@@ -9,22 +9,22 @@ use crate::html::hash;
 use crate::project::Project;
 
 /// The parts of the checkout that go into the page.
-const PARTS: [&str; 8] =
+const PAGE_SOURCE_PATHS: [&str; 8] =
     ["crates", "web", "docs", "index.html", "Trunk.toml", "Cargo.toml", "Cargo.lock", ".cargo"];
 /// The folders of a package that do not affect the page.
-const UNUSED: [&str; 4] = ["tests", "benches", "examples", "target"];
+const IGNORED_PACKAGE_FOLDERS: [&str; 4] = ["tests", "benches", "examples", "target"];
 
 /// A hash that changes when a source file is edited, added or removed.
 pub fn version(project: &Project) -> String {
     let mut files = Vec::new();
-    for part in PARTS {
-        collect(project.root().join(part), &mut files);
+    for part in PAGE_SOURCE_PATHS {
+        collect_file_metadata(project.root().join(part), &mut files);
     }
     files.sort();
     hash(&files)
 }
 
-fn collect(path: PathBuf, files: &mut Vec<(PathBuf, u64, Option<SystemTime>)>) {
+fn collect_file_metadata(path: PathBuf, files: &mut Vec<(PathBuf, u64, Option<SystemTime>)>) {
     // An editor may remove a file at any moment.
     let Ok(about) = path.metadata() else { return };
     if !about.is_dir() {
@@ -34,37 +34,39 @@ fn collect(path: PathBuf, files: &mut Vec<(PathBuf, u64, Option<SystemTime>)>) {
     for entry in fs::read_dir(&path).into_iter().flatten().flatten() {
         let name = entry.file_name().to_string_lossy().into_owned();
         let is_of_editor = name.starts_with(['.', '#']) || name.ends_with('~');
-        let is_unused = name == "node_modules" || (is_package && UNUSED.contains(&name.as_str()));
+        let is_unused =
+            name == "node_modules" || (is_package && IGNORED_PACKAGE_FOLDERS.contains(&name.as_str()));
         if !is_of_editor && !is_unused {
-            collect(entry.path(), files);
+            collect_file_metadata(entry.path(), files);
         }
     }
 }
 
 /// Records that dist/ holds the whole optimised page of this version of the sources.
 pub fn record_built(project: &Project, version: &str) -> Result<(), Failure> {
-    let path = record(project);
-    let written =
-        fs::create_dir_all(project.target()).and_then(|()| fs::write(&path, build(project, version)));
+    let path = fingerprint_path(project);
+    let written = fs::create_dir_all(project.target())
+        .and_then(|()| fs::write(&path, build_fingerprint(project, version)));
     written.map_err(|source| Failure::File { doing: "write", path, source })
 }
 
 /// Marks dist/ as out of date. Call this before rebuilding, in case the build is interrupted.
 pub fn forget_built(project: &Project) {
     // Ignore errors: the file does not exist before the first build.
-    let _ = fs::remove_file(record(project));
+    let _ = fs::remove_file(fingerprint_path(project));
 }
 
 pub fn is_built(project: &Project, version: &str) -> bool {
-    fs::read_to_string(record(project)).is_ok_and(|recorded| recorded == build(project, version))
+    fs::read_to_string(fingerprint_path(project))
+        .is_ok_and(|recorded| recorded == build_fingerprint(project, version))
 }
 
-fn record(project: &Project) -> PathBuf {
+fn fingerprint_path(project: &Project) -> PathBuf {
     project.target().join("built-page.txt")
 }
 
 /// Fingerprints a build. Includes dist/index.html, because the user or Trunk may remove or replace it.
-fn build(project: &Project, version: &str) -> String {
+fn build_fingerprint(project: &Project, version: &str) -> String {
     let page = project.dist().join("index.html");
     hash(&(version, fs::read(&page).ok(), page))
 }

@@ -46,7 +46,9 @@ impl Program {
                     r"C:\Program Files\Google\Chrome\Application\chrome.exe",
                 ],
             ),
-            Program::HeadlessShell => chosen("CHROMIUM").or_else(|| command::on_path(HEADLESS_SHELL)),
+            Program::HeadlessShell => {
+                program_from_env("CHROMIUM").or_else(|| command::on_path(HEADLESS_SHELL))
+            }
             Program::Firefox => browser(
                 "FIREFOX",
                 &["firefox-esr", "firefox"],
@@ -55,7 +57,9 @@ impl Program {
                     r"C:\Program Files\Mozilla Firefox\firefox.exe",
                 ],
             ),
-            Program::Chromedriver => chosen("CHROMEDRIVER").or_else(|| command::on_path("chromedriver")),
+            Program::Chromedriver => {
+                program_from_env("CHROMEDRIVER").or_else(|| command::on_path("chromedriver"))
+            }
             Program::Node => command::on_path("node").filter(|node| is_recent(node)),
             Program::Npm => command::on_path("npm"),
             Program::WebkitDriver | Program::XvfbRun | Program::RsvgConvert | Program::Pdftoppm => {
@@ -136,12 +140,12 @@ fn not_installed(program: Program) -> Failure {
 /// Looks for a browser in the environment variable, then on PATH, then in the usual macOS and Windows `places`.
 fn browser(variable: &str, names: &[&str], places: [&str; 2]) -> Option<PathBuf> {
     let on_path = || names.iter().find_map(|name| command::on_path(name));
-    chosen(variable)
+    program_from_env(variable)
         .or_else(on_path)
         .or_else(|| places.map(PathBuf::from).into_iter().find(|program| program.is_file()))
 }
 
-fn chosen(variable: &str) -> Option<PathBuf> {
+fn program_from_env(variable: &str) -> Option<PathBuf> {
     env::var_os(variable).map(PathBuf::from).filter(|program| program.is_file())
 }
 

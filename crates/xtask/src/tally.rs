@@ -6,7 +6,7 @@ use std::ops::AddAssign;
 use crate::command::without_colour;
 
 /// The prefix with which `lightcone-test-data` reports a skipped test.
-const SKIPPED: &str = "SKIPPED ";
+const SKIPPED_LINE_PREFIX: &str = "SKIPPED ";
 
 /// Test counts. A step without individual tests counts as one test.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -35,14 +35,14 @@ impl Counter {
     pub fn read(&mut self, line: &str) {
         let line = without_colour(line);
         let line = line.trim();
-        if line.starts_with(SKIPPED) {
+        if line.starts_with(SKIPPED_LINE_PREFIX) {
             self.without_data += 1;
         } else if let Some(summary) = line.strip_prefix("test result: ") {
             let without_data = std::mem::take(&mut self.without_data);
             self.tally += Tally {
-                passed: before(summary, "passed").saturating_sub(without_data),
-                failed: before(summary, "failed"),
-                skipped: before(summary, "ignored") + without_data,
+                passed: number_before(summary, "passed").saturating_sub(without_data),
+                failed: number_before(summary, "failed"),
+                skipped: number_before(summary, "ignored") + without_data,
             };
         } else if let Some(summary) = line.strip_prefix("ℹ ").or_else(|| line.strip_prefix("# ")) {
             match summary.split_once(' ') {
@@ -71,7 +71,7 @@ impl fmt::Display for Tally {
 }
 
 /// The number in front of a word, as in "3 passed;".
-fn before(summary: &str, word: &str) -> u64 {
+fn number_before(summary: &str, word: &str) -> u64 {
     let words: Vec<&str> = summary.split([' ', ';', '.']).filter(|word| !word.is_empty()).collect();
     words.windows(2).find(|pair| pair[1] == word).map_or(0, |pair| number(pair[0]))
 }

@@ -19,19 +19,19 @@ use crate::class;
 use crate::reader::backup;
 
 /// The session storage key of the open lab file, for restoring it after a reload.
-const KEPT: &str = "lightcone.labs.opened";
+const OPEN_LAB_STORAGE_KEY: &str = "lightcone.labs.opened";
 const MAX_BYTES: f64 = 1_048_576.0;
 
 pub type Opening = Result<LoadedLab, Refused>;
 
 /// Reads a lab's text and keeps it for a reload.
-async fn opened(name: &str, text: &str) -> Opening {
+async fn open_lab_text(name: &str, text: &str) -> Opening {
     if backup::version(text).is_some() {
         let way = "Use “Import progress” at the end of the list of labs.";
         return Err(Refused::Missing(format!("This file holds progress, not a lab. {way}")));
     }
     let lab = lab(name, text).await?;
-    keep::set(KEPT, &format!("{name}\n{text}"));
+    keep::set(OPEN_LAB_STORAGE_KEY, &format!("{name}\n{text}"));
     Ok(LoadedLab { id: OPENED.into(), lab: Rc::new(lab) })
 }
 
@@ -42,9 +42,9 @@ thread_local! {
 
 /// Restores this tab's lab file from session storage, before the first render.
 pub async fn ahead() {
-    let kept = keep::get(KEPT);
+    let kept = keep::get(OPEN_LAB_STORAGE_KEY);
     if let Some((name, text)) = kept.as_deref().and_then(|kept| kept.split_once('\n')) {
-        BEFORE.set(opened(name, text).await.ok());
+        BEFORE.set(open_lab_text(name, text).await.ok());
     }
 }
 
@@ -56,7 +56,7 @@ async fn open_text(name: &str, text: &str, open: &Callback<Opening>) {
     match crate::lectures::open(name, text) {
         Some(Ok(())) => {}
         Some(Err(why)) => open.emit(Err(why)),
-        None => open.emit(opened(name, text).await),
+        None => open.emit(open_lab_text(name, text).await),
     }
 }
 
@@ -134,7 +134,7 @@ pub fn fetch(path: String, open: Callback<Opening>) {
 fn open_path(path: String, open: Callback<Opening>) {
     spawn_local(async move {
         let missing = |why: String| Refused::Missing(format!("The lab {path} could not be opened: {why}."));
-        let found = match own(&path) {
+        let found = match same_origin_url(&path) {
             None => Err("labs must come from the same host as this page".to_owned()),
             Some(address) => fetched(&address).await,
         };
@@ -146,7 +146,7 @@ fn open_path(path: String, open: Callback<Opening>) {
 }
 
 /// Resolves a path to an absolute URL. Returns `None` for another origin.
-fn own(path: &str) -> Option<String> {
+fn same_origin_url(path: &str) -> Option<String> {
     let here = window().location();
     let url = Url::new_with_base(path, &here.href().ok()?).ok()?;
     (url.origin() == here.origin().ok()?).then(|| url.href())

@@ -189,17 +189,17 @@ pub fn full_screen(on: bool) -> bool {
     if !on {
         // The user may already have left full screen through the browser.
         if fills_screen() {
-            request(&document(), "exitFullscreen");
+            call_ignoring_rejection(&document(), "exitFullscreen");
         }
         return true;
     }
     let root = document().document_element().filter(|_| document().fullscreen_enabled());
-    root.is_some_and(|root| request(&root, "requestFullscreen"))
+    root.is_some_and(|root| call_ignoring_rejection(&root, "requestFullscreen"))
 }
 
 /// Calls a method that returns a promise, and ignores a rejection. Returns whether the call was made. The `web_sys`
 /// binding discards the promise, which would turn a rejection into an uncaught error.
-fn request(target: &JsValue, method: &str) -> bool {
+fn call_ignoring_rejection(target: &JsValue, method: &str) -> bool {
     let method = Reflect::get(target, &method.into()).and_then(JsCast::dyn_into::<Function>);
     let Ok(promise) = method.and_then(|method| method.call0(target)) else { return false };
     spawn_local(async move { drop(JsFuture::from(Promise::resolve(&promise)).await) });

@@ -14,7 +14,7 @@ use wasm_bindgen::{JsCast, JsValue};
 use web_sys::CssStyleSheet;
 
 /// The sheets of the initial view. Later ones override earlier ones.
-const FIRST: [&str; 8] = [
+const INITIAL_SHEETS: [&str; 8] = [
     "top.css",
     "parts.css",
     "diagram.css",
@@ -32,20 +32,24 @@ pub fn begin() {
         let _ = add_face(face);
     }
     let (light, dark) = (variables(Theme::Light), variables(Theme::Dark));
-    put(&format!(".light {{\n{light}}}\n.dark {{\n{dark}}}\n{}\n{}", rules(), FIRST.map(file).concat()));
+    adopt_css_text(&format!(
+        ".light {{\n{light}}}\n.dark {{\n{dark}}}\n{}\n{}",
+        rules(),
+        INITIAL_SHEETS.map(file).concat()
+    ));
 }
 
 /// Installs a lazily loaded part's stylesheet, once. `name` is that of its file, without the folder.
 pub fn adopt_file(name: &'static str) {
     if is_first_use(name) {
-        put(&file(name));
+        adopt_css_text(&file(name));
     }
 }
 
 /// Installs CSS that is given as a string, such as a library crate's, once.
 pub fn adopt(rules: &'static str) {
     if is_first_use(rules) {
-        put(rules);
+        adopt_css_text(rules);
     }
 }
 
@@ -81,7 +85,7 @@ fn add_face(face: &Face) -> Result<JsValue, JsValue> {
     add.call1(&fonts, &Reflect::construct(&class, &arguments)?)
 }
 
-fn put(text: &str) {
+fn adopt_css_text(text: &str) {
     if let Ok(sheet) = CssStyleSheet::new() {
         let _ = sheet.replace_sync(text);
         document().adopted_style_sheets().push(&sheet);

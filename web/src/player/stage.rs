@@ -144,7 +144,7 @@ fn Laser(props: &LaserProps) -> Html {
 }
 
 /// Describes the next event, or the first pending item if all messages are held.
-fn upcoming(doc: &OpenDocument) -> String {
+fn describe_next_event(doc: &OpenDocument) -> String {
     let session = doc.run.session();
     if gesture::holds_all(&*session, doc.now) {
         let first = gesture::pending(&*session, doc.now).into_iter().next();
@@ -179,7 +179,7 @@ fn presenter_state(doc: &OpenDocument, lecture: Lecture) -> PresenterState {
         title: protocol(&scenario.protocol).map_or(String::new(), |entry| entry.title.to_owned()),
         place: format!("{} · event {} of {}", words::moment(trace, doc.now.at), place.0, place.1),
         now: doc.sentence_at(doc.now),
-        next: upcoming(doc),
+        next: describe_next_event(doc),
         next_beat: upcoming_beat(doc),
         coming: coming
             .take(3)

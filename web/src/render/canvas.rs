@@ -41,14 +41,14 @@ impl Paints {
         let tag = tag(shape);
         let key = (layer, tag, shape.classes());
         if !self.known.contains_key(&key) {
-            let paint = computed(&self.probe, layer, tag, &key.2);
+            let paint = computed_paint(&self.probe, layer, tag, &key.2);
             self.known.insert(key.clone(), paint);
         }
         self.known.get(&key)?.as_ref()
     }
 }
 
-fn computed(probe: &Element, layer: &str, tag: &str, class: &str) -> Option<Paint> {
+fn computed_paint(probe: &Element, layer: &str, tag: &str, class: &str) -> Option<Paint> {
     let group = document().create_element_ns(Some(SVG), "g").ok()?;
     let mark = document().create_element_ns(Some(SVG), tag).ok()?;
     group.set_attribute("class", &format!("layer-{layer}")).ok()?;

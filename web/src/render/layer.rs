@@ -145,7 +145,7 @@ fn patch(element: &Element, old: Option<&Shape>, new: &Shape) {
         match value {
             _ if value == *before.get(place).map_or(&Value::Absent, |(_, value)| value) => {}
             Value::Absent => drop(element.remove_attribute(name)),
-            Value::Px(px) => set(element, name, &rounded(px).into()),
+            Value::Px(px) => set(element, name, &round_to_hundredths(px).into()),
             Value::Text(text) => set(element, name, &text.into()),
         }
     }
@@ -212,7 +212,14 @@ fn attributes(shape: &Shape) -> Vec<(&'static str, Value)> {
             ]
         }
         Geometry::Text { x, y, anchor, rotate, size, .. } => {
-            let rotation = || Text(format!("rotate({} {} {})", rounded(rotate), rounded(x), rounded(y)));
+            let rotation = || {
+                Text(format!(
+                    "rotate({} {} {})",
+                    round_to_hundredths(rotate),
+                    round_to_hundredths(x),
+                    round_to_hundredths(y)
+                ))
+            };
             let transform = ("transform", if rotate == 0.0 { Absent } else { rotation() });
             let anchor = ("text-anchor", Text(anchor.name().to_owned()));
             vec![target, ("x", Px(x)), ("y", Px(y)), anchor, ("font-size", Px(size)), transform]
@@ -220,7 +227,7 @@ fn attributes(shape: &Shape) -> Vec<(&'static str, Value)> {
     }
 }
 
-fn rounded(px: f64) -> f64 {
+fn round_to_hundredths(px: f64) -> f64 {
     (px * 100.0).round() / 100.0
 }
 

@@ -32,11 +32,11 @@ use crate::state::view_state::ViewState;
 use crate::state::{keep, link};
 
 /// The address is written this many ms after the last change.
-const LATER: u32 = 250;
+const WRITE_DELAY_MS: u32 = 250;
 /// The storage key of the highest document number in this tab.
-const COUNT: &str = "lightcone.count";
+const DOCUMENT_COUNT_KEY: &str = "lightcone.count";
 /// The storage key that records which document (by number) last rewrote its URL. See `number_at_start`.
-const REPLACED: &str = "lightcone.replaced";
+const LAST_URL_WRITER_KEY: &str = "lightcone.replaced";
 
 thread_local! {
     /// Global, because a window has only one URL and the panic hook needs access to it.
@@ -58,14 +58,14 @@ struct Address {
 
 /// Whether this tab has had a run in its sandbox.
 pub(crate) fn has_stored_run() -> bool {
-    keep::get(COUNT).is_some()
+    keep::get(DOCUMENT_COUNT_KEY).is_some()
 }
 
 fn next_number() -> u32 {
-    let stored = keep::get(COUNT).and_then(|count| count.parse().ok()).unwrap_or(0);
+    let stored = keep::get(DOCUMENT_COUNT_KEY).and_then(|count| count.parse().ok()).unwrap_or(0);
     ADDRESS.with_borrow_mut(|address| {
         address.highest = address.highest.max(stored) + 1;
-        keep::set(COUNT, &address.highest.to_string());
+        keep::set(DOCUMENT_COUNT_KEY, &address.highest.to_string());
         address.highest
     })
 }
@@ -107,7 +107,7 @@ fn record(doc: Rc<OpenDocument>, view_state: Rc<ViewState>) {
                 == (doc.number, doc.now, doc.quiz, &doc.scenario, &view_state)
         });
         if !is_same {
-            address.timer = Some(Timeout::new(LATER, flush));
+            address.timer = Some(Timeout::new(WRITE_DELAY_MS, flush));
         }
         address.current = doc.number;
         address.documents.insert(doc.number, (doc, view_state));
@@ -122,7 +122,10 @@ fn push(doc: &OpenDocument, view_state: &ViewState) {
 }
 
 /// Restores the undo history and branches from session storage, if `is_kept`.
-fn remembering((mut doc, view_state): (OpenDocument, ViewState), is_kept: bool) -> (OpenDocument, ViewState) {
+fn with_stored_history(
+    (mut doc, view_state): (OpenDocument, ViewState),
+    is_kept: bool,
+) -> (OpenDocument, ViewState) {
     if is_kept {
         doc.remember(keep::history(doc.number));
         doc.branches = keep::branches(doc.number);
@@ -147,7 +150,7 @@ fn fetch_ahead(doc: &OpenDocument) {
 /// choosing which code to fetch.
 pub fn scenario_at_start() -> Option<Scenario> {
     let fragment = dom::fragment();
-    let kept = number_at_start().and_then(|number| recall(number, &fragment));
+    let kept = number_at_start().and_then(|number| stored_document(number, &fragment));
     let document = kept.or_else(|| (fragment.len() > 1).then(|| link::from_link(&fragment).ok())?)?;
     Some(document.scenario)
 }
@@ -155,15 +158,16 @@ pub fn scenario_at_start() -> Option<Scenario> {
 /// Starts the document that the address asks for. If that fails, starts the default document with an error banner.
 fn first_document() -> Option<(OpenDocument, ViewState)> {
     let fragment = dom::fragment();
-    let kept = number_at_start().and_then(|number| Some((number, recall(number, &fragment)?)));
+    let kept = number_at_start().and_then(|number| Some((number, stored_document(number, &fragment)?)));
     let (number, found) = match kept.clone() {
         Some((number, document)) => (number, Ok(document)),
         None if fragment.len() > 1 => (next_number(), link::from_link(&fragment)),
         None => (next_number(), link::first().ok_or_else(|| "There is no protocol here.".to_owned())),
     };
     let is_kept = kept.is_some();
-    let opened =
-        found.and_then(|document| ready(number, &document)).map(|opened| remembering(opened, is_kept));
+    let opened = found
+        .and_then(|document| ready(number, &document))
+        .map(|opened| with_stored_history(opened, is_kept));
     let (doc, view_state) = opened
         .or_else(|bad| {
             let first = link::first().ok_or(bad.clone())?;
@@ -181,13 +185,13 @@ fn state_number() -> Option<u32> {
 }
 
 /// The number of the document that the page starts with, from `history.state`. After a reload, falls back on
-/// `REPLACED`, because Chromium loses that state if the URL is replaced while the reload is under way.
+/// `LAST_URL_WRITER_KEY`, because Chromium loses that state if the URL is replaced while the reload is under way.
 fn number_at_start() -> Option<u32> {
-    state_number().or_else(|| keep::get(REPLACED).filter(|_| dom::is_reloaded())?.parse().ok())
+    state_number().or_else(|| keep::get(LAST_URL_WRITER_KEY).filter(|_| dom::is_reloaded())?.parse().ok())
 }
 
 /// The stored document with this number, if it matches the fragment.
-fn recall(number: u32, fragment: &str) -> Option<Document> {
+fn stored_document(number: u32, fragment: &str) -> Option<Document> {
     let kept = keep::document(number)?;
     kept.is_at(fragment.trim_start_matches('#')).then(|| from_json(kept.file()).ok()).flatten()
 }
@@ -228,7 +232,7 @@ fn write(address: &mut Address) {
     if dom::fragment().trim_start_matches('#') != fragment || !is_own {
         // If the history entry is not this document's, as after a link that failed to open, clear the key so that a
         // reload retries the link.
-        keep::set(REPLACED, &if is_own { doc.number.to_string() } else { String::new() });
+        keep::set(LAST_URL_WRITER_KEY, &if is_own { doc.number.to_string() } else { String::new() });
         let _ = history_replace(doc.number, &fragment);
     }
     let is_kept =
@@ -261,7 +265,7 @@ fn navigate(actions: &Actions) {
         (doc.playing, doc.awaited) = (false, None);
         return actions.replace((doc, (*view_state).clone()));
     }
-    let stored = number.and_then(|number| recall(number, &fragment));
+    let stored = number.and_then(|number| stored_document(number, &fragment));
     let is_kept = stored.is_some();
     let opening =
         stored.map_or_else(|| Opening::Link(fragment.clone()), |stored| Opening::Document(Box::new(stored)));
@@ -272,7 +276,7 @@ fn navigate(actions: &Actions) {
     let (stores, number) = (actions.clone(), number.unwrap_or_else(next_number));
     let then = Callback::from(move |started| {
         let _ = history_replace(number, &fragment);
-        stores.replace(remembering(started, is_kept));
+        stores.replace(with_stored_history(started, is_kept));
     });
     actions.load(opening, number, then);
 }

@@ -16,7 +16,7 @@ use crate::state::doc::{Intervention, OpenDocument};
 use crate::state::{gesture, words};
 
 /// The maximum number of choices listed.
-const SHOWN: usize = 60;
+const MAX_LISTED_CHOICES: usize = 60;
 
 /// Renders the list. Clicking a choice delivers the message or fires the timer.
 pub fn choices(actions: &Actions, doc: &OpenDocument) -> Html {
@@ -51,7 +51,7 @@ pub fn choices(actions: &Actions, doc: &OpenDocument) -> Html {
     html! {
         <section key="choices" class="next-choices" aria-label="Choose the next message">
             <h2>{ if pending.is_empty() { "Nothing is under way." } else { "What happens next?" } }</h2>
-            <ul>{ for pending.iter().take(SHOWN).map(row) }</ul>
+            <ul>{ for pending.iter().take(MAX_LISTED_CHOICES).map(row) }</ul>
         </section>
     }
 }

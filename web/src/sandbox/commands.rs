@@ -88,7 +88,7 @@ pub(crate) fn execute(actions: &Actions, command: Command) {
         Command::Help => toggle(Pop::Help),
         Command::Share => toggle(Pop::Share),
         Command::Partition => toggle(Pop::Partition(None, None)),
-        Command::Crash => crash(actions, doc, pick, pop),
+        Command::Crash => toggle_node_crash(actions, doc, pick, pop),
         Command::See(sight) => {
             let is_offered = offered(sight, &*doc.run.session()) == sight;
             if is_offered {
@@ -127,7 +127,7 @@ pub(crate) fn execute(actions: &Actions, command: Command) {
         }
         Command::Why => actions.ask_why(),
         Command::Order => actions.ask_order(),
-        Command::Search => search(),
+        Command::Search => focus_search_field(),
         Command::Found(back) => {
             actions.view_state.dispatch(ViewAction::Search(SearchAction::Step(back)));
             if actions.view_state.get().search.text.is_empty() {
@@ -141,7 +141,7 @@ pub(crate) fn execute(actions: &Actions, command: Command) {
         }
         Command::ZoomIn => actions.view_state.dispatch(ViewAction::Nearer(true)),
         Command::ZoomOut => actions.view_state.dispatch(ViewAction::Nearer(false)),
-        Command::Menu => menu(actions, doc, pick),
+        Command::Menu => open_selection_menu(actions, doc, pick),
         Command::Jump if doc.quiz => jump(actions, doc, Landmark::Leader),
         Command::Jump => toggle(Pop::Jump),
         Command::NextLeader => jump(actions, doc, Landmark::Leader),
@@ -178,7 +178,7 @@ pub(crate) fn execute(actions: &Actions, command: Command) {
 
 /// Focuses the search field. A hidden toolbar cannot take the focus, so show it briefly; the focus then keeps it
 /// visible.
-fn search() {
+fn focus_search_field() {
     let Ok(Some(toolbar)) = document().query_selector(".toolbar") else { return };
     let _ = toolbar.set_attribute("data-called", "");
     dom::focus(".search-field");
@@ -186,7 +186,7 @@ fn search() {
 }
 
 /// Crashes or recovers the node whose menu is open or whose event is selected. Otherwise toggles the node chooser.
-fn crash(actions: &Actions, doc: &OpenDocument, pick: Option<Pick>, pop: Option<Pop>) {
+fn toggle_node_crash(actions: &Actions, doc: &OpenDocument, pick: Option<Pick>, pop: Option<Pop>) {
     let node = match (pop, pick) {
         (Some(Pop::Lane(node, ..)), _) => node,
         (None, Some(Pick::Event(EventId { node, .. }))) if !node.is_client() => node,
@@ -199,7 +199,7 @@ fn crash(actions: &Actions, doc: &OpenDocument, pick: Option<Pick>, pop: Option<
 }
 
 /// Opens the menu of the selection, or else of the latest event's node, next to its mark.
-fn menu(actions: &Actions, doc: &OpenDocument, pick: Option<Pick>) {
+fn open_selection_menu(actions: &Actions, doc: &OpenDocument, pick: Option<Pick>) {
     let session = doc.run.session();
     let trace = session.trace();
     let beside =
@@ -235,8 +235,8 @@ fn pick_by_key(doc: &OpenDocument, pick: Option<Pick>, command: Command) -> Opti
     match command {
         Command::PickNext => neighbour(trace, from, 1),
         Command::PickBefore => neighbour(trace, from, -1),
-        Command::PickUp => across(&*session, from, -1),
-        Command::PickDown => across(&*session, from, 1),
+        Command::PickUp => event_in_next_lane(&*session, from, -1),
+        Command::PickDown => event_in_next_lane(&*session, from, 1),
         _ => here,
     }
 }
@@ -252,7 +252,7 @@ fn neighbour(trace: &Trace, from: Option<EventId>, by: isize) -> Option<EventId>
 }
 
 /// The event of the next lane, up or down, that is nearest in time.
-fn across(session: &dyn Session, from: Option<EventId>, by: isize) -> Option<EventId> {
+fn event_in_next_lane(session: &dyn Session, from: Option<EventId>, by: isize) -> Option<EventId> {
     let trace = session.trace();
     let from = from?;
     let at = trace.event(from)?.key;

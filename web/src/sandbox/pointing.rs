@@ -19,7 +19,7 @@ use crate::state::run::Run;
 use crate::state::shown::Plan;
 
 /// The attribute set on each highlighted mark, and on the diagram while any mark is highlighted.
-const LIT: &str = "data-pointed";
+const HIGHLIGHT_ATTRIBUTE: &str = "data-pointed";
 
 /// Links the diagram in `node` to the lab's focus links, unless `is_off` is set. Searches for their subjects in `span`
 /// first.
@@ -48,8 +48,8 @@ pub fn use_pointing(node: &NodeRef, run: &Run, plan: Option<Plan>, span: Option<
     let (node, run, pointed) = (node.clone(), run.clone(), focus_links.in_text);
     use_effect_with((plan, pointed, Rc::as_ptr(&marks)), move |_| {
         let marks = pointed.and_then(|pointed| marks.get(pointed)?.as_ref());
-        let lit = marks.zip(node.cast()).map(|(marks, element)| light(element, &run, marks));
-        move || lit.iter().flatten().for_each(|element| drop(element.remove_attribute(LIT)))
+        let lit = marks.zip(node.cast()).map(|(marks, element)| highlight_marks(element, &run, marks));
+        move || lit.iter().flatten().for_each(|element| drop(element.remove_attribute(HIGHLIGHT_ATTRIBUTE)))
     });
 }
 
@@ -60,7 +60,7 @@ fn link_at(event: &Event, run: &Run, focus_links: &[Option<Marks>]) -> Option<us
 }
 
 /// Highlights the marks' elements. Returns the changed elements, for cleanup.
-fn light(diagram: Element, run: &Run, marks: &Marks) -> Vec<Element> {
+fn highlight_marks(diagram: Element, run: &Run, marks: &Marks) -> Vec<Element> {
     let session = run.session();
     let is_meant = |element: &Element| {
         let text = element.get_attribute(target::ATTRIBUTE).unwrap_or_default();
@@ -73,6 +73,6 @@ fn light(diagram: Element, run: &Run, marks: &Marks) -> Vec<Element> {
     if !lit.is_empty() {
         lit.push(diagram);
     }
-    lit.iter().for_each(|element| drop(element.set_attribute(LIT, "")));
+    lit.iter().for_each(|element| drop(element.set_attribute(HIGHLIGHT_ATTRIBUTE, "")));
     lit
 }

@@ -15,24 +15,24 @@ use crate::state::doc::{History, Moment};
 use crate::state::link;
 
 /// The version of the history format.
-const FORM: &str = "1";
+const HISTORY_FORMAT_VERSION: &str = "1";
 /// The maximum number of stored undo entries, and likewise of redo entries.
-const MOST: usize = 60;
+const MAX_UNDO_ENTRIES: usize = 60;
 /// The size limit of a stored history.
 const MAX_BYTES: usize = 400_000;
 
 /// Returns session storage, or `None` if it is blocked.
-fn tab() -> Option<Storage> {
+fn tab_storage() -> Option<Storage> {
     window().session_storage().ok().flatten()
 }
 
 pub fn get(place: &str) -> Option<String> {
-    tab()?.get_item(place).ok().flatten()
+    tab_storage()?.get_item(place).ok().flatten()
 }
 
 /// Writes to session storage. On failure, removes the key so that no stale value remains.
 pub fn set(place: &str, text: &str) {
-    if let Some(store) = tab()
+    if let Some(store) = tab_storage()
         && store.set_item(place, text).is_err()
     {
         let _ = store.remove_item(place);
@@ -106,17 +106,17 @@ pub fn keep_history(number: u32, history: &History) {
 
 /// Serialises a history. Returns an empty string if it exceeds `most` bytes.
 pub(crate) fn text_of(history: &History, most: usize) -> String {
-    let mut text = FORM.to_owned();
-    write(&mut text, '-', &history.past);
-    write(&mut text, '+', &history.future);
+    let mut text = HISTORY_FORMAT_VERSION.to_owned();
+    append_moments(&mut text, '-', &history.past);
+    append_moments(&mut text, '+', &history.future);
     if text.len() > most {
         text.clear();
     }
     text
 }
 
-fn write(text: &mut String, sign: char, moments: &[Moment]) {
-    for moment in &moments[moments.len().saturating_sub(MOST)..] {
+fn append_moments(text: &mut String, sign: char, moments: &[Moment]) {
+    for moment in &moments[moments.len().saturating_sub(MAX_UNDO_ENTRIES)..] {
         let mut document = Document::from((*moment.scenario).clone());
         document.playhead = Some(moment.now);
         text.push('\n');
@@ -189,7 +189,7 @@ pub fn branches(number: u32) -> Branches {
 
 pub(crate) fn history_from(text: &str) -> Option<History> {
     let mut lines = text.split('\n');
-    if lines.next() != Some(FORM) {
+    if lines.next() != Some(HISTORY_FORMAT_VERSION) {
         return None;
     }
     let (mut past, mut future) = (Vec::new(), Vec::new());

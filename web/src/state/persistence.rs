@@ -11,7 +11,7 @@ use yew::prelude::*;
 
 use crate::state::keep;
 
-const ASKED: &str = "lightcone.persistence.asked";
+const ASKED_STORAGE_KEY: &str = "lightcone.persistence.asked";
 
 thread_local! {
     static ANSWER: OnceCell<Option<Promise>> = const { OnceCell::new() };
@@ -22,8 +22,9 @@ thread_local! {
 pub fn ask() -> Option<Promise> {
     let request = || {
         let storage = window().navigator().storage();
-        let answer = if keep::get(ASKED).is_some() { storage.persisted() } else { storage.persist() };
-        keep::set(ASKED, "yes");
+        let answer =
+            if keep::get(ASKED_STORAGE_KEY).is_some() { storage.persisted() } else { storage.persist() };
+        keep::set(ASKED_STORAGE_KEY, "yes");
         let answer = answer.ok()?;
 
         // Await the promise here, so that a rejection is never unhandled: a sandboxed iframe rejects it, and most

@@ -95,7 +95,7 @@ pub enum PreferencesAction {
     Story(bool),
 }
 
-const KEPT: &str = "lightcone.habits";
+const STORAGE_KEY: &str = "lightcone.habits";
 
 /// Panels that start folded, and are unfolded only if [`Preferences::folded`] lists them.
 ///
@@ -106,7 +106,7 @@ const FOLDED_UNLESS_LISTED: &[&str] = &["hunt"];
 impl Preferences {
     pub fn recall() -> Preferences {
         let mut preferences: Preferences = keep::browser()
-            .and_then(|store| store.get_item(KEPT).ok().flatten())
+            .and_then(|store| store.get_item(STORAGE_KEY).ok().flatten())
             .and_then(|text| serde_json::from_str(&text).ok())
             .unwrap_or_default();
         if !SPEEDS.contains(&preferences.speed) {
@@ -131,7 +131,7 @@ impl Preferences {
             PreferencesAction::Large(large) => self.large = large,
             PreferencesAction::Enlarge => self.large = !shows.large,
             PreferencesAction::Speed(speed) => self.speed = speed,
-            PreferencesAction::Faster(faster) => self.speed = neighbour(shows.speed, faster),
+            PreferencesAction::Faster(faster) => self.speed = adjacent_speed(shows.speed, faster),
             PreferencesAction::Fold(ref panel) => {
                 self.folded.retain(|name| name != panel);
                 if !shows.folded.contains(panel) {
@@ -158,14 +158,14 @@ impl Reducer for Preferences {
             let stored = Preferences::recall().after(&action, &self);
             // Ignore storage failures.
             if let (Some(store), Ok(text)) = (keep::browser(), serde_json::to_string(&stored)) {
-                let _ = store.set_item(KEPT, &text);
+                let _ = store.set_item(STORAGE_KEY, &text);
             }
         }
         Rc::new((*self).clone().after(&action, &self))
     }
 }
 
-fn neighbour(speed: f64, faster: bool) -> f64 {
+fn adjacent_speed(speed: f64, faster: bool) -> f64 {
     let place = SPEEDS.iter().position(|&other| other >= speed).unwrap_or(0);
     let next = if faster { place + 1 } else { place.saturating_sub(1) };
     SPEEDS.get(next).copied().unwrap_or(speed)

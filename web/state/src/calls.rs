@@ -53,7 +53,7 @@ pub fn verbs(scenario: &Scenario) -> Vec<Verb> {
 /// The operations to suggest in a text field.
 pub fn suggestions(scenario: &Scenario) -> Vec<String> {
     match samples(scenario) {
-        [] => scenario.workload.ops.iter().map(|op| numbered(&op.op, 9)).collect(),
+        [] => scenario.workload.ops.iter().map(|op| fill_template(&op.op, 9)).collect(),
         samples => samples.iter().map(|&op| op.to_owned()).collect(),
     }
 }
@@ -107,9 +107,9 @@ impl Verb {
         // than "v1" and "v2".
         let takes_words = matches!(self.name.as_str(), "Propose" | "Send");
         let worded = samples(scenario).iter().filter(|op| takes_words && name_of(scenario, op) == self.name);
-        let counted = (1..=used.len() as u32 + 1).map(|number| numbered(&self.template, number));
+        let counted = (1..=used.len() as u32 + 1).map(|number| fill_template(&self.template, number));
         let fresh = worded.map(|&op| op.to_owned()).chain(counted).find(|op| !used.contains(op));
-        fresh.unwrap_or_else(|| numbered(&self.template, 1))
+        fresh.unwrap_or_else(|| fill_template(&self.template, 1))
     }
 }
 
@@ -138,7 +138,7 @@ pub fn ignores_server(scenario: &Scenario, op: &str) -> bool {
 }
 
 /// Fills a template in. A value that would combine client and count, such as `{c}.{n}`, becomes `number` alone.
-fn numbered(template: &str, number: u32) -> String {
+fn fill_template(template: &str, number: u32) -> String {
     let counter = if template.contains("{n}") { "{n}" } else { "{c}" };
     let plain = |word: &str| match word.split_once('{').zip(word.rsplit_once('}')) {
         Some(((before, _), (_, after))) if word.contains(counter) => [before, "{n}", after].concat(),

@@ -8,7 +8,7 @@ use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{CutSpan, FateKind, Instant, Trace};
 
 /// The delay before a held message arrives once it is chosen, so that its arrow slants.
-const FLIGHT: Ns = Ns::ms(10);
+const HELD_MESSAGE_DELAY: Ns = Ns::ms(10);
 
 /// Returns the instant for a new script entry: the playhead's time, ranked after everything already played at that
 /// time.
@@ -31,14 +31,14 @@ pub fn at(trace: &Trace, at: Ns, action: &Action) -> Instant {
     (at, last.filter(|event| event.at() == at).map_or(0, |event| event.key.rank.saturating_add(1)))
 }
 
-/// Returns the instant at which a held message or timer takes effect when chosen: `FLIGHT` after the playhead, but
+/// Returns the instant at which a held message or timer takes effect when chosen: `HELD_MESSAGE_DELAY` after the playhead, but
 /// before anything already scheduled.
 pub fn soon(session: &dyn Session, script: &[Entry], now: Key) -> Instant {
     let here = here(session, script, now);
     let due = session.pending(now).into_iter().filter_map(|pending| pending.due);
     let planned = script.iter().map(|entry| (entry.at, entry.rank));
     let next = due.chain(planned).filter(|&instant| instant >= here).map(|instant| instant.0).min();
-    let at = (here.0 + FLIGHT).min(next.map_or(Ns::NEVER, |next| Ns(next.0.saturating_sub(1))));
+    let at = (here.0 + HELD_MESSAGE_DELAY).min(next.map_or(Ns::NEVER, |next| Ns(next.0.saturating_sub(1))));
     if at <= here.0 {
         return here;
     }

@@ -14,20 +14,20 @@ use crate::view_state::ViewState;
 
 /// Captures the current document for a link or a file, with a checksum of the run.
 pub fn document(doc: &OpenDocument, view_state: &ViewState) -> Document {
-    sealed(doc, view_state, Seal::of(&*doc.run.session(), doc.now))
+    with_checksum(doc, view_state, Seal::of(&*doc.run.session(), doc.now))
 }
 
 /// Captures the document for the address bar. The URL changes at every step, so this uses the run's cached checksum.
 pub fn address_document(doc: &OpenDocument, view_state: &ViewState) -> Document {
-    sealed(doc, view_state, doc.run.seal(doc.now, doc.scenario.until))
+    with_checksum(doc, view_state, doc.run.link_checksum(doc.now, doc.scenario.until))
 }
 
-fn sealed(doc: &OpenDocument, view_state: &ViewState, seal: Seal) -> Document {
+fn with_checksum(doc: &OpenDocument, view_state: &ViewState, checksum: Seal) -> Document {
     Document {
         scenario: (*doc.scenario).clone(),
         playhead: Some(doc.now),
         view: view_state.for_run(doc).to_map(),
-        sealed: Some(seal),
+        sealed: Some(checksum),
         quiz: doc.quiz,
     }
 }
@@ -63,14 +63,14 @@ pub fn is_too_long(fragment: &str) -> bool {
 
 /// Parses a URL or its fragment. Until the protocol's code is loaded, only the protocol name in the result is reliable.
 pub fn from_link(link: &str) -> Result<Document, String> {
-    known(link::from_fragment(link, LoadedProtocols).map_err(|bad| bad.to_string())?)
+    require_known_protocol(link::from_fragment(link, LoadedProtocols).map_err(|bad| bad.to_string())?)
 }
 
 /// Parses a scenario file. Until the protocol's code is loaded, omits script entries that give their target by
 /// description rather than by id.
 pub fn from_file(text: &str) -> Result<Document, String> {
     let (document, named) = link::draft_from_json(text).map_err(|bad| bad.to_string())?;
-    let mut document = known(document)?;
+    let mut document = require_known_protocol(document)?;
     if let Some(entry) = protocol(&document.scenario.protocol).filter(|_| chunk::is_here(&document.scenario))
     {
         (entry.fit)(&mut document.scenario);
@@ -79,7 +79,7 @@ pub fn from_file(text: &str) -> Result<Document, String> {
     Ok(document)
 }
 
-fn known(document: Document) -> Result<Document, String> {
+fn require_known_protocol(document: Document) -> Result<Document, String> {
     match protocol(&document.scenario.protocol) {
         Some(_) => Ok(document),
         None => Err(unknown_protocol(&document.scenario.protocol)),

@@ -1,7 +1,7 @@
 //! Stops long computations before memory runs out. WebAssembly has 4 GiB, and a failed allocation crashes the page.
 
 /// Computation stops if it grows memory beyond this many bytes. The rest is reserved for rendering.
-const MOST: u64 = 2 << 30;
+const MAX_MEMORY_BYTES: u64 = 2 << 30;
 
 /// Detects memory growth past the limit during a computation.
 ///
@@ -14,7 +14,7 @@ impl Watch {
     }
 
     pub fn is_full(&self) -> bool {
-        size() > MOST.max(self.0)
+        size() > MAX_MEMORY_BYTES.max(self.0)
     }
 }
 

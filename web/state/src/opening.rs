@@ -15,7 +15,7 @@ use crate::view_state::{ViewKind, ViewState};
 use crate::{link, words};
 
 /// A link may put the playhead this far past the end of its run, which is then extended.
-const BEYOND: Ns = Ns::s(60);
+const MAX_PLAYHEAD_OVERSHOOT: Ns = Ns::s(60);
 
 /// Tracks the documents that a route has asked the sandbox to show.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -87,7 +87,7 @@ pub fn start(
         document.complete_sketch(entry);
     }
     let end = document.scenario.until;
-    let wild = document.playhead.filter(|now| now.at > end && now.at.since(end) > BEYOND);
+    let wild = document.playhead.filter(|now| now.at > end && now.at.since(end) > MAX_PLAYHEAD_OVERSHOOT);
     let now = if wild.is_some() { Some(Key::end_of(end)) } else { document.playhead };
     let mut doc = OpenDocument::open(number, document.scenario.clone(), now, document.quiz, clock)?;
     if let Some(wild) = wild {

@@ -29,17 +29,17 @@ const FIRST_EVENTS: u64 = 10_000;
 /// The duration of one slice of computation. The page renders and handles input between slices.
 const STRETCH_MS: f64 = 30.0;
 /// The number of events computed between checks of the clock.
-const PORTION: u64 = 1_024;
+const EVENTS_PER_CLOCK_CHECK: u64 = 1_024;
 /// A partial run is redrawn when its event count has grown by this factor.
-const GROWTH: usize = 4;
+const REDRAW_GROWTH_FACTOR: usize = 4;
 /// The event limit of `Run::whole`.
-const LONGEST: u64 = 200_000;
-/// While the playhead is within this many events of the start, `Run::seal` hashes the run only up to about the
-/// playhead.
+const MAX_WHOLE_RUN_EVENTS: u64 = 200_000;
+/// While the playhead is within this many events of the start, `Run::link_checksum` hashes the run only up to about
+/// the playhead.
 const FEW_EVENTS: usize = 500;
-/// `Run::seal` rounds the playhead down to a multiple of this many events, so that most steps reuse the cached
+/// `Run::link_checksum` rounds the playhead down to a multiple of this many events, so that most steps reuse the cached
 /// checksum.
-const SEAL_STRIDE: usize = 50;
+const CHECKSUM_STRIDE: usize = 50;
 
 pub fn protocol(name: &str) -> Option<&'static ProtocolEntry> {
     lightcone_protocols::find(name)
@@ -80,8 +80,8 @@ type CachedEndings = (Value, u32, Weak<Endings>);
 #[derive(Clone)]
 pub struct Run {
     session: Rc<RefCell<Box<dyn Session>>>,
-    /// The checksum cached by `Run::seal`.
-    seal: Rc<RefCell<Option<Seal>>>,
+    /// The checksum cached by `Run::link_checksum`.
+    checksum: Rc<RefCell<Option<Seal>>>,
     story: Rc<RefCell<CachedStory>>,
     endings: Rc<RefCell<CachedEndings>>,
     clock: Clock,
@@ -116,8 +116,8 @@ impl Run {
         let (begin, memory, mut count) = ((self.clock)(), Watch::begin(), 0);
         let mut session = self.session.borrow_mut();
         while !(self.is_full || (self.is_guarded && session.runaway().is_some())) {
-            self.progress = session.run_until(self.wanted, PORTION);
-            count += PORTION;
+            self.progress = session.run_until(self.wanted, EVENTS_PER_CLOCK_CHECK);
+            count += EVENTS_PER_CLOCK_CHECK;
             if self.progress == Progress::Done {
                 return;
             }
@@ -140,10 +140,10 @@ impl Run {
         Ok(Run::begun(resumed.map_or_else(|| begin(scenario), Ok)?, scenario.until, self.clock))
     }
 
-    /// Computes a scenario without yielding, up to `LONGEST` events.
+    /// Computes a scenario without yielding, up to `MAX_WHOLE_RUN_EVENTS` events.
     pub fn whole(scenario: &Scenario) -> Result<Run, String> {
         let mut session = begin(scenario)?;
-        let progress = session.run_until(scenario.until, LONGEST);
+        let progress = session.run_until(scenario.until, MAX_WHOLE_RUN_EVENTS);
         Ok(Run::of(session, progress, scenario.until))
     }
 
@@ -170,7 +170,7 @@ impl Run {
         let seen = (session.trace().order().len(), session.trace().reached());
         Run {
             session: Rc::new(RefCell::new(session)),
-            seal: Rc::default(),
+            checksum: Rc::default(),
             story: Rc::default(),
             endings: Rc::default(),
             clock: || 0.0,
@@ -184,15 +184,16 @@ impl Run {
         }
     }
 
-    /// Computes another slice. Requests a redraw if the run is done, is out of memory, has grown by `GROWTH`, or has
+    /// Computes another slice. Requests a redraw if the run is done, is out of memory, has grown by `REDRAW_GROWTH_FACTOR`, or has
     /// just reached `now`.
     #[must_use]
     pub fn further(&self, now: Ns) -> Run {
         let mut run = self.clone();
         run.stretch(STRETCH_MS, 0);
         let ((events, reached), (drawn, drawn_to)) = (run.extent(), run.seen);
-        let is_worth_it =
-            !run.is_going_on() || events >= drawn * GROWTH || (drawn_to < now && now <= reached);
+        let is_worth_it = !run.is_going_on()
+            || events >= drawn * REDRAW_GROWTH_FACTOR
+            || (drawn_to < now && now <= reached);
         if is_worth_it { run.drawn() } else { run }
     }
 
@@ -300,17 +301,17 @@ impl Run {
     ///
     /// While `now` is within the first `FEW_EVENTS` events, the checksum ends at `now` or less than a stride before it.
     /// After that, it covers at most `FIRST_EVENTS` events, since the page computes that many before it verifies a link.
-    pub fn seal(&self, now: Key, until: Ns) -> Seal {
+    pub fn link_checksum(&self, now: Key, until: Ns) -> Seal {
         let session = self.session();
         let trace = session.trace();
         let count = match trace.count_until(now) {
-            ..SEAL_STRIDE => return Seal::of(&*session, now),
-            played @ ..=FEW_EVENTS => played - played % SEAL_STRIDE,
+            ..CHECKSUM_STRIDE => return Seal::of(&*session, now),
+            played @ ..=FEW_EVENTS => played - played % CHECKSUM_STRIDE,
             _ => trace.count_until(Key::end_of(until)).min(FIRST_EVENTS as usize),
         };
         let at = trace.order()[..count].last().and_then(|&id| trace.event(id)).map_or(now, |event| event.key);
-        let mut kept = self.seal.borrow_mut();
-        kept.take_if(|seal| seal.at != at);
+        let mut kept = self.checksum.borrow_mut();
+        kept.take_if(|checksum| checksum.at != at);
         kept.get_or_insert_with(|| Seal::of(&*session, at)).clone()
     }
 

@@ -8,7 +8,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::time::Ns;
 
 /// The maximum simulated time that one playback frame skips where the time axis compresses an idle period.
-const LEAP: Ns = Ns::ms(250);
+const MAX_SKIP_PER_FRAME: Ns = Ns::ms(250);
 
 #[derive(Clone)]
 pub struct Plan(pub Rc<Layout>);
@@ -63,6 +63,6 @@ impl Shown {
             return passed;
         }
         let x = layout.x_of(now.instant()) + passed.as_secs_f64() * px_per_s;
-        passed.max(layout.time_at(x).since(now.at).min(LEAP))
+        passed.max(layout.time_at(x).since(now.at).min(MAX_SKIP_PER_FRAME))
     }
 }

@@ -15,7 +15,7 @@ use crate::{calls, gesture};
 
 /// The protocols that an illustration, such as a ring, explains better than a diagram of messages. `services` is not
 /// listed, because `ViewState::of` already opens all its runs with the illustration of tiers.
-const ILLUSTRATED: [&str; 3] = ["sharding", "plumtree", "itc"];
+const ILLUSTRATED_PROTOCOLS: [&str; 3] = ["sharding", "plumtree", "itc"];
 
 /// The caption of a run that the reader has not touched yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -44,7 +44,7 @@ impl OpenDocument {
         self.run
             .session()
             .illustration_kind()
-            .filter(|_| ILLUSTRATED.contains(&self.scenario.protocol.as_str()))
+            .filter(|_| ILLUSTRATED_PROTOCOLS.contains(&self.scenario.protocol.as_str()))
     }
 
     /// Whether the run is quiet, and has no call or fault yet.

@@ -54,20 +54,20 @@ impl ViewKind {
 }
 
 /// This and the following constants are names of view options in links and files.
-const SIGHT: &str = "as";
-const ASK: &str = "ask";
-const BARE: &str = "bare";
-const BEFORE: &str = "before";
-const FIND: &str = "find";
-const REQUEST: &str = "request";
-const PANELS: &str = "panels";
-const CHARTS: &str = "charts";
-const RULE: &str = "rule";
-const BOARD: &str = "board";
+const SIGHT_OPTION: &str = "as";
+const ASK_OPTION: &str = "ask";
+const BARE_OPTION: &str = "bare";
+const BEFORE_OPTION: &str = "before";
+const FIND_OPTION: &str = "find";
+const REQUEST_OPTION: &str = "request";
+const PANELS_OPTION: &str = "panels";
+const CHARTS_OPTION: &str = "charts";
+const RULE_OPTION: &str = "rule";
+const BOARD_OPTION: &str = "board";
 pub const HEADINGS: &str = "headings";
-const SIGN: &str = "sign";
-const STATES: &str = "states";
-const STORY: &str = "story";
+const SIGN_OPTION: &str = "sign";
+const STATES_OPTION: &str = "states";
+const STORY_OPTION: &str = "story";
 pub const LESSON: &str = "lesson";
 
 #[derive(Clone, Debug, PartialEq)]
@@ -238,7 +238,7 @@ pub enum ViewAction {
     Fitted(f64, bool),
 }
 
-const ZOOM: (f64, f64) = (1e-4, 40.0);
+const ZOOM_RANGE: (f64, f64) = (1e-4, 40.0);
 
 impl ViewState {
     /// Reads a document's view. A system of services opens as tiers, unless the document has options for the diagram.
@@ -251,7 +251,7 @@ impl ViewState {
 
         if document.scenario.protocol == "services" && view_state.panels.is_none() {
             view_state.illustration.get_or_insert(Kind::Tiers.into());
-            if document.view.keys().all(|name| [CHARTS, BARE].contains(&name.as_str())) {
+            if document.view.keys().all(|name| [CHARTS_OPTION, BARE_OPTION].contains(&name.as_str())) {
                 view_state.sight = ViewKind::Illustration(Kind::Tiers);
             }
         }
@@ -333,49 +333,49 @@ impl ViewState {
             map.remove("flow");
         }
         if self.sight != ViewKind::default() || self.illustration.is_some() {
-            map.insert(SIGHT.to_owned(), Value::from(self.sight_name()));
+            map.insert(SIGHT_OPTION.to_owned(), Value::from(self.sight_name()));
         }
         if self.story == Some(true) {
-            map.insert(STORY.to_owned(), Value::Bool(true));
+            map.insert(STORY_OPTION.to_owned(), Value::Bool(true));
             map.extend(
                 (self.view.stamps != Stamps::None).then(|| (STORY_STAMPS.to_owned(), Value::Bool(true))),
             );
-            map.extend(self.states.then(|| (STATES.to_owned(), Value::Bool(true))));
+            map.extend(self.states.then(|| (STATES_OPTION.to_owned(), Value::Bool(true))));
         }
         if let Some(question) = self.question {
-            map.insert(ASK.to_owned(), Value::from(question.to_string()));
+            map.insert(ASK_OPTION.to_owned(), Value::from(question.to_string()));
         }
-        map.extend(self.before.clone().map(|patch| (BEFORE.to_owned(), patch)));
+        map.extend(self.before.clone().map(|patch| (BEFORE_OPTION.to_owned(), patch)));
         if let Some(failure) = &self.failure {
             failure.write(&mut map);
         }
         if self.bare {
-            map.insert(BARE.to_owned(), Value::Bool(true));
+            map.insert(BARE_OPTION.to_owned(), Value::Bool(true));
         }
         if let Some(panels) = &self.panels {
-            map.insert(PANELS.to_owned(), Value::from(panels.as_slice()));
+            map.insert(PANELS_OPTION.to_owned(), Value::from(panels.as_slice()));
         }
         if let Some(charts) = &self.charts {
-            map.insert(CHARTS.to_owned(), Value::from(charts.clone()));
+            map.insert(CHARTS_OPTION.to_owned(), Value::from(charts.clone()));
         }
         if let Some(rule) = self.rule {
-            map.insert(RULE.to_owned(), Value::Bool(rule));
+            map.insert(RULE_OPTION.to_owned(), Value::Bool(rule));
         }
         if self.board {
-            map.insert(BOARD.to_owned(), Value::Bool(true));
+            map.insert(BOARD_OPTION.to_owned(), Value::Bool(true));
             map.extend((!self.headings).then(|| (HEADINGS.to_owned(), Value::Bool(false))));
         }
         if !self.sign {
-            map.insert(SIGN.to_owned(), Value::Bool(false));
+            map.insert(SIGN_OPTION.to_owned(), Value::Bool(false));
         }
         if let Some(lesson) = &self.lesson {
             map.insert(LESSON.to_owned(), Value::from(lesson.as_str()));
         }
         if !self.search.text.trim().is_empty() {
-            map.insert(FIND.to_owned(), Value::from(self.search.text.as_str()));
+            map.insert(FIND_OPTION.to_owned(), Value::from(self.search.text.as_str()));
         }
         if let Some(request) = self.search.request {
-            map.insert(REQUEST.to_owned(), Value::from(request.to_string()));
+            map.insert(REQUEST_OPTION.to_owned(), Value::from(request.to_string()));
         }
         // A fitted zoom depends on the window, so store only the flag.
         if self.fitted.is_some() {
@@ -408,11 +408,11 @@ impl ViewState {
         let zoom = map.get("zoom").and_then(Value::as_f64).filter(|zoom| *zoom > 0.0).unwrap_or(1.0);
         let fits = map.get("fit").and_then(Value::as_bool).unwrap_or(false);
         let text = |name: &str| map.get(name).and_then(Value::as_str);
-        let states = map.get(STATES) == Some(&Value::Bool(true));
-        let story = map.get(STORY).and_then(Value::as_bool).or(states.then_some(true));
+        let states = map.get(STATES_OPTION) == Some(&Value::Bool(true));
+        let story = map.get(STORY_OPTION).and_then(Value::as_bool).or(states.then_some(true));
         let stamps_all_messages =
             view.stamps != Stamps::None && map.get(STORY_STAMPS) != Some(&Value::Bool(true));
-        let view_name = text(SIGHT);
+        let view_name = text(SIGHT_OPTION);
         let stop =
             text("plays").and_then(|stop| stop.parse().ok().or_else(|| stop.parse().ok().map(Key::end_of)));
         let sight = ViewKind::ALL.into_iter().find(|sight| Some(sight.name()) == view_name);
@@ -423,25 +423,25 @@ impl ViewState {
             story: if stamps_all_messages { Some(false) } else { story },
             states,
             is_inspecting: false,
-            before: map.get(BEFORE).cloned(),
-            question: text(ASK)
-                .filter(|_| !map.contains_key(BEFORE))
+            before: map.get(BEFORE_OPTION).cloned(),
+            question: text(ASK_OPTION)
+                .filter(|_| !map.contains_key(BEFORE_OPTION))
                 .and_then(|question| question.parse().ok()),
             failure: Evidence::read(map).map(Rc::new),
             illustration,
             view,
             turned: map.contains_key("flow"),
-            zoom: zoom.clamp(ZOOM.0, ZOOM.1),
+            zoom: zoom.clamp(ZOOM_RANGE.0, ZOOM_RANGE.1),
             fitted: fits.then_some(1.0),
             cramped: false,
-            bare: map.get(BARE).and_then(Value::as_bool).unwrap_or(false),
-            panels: (map.get(PANELS).and_then(Value::as_array))
+            bare: map.get(BARE_OPTION).and_then(Value::as_bool).unwrap_or(false),
+            panels: (map.get(PANELS_OPTION).and_then(Value::as_array))
                 .map(|names| names.iter().filter_map(Value::as_str).map(str::to_owned).collect()),
-            charts: map.get(CHARTS).and_then(Value::as_array).cloned(),
-            rule: map.get(RULE).and_then(Value::as_bool),
-            board: map.get(BOARD) == Some(&Value::Bool(true)),
+            charts: map.get(CHARTS_OPTION).and_then(Value::as_array).cloned(),
+            rule: map.get(RULE_OPTION).and_then(Value::as_bool),
+            board: map.get(BOARD_OPTION) == Some(&Value::Bool(true)),
             headings: map.get(HEADINGS) != Some(&Value::Bool(false)),
-            sign: map.get(SIGN).and_then(Value::as_bool).unwrap_or(true),
+            sign: map.get(SIGN_OPTION).and_then(Value::as_bool).unwrap_or(true),
             other_panels: false,
             has_text: false,
             lesson: text(LESSON).map(str::to_owned),
@@ -454,8 +454,8 @@ impl ViewState {
             },
             written: text("explore").map(Rc::from),
             search: Search {
-                text: text(FIND).unwrap_or_default().to_owned().into(),
-                request: text(REQUEST).and_then(|request| request.parse().ok()),
+                text: text(FIND_OPTION).unwrap_or_default().to_owned().into(),
+                request: text(REQUEST_OPTION).and_then(|request| request.parse().ok()),
                 ..Search::default()
             },
             replaced: 0,
@@ -521,7 +521,7 @@ impl Reducer for ViewState {
             ViewAction::Zoom(factor) => {
                 // Turn the story off explicitly. Otherwise it would reappear whenever the zoom is exactly 1 again.
                 view_state.story = Some(false);
-                view_state.zoom = (view_state.zoom * factor).clamp(ZOOM.0, ZOOM.1);
+                view_state.zoom = (view_state.zoom * factor).clamp(ZOOM_RANGE.0, ZOOM_RANGE.1);
                 view_state.fitted = None;
             }
             ViewAction::Natural => {
@@ -543,7 +543,7 @@ impl Reducer for ViewState {
                 view_state.replaced += 1;
             }
             ViewAction::Shown(zoom) => {
-                view_state.zoom = zoom.clamp(ZOOM.0, ZOOM.1);
+                view_state.zoom = zoom.clamp(ZOOM_RANGE.0, ZOOM_RANGE.1);
                 view_state.fitted = None;
                 view_state.opens.to = None;
             }
@@ -589,7 +589,7 @@ mod tests {
             assert_eq!(map.len(), usize::from(sight != ViewKind::SpaceTime));
             assert_eq!(ViewState::from_map(&map).sight, sight);
         }
-        let unknown = Map::from_iter([(SIGHT.to_owned(), Value::from("hologram"))]);
+        let unknown = Map::from_iter([(SIGHT_OPTION.to_owned(), Value::from("hologram"))]);
         assert_eq!(ViewState::from_map(&unknown).sight, ViewKind::SpaceTime);
     }
 }

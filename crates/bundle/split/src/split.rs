@@ -13,15 +13,15 @@ use crate::merge::merge;
 /// The name of the file that holds the small pieces needed by several chunks.
 const SHARED: &str = "shared";
 /// A group of pieces shared by the same chunks gets its own file if it has at least this many bytes.
-const LARGE: usize = 60_000;
+const MIN_OWN_FILE_BYTES: usize = 60_000;
 /// A chunk that uses the code of most other chunks. It fetches their files, and does not count as a user of a piece
 /// that another chunk also uses.
-const GREEDY: &str = "explore";
+const GREEDY_CHUNK: &str = "explore";
 /// The chunks that the first view needs. Their shared pieces get small files of their own, so that the first view need
 /// not fetch `SHARED`. At 9 Mbit/s, this cuts the welcome page's time to its first picture by a quarter.
-const EARLY: [&str; 2] = ["welcome", "rule_card"];
+const FIRST_VIEW_CHUNKS: [&str; 2] = ["welcome", "rule_card"];
 /// Name prefixes of three families of chunks: the labs, the protocols, and the audit of a run's calls. Small shared
-/// pieces that no `EARLY` chunk uses go into one file per combination of families that use them, such as
+/// pieces that no `FIRST_VIEW_CHUNKS` chunk uses go into one file per combination of families that use them, such as
 /// `shared-labs-run`. So opening a lab or making a first call does not fetch pieces that only the sandbox's panels
 /// need.
 const FAMILIES: [&str; 3] = ["labs", "run", "audit"];
@@ -68,7 +68,7 @@ type Chunks = BTreeMap<String, Vec<String>>;
 fn files<'a>(chunks: &Chunks, code: &'a BTreeMap<String, Vec<u8>>) -> BTreeMap<String, Vec<&'a String>> {
     let users = |piece: &String| -> Vec<&str> {
         let all = chunks.iter().filter(|(_, pieces)| pieces.contains(piece)).map(|(chunk, _)| chunk.as_str());
-        let but_greedy: Vec<&str> = all.clone().filter(|&chunk| chunk != GREEDY).collect();
+        let but_greedy: Vec<&str> = all.clone().filter(|&chunk| chunk != GREEDY_CHUNK).collect();
         if but_greedy.is_empty() { all.collect() } else { but_greedy }
     };
     let mut groups: BTreeMap<Vec<&str>, Vec<&String>> = BTreeMap::new();
@@ -78,14 +78,14 @@ fn files<'a>(chunks: &Chunks, code: &'a BTreeMap<String, Vec<u8>>) -> BTreeMap<S
     let mut files = BTreeMap::<_, Vec<_>>::new();
     for (number, (users, pieces)) in groups.into_iter().enumerate() {
         let size: usize = pieces.iter().map(|piece| code[*piece].len()).sum();
-        let early: Vec<&str> = EARLY.into_iter().filter(|chunk| users.contains(chunk)).collect();
+        let early: Vec<&str> = FIRST_VIEW_CHUNKS.into_iter().filter(|chunk| users.contains(chunk)).collect();
         let families =
             FAMILIES.into_iter().filter(|family| users.iter().any(|user| user.starts_with(family)));
         let name = match () {
             () if users.len() > 1 && !early.is_empty() => format!("{SHARED}-{}", early.join("-")),
             // Windows limits the length of a path, so the file's name cannot list all the chunks that use it.
-            () if users.len() > 2 && size >= LARGE => format!("{}-group-{number}", users[0]),
-            () if users.len() == 1 || size >= LARGE => users.join("-"),
+            () if users.len() > 2 && size >= MIN_OWN_FILE_BYTES => format!("{}-group-{number}", users[0]),
+            () if users.len() == 1 || size >= MIN_OWN_FILE_BYTES => users.join("-"),
             () => iter::once(SHARED).chain(families).collect::<Vec<_>>().join("-"),
         };
         files.entry(name).or_default().extend(pieces);
@@ -109,7 +109,7 @@ mod tests {
         ]);
         let sizes = [
             ("both", 3),
-            ("large", LARGE),
+            ("large", MIN_OWN_FILE_BYTES),
             ("paxos-too", 5),
             ("explore", 1),
             ("paxos", 1),

@@ -17,11 +17,11 @@ use super::table::Steps;
 use crate::judge::Budget;
 
 /// The maximum size of the precedence table (nodes × chains). Beyond it, no constraints are derived.
-const MOST: usize = 20_000_000;
+const MAX_TABLE_CELLS: usize = 20_000_000;
 /// The approximate number of comparisons that cost as much as one search step.
-const STEP: usize = 256;
+const COMPARISONS_PER_STEP: usize = 256;
 /// The maximum number of inference rounds. The rest is left to the search.
-const ROUNDS: u32 = 100;
+const MAX_INFERENCE_ROUNDS: u32 = 100;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Reason {
@@ -136,7 +136,7 @@ pub(super) fn constraints(
     spares.dedup();
     let is_spare = |&at: &u32| !required[at as usize] || calls[at as usize].with_answer.is_none();
     chains.extend(spares.into_iter().filter(is_spare).map(|at| vec![at]));
-    if chains.iter().map(Vec::len).sum::<usize>() * chains.len() > MOST {
+    if chains.iter().map(Vec::len).sum::<usize>() * chains.len() > MAX_TABLE_CELLS {
         return Constraints::Nothing;
     }
     let mut deduction = Deduction::new(calls, &chains, width);
@@ -221,9 +221,9 @@ impl Deduction {
 
     /// Derives constraints until no new ones appear. The first `width` chains hold the required calls.
     fn conclude(mut self, calls: &[Call], width: usize, budget: &mut Budget) -> Constraints {
-        for round in 1..=ROUNDS {
+        for round in 1..=MAX_INFERENCE_ROUNDS {
             let links: usize = self.nodes.iter().map(|node| 1 + node.links.len()).sum();
-            let cost = 1 + (links * self.width / STEP) as u64;
+            let cost = 1 + (links * self.width / COMPARISONS_PER_STEP) as u64;
             if budget.steps < cost {
                 return Constraints::Nothing;
             }

@@ -15,7 +15,7 @@ use super::table::{Fact, Steps};
 use crate::judge::Budget;
 
 /// Evidence with at most this many operations needs no anchor.
-const SHORT: usize = 3;
+const MAX_UNANCHORED_OPERATIONS: usize = 3;
 /// The number of most recent anchors that are tried one by one. Older anchors are only sampled, at doubling distances.
 const NEAR_ANCHORS: usize = 16;
 
@@ -99,7 +99,7 @@ fn left(required: &[bool]) -> Vec<u32> {
 }
 
 /// Returns the budget for finding evidence: four times the cost of the verdict plus a constant, capped at `whole`.
-fn price(spent: u64, whole: Budget) -> Budget {
+fn evidence_budget(spent: u64, whole: Budget) -> Budget {
     Budget { steps: (spent.saturating_mul(4)).saturating_add(200_000).min(whole.steps), ..whole }
 }
 
@@ -112,7 +112,7 @@ pub(super) fn first_end(
 ) -> u32 {
     // Add to the budget in proportion to the number of calls: each round of the bisection may pass through all of them,
     // however cheap the verdict was.
-    let budget = price(spent.saturating_add(16 * calls.len() as u64), whole);
+    let budget = evidence_budget(spent.saturating_add(16 * calls.len() as u64), whole);
     Trial { steps, calls, begin, budget }.first_end()
 }
 
@@ -131,7 +131,7 @@ pub(super) fn smallest(
     spent: u64,
     whole: Budget,
 ) -> Smallest {
-    let mut trial = Trial { steps, calls, begin, budget: price(spent, whole) };
+    let mut trial = Trial { steps, calls, begin, budget: evidence_budget(spent, whole) };
     let mut required: Vec<bool> = calls.iter().map(|call| call.with_answer.is_some()).collect();
     // Verify that the core (the calls that cause the cycle) has no valid order on its own. The cycle may rely on a
     // value never being dequeued, which depends on calls outside the core.
@@ -159,12 +159,12 @@ pub(super) fn anchored(
     let last = calls.iter().filter(|call| call.with_answer.is_some()).max_by_key(|call| call.ended)?;
     // Short evidence needs no anchor, unless it ends in a wrong `cas`: there the anchor shows the value that the `cas`
     // should have found.
-    if plain.left.len() <= SHORT && !is_write(steps, last) {
+    if plain.left.len() <= MAX_UNANCHORED_OPERATIONS && !is_write(steps, last) {
         return None;
     }
-    let mut budget = price(spent, whole);
+    let mut budget = evidence_budget(spent, whole);
     for (anchor, state) in anchors(steps, calls, last) {
-        let (places, rest) = after(calls, anchor);
+        let (places, rest) = calls_after_anchor(calls, anchor);
         let required: Vec<bool> = rest.iter().map(|call| call.with_answer.is_some()).collect();
         let mut trial = Trial { steps, calls: &rest, begin: &[state], budget };
         if trial.is_impossible(&required) {
@@ -198,7 +198,7 @@ fn anchors(steps: &dyn Steps, calls: &[Call], last: &Call) -> Vec<(u32, u32)> {
 
 /// Returns the indices and copies of the calls that can take effect after an anchor. Calls that overlap the anchor may
 /// also precede it, so they are weakened.
-fn after(calls: &[Call], anchor: u32) -> (Vec<u32>, Vec<Call>) {
+fn calls_after_anchor(calls: &[Call], anchor: u32) -> (Vec<u32>, Vec<Call>) {
     let Call { began, ended, .. } = calls[anchor as usize];
     let rest = (0_u32..).zip(calls).filter(|&(at, call)| at != anchor && call.ended >= began);
     rest.map(|(at, call)| {

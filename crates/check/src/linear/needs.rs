@@ -11,7 +11,7 @@ const NONE: u32 = u32::MAX;
 const LOOKED_AT: usize = 32;
 
 /// The maximum number of (needed state, write) pairs that are compared before a search.
-const PAIRS: usize = 1 << 20;
+const MAX_COMPARED_PAIRS: usize = 1 << 20;
 
 /// A placeholder for all states that no appends can turn into a needed state. The object stays in it until it is
 /// overwritten.
@@ -184,7 +184,8 @@ impl Needs {
         self.sources = vec![Vec::new(); self.spots.len()];
         for (object, writes) in self.objects.iter_mut().zip(writes) {
             let pairs = object.wanted.len().saturating_mul(writes.len());
-            object.has_sources = object.now == NONE && object.grows && (1..=PAIRS).contains(&pairs);
+            object.has_sources =
+                object.now == NONE && object.grows && (1..=MAX_COMPARED_PAIRS).contains(&pairs);
             for &(state, spot) in object.wanted.iter().filter(|_| object.has_sources) {
                 let sources = writes.iter().filter(|&&(_, written)| steps.leads(written, state));
                 self.sources[spot as usize] = sources.map(|&(call, _)| call).collect();

@@ -11,7 +11,7 @@ use crate::value::Notation;
 use crate::verdict::{Edge, Evidence, Relation};
 
 /// The maximum number of operations listed in one sentence.
-const NAMED: usize = 8;
+const MAX_LISTED_OPERATIONS: usize = 8;
 
 pub(super) fn explain(history: &History, calls: &[Call], smallest: &Smallest, model: Model) -> Evidence {
     let place = |at: u32| calls[at as usize].operation;
@@ -263,10 +263,11 @@ impl Narrator<'_> {
         Some(("two-holders", text))
     }
 
-    /// The fallback description: lists the last `NAMED` witnesses in order.
+    /// The fallback description: lists the last `MAX_LISTED_OPERATIONS` witnesses in order.
     fn all(&self) -> String {
         let mut text = String::from("No order explains all that was returned: ");
-        let (earlier, named) = self.witnesses.split_at(self.witnesses.len().saturating_sub(NAMED));
+        let (earlier, named) =
+            self.witnesses.split_at(self.witnesses.len().saturating_sub(MAX_LISTED_OPERATIONS));
         if !earlier.is_empty() {
             text += &format!("after {} more, ", earlier.len());
         }

@@ -10,7 +10,7 @@ use super::sequential::{Sequential, StateAfter};
 /// An arbitrary hash seed. Results do not depend on it.
 const SEED: u64 = 0x51_7c_c1_b7_27_22_0a_95;
 /// Marks an invalid transition in the table.
-const NOT: u32 = u32::MAX;
+const INVALID_TRANSITION: u32 = u32::MAX;
 
 pub(super) fn hash_of(item: &(impl Hash + ?Sized)) -> u64 {
     FixedState::with_seed(SEED).hash_one(item)
@@ -120,12 +120,12 @@ impl<S: Sequential> Steps for Table<'_, S> {
         let key = u64::from(state) << 32 | u64::from(call);
         let hash = hash_of(&key);
         if let Some(&(_, next)) = self.next.find(hash, |&(known, _)| known == key) {
-            return Some(next).filter(|&next| next != NOT);
+            return Some(next).filter(|&next| next != INVALID_TRANSITION);
         }
         let next = self.object.apply(self.states.get(state), self.calls.get(call));
-        let next = next.map_or(NOT, |next| self.state(next));
+        let next = next.map_or(INVALID_TRANSITION, |next| self.state(next));
         self.next.insert_unique(hash, (key, next), |(key, _)| hash_of(key));
-        Some(next).filter(|&next| next != NOT)
+        Some(next).filter(|&next| next != INVALID_TRANSITION)
     }
 
     fn fact(&self, call: u32) -> Fact {

@@ -5,7 +5,7 @@ use hashbrown::HashTable;
 use super::table::hash_of;
 
 /// Marks the end of a linked list in `Visited::spent`.
-const END: u32 = u32::MAX;
+const END_OF_LIST: u32 = u32::MAX;
 
 /// The search configurations (`places`) visited so far, each with the counts of optional calls that were applied to
 /// reach it. An optional call is one that may or may not have taken effect.
@@ -42,7 +42,7 @@ impl Visited {
             None => {
                 let number = self.last.len() as u32;
                 self.places.extend_from_slice(place);
-                self.last.push(END);
+                self.last.push(END_OF_LIST);
                 let places = &self.places;
                 self.table.insert_unique(hash, number, |&number| {
                     let start = number as usize * wide;
@@ -53,7 +53,7 @@ impl Visited {
         };
         let mut looked = 0;
         let mut entry = self.last[number as usize];
-        while entry != END {
+        while entry != END_OF_LIST {
             let start = entry as usize * (list + 1);
             let known = &self.spent[start + 1..=start + list];
             if known.iter().zip(spent).all(|(known, now)| known <= now) {

@@ -24,7 +24,7 @@ pub(super) fn of(
     rule: Rule,
     operations: BTreeSet<u32>,
 ) -> Evidence {
-    let registers = smallest(registers, rule, operations);
+    let registers = shrink_contradiction(registers, rule, operations);
     let place = |operation: u32| registers.accesses[operation as usize].place;
     let operations = registers.accesses.iter().map(|access| access.place).collect();
     let words = OpFormatter { history, notation: Notation::of(history) };
@@ -51,7 +51,7 @@ pub(super) fn of(
         };
         OrderEdge { from: place(step.from), to: place(step.to), why }
     };
-    let circle: Vec<OrderEdge> = together(circle).into_iter().map(to_place).collect();
+    let circle: Vec<OrderEdge> = normalize_cycle(circle).into_iter().map(to_place).collect();
     let text = words.sum(rule, pattern, &circle, &operations);
     Evidence {
         anomaly: pattern,
@@ -63,7 +63,7 @@ pub(super) fn of(
 
 /// Removes operations that the contradiction does not need, in chunks of halving size: first reads, then writes that
 /// are no longer read.
-fn smallest(registers: &Registers, rule: Rule, mut operations: BTreeSet<u32>) -> Registers {
+fn shrink_contradiction(registers: &Registers, rule: Rule, mut operations: BTreeSet<u32>) -> Registers {
     let mut meter = Meter::new(BUDGET);
     for is_write in [false, true] {
         let is_it = |&operation: &u32| registers.accesses[operation as usize].is_write == is_write;
@@ -87,7 +87,7 @@ fn smallest(registers: &Registers, rule: Rule, mut operations: BTreeSet<u32>) ->
 
 /// Rotates a cycle so that it ends with the edge that a wrong read result implies, and merges consecutive edges of
 /// session order.
-fn together(mut circle: Vec<OrderEdge>) -> Vec<OrderEdge> {
+fn normalize_cycle(mut circle: Vec<OrderEdge>) -> Vec<OrderEdge> {
     let ends = |why: Reason| match why {
         Reason::Session => 0,
         Reason::Read | Reason::WroteAfter { .. } => 1,
@@ -132,7 +132,7 @@ impl OpFormatter<'_> {
         let operation = self.operation(place);
         match if writes(operation) == Some(true) { &operation.asked } else { &operation.told } {
             Value::Null => "nothing".to_owned(),
-            value => short(&self.notation.show(value)),
+            value => excerpt(&self.notation.show(value)),
         }
     }
 
@@ -244,14 +244,14 @@ impl OpFormatter<'_> {
         let own: Vec<String> = operations.iter().filter(same).map(|&place| self.access_text(place)).collect();
         text.push_str(&format!(" It {}.", own.join(", then ")));
         if let Rule::Sessions(guarantees) = rule {
-            text.push_str(missed(guarantees));
+            text.push_str(violated_guarantee_sentence(guarantees));
         }
         text
     }
 }
 
 /// Returns a sentence that states the violated guarantee, for monotonic reads and read-your-writes. Empty otherwise.
-fn missed(guarantees: Guarantees) -> &'static str {
+fn violated_guarantee_sentence(guarantees: Guarantees) -> &'static str {
     match guarantees {
         Guarantees { monotonic_reads: true, monotonic_writes: false, writes_follow_reads: false, .. } => {
             " What a client has read once, its later reads must not forget."
@@ -263,7 +263,7 @@ fn missed(guarantees: Guarantees) -> &'static str {
     }
 }
 
-fn short(text: &str) -> String {
+fn excerpt(text: &str) -> String {
     let mut shown: String = text.chars().filter(|c| !c.is_control()).take(40).collect();
     if shown.len() < text.len() {
         shown.push('…');

@@ -9,7 +9,7 @@ pub(super) enum Exhausted {
 }
 
 /// Scanning this many bit-set words counts as one search step.
-const WORDS: u64 = 64;
+const WORDS_PER_STEP: u64 = 64;
 
 pub(super) struct Meter {
     budget: Budget,
@@ -18,7 +18,7 @@ pub(super) struct Meter {
 
 impl Meter {
     pub fn new(budget: Budget) -> Meter {
-        Meter { budget, words: budget.steps.saturating_mul(WORDS) }
+        Meter { budget, words: budget.steps.saturating_mul(WORDS_PER_STEP) }
     }
 
     pub fn spend(&mut self, words: usize) -> Result<(), Exhausted> {

@@ -45,7 +45,7 @@ pub(super) fn contradiction(
 }
 
 /// The size limit for `guess`, in operations × keys.
-const GUESS: usize = 1 << 24;
+const MAX_GUESS_SIZE: usize = 1 << 24;
 
 /// Guesses which write each read saw: the latest write that its client already knew of, or else the oldest later write
 /// with the right value. This is often right for replicated stores, and older writes add fewer constraints that could
@@ -53,7 +53,7 @@ const GUESS: usize = 1 << 24;
 fn guess(registers: &Registers, options: &[Vec<Option<u32>>]) -> Vec<usize> {
     let mut chosen = vec![0; options.len()];
     let keys = registers.initial.len();
-    if options.iter().all(|options| options.len() < 2) || keys * options.len() > GUESS {
+    if options.iter().all(|options| options.len() < 2) || keys * options.len() > MAX_GUESS_SIZE {
         return chosen;
     }
     // Tables of the latest known write to each key, as its index + 1. `clients` has one table per client, and `known`

@@ -22,24 +22,24 @@ use crate::history::Operation;
 use crate::value::SET;
 
 /// The prefix of a string that encodes another EDN value. The value's EDN spelling follows.
-const MARK: char = '\0';
+const EDN_PREFIX: char = '\0';
 /// Appended to a list to mark it as a set.
 const END_OF_SET: &str = "\0";
 
 pub(super) fn atom(spelling: &str) -> String {
     let mut marked = String::with_capacity(spelling.len() + 1);
-    marked.push(MARK);
+    marked.push(EDN_PREFIX);
     marked + spelling
 }
 
 pub(super) fn text(text: String) -> String {
-    if text.starts_with(MARK) { atom(&format!("\"{text}")) } else { text }
+    if text.starts_with(EDN_PREFIX) { atom(&format!("\"{text}")) } else { text }
 }
 
 /// Encodes a tagged string or a namespaced map. Drops the tag of any other value, since Jepsen tags its records.
 pub(super) fn tagged(tag: &str, value: Value) -> Value {
     match value {
-        Value::String(text) if !text.starts_with(MARK) => atom(&format!("{tag} {text}")).into(),
+        Value::String(text) if !text.starts_with(EDN_PREFIX) => atom(&format!("{tag} {text}")).into(),
         Value::Object(fields) if tag.starts_with("#:") => {
             Value::Object(fields.into_iter().map(|(key, value)| (qualified(&tag[2..], key), value)).collect())
         }
@@ -50,7 +50,7 @@ pub(super) fn tagged(tag: &str, value: Value) -> Value {
 /// Applies the namespace of a map such as `#:a{…}` to one of its keys: `:b` becomes `:a/b`, and `:_/b` becomes `:b`.
 /// Symbols are treated like keywords.
 fn qualified(namespace: &str, key: String) -> String {
-    let Some(spelling) = key.strip_prefix(MARK) else { return key };
+    let Some(spelling) = key.strip_prefix(EDN_PREFIX) else { return key };
     let (colon, name) = spelling.split_at(usize::from(spelling.starts_with(':')));
     let is_other = |c: char| c.is_ascii_digit() || "\"\\#[{".contains(c);
     let is_name = !spelling.strip_prefix(['+', '-']).unwrap_or(spelling).starts_with(is_other)
@@ -73,7 +73,7 @@ pub(super) fn key(value: Value) -> String {
     if let Value::String(text) = value {
         return text;
     }
-    let mut spelling = MARK.to_string();
+    let mut spelling = EDN_PREFIX.to_string();
     spell(&value, &mut spelling);
     spelling
 }
@@ -81,7 +81,7 @@ pub(super) fn key(value: Value) -> String {
 /// Appends a value's EDN spelling to `to`. A map key that is already such a spelling is not quoted again, or each level
 /// of nesting would double its length.
 fn spell(value: &Value, to: &mut String) {
-    let spell_text = |text: &str, to: &mut String| match text.strip_prefix(MARK) {
+    let spell_text = |text: &str, to: &mut String| match text.strip_prefix(EDN_PREFIX) {
         Some(spelling) if !spelling.starts_with('"') => to.push_str(spelling),
         // Writing to a string cannot fail.
         _ => _ = write!(to, "{text:?}"),
@@ -154,7 +154,7 @@ fn name(spelling: &str) -> &str {
 
 /// Strips the mark and prefix from an encoded atom. Other strings are unchanged.
 pub(super) fn plain_text(mut text: String) -> String {
-    if let Some(spelling) = text.strip_prefix(MARK) {
+    if let Some(spelling) = text.strip_prefix(EDN_PREFIX) {
         text.drain(..text.len() - name(spelling).len());
     }
     text
@@ -183,7 +183,7 @@ pub(super) fn settle(operations: &mut [Operation]) {
 
 #[derive(Default)]
 struct Census<'a> {
-    /// The distinct atoms, including their `MARK` prefix.
+    /// The distinct atoms, including their `EDN_PREFIX` prefix.
     atoms: BTreeSet<&'a str>,
     has_sets: bool,
     texts: BTreeSet<&'a str>,
@@ -195,10 +195,11 @@ impl<'a> Census<'a> {
     fn count_marked(&mut self, value: &'a Value) {
         match value {
             Value::String(text) if text == END_OF_SET => self.has_sets = true,
-            Value::String(text) if text.starts_with(MARK) => _ = self.atoms.insert(text),
+            Value::String(text) if text.starts_with(EDN_PREFIX) => _ = self.atoms.insert(text),
             Value::Array(values) => values.iter().for_each(|value| self.count_marked(value)),
             Value::Object(fields) => {
-                self.atoms.extend(fields.keys().map(String::as_str).filter(|key| key.starts_with(MARK)));
+                self.atoms
+                    .extend(fields.keys().map(String::as_str).filter(|key| key.starts_with(EDN_PREFIX)));
                 fields.values().for_each(|value| self.count_marked(value));
             }
             _ => {}
@@ -219,21 +220,21 @@ impl<'a> Census<'a> {
             Value::Array(values) => {
                 let set = set_elements(values);
                 let hash =
-                    set.unwrap_or(values).iter().fold(0, |sum, value| mix(sum, self.count_plain(value)));
+                    set.unwrap_or(values).iter().fold(0, |sum, value| mix_hash(sum, self.count_plain(value)));
                 self.lists.extend((self.has_sets && set.is_none()).then_some(hash));
                 hash
             }
             Value::Object(fields) => {
-                fields.iter().fold(1, |sum, (key, value)| mix(sum, (key, self.count_plain(value))))
+                fields.iter().fold(1, |sum, (key, value)| mix_hash(sum, (key, self.count_plain(value))))
             }
-            atom => mix(2, atom),
+            atom => mix_hash(2, atom),
         }
     }
 
     fn forms(mut self) -> Forms {
         let (mut atoms, mut taken) = (BTreeMap::new(), BTreeSet::new());
         for marked in self.atoms {
-            let spelling = &marked[MARK.len_utf8()..];
+            let spelling = &marked[EDN_PREFIX.len_utf8()..];
             let is_taken = |form: &str| self.texts.contains(form) || taken.contains(form);
             let mut form = if is_taken(name(spelling)) { spelling } else { name(spelling) }.to_owned();
             while is_taken(&form) {
@@ -247,7 +248,7 @@ impl<'a> Census<'a> {
     }
 }
 
-fn mix(sum: u64, part: impl Hash) -> u64 {
+fn mix_hash(sum: u64, part: impl Hash) -> u64 {
     FixedState::with_seed(0).hash_one((sum, part))
 }
 
@@ -261,7 +262,7 @@ struct Forms {
 
 impl Forms {
     fn text(&self, text: String) -> String {
-        match text.starts_with(MARK).then(|| self.atoms.get(&text)).flatten() {
+        match text.starts_with(EDN_PREFIX).then(|| self.atoms.get(&text)).flatten() {
             Some(form) => form.clone(),
             None => plain_text(text),
         }
@@ -272,7 +273,7 @@ impl Forms {
         match value {
             Value::Array(values) => {
                 let is_set = values.pop_if(|last| *last == END_OF_SET).is_some();
-                let hash = values.iter_mut().fold(0, |sum, value| mix(sum, self.apply(value)));
+                let hash = values.iter_mut().fold(0, |sum, value| mix_hash(sum, self.apply(value)));
                 if is_set && self.lists.binary_search(&hash).is_ok() {
                     let elements = value.take();
                     *value = json!({});
@@ -281,12 +282,12 @@ impl Forms {
                 hash
             }
             Value::Object(fields) => std::mem::take(fields).into_iter().fold(1, |sum, (key, mut value)| {
-                let sum = mix(sum, (&key, self.apply(&mut value)));
+                let sum = mix_hash(sum, (&key, self.apply(&mut value)));
                 fields.insert(self.text(key), value);
                 sum
             }),
             atom => {
-                let hash = mix(2, &*atom);
+                let hash = mix_hash(2, &*atom);
                 if let Value::String(text) = atom {
                     *text = self.text(std::mem::take(text));
                 }

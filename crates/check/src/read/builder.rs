@@ -156,8 +156,8 @@ impl HistoryBuilder {
         Err(format!(
             "process {} begins {}, and its {} of line {} has not ended; a process has one open operation at most",
             event.process,
-            what(event.f.as_deref().unwrap_or_default(), event.key.as_deref()),
-            what(&self.history.operations[open].f, self.history.operations[open].key.as_deref()),
+            operation_label(event.f.as_deref().unwrap_or_default(), event.key.as_deref()),
+            operation_label(&self.history.operations[open].f, self.history.operations[open].key.as_deref()),
             self.lines[open],
         ))
     }
@@ -166,7 +166,7 @@ impl HistoryBuilder {
     fn end(&mut self, event: &Event, outcome: OpStatus) -> Result<&mut Operation, String> {
         let f = event.f.as_deref();
         let ends = || match f {
-            Some(f) => format!("process {} ends {}", event.process, what(f, event.key.as_deref())),
+            Some(f) => format!("process {} ends {}", event.process, operation_label(f, event.key.as_deref())),
             None => format!("process {} ends something", event.process),
         };
         let client = self.clients.get_mut(&event.process).filter(|client| !client.is_lost);
@@ -177,7 +177,7 @@ impl HistoryBuilder {
         let is_other =
             f.is_some_and(|f| f != operation.f) || event.key.is_some() && event.key != operation.key;
         if is_other {
-            let began = what(&operation.f, operation.key.as_deref());
+            let began = operation_label(&operation.f, operation.key.as_deref());
             return Err(format!("{}, and what it began on line {} is {began}", ends(), self.lines[open]));
         }
         self.finals.extend(event.is_final.then_some(open));
@@ -209,7 +209,7 @@ impl HistoryBuilder {
     }
 }
 
-fn what(f: &str, key: Option<&str>) -> String {
+fn operation_label(f: &str, key: Option<&str>) -> String {
     match key {
         Some(key) => format!("`{}` of `{}`", shown(f), shown(key)),
         None => format!("`{}`", shown(f)),

@@ -133,7 +133,7 @@ impl<'a> Reader<'a> {
             }
             return Ok(Some(match byte {
                 b')' | b']' | b'}' => return Ok(None),
-                b'(' | b'[' => step(self.list(depth)?),
+                b'(' | b'[' => list_or_step(self.list(depth)?),
                 b'{' => self.map(depth)?,
                 b'"' => self.string()?,
                 b'\\' => self.character(),
@@ -306,7 +306,7 @@ fn single(code: u16) -> char {
 
 /// Builds a list. In a transaction step such as `[:r x 1]`, unmarks the first keyword, which names the function and is
 /// not data.
-fn step(mut values: Vec<Value>) -> Value {
+fn list_or_step(mut values: Vec<Value>) -> Value {
     if let [Value::String(f), _, _] = &mut values[..]
         && matches!(f.get(1..), Some(":r" | ":w" | ":append" | ":read" | ":write"))
     {

@@ -30,10 +30,11 @@ pub(super) enum Kind {
 impl Event {
     pub(super) fn new(fields: Map<String, Value>) -> Result<Event, String> {
         let has_colon = fields.get("type").and_then(Value::as_str).is_some_and(|kind| kind.starts_with(':'));
-        let mut fields = if has_colon || fields.contains_key(":process") { plain(fields) } else { fields };
+        let mut fields =
+            if has_colon || fields.contains_key(":process") { strip_keyword_colons(fields) } else { fields };
         let process = match fields.get("process") {
             Some(Value::String(name)) if !name.is_empty() => name.trim_start_matches(':').into(),
-            Some(value @ Value::Number(_)) => match whole(value) {
+            Some(value @ Value::Number(_)) => match parse_integer(value) {
                 Some(number) => number.to_string().into(),
                 None => return Err(format!("`process` is {}; it must be a whole number", quoted(value))),
             },
@@ -49,7 +50,7 @@ impl Event {
             _ => {
                 return Err(format!(
                     "`type` is {}; it must be invoke, ok, fail or info",
-                    field(&fields, "type")
+                    quoted_field(&fields, "type")
                 ));
             }
         };
@@ -63,7 +64,7 @@ impl Event {
             _ => {
                 return Err(format!(
                     "`f` is {}; it must say what is done, such as read or write",
-                    field(&fields, "f")
+                    quoted_field(&fields, "f")
                 ));
             }
         };
@@ -101,7 +102,7 @@ pub(crate) fn is_transaction(value: &Value) -> bool {
 }
 
 /// Strips the leading colon that some EDN-to-JSON converters leave on keywords.
-fn plain(fields: Map<String, Value>) -> Map<String, Value> {
+fn strip_keyword_colons(fields: Map<String, Value>) -> Map<String, Value> {
     let name = |text: &str| text.strip_prefix(':').unwrap_or(text).to_owned();
     fn value(of: Value) -> Value {
         match of {
@@ -117,14 +118,14 @@ fn plain(fields: Map<String, Value>) -> Map<String, Value> {
 fn number(fields: &Map<String, Value>, name: &str) -> Result<Option<u64>, String> {
     match fields.get(name) {
         None | Some(Value::Null) => Ok(None),
-        Some(value) => match whole(value) {
+        Some(value) => match parse_integer(value) {
             Some(number) => Ok(u64::try_from(number).ok()),
             None => Err(format!("`{name}` is {}; it must be a whole number from 0 on", quoted(value))),
         },
     }
 }
 
-fn whole(value: &Value) -> Option<i128> {
+fn parse_integer(value: &Value) -> Option<i128> {
     if let Value::String(text) = value {
         return text.trim().parse::<i64>().ok().map(i128::from);
     }
@@ -133,7 +134,7 @@ fn whole(value: &Value) -> Option<i128> {
     number.or_else(|| float().map(|number| number as i128))
 }
 
-fn field(fields: &Map<String, Value>, name: &str) -> String {
+fn quoted_field(fields: &Map<String, Value>, name: &str) -> String {
     fields.get(name).map_or("missing".to_owned(), quoted)
 }
 

@@ -39,7 +39,8 @@ impl Faults {
         let names: BTreeSet<&EcoString> =
             self.events.iter().filter_map(|(event, _)| event.f.as_ref()).collect();
         let others: Vec<&str> = names.iter().take(KINDS).map(|name| name.as_str()).collect();
-        let lasting = names.iter().filter(|name| lasts(name, &others)).map(|&name| name.clone()).collect();
+        let lasting =
+            names.iter().filter(|name| is_lasting(name, &others)).map(|&name| name.clone()).collect();
         let mut pairing = Pairing { lasting, ..Pairing::default() };
         self.events.into_iter().for_each(|(event, position)| pairing.event(event, position));
         pairing.finish()
@@ -67,7 +68,7 @@ impl Pairing {
         let details = Some(event.value).filter(|value| !value.is_null());
         let ended = |fault: &mut Fault| (fault.ended, fault.times[1]) = (Some(position), event.time);
         let (over, open): (Vec<usize>, _) =
-            self.open.iter().partition(|&&place| ends(&f, &self.names[place]));
+            self.open.iter().partition(|&&place| ends_fault(&f, &self.names[place]));
         self.open = open;
         if let Some(&last) = over.last() {
             over.iter().for_each(|&place| ended(&mut self.all[place]));
@@ -129,7 +130,7 @@ fn describe(fault: &mut Fault, f: &str, details: Option<Value>) {
 }
 
 /// Verbs that end a fault, each with the verbs of the faults that it ends.
-const ENDINGS: [(&str, &[&str]); 7] = [
+const ENDING_VERBS: [(&str, &[&str]); 7] = [
     ("stop", &["start"]),
     ("heal", &["start", "partition", "isolate"]),
     ("start", &["kill", "crash"]),
@@ -141,16 +142,17 @@ const ENDINGS: [(&str, &[&str]); 7] = [
 
 /// Whether the fault named `f` lasts until another event ends it, rather than being instantaneous. `names` lists the
 /// names of the file's fault events.
-fn lasts(f: &str, names: &[&str]) -> bool {
-    let is_ended = names.iter().any(|other| ends(other, f));
-    let is_ending = names.iter().any(|other| ends(f, other));
-    is_ended || !is_ending && matches!(words(f).0, "start" | "kill" | "pause")
+fn is_lasting(f: &str, names: &[&str]) -> bool {
+    let is_ended = names.iter().any(|other| ends_fault(other, f));
+    let is_ending = names.iter().any(|other| ends_fault(f, other));
+    is_ended || !is_ending && matches!(verb_and_object(f).0, "start" | "kill" | "pause")
 }
 
 /// Whether an event ends a fault: `stop-partition` ends `start-partition`, `start-partition-ring` and `partition`.
-fn ends(f: &str, fault: &str) -> bool {
-    let ((verb, object), (fault_verb, fault_object)) = (words(f), words(fault));
-    let is_opposite = ENDINGS.iter().any(|(ending, faults)| *ending == verb && faults.contains(&fault_verb));
+fn ends_fault(f: &str, fault: &str) -> bool {
+    let ((verb, object), (fault_verb, fault_object)) = (verb_and_object(f), verb_and_object(fault));
+    let is_opposite =
+        ENDING_VERBS.iter().any(|(ending, faults)| *ending == verb && faults.contains(&fault_verb));
     let is_same = object == fault_object
         || fault_object.strip_prefix(object).is_some_and(|rest| rest.starts_with('-'))
         || f == "heal";
@@ -158,7 +160,7 @@ fn ends(f: &str, fault: &str) -> bool {
 }
 
 /// The verb and the object of `start-partition` or `partition-start`.
-fn words(f: &str) -> (&str, &str) {
+fn verb_and_object(f: &str) -> (&str, &str) {
     match f.rsplit_once('-') {
         Some((object, verb @ ("start" | "stop"))) => (verb, object),
         _ => f.split_once('-').unwrap_or((f, "")),

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use crate::history::{FINAL, History, OpStatus, Operation};
 
 /// The minimum pause, in ns, that indicates final reads. Maelstrom waits 10 s before them.
-const RECOVERY: u64 = 9_000_000_000;
+const MIN_RECOVERY_NS: u64 = 9_000_000_000;
 
 /// Marks the operations at the indices in `marked` as final. If none are marked, guesses the final reads and returns a
 /// warning.
@@ -56,7 +56,7 @@ fn last_reads(history: &History) -> Vec<usize> {
 /// Returns the final reads if the history ends as a Maelstrom test does: every client reads once after all other
 /// operations.
 ///
-/// Other tests may end that way by chance, so the reads must also follow a pause of at least `RECOVERY`. A
+/// Other tests may end that way by chance, so the reads must also follow a pause of at least `MIN_RECOVERY_NS`. A
 /// `history.txt` has no times, so it needs no pause.
 fn closing_reads(history: &History, is_bare_log: bool) -> Option<Vec<usize>> {
     let operations = &history.operations;
@@ -74,7 +74,7 @@ fn closing_reads(history: &History, is_bare_log: bool) -> Option<Vec<usize>> {
     let end = others.map(|(_, operation)| operation.ended.unwrap_or(operation.began)).max()?;
     let time = |at: u32| history.times.get(at as usize).copied().flatten();
     let has_waited = match time(end).zip(time(first)) {
-        Some((end, first)) => first.saturating_sub(end) >= RECOVERY,
+        Some((end, first)) => first.saturating_sub(end) >= MIN_RECOVERY_NS,
         None => is_bare_log && last.len() > 1,
     };
     (end < first && has_waited).then(|| last.into_values().collect())

@@ -22,7 +22,7 @@ pub(super) fn read(text: &str, builder: &mut HistoryBuilder) -> Result<Option<St
         if !line.trim().is_empty() {
             // An object may be laid out over several lines, as `jq` does it.
             if is_open(line) {
-                end = object(&text[at..]).map_or(end, |length| at + length);
+                end = first_object_length(&text[at..]).map_or(end, |length| at + length);
             }
             if let Err(bad) = event(text, at..end, number, builder) {
                 return if is_cut(&text[at..], builder) { Ok(Some(cut_note(number))) } else { Err(bad) };
@@ -46,7 +46,7 @@ fn is_open(line: &str) -> bool {
 }
 
 /// Returns the byte length of the first object in `text`, including the rest of its last line.
-fn object(text: &str) -> Option<usize> {
+fn first_object_length(text: &str) -> Option<usize> {
     let begin = text.find('{')? + 1;
     let mut end = begin;
     loop {

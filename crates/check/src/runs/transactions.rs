@@ -34,7 +34,9 @@ pub(super) fn complete(operations: &mut [Operation]) {
     for operation in operations.iter_mut().filter(|operation| operation.f == "txn") {
         for (steps, is_result) in [(&mut operation.asked, false), (&mut operation.told, true)] {
             if let Value::Array(steps) = steps {
-                let single = std::mem::take(steps).into_iter().flat_map(|step| items(step, &keys, is_result));
+                let single = std::mem::take(steps)
+                    .into_iter()
+                    .flat_map(|step| expand_predicate_read(step, &keys, is_result));
                 *steps = single.collect();
             }
         }
@@ -46,7 +48,7 @@ pub(super) fn complete(operations: &mut [Operation]) {
             }
         }
     }
-    guess(operations);
+    guess_computed_writes(operations);
 }
 
 fn is_computed(step: &Value) -> bool {
@@ -73,7 +75,7 @@ fn keys(operations: &[Operation]) -> BTreeMap<String, bool> {
 
 /// Expands a predicate read into one read per matching key, including missing items. Any other step stays a single
 /// step.
-fn items(step: Value, keys: &BTreeMap<String, bool>, is_result: bool) -> Vec<Value> {
+fn expand_predicate_read(step: Value, keys: &BTreeMap<String, bool>, is_result: bool) -> Vec<Value> {
     // The value read from a missing item.
     let nothing = |key: &str| if is_result && keys.get(key) == Some(&true) { json!([]) } else { Value::Null };
     let key = step[1].as_str().unwrap_or_default();
@@ -140,7 +142,7 @@ impl<'a> Uses<'a> {
 /// known writer. Failing that, takes a value that this write could have computed and whose known writer does not
 /// explain a read of it: the read came before that write, or after the value was overwritten. If there is neither,
 /// drops the write.
-fn guess(operations: &mut [Operation]) {
+fn guess_computed_writes(operations: &mut [Operation]) {
     if !all_steps(operations).any(is_computed) {
         return;
     }

@@ -4,7 +4,7 @@ use super::graph::{Arc, Graph, OutArcs, Paths, Reach};
 use super::orders::Orders;
 
 /// The number of readers per batch when computing reachability.
-pub(super) const READERS: usize = 4096;
+pub(super) const READERS_PER_BATCH: usize = 4096;
 /// The maximum number of arcs traversed in search of a short cycle.
 pub(super) const WORK: u64 = 3_000_000;
 
@@ -15,7 +15,7 @@ impl Orders<'_> {
         readers.sort_unstable();
         readers.dedup();
         let mut closing: Vec<Arc> = Vec::new();
-        for readers in readers.chunks(READERS) {
+        for readers in readers.chunks(READERS_PER_BATCH) {
             let reach = Reach::new(&self.graph, leaving, sorted, readers);
             closing.extend(self.missed.iter().filter(|arc| {
                 readers.binary_search(&arc.from).is_ok_and(|place| reach.leads(arc.to, place))

@@ -7,7 +7,7 @@ use super::words;
 use crate::verdict::Relation;
 
 /// The maximum number of new arcs for which reachability is updated incrementally.
-const FEW: usize = 40;
+const MAX_INCREMENTAL_ARCS: usize = 40;
 
 pub(super) struct Reachability {
     reach: Reach,
@@ -80,7 +80,7 @@ impl Orders<'_> {
     /// Updates `known` with the graph's arcs from index `arcs` on. Returns false if `known` must be recomputed from
     /// scratch instead.
     fn learn(&mut self, known: &mut Reachability, arcs: usize) -> Result<bool, Clash> {
-        if self.graph.arcs.len() - arcs > FEW {
+        if self.graph.arcs.len() - arcs > MAX_INCREMENTAL_ARCS {
             return Ok(false);
         }
         for place in arcs..self.graph.arcs.len() {

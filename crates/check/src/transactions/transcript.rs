@@ -39,7 +39,7 @@ impl<'a> Transcript<'a> {
         let mut steps = Vec::with_capacity(history.operations.len());
         for operation in &history.operations {
             if operation.ended.is_some_and(|ended| ended <= operation.began) {
-                return Err(bad(operation, "it ended before it began; an end comes later"));
+                return Err(bad_history(operation, "it ended before it began; an end comes later"));
             }
             steps.push(reader.operation(operation)?);
         }
@@ -47,11 +47,11 @@ impl<'a> Transcript<'a> {
     }
 }
 
-fn bad(operation: &Operation, text: impl Into<String>) -> BadHistory {
+fn bad_history(operation: &Operation, text: impl Into<String>) -> BadHistory {
     BadHistory { index: Some(operation.index), text: text.into() }
 }
 
-fn shown(value: &Value) -> String {
+fn excerpt(value: &Value) -> String {
     let text = value.to_string();
     if text.chars().count() > 40 { text.chars().take(39).chain(['…']).collect() } else { text }
 }
@@ -80,7 +80,7 @@ impl<'a> Reader<'a> {
                     return Ok(request);
                 }
                 let result = self.steps(operation, &operation.told, true)?;
-                agree(operation)?;
+                check_result_matches_request(operation)?;
                 Ok(result)
             }
             ("read", Some(key)) if committed => {
@@ -93,8 +93,8 @@ impl<'a> Reader<'a> {
                 Ok(vec![KeyAccess { key: self.key(key.clone()), access: Access::Write(written) }])
             }
             (f, _) => {
-                let text = format!("`{}` is no transaction; its `f` would be `txn`", shown(&f.into()));
-                Err(bad(operation, text))
+                let text = format!("`{}` is no transaction; its `f` would be `txn`", excerpt(&f.into()));
+                Err(bad_history(operation, text))
             }
         }
     }
@@ -111,8 +111,8 @@ impl<'a> Reader<'a> {
             Value::Null => return Ok(Vec::new()),
             Value::Array(steps) => steps,
             other => {
-                let text = format!("`{}` is no list of steps like [[\"r\",\"x\",null]]", shown(other));
-                return Err(bad(operation, text));
+                let text = format!("`{}` is no list of steps like [[\"r\",\"x\",null]]", excerpt(other));
+                return Err(bad_history(operation, text));
             }
         };
         let mut read = Vec::with_capacity(steps.len());
@@ -121,8 +121,8 @@ impl<'a> Reader<'a> {
                 Some([Value::String(f), key, value]) => (f, key, value),
                 _ => {
                     let text =
-                        format!("`{}` is no step of a transaction like [\"r\",\"x\",null]", shown(step));
-                    return Err(bad(operation, text));
+                        format!("`{}` is no step of a transaction like [\"r\",\"x\",null]", excerpt(step));
+                    return Err(bad_history(operation, text));
                 }
             };
             let name: EcoString = key.as_str().map_or_else(|| key.to_string().into(), EcoString::from);
@@ -133,10 +133,10 @@ impl<'a> Reader<'a> {
                 _ => {
                     let text = format!(
                         "`{}` is no step of a transaction over {}; there are `r` and `{write}`",
-                        shown(&f.as_str().into()),
+                        excerpt(&f.as_str().into()),
                         self.question.data
                     );
-                    return Err(bad(operation, text));
+                    return Err(bad_history(operation, text));
                 }
             };
             read.push(KeyAccess { key: self.key(name), access });
@@ -157,9 +157,9 @@ impl<'a> Reader<'a> {
         if is_first && self.question.data == Data::RwRegister {
             let text = format!(
                 "it writes `{}` to `{key}`, which is what was there at the beginning; written values are new",
-                shown(value)
+                excerpt(value)
             );
-            return Err(bad(operation, text));
+            return Err(bad_history(operation, text));
         }
         Ok(value)
     }
@@ -174,8 +174,8 @@ impl<'a> Reader<'a> {
                 Ok(list.strip_prefix(first).unwrap_or(list))
             }
             (Data::ListAppend, other) => {
-                let text = format!("it read `{}` of the list `{key}`; a list is like [1,2]", shown(other));
-                Err(bad(operation, text))
+                let text = format!("it read `{}` of the list `{key}`; a list is like [1,2]", excerpt(other));
+                Err(bad_history(operation, text))
             }
             (_, value) if Some(value) == initial => Ok(&[]),
             (_, value) => Ok(slice::from_ref(value)),
@@ -183,7 +183,7 @@ impl<'a> Reader<'a> {
     }
 }
 
-fn agree(operation: &Operation) -> Result<(), BadHistory> {
+fn check_result_matches_request(operation: &Operation) -> Result<(), BadHistory> {
     let (Some(request), Some(result)) = (operation.asked.as_array(), operation.told.as_array()) else {
         return Ok(());
     };
@@ -193,7 +193,7 @@ fn agree(operation: &Operation) -> Result<(), BadHistory> {
             request.len(),
             result.len()
         );
-        return Err(bad(operation, text));
+        return Err(bad_history(operation, text));
     }
     let same = |request: &Value, result: &Value| {
         request[0] == result[0] && request[1] == result[1] && (request[0] == "r" || request[2] == result[2])
@@ -201,8 +201,8 @@ fn agree(operation: &Operation) -> Result<(), BadHistory> {
     match request.iter().zip(result).find(|(request, result)| !same(request, result)) {
         None => Ok(()),
         Some((request, result)) => {
-            let text = format!("it asked for {} and was told of {}", shown(request), shown(result));
-            Err(bad(operation, text))
+            let text = format!("it asked for {} and was told of {}", excerpt(request), excerpt(result));
+            Err(bad_history(operation, text))
         }
     }
 }

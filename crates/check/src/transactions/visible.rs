@@ -9,7 +9,7 @@
 //!
 //! No search is needed: a level holds if the implied order has no cycle.
 
-use super::cycles::{READERS, WORK};
+use super::cycles::{READERS_PER_BATCH, WORK};
 use super::facts::{Facts, Read, Version, Versions};
 use super::graph::{Arc, Certainty, Graph, OutArcs, Paths, Reach, Reason};
 use super::orders::{Level, Orders, Time};
@@ -62,7 +62,7 @@ impl Orders<'_> {
             }
         }
         late.sort_by_key(|arc| self.back_in_time(arc));
-        if let Some(circle) = shortest(&observed, &leaving, &late, WORK) {
+        if let Some(circle) = shortest_cycle(&observed, &leaving, &late, WORK) {
             return SearchResult::Circle(circle);
         }
         let leaving = self.graph.leaving();
@@ -92,7 +92,7 @@ impl Orders<'_> {
                 let writers = sees
                     .map(|&(_, writer)| writer)
                     .filter(|writer| versions.writers.binary_search(writer).is_ok());
-                let writers = writers.chain(latest(facts, &own, read.reader));
+                let writers = writers.chain(latest_session_writer(facts, &own, read.reader));
                 overlooked.extend(writers.map(|writer| MissedWrite { key, read, writer }));
             }
         }
@@ -114,7 +114,7 @@ impl Orders<'_> {
         readers.sort_unstable();
         readers.dedup();
         let mut overlooked = Vec::new();
-        for readers in readers.chunks(READERS) {
+        for readers in readers.chunks(READERS_PER_BATCH) {
             let reach = Reach::new(observed, leaving, sorted, readers);
             for (key, versions) in (0..).zip(&facts.versions) {
                 self.spend((versions.reads.len() * versions.writers.len()) as u64 / 8)?;
@@ -132,7 +132,7 @@ impl Orders<'_> {
 }
 
 /// Returns the shortest cycle closed by an arc in `late` that a bounded search finds.
-fn shortest(graph: &Graph, leaving: &OutArcs, late: &[Arc], work: u64) -> Option<Vec<Arc>> {
+fn shortest_cycle(graph: &Graph, leaving: &OutArcs, late: &[Arc], work: u64) -> Option<Vec<Arc>> {
     let mut paths = Paths::new(graph, leaving, work);
     let mut best: Option<(u32, Vec<Arc>)> = None;
     for &arc in late {
@@ -170,7 +170,7 @@ fn by_client(facts: &Facts<'_>, versions: &Versions) -> Vec<(u32, u32, u32)> {
 }
 
 /// Returns the latest writer in `own` that precedes `reader` in its session. Earlier ones follow by transitivity.
-fn latest(facts: &Facts<'_>, own: &[(u32, u32, u32)], reader: u32) -> Option<u32> {
+fn latest_session_writer(facts: &Facts<'_>, own: &[(u32, u32, u32)], reader: u32) -> Option<u32> {
     let operations = &facts.history.operations;
     let now = &operations[reader as usize];
     let end = own.partition_point(|&(process, began, _)| (process, began) < (now.process, now.began));
@@ -186,7 +186,7 @@ mod tests {
     fn a_cycle_is_found_even_if_the_work_runs_out() {
         let arc = |from, to| Arc { from, to, why: Reason::Time(Relation::Session) };
         let graph = Graph { nodes: 3, real: 3, arcs: vec![arc(0, 1), arc(1, 2)] };
-        let cycle = shortest(&graph, &graph.leaving(), &[arc(2, 0)], 1);
+        let cycle = shortest_cycle(&graph, &graph.leaving(), &[arc(2, 0)], 1);
         assert_eq!(cycle, Some(vec![arc(2, 0), arc(0, 1), arc(1, 2)]));
     }
 }

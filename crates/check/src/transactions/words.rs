@@ -10,7 +10,7 @@ use crate::model::Data;
 use crate::verdict::{Edge, Relation};
 
 /// The number of trailing elements shown of a long list.
-const ELEMENTS: usize = 6;
+const MAX_SHOWN_ELEMENTS: usize = 6;
 
 pub(super) fn name(facts: &Facts<'_>, transaction: u32) -> String {
     format!("T{}", facts.history.operations[transaction as usize].index)
@@ -18,10 +18,10 @@ pub(super) fn name(facts: &Facts<'_>, transaction: u32) -> String {
 
 pub(super) fn names(facts: &Facts<'_>, transactions: &[u32]) -> String {
     let names: Vec<String> = transactions.iter().map(|&transaction| name(facts, transaction)).collect();
-    joined(&names)
+    join_with_and(&names)
 }
 
-fn joined(words: &[String]) -> String {
+fn join_with_and(words: &[String]) -> String {
     match words {
         [] => String::new(),
         [one] => one.clone(),
@@ -53,7 +53,7 @@ fn read(facts: &Facts<'_>, key: u32, list: &[Value]) -> String {
         let found = list.first().map(|found| format!("{name} = {}", value(facts, found)));
         return found.unwrap_or_else(|| format!("{name} as it was at the beginning"));
     }
-    let left_out = list.len().saturating_sub(ELEMENTS);
+    let left_out = list.len().saturating_sub(MAX_SHOWN_ELEMENTS);
     let elements: Vec<String> = list[left_out..].iter().map(|element| value(facts, element)).collect();
     format!("{name} = [{}{}]", if left_out > 0 { "… " } else { "" }, elements.join(" "))
 }
@@ -65,11 +65,11 @@ fn written(facts: &Facts<'_>, transaction: u32, key: u32) -> String {
         if let Access::Write(written) = step.access { Some(value(facts, written)) } else { None }
     });
     let values: Vec<String> = values.collect();
-    let shown = if facts.data == Data::ListAppend { ELEMENTS } else { 1 };
-    joined(&values[values.len().saturating_sub(shown)..])
+    let shown = if facts.data == Data::ListAppend { MAX_SHOWN_ELEMENTS } else { 1 };
+    join_with_and(&values[values.len().saturating_sub(shown)..])
 }
 
-fn wrote(facts: &Facts<'_>, transaction: u32, key: u32) -> String {
+fn describe_write(facts: &Facts<'_>, transaction: u32, key: u32) -> String {
     let (name, values) = (&facts.keys[key as usize], written(facts, transaction, key));
     match facts.data {
         Data::ListAppend => format!("appended {values} to {name}"),
@@ -124,8 +124,11 @@ pub(super) fn edge(
             }
         }
         _ => {
-            let text =
-                format!("{first} {} before {second} {}", wrote(facts, from, key), wrote(facts, to, key));
+            let text = format!(
+                "{first} {} before {second} {}",
+                describe_write(facts, from, key),
+                describe_write(facts, to, key)
+            );
             match certainty {
                 Certainty::Seen => text,
                 Certainty::Derived => format!("{text}: the other way round contradicts what was read"),
@@ -187,9 +190,9 @@ pub(super) fn lost_update(facts: &Facts<'_>, key: u32, version: Version, one: u3
     format!(
         "{} {} and {} {}, and both had read {before}: whichever came second overwrote {name_of_key} without having seen the other's update, which is lost.",
         name(facts, one),
-        wrote(facts, one, key),
+        describe_write(facts, one, key),
         name(facts, other),
-        wrote(facts, other, key),
+        describe_write(facts, other, key),
     )
 }
 

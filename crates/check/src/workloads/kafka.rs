@@ -51,7 +51,7 @@ struct Sighting<'h> {
     message: &'h Value,
 }
 
-fn placed(sighting: Sighting<'_>) -> String {
+fn message_with_offset(sighting: Sighting<'_>) -> String {
     let offset = sighting.offset.map_or(String::new(), |offset| format!(" at offset {offset}"));
     format!("{}{offset}", shown(sighting.message))
 }
@@ -158,7 +158,7 @@ impl<'h> Checker<'h> {
         let of_message = *log.by_message.entry(identity(new.message)).or_insert(new);
         let both = |checker: &Self, old: Sighting<'_>| {
             let (one, other) = (checker.client(old.at), checker.client(new.at));
-            format!("{one} saw {}, and {other} saw {}.", placed(old), placed(new))
+            format!("{one} saw {}, and {other} saw {}.", message_with_offset(old), message_with_offset(new))
         };
         if at_offset.message != new.message {
             self.report("inconsistent-offsets", &[at_offset.at, new.at], |checker| {
@@ -176,7 +176,11 @@ impl<'h> Checker<'h> {
         let LogCall::Poll(key, polled) = step else { return };
         for &polled in polled {
             let text = |checker: &Self, but: &str| {
-                format!("{} polled {} of key {key}, but {but}.", checker.client(polled.at), placed(polled))
+                format!(
+                    "{} polled {} of key {key}, but {but}.",
+                    checker.client(polled.at),
+                    message_with_offset(polled)
+                )
             };
             match self.logs[key].senders.get(&identity(polled.message)).copied() {
                 None => self.report(UNEXPECTED, &[polled.at], |checker| text(checker, "nobody sent it")),
@@ -227,8 +231,8 @@ impl<'h> Checker<'h> {
                 let client = checker.client(next.at);
                 format!(
                     "Offsets of key {key} do not rise: {client} sent {}, then {}.",
-                    placed(before),
-                    placed(next)
+                    message_with_offset(before),
+                    message_with_offset(next)
                 )
             });
         }
@@ -242,7 +246,11 @@ impl<'h> Checker<'h> {
         };
         let both = |checker: &Self| {
             let client = checker.client(next.at);
-            format!("{client} polled {} of key {key}, and {when} {}", placed(before), placed(next))
+            format!(
+                "{client} polled {} of key {key}, and {when} {}",
+                message_with_offset(before),
+                message_with_offset(next)
+            )
         };
         let following = self.logs[key].by_offset.range((Excluded(from), Unbounded)).next();
         if to <= from {
@@ -251,7 +259,7 @@ impl<'h> Checker<'h> {
             });
         } else if let Some((_, &skipped)) = following.filter(|&(&offset, _)| offset < to) {
             self.report(skip, &[skipped.at, before.at, next.at], |checker| {
-                format!("{}: it skipped {}.", both(checker), placed(skipped))
+                format!("{}: it skipped {}.", both(checker), message_with_offset(skipped))
             });
         }
     }
@@ -264,12 +272,21 @@ impl<'h> Checker<'h> {
             return;
         }
         let text = |checker: &Self| {
-            format!("{} sent {} to key {key}, but no poll returned it", checker.client(sent.at), placed(sent))
+            format!(
+                "{} sent {} to key {key}, but no poll returned it",
+                checker.client(sent.at),
+                message_with_offset(sent)
+            )
         };
         if let Some(later) = log.last_polled.filter(|last| sent.offset.is_some() && sent.offset < last.offset)
         {
             self.report("lost-write", &[sent.at, later.at], |checker| {
-                format!("{}, though {} polled {}.", text(checker), checker.client(later.at), placed(later))
+                format!(
+                    "{}, though {} polled {}.",
+                    text(checker),
+                    checker.client(later.at),
+                    message_with_offset(later)
+                )
             });
         }
         self.report("unseen", &[sent.at], |checker| format!("{}.", text(checker)));

@@ -11,7 +11,7 @@ use crate::linear::objects::shown;
 use crate::value::{Notation, identity};
 use crate::verdict::Verdict;
 
-fn only(history: &History, f: &str) -> Result<(), BadHistory> {
+fn check_only_function(history: &History, f: &str) -> Result<(), BadHistory> {
     history.operations.iter().find(|operation| operation.f != f).map_or(Ok(()), |other| {
         let name: String = other.f.chars().filter(|c| !c.is_control()).take(40).collect();
         Err(wrong(Some(other), format!("there is no `{name}` here; there is only `{f}`")))
@@ -20,7 +20,7 @@ fn only(history: &History, f: &str) -> Result<(), BadHistory> {
 
 /// Checks that every request gets its value back. As in Maelstrom, a missing response is a violation.
 pub(super) fn echo(history: &History) -> Result<Verdict, BadHistory> {
-    only(history, "echo")?;
+    check_only_function(history, "echo")?;
     for (at, operation) in history.operations.iter().enumerate() {
         let reply = &operation.told;
         // Maelstrom records the whole body of the reply.
@@ -39,7 +39,7 @@ pub(super) fn echo(history: &History) -> Result<Verdict, BadHistory> {
 }
 
 pub(super) fn unique_ids(history: &History) -> Result<Verdict, BadHistory> {
-    only(history, "generate")?;
+    check_only_function(history, "generate")?;
     let mut owners = BTreeMap::new();
     for (at, operation) in history.operations.iter().enumerate() {
         if operation.outcome != OpStatus::Ok {

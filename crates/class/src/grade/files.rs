@@ -36,7 +36,7 @@ impl Grader {
         let exercise = self.exercise_of(stem, &source)?;
         Ok(HandIn {
             assignment: self.assignment.title.clone(),
-            name: student(path, exercise),
+            name: student_name(path, exercise),
             answers: BTreeMap::from([(format!("program {exercise}"), vec![source.into_owned()])]),
             edits: BTreeMap::new(),
         })
@@ -56,8 +56,11 @@ impl Grader {
         }
 
         // Canvas puts the student's name and ids before the file's name.
-        let named: Vec<&str> =
-            assigned.iter().copied().filter(|name| words(stem).contains(&words(name))).collect();
+        let named: Vec<&str> = assigned
+            .iter()
+            .copied()
+            .filter(|name| padded_lowercase_words(stem).contains(&padded_lowercase_words(name)))
+            .collect();
         match (named.as_slice(), assigned.as_slice()) {
             ([name], _) | (_, [name]) => Ok(name),
             _ => {
@@ -81,13 +84,13 @@ fn program_path<'a>(path: &'a str, bytes: &[u8]) -> Option<&'a str> {
 }
 
 /// Lowercases a name, replaces punctuation with spaces, and adds a space at each end: `Ada_abd` becomes `" ada abd "`.
-fn words(name: &str) -> String {
+fn padded_lowercase_words(name: &str) -> String {
     format!(" {} ", name.to_lowercase().replace(|c: char| !c.is_alphanumeric(), " "))
 }
 
 /// Derives the student's name from a file's path, for the table of marks. Uses the name in Moodle's folder, or else the
 /// last path component that is not the exercise's name.
-fn student(path: &str, exercise: &str) -> String {
+fn student_name(path: &str, exercise: &str) -> String {
     let mut pieces = path.rsplit(['/', '\\']);
     let of_moodle =
         pieces.clone().find_map(|piece| Some(piece.split_once("_assignsubmission_")?.0.rsplit_once('_')?.0));

@@ -31,14 +31,14 @@ pub(super) fn read(text: &str) -> Result<Vec<Block>, BadLine> {
         } else if let Some((_, keyword, path)) = lines(written).next() {
             is_in_block = keyword == "file";
             if is_in_block {
-                blocks.push(begin(line, &bare(path), &blocks).map_err(|text| BadLine { line, text })?);
+                blocks.push(begin_block(line, &bare(path), &blocks).map_err(|text| BadLine { line, text })?);
             }
         }
     }
     Ok(blocks)
 }
 
-fn begin(line: usize, path: &str, earlier: &[Block]) -> Result<Block, String> {
+fn begin_block(line: usize, path: &str, earlier: &[Block]) -> Result<Block, String> {
     let Some((exercise, file)) = path.split_once('/').filter(|(_, file)| FILES.contains(file)) else {
         return Err(format!("write an exercise and one of {}: `file lock/task.toml`", FILES.join(", ")));
     };

@@ -40,7 +40,7 @@ const MAX_STEPS: usize = 12;
 const MIN_WAIT: Ns = Ns::ms(300);
 
 /// A hunt reports a failure if a client has had no answer for this long.
-const GRACE: Ns = Ns::s(10);
+const ANSWER_TIMEOUT: Ns = Ns::s(10);
 
 impl Failed {
     /// A document that opens `scenario`, the failing run, as a story at its first sign.
@@ -81,7 +81,7 @@ pub fn find_evidence(session: &dyn Session, sentence: &str, at: Ns, cause: Optio
     evidence.first_sign = cause.map_or(end, |cause| cause.key);
     let wrong = wrong_steps(&slicer, cause, &named);
     evidence.events.extend(wrong.iter().copied());
-    evidence.events.extend(named.iter().take(MAX_CALLS).flat_map(|call| outline(&slicer, call)));
+    evidence.events.extend(named.iter().take(MAX_CALLS).flat_map(|call| steps_to_draw(&slicer, call)));
     evidence.events.extend(slicer.events().filter(|&event| earliness(session, event).is_some()));
 
     if let Some(call) = unanswered {
@@ -139,7 +139,7 @@ fn add_causes(kept: &mut Set<EventId>, slicer: &Slicer<'_>, wrong: &[EventId], c
     }
 
     let indirect = ways_to_changes(&direct.concat()).into_iter().take(MAX_INDIRECT);
-    for events in indirect.chain(calls.map(|call| outline(slicer, call))) {
+    for events in indirect.chain(calls.map(|call| steps_to_draw(slicer, call))) {
         add(&events);
     }
 }
@@ -159,7 +159,7 @@ fn wrong_steps(slicer: &Slicer<'_>, cause: Option<&Cause>, named: &[OpRecord]) -
 }
 
 /// The steps to draw for a call. A long call, such as one with many retries, is cut to its first `MAX_STEPS`.
-fn outline(slicer: &Slicer<'_>, call: &OpRecord) -> Vec<EventId> {
+fn steps_to_draw(slicer: &Slicer<'_>, call: &OpRecord) -> Vec<EventId> {
     let mut steps = slicer.steps_of(call);
     if steps.len() > 2 * MAX_STEPS {
         steps.truncate(MAX_STEPS);
@@ -196,11 +196,13 @@ fn unanswered_call(slicer: &Slicer<'_>, judged: Option<&Failure>) -> Option<OpRe
     unanswered.find(waits).filter(|_| judged.is_none() && !is_violation)
 }
 
-/// Finds the first client that waits for an answer and has had none within the last `GRACE`. Returns its earliest
+/// Finds the first client that waits for an answer and has had none within the last `ANSWER_TIMEOUT`. Returns its earliest
 /// unanswered call.
 fn unserved_call(slicer: &Slicer<'_>) -> Option<OpRecord> {
     let mut recent = slicer.calls();
-    recent.retain(|call| slicer.end_of(call).is_none_or(|end| slicer.time_of(end) + GRACE > slicer.end.at));
+    recent.retain(|call| {
+        slicer.end_of(call).is_none_or(|end| slicer.time_of(end) + ANSWER_TIMEOUT > slicer.end.at)
+    });
     recent.sort_by_key(beginning);
 
     let mut by_client = recent.chunk_by(|one, next| one.id.client == next.id.client);

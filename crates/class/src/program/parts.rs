@@ -5,9 +5,9 @@ use serde::Deserialize;
 use super::{CaseReport, PartReport, Problem, Report, Verdict};
 
 /// The name of the part that holds all named scenarios, if the exercise declares no parts for them.
-const SCENARIOS: &str = "Named scenarios";
+const SCENARIOS_PART_NAME: &str = "Named scenarios";
 /// The name of the part that holds the hunt.
-const RANDOM: &str = "Random faults";
+const HUNT_PART_NAME: &str = "Random faults";
 
 const MAX_POINTS: u32 = 1000;
 
@@ -24,7 +24,7 @@ fn usual_points() -> u32 {
 }
 
 pub(super) fn usual_part() -> String {
-    SCENARIOS.to_owned()
+    SCENARIOS_PART_NAME.to_owned()
 }
 
 impl Part {
@@ -34,24 +34,24 @@ impl Part {
 }
 
 impl Problem {
-    /// Adds the default parts, `SCENARIOS` and `RANDOM`, where they are needed. Then sorts the cases in the order of
+    /// Adds the default parts, `SCENARIOS_PART_NAME` and `HUNT_PART_NAME`, where they are needed. Then sorts the cases in the order of
     /// their parts.
     pub(super) fn arrange_parts(&mut self) {
         let has_cases = !self.cases.is_empty() || !self.withheld.is_empty();
-        if has_cases && self.parts.iter().all(|part| part.name == RANDOM) {
-            self.parts.push(Part::new(SCENARIOS));
+        if has_cases && self.parts.iter().all(|part| part.name == HUNT_PART_NAME) {
+            self.parts.push(Part::new(SCENARIOS_PART_NAME));
         }
-        if self.parts.iter().all(|part| part.name != RANDOM) {
-            self.parts.push(Part::new(RANDOM));
+        if self.parts.iter().all(|part| part.name != HUNT_PART_NAME) {
+            self.parts.push(Part::new(HUNT_PART_NAME));
         }
 
-        self.parts.sort_by_key(|part| part.name == RANDOM);
+        self.parts.sort_by_key(|part| part.name == HUNT_PART_NAME);
         self.cases.sort_by_key(|case| self.parts.iter().position(|part| part.name == case.part));
     }
 
     pub(super) fn validate_parts(&self) -> Result<(), String> {
         let names: Vec<&str> =
-            self.parts.iter().map(|part| part.name.as_str()).filter(|&name| name != RANDOM).collect();
+            self.parts.iter().map(|part| part.name.as_str()).filter(|&name| name != HUNT_PART_NAME).collect();
         if let Some(case) = self.cases.iter().find(|case| !names.contains(&case.part.as_str())) {
             return Err(format!(
                 "“{}” needs a `part` with the name of a `[[part]]`. The parts are “{}”",
@@ -93,7 +93,7 @@ impl Problem {
             is_hidden,
             verdict: Verdict::Waiting,
         };
-        let cases = if part.name == RANDOM {
+        let cases = if part.name == HUNT_PART_NAME {
             vec![waiting("Random runs", false)]
         } else {
             let cases = self.cases.iter().filter(|case| case.part == part.name);

@@ -158,7 +158,7 @@ impl Writer {
     fn moves(&mut self, template: &str) -> Result<Vec<String>, String> {
         let mut moves = Vec::new();
         for line in template.split([';', '\n']).map(str::trim).filter(|line| !line.is_empty()) {
-            let (least, most, line) = repeated(line).unwrap_or((1, 1, line));
+            let (least, most, line) = parse_repetition(line).unwrap_or((1, 1, line));
             for _ in 0..least + self.dice.below(most + 1 - least) {
                 let line = self.with_one_alternative(line);
                 if let Some(name) = line.strip_prefix('@') {
@@ -196,7 +196,7 @@ impl Writer {
 }
 
 /// Splits `1-2x A times out` into the least count, the greatest, and the move.
-fn repeated(line: &str) -> Option<(usize, usize, &str)> {
+fn parse_repetition(line: &str) -> Option<(usize, usize, &str)> {
     let (counts, rest) = line.split_once("x ")?;
     let (least, most) = counts.split_once('-').unwrap_or((counts, counts));
     Some((least.parse().ok()?, most.parse().ok()?, rest))

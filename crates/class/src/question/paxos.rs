@@ -93,7 +93,7 @@ impl Practised for Paxos {
         let acceptors = servers.iter().filter(|server| run.protocol().is_acceptor(server.id));
         let mut votes = acceptors.map(|server| (server.id, server.disk.accepted.as_ref())).collect_vec();
         votes.sort_by_key(|vote| vote.1.map(|it| it.ballot));
-        vec![chosen(&votes), possible(&votes)]
+        vec![chosen_value_part(&votes), possible_values_part(&votes)]
     }
 
     /// An acceptor takes a proposal if and only if it has promised no higher ballot (P1a, §2.2).
@@ -159,7 +159,7 @@ fn names<'a>(votes: impl IntoIterator<Item = &'a Vote<'a>>) -> String {
 /// Asks whether a value is chosen. Once one is, every higher ballot has that value (P2b, §2.2), so the majority of
 /// acceptors with the highest ballots all have it. If those agree on the value but not on the ballot, a later ballot
 /// may have overwritten an earlier majority, so the answer is left open.
-fn chosen(votes: &[Vote<'_>]) -> Part {
+fn chosen_value_part(votes: &[Vote<'_>]) -> Part {
     let need = majority(votes.len());
     let mut ballots = votes.chunk_by(|one, next| one.1 == next.1).filter(|same| same.len() >= need);
     let winner = ballots.find_map(|same| Some((same, same[0].1?)));
@@ -193,7 +193,7 @@ fn chosen(votes: &[Vote<'_>]) -> Part {
 /// it as its highest proposal (P2c, §2.2). Later ballots make no further value possible: a majority either reports what
 /// it has now, or has its highest proposal from one of those next ballots. Nor does a delayed accept: a majority that
 /// would report its proposal as the highest has only lower ballots now.
-fn possible(votes: &[Vote<'_>]) -> Part {
+fn possible_values_part(votes: &[Vote<'_>]) -> Part {
     let value = |vote: &Vote<'_>| vote.1.map(|it| it.value.to_string());
     let mut choices = Vec::new();
     let mut reasons = Vec::new();

@@ -15,7 +15,7 @@ use super::{Part, Row};
 type Server = observe::Server<TwoPhaseCommit>;
 
 const NOTHING: &str = "nothing";
-const ASK: &str = "a request for the decision";
+const DECISION_REQUEST: &str = "a request for the decision";
 const OUTCOMES: [&str; 3] = ["committed", "aborted", "undecided"];
 const OPTIONS: [&str; 4] = ["only commit", "only abort", "commit or abort", "neither, and must wait"];
 
@@ -48,7 +48,7 @@ impl Practised for TwoPhaseCommit {
             COORDINATOR => ([NOTHING, "commit", "abort", "end"], &[NOTHING, "commit", "abort"][..]),
             _ => (
                 [NOTHING, "yes", "commit", "abort"],
-                &[NOTHING, "a yes vote", "a no vote", "an ack", ASK][..],
+                &[NOTHING, "a yes vote", "a no vote", "an ack", DECISION_REQUEST][..],
             ),
         };
         let record = match after.disk.dt_log.iter().nth(before.disk.dt_log.len()) {
@@ -84,7 +84,7 @@ impl Practised for TwoPhaseCommit {
         let asked = servers.iter().filter(|it| it.state.is_some() && you.is_none_or(|you| you == it.id));
 
         let part = |(txn, server): (Txn, &Server)| {
-            let (answer, reason) = options(servers, server.id, txn);
+            let (answer, reason) = safe_decision(servers, server.id, txn);
             let label = format!("What may {} do with {txn}, after asking the others?", server.id);
             Part { reasons: vec![reason], ..Part::one("may", &label, OPTIONS, answer) }
         };
@@ -100,7 +100,7 @@ fn name(msg: &Msg) -> Option<&'static str> {
         Msg::Decision { decision: Decision::Commit, .. } => "commit",
         Msg::Decision { decision: Decision::Abort, .. } => "abort",
         Msg::Ack { .. } => "an ack",
-        Msg::DecisionRequest { .. } => ASK,
+        Msg::DecisionRequest { .. } => DECISION_REQUEST,
         _ => return None,
     })
 }
@@ -158,7 +158,7 @@ fn with_log(server: &Server, txn: Txn) -> Row {
 
 /// The cooperative termination protocol (Bernstein, Hadzilacos and Goodman, §7.4). A decision is safe if no server can have
 /// made, or can still make, the other one, whatever the unreadable logs hold.
-fn options(servers: &[Server], me: NodeId, txn: Txn) -> (&'static str, String) {
+fn safe_decision(servers: &[Server], me: NodeId, txn: Txn) -> (&'static str, String) {
     let [commit, abort, _, wait] = OPTIONS;
     let (up, down): (Vec<_>, Vec<_>) = servers.iter().partition(|server| server.state.is_some());
 

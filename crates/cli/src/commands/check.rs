@@ -21,23 +21,23 @@ use crate::failure::{Code, Failure, count, unless_closed};
 use crate::{Streams, log};
 
 /// Long lists of evidence are cut to this many operations. `--json` prints them all.
-const SHOWN: usize = 10;
+const MAX_SHOWN_OPERATIONS: usize = 10;
 
 /// The error for an empty history, which would trivially satisfy every model.
-const NOTHING: &str = "it has no client operations: an operation begins with an event of the type `invoke` whose process is a number";
+const EMPTY_HISTORY_ERROR: &str = "it has no client operations: an operation begins with an event of the type `invoke` whose process is a number";
 
 #[expect(clippy::disallowed_types, reason = "how long judging takes is no part of a run")]
 pub(super) fn run(args: &CheckArgs, streams: &mut Streams<'_>) -> Result<Code, Failure> {
     let begin = Instant::now();
-    let about = |sentence: String| Failure::BadInput(sentence).about(named(&args.file));
+    let about = |sentence: String| Failure::BadInput(sentence).about(input_name(&args.file));
     let bytes =
         bytes(&args.file, streams.input).map_err(|error| about(format!("it cannot be read: {error}")))?;
     let Source { file, notes, .. } = open(&bytes, args).map_err(about)?;
     for note in notes {
-        writeln!(streams.err, "lightcone: {}: {note}", named(&args.file))?;
+        writeln!(streams.err, "lightcone: {}: {note}", input_name(&args.file))?;
     }
     if file.history.operations.is_empty() {
-        return Err(about(NOTHING.to_owned()));
+        return Err(about(EMPTY_HISTORY_ERROR.to_owned()));
     }
     let data = match args.data {
         Some(data) => data,
@@ -49,7 +49,7 @@ pub(super) fn run(args: &CheckArgs, streams: &mut Streams<'_>) -> Result<Code, F
     };
     let question = question(args, data, &file.history, streams)?;
     let mut report = judge(&file.history, &question)
-        .map_err(|error| about(on_line(&file, &error) + &fitting(&file.history, data)))?;
+        .map_err(|error| about(on_line(&file, &error) + &data_type_hint(&file.history, data)))?;
     report.doubt_if_unanswered(&file.history);
     let answer = Answer { history: &file.history, report: &report, seconds: begin.elapsed().as_secs_f64() };
     unless_closed(if args.json {
@@ -172,7 +172,7 @@ fn bytes(file: &str, input: &mut dyn Read) -> io::Result<Vec<u8>> {
     Ok(bytes)
 }
 
-fn named(file: &str) -> &str {
+fn input_name(file: &str) -> &str {
     if file == "-" { "stdin" } else { file }
 }
 
@@ -186,7 +186,7 @@ fn on_line(file: &read::File, error: &BadHistory) -> String {
 }
 
 /// Returns a hint that names a better `--data` type, or an empty string if none fits.
-fn fitting(history: &History, data: Data) -> String {
+fn data_type_hint(history: &History, data: Data) -> String {
     // A tiny budget is enough: we only need to know that the checker accepts the history.
     let budget = Budget { steps: 1_000, bytes: 1 << 20 };
     let fits =
@@ -305,7 +305,8 @@ impl Answer<'_> {
         }
         let alone = if evidence.cycle.is_empty() { &evidence.operations[..] } else { &[] };
         // Show the last operations, which explain the violation best.
-        let earlier = if alone.len() > SHOWN + 1 { alone.len() - SHOWN } else { 0 };
+        let earlier =
+            if alone.len() > MAX_SHOWN_OPERATIONS + 1 { alone.len() - MAX_SHOWN_OPERATIONS } else { 0 };
         if earlier > 0 {
             writeln!(out, "    {earlier} operations, and then:")?;
         }

@@ -73,7 +73,7 @@ pub(super) fn run(
     }
     simulation.needs(500, 500, "draw it")?;
     let (session, screen) = (simulation.session.as_ref(), legible_screen(simulation, picture)?);
-    let now = moment(simulation, picture);
+    let now = moment_to_draw(simulation, picture);
     let layout =
         if picture.frames || kind == Kind::Gif { screen.lay(session) } else { screen.still(session, now) };
     if kind != Kind::Svg {
@@ -102,7 +102,7 @@ pub(super) fn run(
             writeln!(streams.err, "lightcone: {remark}")?;
         }
     }
-    advise(&layout, warning, picture, streams)?;
+    warn_about_size(&layout, warning, picture, streams)?;
     Ok(simulation.conclude(streams.err)?)
 }
 
@@ -114,7 +114,7 @@ pub(super) fn has_ending(path: &Path, ending: &str) -> bool {
     path.extension().is_some_and(|own| own.eq_ignore_ascii_case(ending))
 }
 
-fn moment(simulation: &Simulation<'_>, picture: &Picture) -> Key {
+fn moment_to_draw(simulation: &Simulation<'_>, picture: &Picture) -> Key {
     // A link to a failure puts the playhead at the first moment that went wrong. A picture cannot be stepped forward
     // from there, so draw the moment at which the failure becomes visible, which may be later.
     let playhead = simulation.document.playhead;
@@ -137,8 +137,8 @@ fn write_tikz(simulation: &Simulation<'_>, picture: &Picture, err: &mut dyn Writ
         return Failure::bad("TikZ shows one moment. For a page per step, use --frames --pages -o steps.pdf");
     }
     simulation.needs(500, 500, "draw it")?;
-    let text =
-        legible_screen(simulation, picture)?.tikz(simulation.session.as_ref(), moment(simulation, picture));
+    let text = legible_screen(simulation, picture)?
+        .tikz(simulation.session.as_ref(), moment_to_draw(simulation, picture));
     if let Some(warning) = Format::Tikz.warning(&text) {
         writeln!(err, "lightcone: {warning}")?;
     }
@@ -172,7 +172,7 @@ fn write_film(
     write(&picture.output, painter.gif(&frames, picture.density, FRAMES_PER_S))
 }
 
-fn advise(
+fn warn_about_size(
     layout: &PictureLayout,
     warning: Option<String>,
     picture: &Picture,
@@ -198,7 +198,7 @@ fn advise(
 fn legible_screen(simulation: &Simulation<'_>, picture: &Picture) -> Result<Screen, Failure> {
     let mut screen = screen(simulation, picture)?;
     let session = simulation.session.as_ref();
-    let now = moment(simulation, picture);
+    let now = moment_to_draw(simulation, picture);
 
     let is_default = picture.view.is_none() && simulation.document.view.is_empty();
     if screen.shows_story && is_default && screen.still(session, now).warning(session, now).is_some() {
@@ -229,7 +229,7 @@ pub(super) fn screen(simulation: &Simulation<'_>, picture: &Picture) -> Result<S
     }
     if let Some(question) = picture.ask {
         let session = simulation.session.as_ref();
-        let now = moment(simulation, picture);
+        let now = moment_to_draw(simulation, picture);
         if question.answer(session, &Story::of(session.trace()), now).is_none() {
             return Failure::bad(format!(
                 "--ask {question}: the run has no such node, event or message by {}",

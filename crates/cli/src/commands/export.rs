@@ -16,7 +16,7 @@ pub(super) fn run(
     output: Option<&Path>,
     streams: &mut Streams<'_>,
 ) -> Result<Code, Failure> {
-    let (per_event, per_message) = bytes(format, simulation.session.trace().nodes().len() as u64);
+    let (per_event, per_message) = bytes_per_item(format, simulation.session.trace().nodes().len() as u64);
     simulation.needs(per_event, per_message, "export it")?;
     let (session, document) = (simulation.session.as_ref(), &simulation.document);
     let text = match Screen::of(&document.view, document.quiz) {
@@ -47,7 +47,7 @@ pub(super) fn run(
 
 /// Estimates an export's memory use as (bytes per event, bytes per message). Allows for the output buffer doubling as
 /// it grows.
-fn bytes(format: Format, nodes: u64) -> (u64, u64) {
+fn bytes_per_item(format: Format, nodes: u64) -> (u64, u64) {
     // A vector clock has an entry for each node.
     let clock = 24 * nodes;
     match format {

@@ -102,7 +102,7 @@ impl Listing<'_> {
             count(trace.messages().len(), "message", "messages"),
         )?;
         if let Some(about) = trace.about() {
-            writeln!(out, "about: {}", plain(about))?;
+            writeln!(out, "about: {}", replace_control_chars(about))?;
         }
         // Notes on clock adjustments only appear once the events are ordered, so open the trace.
         let opened = log::opened(trace, "").ok().and_then(Result::ok);
@@ -111,7 +111,12 @@ impl Listing<'_> {
         }
         for event in events.iter().take(self.events) {
             let host = &trace.lanes()[event.lane as usize];
-            writeln!(out, "  {}  {host}: {}", self.log.place(event.line), plain(&event.label))?;
+            writeln!(
+                out,
+                "  {}  {host}: {}",
+                self.log.place(event.line),
+                replace_control_chars(&event.label)
+            )?;
         }
         if !lines.is_empty() {
             let hold = if lines.len() == 1 { "holds" } else { "hold" };
@@ -120,12 +125,18 @@ impl Listing<'_> {
         let mut text = (1..).zip(self.log.text.lines());
         for &number in lines {
             let line = text.find(|&(place, _)| place == number).map_or("", |(_, line)| line);
-            writeln!(out, "  {}  {}: {}", self.log.place(number), unread(line), plain(line.trim()))?;
+            writeln!(
+                out,
+                "  {}  {}: {}",
+                self.log.place(number),
+                unread(line),
+                replace_control_chars(line.trim())
+            )?;
         }
         Ok(())
     }
 }
 
-fn plain(text: &str) -> String {
+fn replace_control_chars(text: &str) -> String {
     text.chars().map(|c| if c.is_control() { ' ' } else { c }).collect()
 }

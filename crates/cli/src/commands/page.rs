@@ -10,12 +10,12 @@ use crate::failure::{Code, Failure};
 use crate::page;
 
 /// A file that every built page has.
-const MARK: &str = "sw.js";
+const PAGE_MARKER_FILE: &str = "sw.js";
 
 pub(super) fn run(folder: &Path, from: Option<&Path>, decks: &[PathBuf]) -> Result<Code, Failure> {
     let files = page::find(from)?;
     let is_free = fs::read_dir(folder).map_or(true, |mut entries| entries.next().is_none());
-    if !is_free && !folder.join(MARK).is_file() {
+    if !is_free && !folder.join(PAGE_MARKER_FILE).is_file() {
         return Failure::bad(format!(
             "{} holds other files. Name an empty folder, or one that does not exist",
             folder.display()

@@ -26,7 +26,7 @@ const BOXES: [Class; 5] =
     [Class::Node, Class::Queue, Class::StateBox, Class::IllustrationBox, Class::IllustrationKey];
 
 /// A text's box is this much larger than its letters, in px.
-const SLACK: f64 = 1.0;
+const TEXT_BOX_PADDING_PX: f64 = 1.0;
 
 /// The arrows that a reader follows. Routine messages and dense bundles are drawn faintly, as a background.
 pub(super) fn strong_arrows(layers: &[Layer]) -> Vec<AuditedShape<'_>> {
@@ -57,7 +57,8 @@ pub(super) fn collisions(
                 ..Finding::new(kind, text.shape.first_class(), &text.content)
             });
         };
-        let letters: Vec<Area> = text.lines.iter().map(|line| line.padded(-SLACK, -SLACK)).collect();
+        let letters: Vec<Area> =
+            text.lines.iter().map(|line| line.padded(-TEXT_BOX_PADDING_PX, -TEXT_BOX_PADDING_PX)).collect();
         let is_under = |mark: &&AuditedShape<'_>| letters.iter().any(|line| mark.touches(line));
         let is_own =
             |mark: &AuditedShape<'_>| mark.shape.target.is_some() && mark.shape.target == text.shape.target;

@@ -15,7 +15,7 @@ use crate::layout::geometry::{Area, Line};
 const HALF_SHAFT: f64 = 1.0;
 
 /// An arrow's tip seems to touch a lane if it is closer than this, as a fraction of the font size of the lanes' names.
-const TOUCHING: f64 = 0.5;
+const TOUCHING_DISTANCE_EM: f64 = 0.5;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
@@ -64,12 +64,12 @@ pub fn illusions(scene: &Scene) -> Vec<Illusion> {
     let across = |(x, y)| scene.flow.place(x, y).across;
     let dots: Vec<Dot> = shapes(scene).filter_map(Dot::of).collect();
     let lane = |shape: &Shape| match shape.target? {
-        Target::Lane(node) if shape.has(Class::Lane) => Some((node, across(straight(shape)?.from))),
+        Target::Lane(node) if shape.has(Class::Lane) => Some((node, across(as_line(shape)?.from))),
         _ => None,
     };
     let lanes: Map<NodeId, f64> = shapes(scene).filter_map(lane).collect();
     let name = shapes(scene).filter(|shape| shape.has(Class::HeadName)).find_map(Shape::words);
-    let touching = TOUCHING * name.map_or(12.0, |name| name.size);
+    let touching = TOUCHING_DISTANCE_EM * name.map_or(12.0, |name| name.size);
 
     let mut found = Set::new();
     for layer in &scene.layers {
@@ -78,7 +78,7 @@ pub fn illusions(scene: &Scene) -> Vec<Illusion> {
             Some(LayerKind::UnderWay | LayerKind::FirstRunUnderWay | LayerKind::SecondRunUnderWay)
         );
         for shape in layer.shapes.iter().filter(|shape| shape.has(Class::Arrow) && !shape.has(Class::Far)) {
-            let Some((Target::Message(message), shaft)) = shape.target.zip(straight(shape)) else { continue };
+            let Some((Target::Message(message), shaft)) = shape.target.zip(as_line(shape)) else { continue };
             // A message to its own sender travels along the lane.
             if across(shaft.from) == across(shaft.to) {
                 continue;
@@ -103,7 +103,7 @@ pub fn illusions(scene: &Scene) -> Vec<Illusion> {
     found.iter().copied().collect()
 }
 
-fn straight(shape: &Shape) -> Option<Line> {
+fn as_line(shape: &Shape) -> Option<Line> {
     let Geometry::Line { x1, y1, x2, y2 } = shape.geometry else { return None };
     Some(Line { from: (x1, y1), to: (x2, y2) })
 }

@@ -17,7 +17,7 @@ use crate::layout::geometry::{Area, Line};
 use crate::layout::texts::{About, Owner, Text, Topic};
 
 /// Distances that differ by less than this look equal, in px.
-const ALIKE: f64 = 1.0;
+const DISTANCE_TOLERANCE_PX: f64 = 1.0;
 
 pub(super) struct Body<'a> {
     scene: &'a Scene,
@@ -35,7 +35,7 @@ impl<'a> Body<'a> {
     pub fn read(scene: &'a Scene, layout: &'a Layout, window: (f64, f64)) -> Body<'a> {
         let in_sight = |area: Area| {
             let (from, to) = area.corners(scene.flow);
-            to.along > window.0 + ALIKE && from.along < window.1 - ALIKE
+            to.along > window.0 + DISTANCE_TOLERANCE_PX && from.along < window.1 - DISTANCE_TOLERANCE_PX
         };
         let seen =
             |marks: Vec<AuditedShape<'a>>| marks.into_iter().filter(|mark| in_sight(mark.bounds())).collect();
@@ -191,11 +191,14 @@ impl<'a> Body<'a> {
             (&Owner::Lane { from, until }, About::Event(..)) => {
                 let stretch =
                     Line { from: flow.xy(from), to: flow.xy(at(until.min(self.window.1), from.across)) };
-                (area.distance_to_line(stretch), nearest_dot(&|dot| (dot.across - from.across).abs() > ALIKE))
+                (
+                    area.distance_to_line(stretch),
+                    nearest_dot(&|dot| (dot.across - from.across).abs() > DISTANCE_TOLERANCE_PX),
+                )
             }
             _ => return true,
         };
-        own <= other + ALIKE
+        own <= other + DISTANCE_TOLERANCE_PX
     }
 }
 

@@ -111,14 +111,14 @@ fn outline(shape: &Shape) -> Vec<Line> {
         Geometry::Line { x1, y1, x2, y2 } => vec![Line { from: (x1, y1), to: (x2, y2) }],
         Geometry::Circle { cx, cy, r } => frame(cx - r, cy - r, cx + r, cy + r),
         Geometry::Rect { x, y, width, height, .. } => frame(x, y, x + width, y + height),
-        Geometry::Path(ref data) => path(data),
-        _ => path(&shape.geometry.as_path().unwrap_or_default()),
+        Geometry::Path(ref data) => path_segments(data),
+        _ => path_segments(&shape.geometry.as_path().unwrap_or_default()),
     }
 }
 
 /// Converts SVG path data, as `Pen` writes it, to straight segments. Curves other than a curved arrow are tiny, and
 /// count as straight.
-fn path(data: &str) -> Vec<Line> {
+fn path_segments(data: &str) -> Vec<Line> {
     let mut lines = Vec::new();
     let mut from = (0.0, 0.0);
     for (command, numbers) in data.matches(char::is_alphabetic).zip(data.split(char::is_alphabetic).skip(1)) {

@@ -6,7 +6,7 @@ use lightcone_sim::time::Ns;
 
 /// The widths of the printable ASCII characters, in thousandths of an em. Each is the larger of the
 /// typeface's and that of its first fallbacks, Arial and Liberation Sans. `fonts/subset.py` prints them.
-const ASCII: [u16; 95] = [
+const ASCII_WIDTHS: [u16; 95] = [
     281, 288, 466, 633, 642, 982, 667, 300, 365, 365, 501, 662, 288, 460, 288, 360, // space to /
     648, 648, 648, 648, 648, 648, 648, 648, 648, 648, 288, 302, 662, 662, 662, 556, // 0 to ?
     1015, 690, 667, 730, 722, 667, 611, 778, 743, 278, 571, 672, 565, 903, 753, 778, // @ to O
@@ -45,7 +45,7 @@ fn runs_from_right(text: &str) -> bool {
 
 fn char_width(c: char) -> u16 {
     match c {
-        ' '..='~' => ASCII[c as usize - ' ' as usize],
+        ' '..='~' => ASCII_WIDTHS[c as usize - ' ' as usize],
         '·' | '’' | '\u{202f}' => 300,
         '…' | '✓' | '✗' | '—' | '←' | '→' => 1000,
         '\u{300}'..='\u{36f}' | RIGHT_TO_LEFT_MARK => 0,

@@ -21,15 +21,23 @@ pub struct Face {
 
 /// The characters of the basic files besides ASCII.
 const BASIC_SIGNS: &str = "·×’…→−\u{202f}";
-const BASIC: &str = "U+20-7E, U+B7, U+D7, U+2019, U+2026, U+202F, U+2192, U+2212";
-const EXTRA: &str = "U+A0-2C7C";
+const BASIC_UNICODE_RANGE: &str = "U+20-7E, U+B7, U+D7, U+2019, U+2026, U+202F, U+2192, U+2212";
+const EXTRA_UNICODE_RANGE: &str = "U+A0-2C7C";
 
 /// The basic files come last, since a browser tries the last matching face first.
 pub static FACES: [Face; 4] = [
-    Face { weight: 400, range: EXTRA, woff2: include_bytes!("../../fonts/extra-regular.woff2") },
-    Face { weight: 700, range: EXTRA, woff2: include_bytes!("../../fonts/extra-bold.woff2") },
-    Face { weight: 400, range: BASIC, woff2: include_bytes!("../../fonts/basic-regular.woff2") },
-    Face { weight: 700, range: BASIC, woff2: include_bytes!("../../fonts/basic-bold.woff2") },
+    Face {
+        weight: 400,
+        range: EXTRA_UNICODE_RANGE,
+        woff2: include_bytes!("../../fonts/extra-regular.woff2"),
+    },
+    Face { weight: 700, range: EXTRA_UNICODE_RANGE, woff2: include_bytes!("../../fonts/extra-bold.woff2") },
+    Face {
+        weight: 400,
+        range: BASIC_UNICODE_RANGE,
+        woff2: include_bytes!("../../fonts/basic-regular.woff2"),
+    },
+    Face { weight: 700, range: BASIC_UNICODE_RANGE, woff2: include_bytes!("../../fonts/basic-bold.woff2") },
 ];
 
 /// Adds the faces that an SVG document needs, after its first `</title>`.
@@ -44,7 +52,8 @@ pub fn embedded(mut svg: String) -> String {
             STANDARD.encode(woff2)
         )
     };
-    let rules: Vec<String> = FACES.iter().filter(|face| face.range == BASIC || !is_basic).map(rule).collect();
+    let rules: Vec<String> =
+        FACES.iter().filter(|face| face.range == BASIC_UNICODE_RANGE || !is_basic).map(rule).collect();
     if let Some(place) = svg.find(AFTER) {
         svg.insert_str(place + AFTER.len(), &format!("<style id=\"typeface\">{}</style>\n", rules.join(" ")));
     }

@@ -10,12 +10,12 @@ use crate::base::text::{width, with_direction};
 use crate::base::typeface::{FAMILIES, embedded};
 
 /// The size of text, and the distance between its lines, in px.
-const TEXT: f64 = 13.0;
-const LINE: f64 = 17.0;
+const TEXT_SIZE_PX: f64 = 13.0;
+const LINE_HEIGHT_PX: f64 = 17.0;
 /// The diagram's hues 1 to 7. Hue 0 is grey.
 pub(super) const HUES: usize = 7;
 
-const RULES: &str = "text { font-size: 13px; fill: var(--lc-muted); }
+const CSS_RULES: &str = "text { font-size: 13px; fill: var(--lc-muted); }
 .title { font-size: 16px; font-weight: 700; fill: var(--lc-ink); }
 .ground { fill: var(--lc-ground); }
 .grid { stroke: var(--lc-hair); stroke-width: 0.6; }
@@ -35,9 +35,9 @@ pub(super) fn svg(chart: &Chart, (wide, high): (f64, f64), theme: Theme) -> Stri
         rows.extend((!rows.contains(&&*span.name)).then_some(&*span.name));
     }
     let names = chart.series.iter().map(|series| &*series.name).chain(rows.iter().copied());
-    let labels = names.map(|name| width(name, TEXT)).fold(0.0, f64::max).min(wide / 3.0);
+    let labels = names.map(|name| width(name, TEXT_SIZE_PX)).fold(0.0, f64::max).min(wide / 3.0);
     let (left, right) = (64.0, wide - labels - 44.0);
-    let (top, bottom) = (58.0 + LINE * rows.len().saturating_sub(1) as f64, high - 46.0);
+    let (top, bottom) = (58.0 + LINE_HEIGHT_PX * rows.len().saturating_sub(1) as f64, high - 46.0);
     let points = || chart.series.iter().flat_map(|series| &series.points);
     let xs = points().map(|point| point.0).chain(chart.spans.iter().flat_map(|span| [span.from, span.to]));
     let x = FittedAxis::new(&chart.x, xs, ((right - left) / 70.0).max(2.0));
@@ -102,7 +102,7 @@ impl Plot<'_> {
     fn spans(&self, rows: &[&str]) -> String {
         let mut out = String::new();
         for (row, name) in rows.iter().enumerate() {
-            let y = self.top - 12.0 - LINE * row as f64;
+            let y = self.top - 12.0 - LINE_HEIGHT_PX * row as f64;
             out += &text("span-name", (self.right + 10.0, y + 6.0), "start", name);
             for span in self.chart.spans.iter().filter(|span| span.name == *name) {
                 let (Some(from), Some(to)) = (self.x.share(span.from), self.x.share(span.to)) else {
@@ -133,12 +133,12 @@ impl Plot<'_> {
         let mut free = self.top + 8.0;
         for (y, _) in &mut labels {
             *y = y.max(free);
-            free = *y + LINE;
+            free = *y + LINE_HEIGHT_PX;
         }
         let mut free = self.bottom;
         for &(y, series) in labels.iter().rev() {
             let (x, y) = (self.right + 10.0, y.min(free));
-            free = y - LINE;
+            free = y - LINE_HEIGHT_PX;
             let is_line = matches!(series.mark, Mark::Line | Mark::DashedLine);
             let sample = if is_line { vec![(x, y), (x + 16.0, y)] } else { vec![(x + 8.0, y)] };
             out += &marks(series, &sample);
@@ -199,7 +199,7 @@ fn css(theme: Theme) -> String {
     }
     let hues = (1..=HUES)
         .map(|n| format!(".e{n} {{ stroke: var(--lc-e{n}); }} .t{n} {{ fill: var(--lc-t{n}); }}\n"));
-    let rules = format!("text {{ font-family: {FAMILIES}; }}\n{RULES}") + &hues.collect::<String>();
+    let rules = format!("text {{ font-family: {FAMILIES}; }}\n{CSS_RULES}") + &hues.collect::<String>();
     let colours = variables(theme);
     let colours = colours.lines().filter_map(|line| line.trim().trim_end_matches(';').split_once(": "));
     colours.fold(rules, |rules, (name, colour)| rules.replace(&format!("var({name})"), colour))

@@ -11,7 +11,7 @@ use crate::base::typeface::{FAMILIES, embedded};
 use crate::base::view::MIN_TEXT_PX;
 
 /// The hit radius around a point, in px.
-const REACH: f64 = 32.0;
+const HIT_RADIUS_PX: f64 = 32.0;
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Size {
@@ -68,11 +68,11 @@ impl PlotLayout {
         self.x.value(((px - self.area.0) / (self.area.2 - self.area.0)).clamp(0.0, 1.0))
     }
 
-    /// The point nearest to the pointer, if any is within `REACH`. Vertical distance counts less, so that the pointer
+    /// The point nearest to the pointer, if any is within `HIT_RADIUS_PX`. Vertical distance counts less, so that the pointer
     /// need not follow a line exactly.
     pub fn hit(&self, x: f64, y: f64) -> Option<PlacedPoint> {
         let distance = |spot: &PlacedPoint| (spot.x - x).hypot((spot.y - y) / 4.0);
-        let near = self.spots.iter().filter(|spot| distance(spot) <= REACH);
+        let near = self.spots.iter().filter(|spot| distance(spot) <= HIT_RADIUS_PX);
         near.min_by(|one, other| distance(one).total_cmp(&distance(other))).copied()
     }
 

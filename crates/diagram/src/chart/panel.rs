@@ -9,9 +9,9 @@ use crate::base::text::width;
 
 const DASHES: [&str; 4] = ["", "6 5", "1 4", "8 4 1 4"];
 /// The width in px of the line sample before a label, including padding.
-const SAMPLE: f64 = 24.0;
+const LINE_SAMPLE_PX: f64 = 24.0;
 /// Labels beside the lines take at most this share of the width.
-const GUTTER: f64 = 0.3;
+const MAX_GUTTER_SHARE: f64 = 0.3;
 
 /// The placement of a panel's line labels.
 pub(super) enum Labels {
@@ -28,14 +28,15 @@ impl Labels {
         if panel.current().iter().all(|line| line.name == panel.y.name) {
             return Labels::Axis;
         }
-        let (most, wide) = (drawn.width * GUTTER - SAMPLE, |text: &str| width(text, drawn.text_px));
+        let (most, wide) =
+            (drawn.width * MAX_GUTTER_SHARE - LINE_SAMPLE_PX, |text: &str| width(text, drawn.text_px));
         let names: Vec<Vec<String>> =
             panel.current().iter().map(|line| wrapped(&line.name, most, wide)).collect();
         let widest = names.iter().flatten().map(|row| wide(row)).fold(0.0, f64::max);
         let rows = names.iter().flatten().count() as f64 + names.len() as f64 * 0.15;
         let fits =
             widest <= most && rows * drawn.leading() <= high && names.iter().all(|rows| rows.len() <= 2);
-        if fits { Labels::Beside(names, widest + SAMPLE) } else { Labels::Above }
+        if fits { Labels::Beside(names, widest + LINE_SAMPLE_PX) } else { Labels::Above }
     }
 
     /// The width that the labels need right of the panel.
@@ -63,8 +64,8 @@ pub(super) fn head(drawn: &mut PlotLayout, panel: &Panel, labels: &Labels, top: 
     let named = panel.current().iter().filter(|_| matches!(labels, Labels::Above));
     for line in named.chain(panel.lines.get(panel.current().len())) {
         let name = if line.style == Style::Earlier { "before the change" } else { &line.name };
-        let name = shortened(name, room - SAMPLE, drawn.text_px);
-        let wide = SAMPLE + width(&name, drawn.text_px);
+        let name = shortened(name, room - LINE_SAMPLE_PX, drawn.text_px);
+        let wide = LINE_SAMPLE_PX + width(&name, drawn.text_px);
         if x + wide > drawn.width - EDGE {
             (x, y) = (EDGE, y + leading);
         }
@@ -76,9 +77,9 @@ pub(super) fn head(drawn: &mut PlotLayout, panel: &Panel, labels: &Labels, top: 
 
 /// Draws a line sample and the line's name. `y` is the middle of the first row.
 fn label(drawn: &mut PlotLayout, line: &Line, (x, y): (f64, f64), rows: &[String]) {
-    stroke(drawn, line, &format!("M{:.1} {y:.1}h{}", x + 6.0, SAMPLE - 10.0));
+    stroke(drawn, line, &format!("M{:.1} {y:.1}h{}", x + 6.0, LINE_SAMPLE_PX - 10.0));
     for (row, text) in rows.iter().enumerate() {
-        drawn.text((x + SAMPLE, y + row as f64 * drawn.leading()), &colour("t", line), "", text);
+        drawn.text((x + LINE_SAMPLE_PX, y + row as f64 * drawn.leading()), &colour("t", line), "", text);
     }
 }
 
@@ -149,12 +150,12 @@ impl Frame<'_> {
             }
             let corners = |height: &dyn Fn(&Point) -> Option<f64>| self.corners(drawn, line, piece, height);
             let middle = corners(&|point| point.y);
-            way += &through(&middle);
+            way += &path_through(&middle);
             let (upper, lower) = match line.style {
                 Style::Bars => (middle, corners(&|_| Some(0.0))),
                 _ => (corners(&|point| Some(point.spread?.1)), corners(&|point| Some(point.spread?.0))),
             };
-            band += &through(&upper.into_iter().chain(lower.into_iter().rev()).collect::<Vec<_>>());
+            band += &path_through(&upper.into_iter().chain(lower.into_iter().rev()).collect::<Vec<_>>());
             if line.style == Style::Dotted || (line.style == Style::Plain && piece.len() == 1) {
                 dots.extend(piece.iter().map(|spot| format!("M{:.1} {:.1}h0", spot.x, spot.y)));
             }
@@ -220,7 +221,7 @@ impl Frame<'_> {
     }
 }
 
-fn through(corners: &[(f64, f64)]) -> String {
+fn path_through(corners: &[(f64, f64)]) -> String {
     let steps: Vec<String> = corners.iter().map(|(x, y)| format!("{x:.1} {y:.1}")).collect();
     format!("M{}", steps.join("L"))
 }

@@ -11,7 +11,7 @@ use lightcone_sim::trace::{EventKind, Trace};
 use crate::content::cast::{NEVER, events_between, is_by_hand, key_of, sent};
 
 /// The number of events after an outcome in which to look for its late messages.
-const AFTERMATH: usize = 80;
+const MAX_AFTERMATH_EVENTS: usize = 80;
 
 /// The moment at which an episode's column ends. The column includes the messages that follow from the episode's
 /// outcome, such as late votes and acknowledgements, until anything else happens.
@@ -41,7 +41,7 @@ pub(crate) fn after_outcome(
 
     let later = events_between(trace, episode.end(), Key::end_of(trace.reached())).iter().copied();
     later
-        .take(AFTERMATH)
+        .take(MAX_AFTERMATH_EVENTS)
         .take_while(|&id| !leads_on(id))
         .filter(|&id| !story.is_routine(session, id))
         .take_while(|&id| follows(id))

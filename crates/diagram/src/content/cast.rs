@@ -23,11 +23,11 @@ pub(crate) const MESSAGES: usize = 64;
 const OUTCOMES: usize = 16;
 
 /// The maximum number of marks with `Reason::Kept` in a column. The latest stay.
-const KEPT: usize = 48;
+const MAX_KEPT_MARKS: usize = 48;
 
-/// On each side of the playhead, a cast adds up to `EXTRAS` non-routine events, out of the nearest `SEARCHED` events.
-const EXTRAS: usize = 32;
-const SEARCHED: usize = 300;
+/// On each side of the playhead, a cast adds up to `MAX_EXTRA_EVENTS` non-routine events, out of the nearest `MAX_SEARCHED_EVENTS` events.
+const MAX_EXTRA_EVENTS: usize = 32;
+const MAX_SEARCHED_EVENTS: usize = 300;
 
 pub(crate) const NEVER: Key = Key::end_of(Ns::NEVER);
 
@@ -125,7 +125,7 @@ impl Cast {
     pub fn kept(session: &dyn Session, story: &Story, unfolded: &Set<EventId>, after: Key, end: Key) -> Cast {
         let trace = session.trace();
         let mut cast = Cast { after, end, events: Map::new(), strong: Set::new() };
-        for &(_, id) in story.faults(end).iter().rev().take(KEPT) {
+        for &(_, id) in story.faults(end).iter().rev().take(MAX_KEPT_MARKS) {
             cast.add(trace, id, Reason::Kept);
         }
 
@@ -154,7 +154,7 @@ impl Cast {
             }
         }
 
-        let too_old = cast.events.keys().nth_back(KEPT).copied();
+        let too_old = cast.events.keys().nth_back(MAX_KEPT_MARKS).copied();
         cast.events.retain(|&at, _| Some(at) > too_old);
 
         let is_unfolded = |&id: &MsgId| handler(trace, id, NEVER).is_none_or(|it| unfolded.contains(&it));
@@ -205,15 +205,20 @@ impl Cast {
             })
         };
         let now = now.min(self.end).max(self.after);
-        let past = events_between(trace, self.after, now).iter().rev().take(SEARCHED).copied();
+        let past = events_between(trace, self.after, now).iter().rev().take(MAX_SEARCHED_EVENTS).copied();
         let future = events_between(trace, now, self.end);
-        let mut ahead = future.iter().take(SEARCHED).copied().filter(is_extra);
-        let mut extras: Vec<EventId> =
-            past.filter(is_extra).take(EXTRAS).chain(ahead.by_ref().take(EXTRAS)).collect();
-        let unseen = ahead.next().or(future.get(SEARCHED).copied());
+        let mut ahead = future.iter().take(MAX_SEARCHED_EVENTS).copied().filter(is_extra);
+        let mut extras: Vec<EventId> = past
+            .filter(is_extra)
+            .take(MAX_EXTRA_EVENTS)
+            .chain(ahead.by_ref().take(MAX_EXTRA_EVENTS))
+            .collect();
+        let unseen = ahead.next().or(future.get(MAX_SEARCHED_EVENTS).copied());
         // Also look past the column's end: a routine step in this column may send a message whose receipt in the next
         // column is not routine.
-        extras.extend(events_between(trace, self.end, NEVER).iter().take(EXTRAS).copied().filter(is_extra));
+        extras.extend(
+            events_between(trace, self.end, NEVER).iter().take(MAX_EXTRA_EVENTS).copied().filter(is_extra),
+        );
 
         for id in extras {
             self.add(trace, id, Reason::Extra);
@@ -258,8 +263,10 @@ impl Cast {
 fn own_calls(trace: &Trace, end: Key) -> impl Iterator<Item = EventId> {
     trace.lanes().flat_map(move |(node, lane)| {
         let count = trace.node_count_until(node, end);
-        let latest =
-            lane.ops[..lane.ops.partition_point(|call| call.invoked <= count)].iter().rev().take(KEPT);
+        let latest = lane.ops[..lane.ops.partition_point(|call| call.invoked <= count)]
+            .iter()
+            .rev()
+            .take(MAX_KEPT_MARKS);
         let scripted = latest.filter(|call| matches!(call.id.source, OpSource::Entry(_)));
         scripted.map(move |call| EventId { node, index: call.invoked })
     })

@@ -198,7 +198,7 @@ fn of_span(session: &dyn Session, event: EventId, lasted: Ns) -> Option<Critical
     Some(CriticalPath { request: event, from, to, sections })
 }
 
-const LONGEST: usize = 10_000;
+const MAX_PATH_STEPS: usize = 10_000;
 
 fn of_call(session: &dyn Session, event: EventId) -> Option<CriticalPath> {
     if is_recorded(session.scenario()) {
@@ -210,7 +210,7 @@ fn of_call(session: &dyn Session, event: EventId) -> Option<CriticalPath> {
     let (from, to) = (at(call.invoked)?, at(call.returned?)?);
     let mut chain = Chain { session, from, until: to, sections: Vec::new() };
     let mut last = EventId { index: call.returned?, ..event };
-    for _ in 0..LONGEST {
+    for _ in 0..MAX_PATH_STEPS {
         if chain.until <= from {
             break;
         }

@@ -10,10 +10,10 @@ use lightcone_sim::trace::{Cause, FateKind, Instant, MessageRecord, Trace};
 use crate::base::view::View;
 
 /// The number of recent events to search for lost messages that are still visible.
-const RECENT: usize = 256;
+const MAX_RECENT_EVENTS: usize = 256;
 
 /// The minimum time for which a lost message stays visible.
-const LINGERS: Ns = Ns::ms(8);
+const MIN_LOSS_VISIBLE_TIME: Ns = Ns::ms(8);
 
 /// The fraction of its path at which a held message stops, as in the space-time diagram.
 pub(crate) const HELD: f64 = 0.3;
@@ -56,7 +56,7 @@ pub(crate) fn flights(session: &dyn Session, view: &View, now: Key) -> Vec<Fligh
     if let Some(Cause::Message(id)) = last.and_then(|last| trace.event(last)).map(|event| event.cause) {
         ids.insert(id);
     }
-    for &event in trace.order()[..trace.count_until(now)].iter().rev().take(RECENT) {
+    for &event in trace.order()[..trace.count_until(now)].iter().rev().take(MAX_RECENT_EVENTS) {
         sent_by(trace, event, |id| {
             ids.insert(id);
         });
@@ -108,7 +108,7 @@ fn state(record: &MessageRecord, last: Option<EventId>, now: Key) -> Option<Stat
         return Some(State::UnderWay);
     }
     let is_lost = matches!(record.fate.kind, FateKind::Dropped | FateKind::Cut | FateKind::ToCrashed);
-    let stays = record.fate.at.0.since(record.sent.0).max(LINGERS);
+    let stays = record.fate.at.0.since(record.sent.0).max(MIN_LOSS_VISIBLE_TIME);
     (is_lost && now.at.since(over.0) <= stays).then_some(State::Lost(record.fate.kind))
 }
 

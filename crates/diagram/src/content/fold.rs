@@ -103,7 +103,7 @@ pub(crate) fn fold(
             known.get(..known.len().min(lane.messages.partition_point(|message| message.sent < until)))
         });
         folds.messages.push(summaries(session, view, &folds.inked, node, lane, known.unwrap_or_default()));
-        folds.single.extend(forged(session, view, node, lane));
+        folds.single.extend(forged_messages(session, view, node, lane));
     }
     let end = |&id: &EventId| Some((trace.event(id)?.key.at + session.lasted(id)?, 0));
     folds.ends = trace.order().iter().filter_map(end).collect();
@@ -182,7 +182,12 @@ struct LastMessage {
     routine: bool,
 }
 
-fn forged(session: &dyn Session, view: &View, node: NodeId, lane: &Lane) -> Vec<(MsgId, MessageSummary)> {
+fn forged_messages(
+    session: &dyn Session,
+    view: &View,
+    node: NodeId,
+    lane: &Lane,
+) -> Vec<(MsgId, MessageSummary)> {
     let forms = lane.copies.keys().map(|&(seq, copy)| MsgId { node, seq, copy });
     forms
         .filter(|&id| session.is_forged(id))

@@ -9,7 +9,7 @@ use crate::base::view::View;
 use crate::content::table::is_error;
 
 /// The minimum number of events to fold. Folding fewer saves no space.
-const LEAST: u32 = 3;
+const MIN_FOLDED_EVENTS: u32 = 3;
 
 /// An inclusive range of events that fold into one mark, drawn at the first event.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -59,6 +59,6 @@ pub(crate) fn bunches(
     }
     bunches.extend(open);
     let is_open = |first| view.unfolded.contains(&EventId { node, index: first });
-    bunches.retain(|bunch| bunch.count() >= LEAST && !is_open(bunch.first));
+    bunches.retain(|bunch| bunch.count() >= MIN_FOLDED_EVENTS && !is_open(bunch.first));
     bunches
 }

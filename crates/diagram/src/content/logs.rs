@@ -43,10 +43,10 @@ pub fn logs(session: &dyn Session, nodes: &[NodeId], now: Key, (before, count): 
     let leader = leader(session, now).and_then(|leader| session.log(leader, now, before, count));
     let agreed: Vec<Option<LogItem>> = match &leader {
         Some(leader) => leader.items.iter().cloned().map(Some).collect(),
-        None => (0..count).map(|place| most(&rows, place as usize)).collect(),
+        None => (0..count).map(|place| majority_entry(&rows, place as usize)).collect(),
     };
     for row in rows.iter_mut().filter(|row| row.shared.is_some()) {
-        mark(&mut row.entries, &agreed);
+        flag_differing_entries(&mut row.entries, &agreed);
     }
     rows
 }
@@ -63,7 +63,7 @@ fn leader(session: &dyn Session, now: Key) -> Option<NodeId> {
 }
 
 /// The entry that a majority of `rows` hold at index `place`.
-fn most(rows: &[LogRow], place: usize) -> Option<LogItem> {
+fn majority_entry(rows: &[LogRow], place: usize) -> Option<LogItem> {
     let held = || rows.iter().filter_map(|row| row.entries.get(place)).map(|entry| &entry.item);
     held().find(|item| held().filter(|other| is_same(item, other)).count() * 2 > rows.len()).cloned()
 }
@@ -74,7 +74,7 @@ fn is_same(one: &LogItem, other: &LogItem) -> bool {
 
 /// Flags the entries that differ from `agreed`. An entry with no agreed counterpart inherits the flag of its
 /// predecessor.
-fn mark(entries: &mut [LogEntry], agreed: &[Option<LogItem>]) {
+fn flag_differing_entries(entries: &mut [LogEntry], agreed: &[Option<LogItem>]) {
     let mut before = false;
     for (place, entry) in entries.iter_mut().enumerate() {
         before = match agreed.get(place) {

@@ -14,7 +14,7 @@ use crate::content::cast::{key_of, sent};
 
 /// The offsets from an epoch's hue index to those of its rivals. They avoid the hues of the previous and the next
 /// epoch.
-const OFFSETS: [u64; 5] = [2, 3, 5, 6, 4];
+const RIVAL_HUE_OFFSETS: [u64; 5] = [2, 3, 5, 6, 4];
 
 /// The maximum number of events for which a voter keeps its candidate's hue. This bounds the search in
 /// `end_of_support`, which runs for each mark.
@@ -97,7 +97,7 @@ fn candidate_hue(trace: &Trace, event: EventId) -> Option<u8> {
         node != event.node && recent.any(|status| stands_for(status) == Some(epoch))
     });
     let place = earlier.count().checked_sub(1)?;
-    Some(hue(epoch.wrapping_add(OFFSETS[place % OFFSETS.len()])))
+    Some(hue(epoch.wrapping_add(RIVAL_HUE_OFFSETS[place % RIVAL_HUE_OFFSETS.len()])))
 }
 
 /// The hue of a message of `epoch` that is a rival's request, or the answer to one.

@@ -10,10 +10,10 @@ use lightcone_sim::trace::{FateKind, Instant, Trace};
 use crate::base::view::{Focus, View};
 
 /// The maximum number of messages to scan for traffic during a partition.
-const MESSAGES: usize = 20_000;
+const MAX_SCANNED_MESSAGES: usize = 20_000;
 
 /// The step limit of the search for a lane order.
-const STEPS: usize = 5_000;
+const MAX_SEARCH_STEPS: usize = 5_000;
 
 /// The number of partitions that a story orders its lanes for.
 const LATEST_PARTITIONS: usize = 4;
@@ -45,7 +45,7 @@ pub(crate) fn talks(
     trace: &Trace,
     (from, to): (Instant, Instant),
 ) -> impl Iterator<Item = (NodeId, NodeId)> + '_ {
-    let each = MESSAGES / trace.nodes().len().max(1);
+    let each = MAX_SCANNED_MESSAGES / trace.nodes().len().max(1);
     trace.lanes().flat_map(move |(node, lane)| {
         let later = &lane.messages[lane.messages.partition_point(|message| message.sent < from)..];
         let within = later.iter().take(each).take_while(move |message| message.sent < to);
@@ -88,7 +88,7 @@ pub(crate) fn lane_order_for(trace: &Trace, view: &View, partitions: &[Sides]) -
     let nodes: Vec<NodeId> = trace.nodes().iter().filter(|node| !view.hidden_nodes.contains(node)).collect();
     (1..=partitions.len())
         .rev()
-        .find_map(|count| contiguous(&nodes, &partitions[..count]))
+        .find_map(|count| contiguous_order(&nodes, &partitions[..count]))
         .unwrap_or_default()
 }
 
@@ -100,7 +100,7 @@ pub fn shared_lane_order(pictures: &[(&dyn Session, &View)]) -> Option<Vec<NodeI
     let mut order = None;
     for sides in pictures.iter().flat_map(|&(session, view)| partitions(session, view)) {
         served.push(sides);
-        match contiguous(&nodes, &served) {
+        match contiguous_order(&nodes, &served) {
             Some(found) => order = Some(found),
             None => drop(served.pop()),
         }
@@ -164,11 +164,11 @@ fn by_side(session: &dyn Session, view: &View) -> Option<Vec<NodeId>> {
     }
     let shown: Vec<NodeId> =
         session.trace().nodes().iter().filter(|node| !view.hidden_nodes.contains(node)).collect();
-    contiguous(&shown, &partitions).filter(|order| *order != shown)
+    contiguous_order(&shown, &partitions).filter(|order| *order != shown)
 }
 
 /// An order that keeps each side contiguous, preferably the given one. `None` if none is found.
-fn contiguous(nodes: &[NodeId], partitions: &[Sides]) -> Option<Vec<NodeId>> {
+fn contiguous_order(nodes: &[NodeId], partitions: &[Sides]) -> Option<Vec<NodeId>> {
     if partitions.iter().all(|sides| lie_together(nodes.iter().filter_map(|node| sides.get(node).copied()))) {
         return Some(nodes.to_vec());
     }
@@ -181,7 +181,7 @@ fn contiguous(nodes: &[NodeId], partitions: &[Sides]) -> Option<Vec<NodeId>> {
             None => classes.push(Class { sides, nodes: vec![node] }),
         }
     }
-    let mut steps = STEPS;
+    let mut steps = MAX_SEARCH_STEPS;
     if !sort(&mut classes, 0, &mut steps) {
         return None;
     }

@@ -20,7 +20,7 @@ pub struct Slower {
 }
 
 /// Smaller differences are treated as noise.
-const LEAST: Ns = Ns::ms(1);
+const MIN_SLOWDOWN: Ns = Ns::ms(1);
 
 /// Keyed by host name and by the event's text without numbers.
 type Totals = BTreeMap<(String, String), Sum>;
@@ -57,7 +57,7 @@ pub fn slower(two: RunPair<'_>) -> Option<Slower> {
     let by = |[one, other]: [&Sum; 2]| (one.own / one.times).abs_diff(other.own / other.times);
     let (host, sums) = both.max_by_key(|&(_, sums)| by(sums))?;
     let took = sums.map(|sum| Ns(sum.took / sum.times));
-    (by(sums) >= LEAST.0).then(|| Slower { host: host.clone(), what: sums[0].what.clone(), took })
+    (by(sums) >= MIN_SLOWDOWN.0).then(|| Slower { host: host.clone(), what: sums[0].what.clone(), took })
 }
 
 impl Slower {

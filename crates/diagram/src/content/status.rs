@@ -44,7 +44,7 @@ pub(crate) fn tells_clocks(trace: &Trace, view: &View) -> bool {
 
 /// The maximum text length of a clock offset that is shown exactly. A longer offset is rounded, since the user is
 /// unlikely to have typed it.
-const EXACT: usize = 10;
+const MAX_EXACT_OFFSET_LENGTH: usize = 10;
 
 pub(crate) fn words_of(segment: &Segment, now: Ns, corrected: Option<i64>) -> String {
     // Include the drift accumulated before this segment, so that a clock set to true time shows no offset.
@@ -72,7 +72,7 @@ pub(crate) fn words_of(segment: &Segment, now: Ns, corrected: Option<i64>) -> St
     if offset != 0 {
         let sign = if offset < 0 { '−' } else { '+' };
         let exact = Ns(offset.unsigned_abs());
-        let is_short = exact.to_string().len() <= EXACT;
+        let is_short = exact.to_string().len() <= MAX_EXACT_OFFSET_LENGTH;
         parts.push(format!("{sign}{}", if is_short { exact.to_string() } else { brief(exact) }));
     }
     if segment.uncertainty != 0 {

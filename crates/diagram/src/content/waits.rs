@@ -29,12 +29,12 @@ pub(crate) struct Wait {
 /// The timers to draw for an episode: the one that decides it, then the one that it has beaten, if any. Empty unless a
 /// clock is wrong, or the deciding timer ends a lease or a commit wait.
 pub(crate) fn waits(session: &dyn Session, episode: Episode<'_>) -> Vec<Wait> {
-    let Some(own) = deciding(session, episode) else { return Vec::new() };
+    let Some(own) = deciding_wait(session, episode) else { return Vec::new() };
     let beaten = beaten_countdown(session, &own).or_else(|| beaten_timer(session, &own));
     [own].into_iter().chain(beaten).collect()
 }
 
-fn deciding(session: &dyn Session, episode: Episode<'_>) -> Option<Wait> {
+fn deciding_wait(session: &dyn Session, episode: Episode<'_>) -> Option<Wait> {
     let trace = session.trace();
     let end = episode.timeout(session)?;
     let Cause::Timer(seq) = trace.event(end)?.cause else { return None };

@@ -14,7 +14,7 @@ use crate::base::view::{Flow, TimeScale};
 use crate::layout::Layout;
 
 /// The height of a line of text, in text sizes.
-const LINE: f64 = 1.3;
+const LINE_HEIGHT_EM: f64 = 1.3;
 /// The distance between a frame and the one around it, in px.
 const INSET: f64 = 3.0;
 
@@ -71,9 +71,12 @@ impl Layout {
                 (edge(Ns(from.0.saturating_sub(STEP.0)), from) + inset, edge(to, to + STEP) - inset);
             let top = around.last().map_or(self.lanes.from, |&(_, name_end)| name_end);
             let lines = wrap(&name, text * BOLD, right - left - text);
-            let name_end = top + text * (LINE * lines.len() as f64 + 0.4);
+            let name_end = top + text * (LINE_HEIGHT_EM * lines.len() as f64 + 0.4);
             let line = |(row, content): (usize, String)| {
-                self.along_lanes(content, at(left + text * 0.5, top + text * (1.15 + LINE * row as f64)))
+                self.along_lanes(
+                    content,
+                    at(left + text * 0.5, top + text * (1.15 + LINE_HEIGHT_EM * row as f64)),
+                )
             };
             let words = lines.into_iter().enumerate().map(line).collect();
             let corners = (at(left, top), at(right, self.lanes.to - inset));

@@ -19,7 +19,7 @@ use crate::layout::shaft::Shaft;
 
 /// The hues for a partition's sides when their epochs do not tell them apart. The first two differ from the hues of a
 /// run's earliest epochs.
-const PLAIN: [usize; 4] = [3, 4, 6, 5];
+const FALLBACK_SIDE_HUES: [usize; 4] = [3, 4, 6, 5];
 
 #[derive(Clone, Debug)]
 pub(crate) struct Band {
@@ -63,12 +63,12 @@ pub(crate) fn bands(scenario: &Scenario, trace: &Trace, lanes: &Lanes, view: &Vi
         .iter()
         .filter_map(|entry| {
             if entry.action.name() == "load" {
-                return load(scenario, trace, (lanes, view.text_px), entry);
+                return load_band(scenario, trace, (lanes, view.text_px), entry);
             }
             let &(from, to) = spans.get(&entry.id)?;
             let name = name_of_cut(scenario, &entry.action)?;
             let (strips, mut islands) = match &entry.action {
-                Action::Partition { groups, .. } => parted(
+                Action::Partition { groups, .. } => partition_strips(
                     trace,
                     lanes,
                     &sides_of(groups),
@@ -103,7 +103,12 @@ pub(crate) fn bands(scenario: &Scenario, trace: &Trace, lanes: &Lanes, view: &Vi
 
 /// The band of a load change. It ends at its `until` or at the next open-ended change for the same clients, whichever
 /// is first.
-fn load(scenario: &Scenario, trace: &Trace, (lanes, text): (&Lanes, f64), entry: &Entry) -> Option<Band> {
+fn load_band(
+    scenario: &Scenario,
+    trace: &Trace,
+    (lanes, text): (&Lanes, f64),
+    entry: &Entry,
+) -> Option<Band> {
     let Action::Load { percent, client, until, .. } = entry.action else { return None };
     let overrules = |next: &&Entry| {
         next.at > entry.at
@@ -132,7 +137,7 @@ fn load(scenario: &Scenario, trace: &Trace, (lanes, text): (&Lanes, f64), entry:
 }
 
 /// The hue of each side. Uses the hue of each side's latest epoch if these are all different, and otherwise hues from
-/// `PLAIN`.
+/// `FALLBACK_SIDE_HUES`.
 fn hues(trace: &Trace, groups: &[Vec<NodeId>], healed: Instant, view: &View) -> Vec<usize> {
     let end = view.focus.as_ref().and_then(|focus| focus.to).or((!view.hide_future).then_some(Ns::NEVER));
     let epoch = |group: &Vec<NodeId>| {
@@ -144,7 +149,7 @@ fn hues(trace: &Trace, groups: &[Vec<NodeId>], healed: Instant, view: &View) -> 
     if own.len() == groups.len() {
         return groups.iter().filter_map(epoch).collect();
     }
-    (0..groups.len()).map(|side| PLAIN[side % PLAIN.len()]).collect()
+    (0..groups.len()).map(|side| FALLBACK_SIDE_HUES[side % FALLBACK_SIDE_HUES.len()]).collect()
 }
 
 /// Adjacent lanes on one side of a partition, as (side, first index, last index) among the shown lanes.
@@ -155,7 +160,7 @@ type Run = (usize, usize, usize);
 /// If a side is not contiguous, or a message delivered within the focus would cross a wall, a single strip before the
 /// first lane replaces the walls. `spans` are the whole partition and its part in focus. Without a focus, the walls stay
 /// in place during edits, and get openings for such messages.
-fn parted(
+fn partition_strips(
     trace: &Trace,
     lanes: &Lanes,
     sides: &Sides,

@@ -41,12 +41,12 @@ fn room(text: f64) -> (f64, f64) {
 }
 
 /// The row height of an unlabelled bar, in px.
-const THIN: f64 = 3.0;
+const THIN_ROW_PX: f64 = 3.0;
 
 impl Bar {
     /// Whether the bar is drawn as a thin line because its client has too many concurrent calls.
     pub fn is_thin(&self) -> bool {
-        self.far - self.near < THIN
+        self.far - self.near < THIN_ROW_PX
     }
 }
 
@@ -95,11 +95,11 @@ pub(crate) fn bars(
 /// Assigns one client's bars to full-height rows. Bars that do not fit become thin lines beyond those rows. Returns
 /// whether all bars fit.
 fn stack(bars: &mut [Bar], (near, room): (f64, f64), height: f64, is_crowded: bool) -> bool {
-    let spare = if is_crowded { 3.0 * THIN } else { 0.0 };
+    let spare = if is_crowded { 3.0 * THIN_ROW_PX } else { 0.0 };
     let rows = (((room - spare) / (height + 2.0)) as usize).max(1);
     let mut last: Vec<Option<usize>> = vec![None; rows];
     let taken = rows as f64 * (height + 2.0);
-    let mut thin = vec![f64::NEG_INFINITY; (((room - taken) / THIN) as usize).max(2)];
+    let mut thin = vec![f64::NEG_INFINITY; (((room - taken) / THIN_ROW_PX) as usize).max(2)];
     let mut all_fit = true;
     for place in 0..bars.len() {
         let Bar { from, to, is_aside, .. } = bars[place];
@@ -110,7 +110,7 @@ fn stack(bars: &mut [Bar], (near, room): (f64, f64), height: f64, is_crowded: bo
         } else {
             let row = thin.iter().position(|&end| end <= from).unwrap_or(place % thin.len());
             (thin[row], all_fit) = (thin[row].max(to), false);
-            (taken + row as f64 * THIN, THIN * 0.6)
+            (taken + row as f64 * THIN_ROW_PX, THIN_ROW_PX * 0.6)
         };
         (bars[place].near, bars[place].far) = (near + down, near + down + high);
     }

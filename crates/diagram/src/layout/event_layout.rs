@@ -89,16 +89,16 @@ pub(crate) struct Chunk {
 
 /// A chunk with more drawn messages than this is dense: its arrows are merged into a few paths, without individual
 /// labels or marks.
-const DENSE: usize = 420;
+const DENSE_CHUNK_MESSAGES: usize = 420;
 
 impl Chunk {
     pub fn is_dense(&self) -> bool {
-        self.drawn > DENSE
+        self.drawn > DENSE_CHUNK_MESSAGES
     }
 }
 
 /// The offset between arrows that would otherwise coincide, in px at a 12 px font.
-const TWINS: f64 = 5.0;
+const TWIN_ARROW_OFFSET_PX: f64 = 5.0;
 
 /// A message of unknown fate ends so many em before its receiver's lane.
 const SHORT_OF_LANE: f64 = 1.4;
@@ -239,7 +239,7 @@ impl EventLayout {
             for (message, seq) in lane.messages.iter().zip(1..) {
                 let id = MsgId::new(node, seq);
                 let mut arrow = self.arrow_of(trace, view, lanes, folds, gaps.slant, (id, from, message));
-                self.part_twins(&mut arrow, TWINS * view.text_px / 12.0);
+                self.part_twins(&mut arrow, TWIN_ARROW_OFFSET_PX * view.text_px / 12.0);
                 self.arrows.push(arrow);
             }
         }

@@ -28,7 +28,7 @@ use crate::layout::{Layout, longest, room};
 type Positions = (Axis, Vec<Vec<f64>>);
 
 /// The smallest scale factor at which marks are still distinct.
-const TIGHTEST: f64 = 0.3;
+const MIN_SCALE: f64 = 0.3;
 
 /// The least and the most room before and after a focus, in em.
 const MARGIN: (f64, f64) = (2.2, 4.0);
@@ -186,11 +186,12 @@ impl<'a> Framing<'a> {
         let mut slots = slots(trace, plain, focus, span, end);
         for (from, to) in busy {
             let steps = from.0.div_ceil(usual)..=to.0 / usual;
-            slots.extend(steps.map(|step| free((Ns(step * usual), 0), None)));
+            slots.extend(steps.map(|step| laneless_slot((Ns(step * usual), 0), None)));
         }
         // Add a slot where queueing ends, so that short work after a long wait stays visible.
         let starts = focus.stays.iter().filter(|stay| stay.served.waited.0 > 0).map(|stay| stay.times[1]);
-        slots.extend(starts.filter(|at| (span.0..span.1).contains(at)).map(|at| free((at, 0), None)));
+        slots
+            .extend(starts.filter(|at| (span.0..span.1).contains(at)).map(|at| laneless_slot((at, 0), None)));
         // Only the warped scale can stretch a single moment. The others get room at the end.
         let earliest = if view.scale == TimeScale::Warped { span.0 } else { span.1 };
         let claims: Vec<Slot> =
@@ -261,11 +262,11 @@ impl<'a> Framing<'a> {
             .min(room * (most_screens(self.view) - 1.0));
         match (self.view.scale, self.view.flow) {
             (TimeScale::True, _) if self.span.0 < self.span.1 => self.solve(wanted + claimed, (1e-6, 1e4)),
-            (_, Flow::LeftToRight) => self.solve(wanted, (TIGHTEST, 12.0)),
+            (_, Flow::LeftToRight) => self.solve(wanted, (MIN_SCALE, 12.0)),
             // When time runs down, labels need more room and readers can scroll, so allow up to two screens.
             (_, Flow::TopToBottom) => {
-                let fitting = self.solve(wanted + claimed, (TIGHTEST, 5.0));
-                if fitting >= 0.7 { fitting } else { self.solve(wanted + room, (TIGHTEST, 0.7)) }
+                let fitting = self.solve(wanted + claimed, (MIN_SCALE, 5.0));
+                if fitting >= 0.7 { fitting } else { self.solve(wanted + room, (MIN_SCALE, 0.7)) }
             }
         }
     }
@@ -344,7 +345,7 @@ fn busy(session: &dyn Session, plain: &Layout, (from, to): (Ns, Ns)) -> Vec<(Ns,
 }
 
 /// A slot on the axis that belongs to no lane.
-fn free(at: Instant, cause: Option<MsgId>) -> Slot {
+fn laneless_slot(at: Instant, cause: Option<MsgId>) -> Slot {
     Slot { at, lane: usize::MAX, owner: None, room: 0.0, drawn: true, cause }
 }
 
@@ -379,12 +380,12 @@ fn slots(trace: &Trace, plain: &Layout, focus: &InFocus, span: (Ns, Ns), landed:
     for &id in &focus.messages {
         let Some(record) = trace.message(id).filter(|record| record.fate.at.0 <= landed) else { continue };
         if record.fate.event == 0 || record.fate.at.0 > span.1 {
-            slots.push(free(record.fate.at, Some(id)));
+            slots.push(laneless_slot(record.fate.at, Some(id)));
         }
     }
     for at in [span.0, span.1, trace.reached()] {
         if slots.iter().all(|slot| slot.at.0 != at) {
-            slots.push(free((at, 0), None));
+            slots.push(laneless_slot((at, 0), None));
         }
     }
     slots

@@ -10,13 +10,13 @@ use crate::layout::lanes::Lanes;
 use crate::layout::names;
 
 /// The minimum and maximum width of the gutter, in em.
-const GUTTER: (f64, f64) = (7.5, 16.0);
+const WIDTH_RANGE_EM: (f64, f64) = (7.5, 16.0);
 
 /// The step by which the gutter grows, in em.
-const STEP: f64 = 3.0;
+const WIDTH_STEP_EM: f64 = 3.0;
 
 /// The height of the heads above vertical lanes, in em.
-const ABOVE: f64 = 4.6;
+const HEAD_HEIGHT_EM: f64 = 4.6;
 
 /// The line height in the heads, in em.
 pub(crate) const LINE: f64 = 1.1;
@@ -34,7 +34,7 @@ pub(crate) fn gutter(session: &dyn Session, lanes: &Lanes, view: &View) -> f64 {
         let roles = shown.iter().flat_map(|&node| roles(session, node));
         let lines = roles.map(|role| lines_for(&role, lanes.gap, text)).fold(1.0, f64::max);
         let rows = names::rows(session, lanes, view) as f64;
-        return text * (ABOVE + LINE * (lines.min(MAX_LINES) + rows - 2.0));
+        return text * (HEAD_HEIGHT_EM + LINE * (lines.min(MAX_LINES) + rows - 2.0));
     }
     let name = names::width(session, lanes, view);
     let least = if names::are_whole(session, view) { name + text * 1.5 } else { 0.0 };
@@ -56,8 +56,8 @@ pub(crate) fn gutter(session: &dyn Session, lanes: &Lanes, view: &View) -> f64 {
     });
     let wide = widest.fold(0.0, f64::max) + text * 2.0;
     // Round up in large steps, so that a slightly longer word does not shift the diagram.
-    let steps = (wide / (text * STEP)).ceil();
-    (steps * text * STEP).clamp(text * GUTTER.0, text * GUTTER.1).max(least).ceil()
+    let steps = (wide / (text * WIDTH_STEP_EM)).ceil();
+    (steps * text * WIDTH_STEP_EM).clamp(text * WIDTH_RANGE_EM.0, text * WIDTH_RANGE_EM.1).max(least).ceil()
 }
 
 /// The number of lines that fit the head of a horizontal lane.
@@ -75,7 +75,7 @@ fn lines_for(role: &str, gap: f64, text: f64) -> f64 {
 
 /// The number of staggered role lines in a gutter of this height.
 pub(crate) fn role_lines(gutter: f64, text: f64) -> usize {
-    ((gutter / text - ABOVE) / LINE).round() as usize + 1
+    ((gutter / text - HEAD_HEIGHT_EM) / LINE).round() as usize + 1
 }
 
 /// Splits off a role's last word, which is the epoch if there is one.

@@ -32,20 +32,20 @@ pub(crate) struct Lanes {
 const GROUPS_APART: f64 = 0.35;
 
 /// Extra space after the last client for its call bars, in lane gaps.
-const CALLS: f64 = 0.3;
+const CALL_BAR_ROOM: f64 = 0.3;
 
 /// The least distance between vertical lanes at which a call's bar and the word `down` fit, in em.
-const CLOSEST: f64 = 2.9;
+const MIN_VERTICAL_GAP_EM: f64 = 2.9;
 
 /// The height of a thin client lane in em, enough for its head and one row of calls.
-const THIN: f64 = 3.4;
+const THIN_LANE_EM: f64 = 3.4;
 
 /// The minimum distance from a server's lane to the next lane in `Lanes::packed`, in em.
 const PACKED_SERVER: f64 = 1.9;
 const PACKED_CLIENT: f64 = 2.7;
 
 /// A client with more calls than this keeps a full lane, for its rows of concurrent calls.
-const BUSY: usize = 200;
+const MAX_THIN_LANE_CALLS: usize = 200;
 
 /// Whether a boundary lies just before the lane at `place`: between servers and clients, or at either end of a group of
 /// lanes.
@@ -75,13 +75,13 @@ impl Lanes {
         let shown = shown(nodes, view);
         let begins = |place: usize| place > 0 && begins_a_group(&shown, belong, place);
         let groups = (1..shown.len()).filter(|&place| begins(place)).count();
-        let calls = if shown.last().is_some_and(|node| node.is_client()) { CALLS } else { 0.0 };
+        let calls = if shown.last().is_some_and(|node| node.is_client()) { CALL_BAR_ROOM } else { 0.0 };
         let steps = shown.len() as f64 + groups as f64 * GROUPS_APART + calls;
         let room = (space.across_px - before - after).max(0.0);
         let mut least = least_gap(view, shown.len(), is_log);
         // Vertical lanes move a little closer if all of them then fit a phone.
-        if view.flow == Flow::TopToBottom && room >= steps * view.text_px * CLOSEST {
-            least = least.min(view.text_px * CLOSEST);
+        if view.flow == Flow::TopToBottom && room >= steps * view.text_px * MIN_VERTICAL_GAP_EM {
+            least = least.min(view.text_px * MIN_VERTICAL_GAP_EM);
         }
         // The maximum gap, which is smaller for vertical lanes.
         let most = view.text_px * if view.flow == Flow::TopToBottom { 16.0 } else { 24.0 };
@@ -126,11 +126,14 @@ impl Lanes {
 
     /// In a live view, gives the servers the room that mostly idle clients do not need.
     pub fn with_thin_clients(mut self, trace: &Trace, view: &View) -> Lanes {
-        let (thin, before) = (THIN * view.text_px, self.gap);
+        let (thin, before) = (THIN_LANE_EM * view.text_px, self.gap);
         let clients = self.shown.iter().filter(|node| node.is_client()).count();
         let servers = self.shown.len() - clients;
         let applies = view.is_live() && view.flow == Flow::LeftToRight && view.groups.is_empty();
-        if !applies || before <= thin || servers == 0 || trace.lanes().any(|(_, lane)| lane.ops.len() > BUSY)
+        if !applies
+            || before <= thin
+            || servers == 0
+            || trace.lanes().any(|(_, lane)| lane.ops.len() > MAX_THIN_LANE_CALLS)
         {
             return self;
         }

@@ -13,7 +13,7 @@ use crate::layout::scale::Gaps;
 
 /// A text of the last event should begin at most this far before that event, in em. The limit keeps a message's label
 /// visible even if the message was sent outside the viewport.
-const SIGHT: f64 = 18.0;
+const MAX_TEXT_LEAD_EM: f64 = 18.0;
 
 /// Widens the gaps of a live view until a label fits along each arrow. The extra width shrinks when the reader zooms
 /// out.
@@ -36,7 +36,8 @@ impl Layout {
         let Some((x, y)) = self.event_at(event) else { return Vec::new() };
         let em = self.view.text_px;
         let along = self.view.flow.place(x, y).along;
-        let sight = if self.told.is_some() { (0.0, self.length()) } else { (along - SIGHT * em, along) };
+        let sight =
+            if self.told.is_some() { (0.0, self.length()) } else { (along - MAX_TEXT_LEAD_EM * em, along) };
         let pages = self.pages(session, (sight.0, sight.1 + 1.0));
 
         let mut captions: Vec<Caption> = Vec::new();

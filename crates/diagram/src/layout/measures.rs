@@ -66,22 +66,22 @@ fn column(view: &View, zoom: f64) -> f64 {
 pub(crate) const USUAL: f64 = 48.0 * 1e9;
 
 /// The mean distance between a log's events at the default zoom, in px.
-const RECORDED: f64 = 24.0;
+const LOG_EVENT_GAP_PX: f64 = 24.0;
 
 /// The length of a sketch's time unit, in px.
-const SKETCHED: f64 = 56.0;
+const SKETCH_TIME_UNIT_PX: f64 = 56.0;
 
 /// The default zoom, at which a typical message has a visible slope. For a simulation it depends only on the network
 /// settings, so an edit does not move earlier marks.
 pub(crate) fn natural_zoom(session: &dyn Session) -> f64 {
     let trace = session.trace();
     if trace.is_sketch() {
-        return SKETCHED / STEP.as_secs_f64();
+        return SKETCH_TIME_UNIT_PX / STEP.as_secs_f64();
     }
     if is_recorded(session.scenario()) {
         // A log has no network model, so use the mean time between events.
         let usual = trace.reached().0 as f64 / trace.order().len().max(1) as f64;
-        return RECORDED * 1e9 / usual.max(1.0);
+        return LOG_EVENT_GAP_PX * 1e9 / usual.max(1.0);
     }
     let network = &session.scenario().network;
     let bounded = match network.timing {

@@ -14,7 +14,7 @@ use crate::layout::lanes::Lanes;
 /// The font size of a name, in em.
 pub(crate) const LARGE: f64 = 1.25;
 /// The width in em above which a name beside a sketch's lane wraps into two lines.
-const WIDE: f64 = 10.0;
+const NAME_WRAP_WIDTH_EM: f64 = 10.0;
 
 /// The name of a node's lane, which it may share with a group.
 pub(crate) fn name_at(session: &dyn Session, lanes: &Lanes, node: NodeId) -> String {
@@ -35,7 +35,9 @@ pub(crate) fn lines(session: &dyn Session, lanes: &Lanes, view: &View, name: &st
     let (is_sketch, gap) = (session.trace().is_sketch(), lanes.gap / view.text_px);
     match view.flow {
         Flow::TopToBottom if is_sketch => wrap(name, BOLD, gap - APART),
-        Flow::LeftToRight if is_sketch && gap >= 4.2 && bold_width(name, LARGE) > WIDE => wrap_into(name, 2),
+        Flow::LeftToRight if is_sketch && gap >= 4.2 && bold_width(name, LARGE) > NAME_WRAP_WIDTH_EM => {
+            wrap_into(name, 2)
+        }
         _ => vec![name.to_owned()],
     }
 }

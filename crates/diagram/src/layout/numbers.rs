@@ -61,7 +61,7 @@ impl fmt::Display for TickLabel {
 }
 
 /// The maximum number of ticks tried per span, since a diagram can be very long.
-const MOST: usize = 100_000;
+const MAX_TICKS_PER_SPAN: usize = 100_000;
 
 impl Numbers {
     /// Chooses the tick steps for an axis of `length` px.
@@ -78,7 +78,7 @@ impl Numbers {
         // Start with a step that fits on a linear axis. Warped parts have at least as much room.
         let mut coarse = nice_step(room_for(1) / px_per_s);
         coarse = nice_step(room_for(digits_of(coarse)) / px_per_s);
-        let most = digits_of(nice_step(coarse / FINER));
+        let most = digits_of(nice_step(coarse / FINER_STEP_DIVISOR));
         let room = room_for(most);
         let words = |gap: &Break| break_room(gap, view);
         let edges = |place: usize| {
@@ -109,7 +109,7 @@ impl Numbers {
         let first = self.spans.partition_point(|span| span.to < from);
         let spans = self.spans[first..].iter().take_while(|span| span.from < to);
         spans
-            .flat_map(|span| places(axis, (span.from.max(from), span.to.min(to)), span.step))
+            .flat_map(|span| tick_positions(axis, (span.from.max(from), span.to.min(to)), span.step))
             .filter(|&(x, _)| x >= from && x < to)
             .filter_map(|(x, seconds)| Some((x, self.label(seconds)?)))
             .collect()
@@ -146,19 +146,19 @@ fn break_room(gap: &Break, view: &View) -> f64 {
 }
 
 /// Dividing a step by this and rounding up gives the next finer step in the series 1, 2, 5, ….
-const FINER: f64 = 2.6;
+const FINER_STEP_DIVISOR: f64 = 2.6;
 
 /// The finest round step that keeps a span's labels `room` px apart, with at most `most` decimals. Never exceeds
 /// `coarse`.
 fn step_of(axis: &Axis, span: (f64, f64), (coarse, most): (f64, usize), room: f64) -> f64 {
     let mut best = coarse;
     loop {
-        let step = nice_step(best / FINER);
+        let step = nice_step(best / FINER_STEP_DIVISOR);
         if digits_of(step) > most {
             return best;
         }
         let mut last = f64::NEG_INFINITY;
-        let is_clear = places(axis, span, step).all(|(x, _)| {
+        let is_clear = tick_positions(axis, span, step).all(|(x, _)| {
             let is_clear = x - last >= room;
             last = x;
             is_clear
@@ -171,9 +171,9 @@ fn step_of(axis: &Axis, span: (f64, f64), (coarse, most): (f64, usize), room: f6
 }
 
 /// The multiples of `step` between two positions, as (position, seconds).
-fn places(axis: &Axis, (from, to): (f64, f64), step: f64) -> impl Iterator<Item = (f64, f64)> {
+fn tick_positions(axis: &Axis, (from, to): (f64, f64), step: f64) -> impl Iterator<Item = (f64, f64)> {
     let first = (axis.time_at(from).as_secs_f64() / step).floor().max(0.0);
-    (0..MOST)
+    (0..MAX_TICKS_PER_SPAN)
         .map(move |count| (first + count as f64) * step)
         .map(|seconds| (axis.x_of((Ns((seconds * 1e9).round() as u64), u32::MAX)), seconds))
         .skip_while(move |&(x, _)| x < from)

@@ -21,7 +21,7 @@ pub(crate) struct Pulse {
 }
 
 /// A series longer than this many px gets several marks, so that one is always visible.
-const PULSE: f64 = 280.0;
+const MAX_PULSE_LENGTH_PX: f64 = 280.0;
 
 /// Places the marks of all folded series, sorted by position.
 pub(crate) fn pulses(folds: &Folds, trace: &Trace, lanes: &Lanes, event_layout: &EventLayout) -> Vec<Pulse> {
@@ -48,7 +48,7 @@ pub(crate) fn pulses(folds: &Folds, trace: &Trace, lanes: &Lanes, event_layout: 
             let epoch = summary.and_then(|summary| summary.epoch);
             let is_retry = summary.is_some_and(|summary| !summary.routine);
             let fits = open.as_ref().is_some_and(|(pulse, from)| {
-                x - from < PULSE && pulse.stretch.epoch == epoch && pulse.is_retry == is_retry
+                x - from < MAX_PULSE_LENGTH_PX && pulse.stretch.epoch == epoch && pulse.is_retry == is_retry
             });
             if !fits {
                 pulses.extend(open.take().map(|(pulse, _)| pulse));

@@ -21,13 +21,13 @@ use crate::layout::slots::Slot;
 use crate::layout::{SQUEEZE, bars};
 
 /// The space around a text, both sides together, in em.
-const AROUND: f64 = 1.8;
+const TEXT_PADDING_EM: f64 = 1.8;
 /// Horizontal lanes move apart rather than let a text get wider than this, in em.
-const COLUMN: f64 = 16.0;
+const MAX_TEXT_WIDTH_EM: f64 = 16.0;
 /// The width in em up to which a text stays on one line, even if wrapping would save room on the time axis.
-const SHORT: f64 = 7.0;
+const SHORT_TEXT_WIDTH_EM: f64 = 7.0;
 /// Vertical lanes move apart rather than let a text have more lines than this.
-const LINES: usize = 5;
+const MAX_TEXT_LINES: usize = 5;
 /// The maximum width of a line, in em.
 pub(crate) const LONGEST_LINE: f64 = 32.0;
 
@@ -80,20 +80,20 @@ impl Claimant {
 
     /// The length that the text needs along the time axis, in px.
     fn length(&self, lanes: &Lanes, view: &View) -> f64 {
-        let across = self.gaps(lanes, view.flow) * lanes.gap / view.text_px - AROUND + 1e-6;
+        let across = self.gaps(lanes, view.flow) * lanes.gap / view.text_px - TEXT_PADDING_EM + 1e-6;
         let wide = |lines: usize| widest(&wrap_into(&self.content, lines));
         let breaks = breaks(&self.content) as f64;
         let length = match view.flow {
             Flow::LeftToRight => {
-                let useful = (wide(1) / SHORT).ceil();
+                let useful = (wide(1) / SHORT_TEXT_WIDTH_EM).ceil();
                 wide((across / LEADING - breaks).min(useful).max(1.0) as usize)
             }
             Flow::TopToBottom => {
-                let lines = (1..LINES).find(|&lines| wide(lines) <= across.min(LONGEST_LINE));
-                (lines.unwrap_or(LINES) as f64 + breaks) * LEADING
+                let lines = (1..MAX_TEXT_LINES).find(|&lines| wide(lines) <= across.min(LONGEST_LINE));
+                (lines.unwrap_or(MAX_TEXT_LINES) as f64 + breaks) * LEADING
             }
         };
-        (length + AROUND) * view.text_px
+        (length + TEXT_PADDING_EM) * view.text_px
     }
 }
 
@@ -102,11 +102,12 @@ pub(crate) fn spread(lanes: Lanes, session: &dyn Session, view: &View) -> Lanes 
     let need = |text: &Claimant| {
         let across = match view.flow {
             Flow::LeftToRight => {
-                text.content.lines().map(|line| (width(line, 1.0) / COLUMN).ceil()).sum::<f64>() * LEADING
+                text.content.lines().map(|line| (width(line, 1.0) / MAX_TEXT_WIDTH_EM).ceil()).sum::<f64>()
+                    * LEADING
             }
-            Flow::TopToBottom => widest(&wrap_into(&text.content, LINES)),
+            Flow::TopToBottom => widest(&wrap_into(&text.content, MAX_TEXT_LINES)),
         };
-        (across + AROUND) / text.gaps(&lanes, view.flow)
+        (across + TEXT_PADDING_EM) / text.gaps(&lanes, view.flow)
     };
     let mut gap = texts(session, view, &lanes).iter().map(need).fold(0.0, f64::max);
     if session.trace().is_sketch() && view.flow == Flow::TopToBottom {
@@ -144,10 +145,10 @@ fn instant(trace: &Trace, node: NodeId, index: u32) -> Option<Instant> {
 pub(crate) fn claim_of(content: &str, at: Instant, view: &View) -> Slot {
     let wide = width(content, BOLD);
     let length = match view.flow {
-        Flow::LeftToRight => (wide / 3.0).max(wide.min(SHORT)),
-        Flow::TopToBottom => (wide / COLUMN).ceil() * LEADING,
+        Flow::LeftToRight => (wide / 3.0).max(wide.min(SHORT_TEXT_WIDTH_EM)),
+        Flow::TopToBottom => (wide / MAX_TEXT_WIDTH_EM).ceil() * LEADING,
     };
-    Slot::claim(at, (length.min(COLUMN) + AROUND) * view.text_px)
+    Slot::claim(at, (length.min(MAX_TEXT_WIDTH_EM) + TEXT_PADDING_EM) * view.text_px)
 }
 
 /// The claims of a run's notes, and of each invariant's first violation.

@@ -255,7 +255,7 @@ pub(crate) fn warp(
 }
 
 /// The number of columns by which a mark without a cause may lag behind the farthest mark so far.
-const BEHIND: f64 = 2.0;
+const MAX_LAG_COLUMNS: f64 = 2.0;
 
 /// Builds the logical axis. Each drawn mark goes at least one column after its cause and after its lane's previous
 /// mark. A mark without a cause stays near the other marks of its time. Returns the farthest position over time, each
@@ -277,7 +277,7 @@ pub(crate) fn order(
         let step = if mark.drawn { 1.0 } else { 0.0 };
         let least = match mark.after {
             Some(cause) => (xs[cause] - from) / column + step,
-            None => farthest - BEHIND,
+            None => farthest - MAX_LAG_COLUMNS,
         };
         let own = least.max(depth[mark.lane] + step);
         let x = from + own * column;

@@ -7,9 +7,9 @@ use crate::base::text::{bold_width, brief};
 use crate::content::focus::Stay;
 use crate::layout::Layout;
 
-/// The preferred height of a row of bars (`ROW`) and the minimum that fits text (`LEAST`), in em.
-const ROW: f64 = 1.55;
-const LEAST: f64 = 1.25;
+/// The preferred height of a row of bars (`ROW_HEIGHT_EM`) and the minimum that fits text (`MIN_ROW_HEIGHT_EM`), in em.
+const ROW_HEIGHT_EM: f64 = 1.55;
+const MIN_ROW_HEIGHT_EM: f64 = 1.25;
 
 #[derive(Debug)]
 pub(crate) struct PlacedStay<'a> {
@@ -122,13 +122,13 @@ impl Layout {
     /// the lane keep their labels, and the rest are squeezed in on the other side without labels.
     fn stack(&self, node: NodeId, stays: &mut [PlacedStay<'_>]) {
         let (text, across) = (self.view.text_px, self.lanes.across(node).unwrap_or(0.0));
-        let (air, room) = (text * 0.35, (self.lanes.gap / 2.0 - text * 0.35).max(text * LEAST));
+        let (air, room) = (text * 0.35, (self.lanes.gap / 2.0 - text * 0.35).max(text * MIN_ROW_HEIGHT_EM));
         let rows = rows_of(stays.iter().map(|stay| (stay.reach.0, stay.reach.1 + air)));
         let count = rows.iter().max().map_or(0, |last| last + 1);
-        let before = count.div_ceil(2).min((room / (text * LEAST) + 0.01) as usize);
+        let before = count.div_ceil(2).min((room / (text * MIN_ROW_HEIGHT_EM) + 0.01) as usize);
         for (stay, row) in stays.iter_mut().zip(rows) {
             let side = if row < before { before } else { count - before };
-            let pitch = (room / side as f64).min(text * ROW);
+            let pitch = (room / side as f64).min(text * ROW_HEIGHT_EM);
             if row >= before && side > before {
                 (stay.labels, stay.reach) = (Vec::new(), (stay.xs[0], stay.xs[3]));
             }

@@ -9,7 +9,7 @@ use crate::layout::measures::{TAIL, natural_zoom};
 use crate::layout::{Layout, SQUEEZE, STRETCH, sane_zoom};
 
 /// A burst of fewer messages than this is readable without extra stretch.
-const BUSY: usize = 16;
+const MIN_BURST_MESSAGES: usize = 16;
 
 /// The minimum and maximum length of a sketch's time unit in `Layout::filled_sketch`, in em.
 const SKETCH_UNIT: (f64, f64) = (1.4, 24.0);
@@ -111,7 +111,8 @@ impl Layout {
         };
         let burst = drawn().filter(|arrow| arrow.x0 <= end).count();
         let room = layout.room() - TAIL;
-        let is_squeezed = burst >= BUSY && 2 * burst > drawn().count() && 2.0 * (end - first) < room;
+        let is_squeezed =
+            burst >= MIN_BURST_MESSAGES && 2 * burst > drawn().count() && 2.0 * (end - first) < room;
         if is_squeezed && view.flow == Flow::LeftToRight && !view.is_live() {
             (whole * room / end).clamp(whole, STRETCH)
         } else {

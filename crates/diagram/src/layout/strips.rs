@@ -46,7 +46,7 @@ impl Strip {
 }
 
 /// The least height of a strip, in px.
-const LEAST: f64 = 3.0;
+const MIN_STRIP_HEIGHT_PX: f64 = 3.0;
 
 /// The strips of a run, lane by lane. Only logs have any.
 pub(crate) fn strips(
@@ -59,9 +59,9 @@ pub(crate) fn strips(
     let mut strips: Vec<Strip> = Vec::new();
     for (lane, (node, line)) in session.trace().lanes().enumerate() {
         let Some(across) = lanes.across_at(lane) else { continue };
-        let room = (lanes.below(across) - below - text * 0.5).max(LEAST);
-        let rows = Rows::new(session, node, line, (room / (LEAST + 1.0)) as usize);
-        let height = (room / rows.ends.len().max(1) as f64 - 1.0).clamp(LEAST, text * 1.5);
+        let room = (lanes.below(across) - below - text * 0.5).max(MIN_STRIP_HEIGHT_PX);
+        let rows = Rows::new(session, node, line, (room / (MIN_STRIP_HEIGHT_PX + 1.0)) as usize);
+        let height = (room / rows.ends.len().max(1) as f64 - 1.0).clamp(MIN_STRIP_HEIGHT_PX, text * 1.5);
         let mut last_in_row = vec![None; rows.ends.len()];
         for (event, index) in line.events.iter().zip(1..) {
             let id = EventId { node, index };

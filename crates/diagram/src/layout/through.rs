@@ -24,7 +24,7 @@ pub(crate) struct IndirectArrow {
 }
 
 /// The maximum number of source events tracked per event of a hidden node.
-const MOST: usize = 4;
+const MAX_TRACKED_SOURCES: usize = 4;
 
 /// Finds communication through hidden nodes. A simulated event forwards the messages that it handles. In a log, an
 /// event is assumed to forward the last messages that its host received.
@@ -63,7 +63,9 @@ pub(crate) fn throughs(
             if !is_hidden(id.node) && !is_folded && !folds.is_aside(Target::Message(message)) {
                 let others = passed.iter().filter(|source| source.node != id.node);
                 found.extend(
-                    others.filter_map(|&from| through(session, (lanes, event_layout), (from, id), message)),
+                    others.filter_map(|&from| {
+                        indirect_arrow(session, (lanes, event_layout), (from, id), message)
+                    }),
                 );
             }
             sources.extend(passed);
@@ -73,7 +75,7 @@ pub(crate) fn throughs(
                 sources = known[lane].last().cloned().unwrap_or_default();
             }
             sources.dedup();
-            sources.drain(..sources.len().saturating_sub(MOST));
+            sources.drain(..sources.len().saturating_sub(MAX_TRACKED_SOURCES));
             known[lane].push(sources);
         }
     }
@@ -81,7 +83,7 @@ pub(crate) fn throughs(
     found
 }
 
-fn through(
+fn indirect_arrow(
     session: &dyn Session,
     (lanes, event_layout): (&Lanes, &EventLayout),
     (from, to): (EventId, EventId),

@@ -23,7 +23,7 @@ use crate::shapes::pen::{CROSS, Pen};
 const TICK: &str = "m-6 0l4 5l8 -10";
 
 /// The room for a row's sign, in em.
-const SIGN: f64 = 1.3;
+const SIGN_WIDTH_EM: f64 = 1.3;
 
 /// The words of one lane, or of several lanes with the same answer. Lengths are in px.
 struct Row<'a> {
@@ -137,7 +137,8 @@ impl Layout {
             }
 
             for (number, text) in lines.iter().enumerate() {
-                let words = line(text, (EDGE + SIGN) * em, first + (0.36 + LEADING * number as f64) * em);
+                let words =
+                    line(text, (EDGE + SIGN_WIDTH_EM) * em, first + (0.36 + LEADING * number as f64) * em);
                 pen.words(format!("{}-answer~{number}", answer.node), format!("answer-text {tone}"), &words)
                     .title(format!("{}: {}", name_of(session.scenario(), answer.node), answer.text));
             }
@@ -183,7 +184,7 @@ impl Layout {
 
     fn row<'a>(&self, answer: &'a LaneAnswer, text: &str, room: f64) -> Row<'a> {
         let em = self.view.text_px;
-        let lines = wrap_bold(text, em, room - (2.0 * EDGE + SIGN) * em);
+        let lines = wrap_bold(text, em, room - (2.0 * EDGE + SIGN_WIDTH_EM) * em);
         Row { answer, shown: lines.len().max(1), lines, middle: 0.0 }
     }
 }

@@ -48,7 +48,7 @@ pub(crate) fn chunk(
     unit: f64,
 ) {
     if chunk.is_dense() {
-        return dense(pen, moment, lanes, event_layout, chunk);
+        return draw_dense_chunk(pen, moment, lanes, event_layout, chunk);
     }
     for &place in &chunk.arrows {
         let arrow = &event_layout.arrows[place as usize];
@@ -109,7 +109,7 @@ pub(crate) fn whole(pen: &mut Pen, moment: &Moment<'_>, lanes: &Lanes, arrow: &A
                 format!("{key}g"),
                 format!("{}{}", Class::Ghost, style.more),
                 end,
-                shaft.after(reach(arrow).max(tip)),
+                shaft.after(unblocked_fraction(arrow).max(tip)),
             )
             .hue(arrow.epoch);
         }
@@ -187,7 +187,7 @@ pub(crate) fn under_way(
                 format!("{key}g"),
                 format!("{}{more}", Class::Ghost),
                 end,
-                shaft.after(reach(arrow).max(part)),
+                shaft.after(unblocked_fraction(arrow).max(part)),
             )
             .hue(arrow.epoch);
         }
@@ -229,11 +229,11 @@ fn progress(moment: &Moment<'_>, event_layout: &EventLayout, arrow: &Arrow, shaf
     if moment.is_story() {
         return part.clamp(HELD, 0.9).min(arrow.part);
     }
-    part.min(if moment.hides_future { 1.0 } else { reach(arrow) }).clamp(0.04, 0.97)
+    part.min(if moment.hides_future { 1.0 } else { unblocked_fraction(arrow) }).clamp(0.04, 0.97)
 }
 
 /// The fraction of an arrow's path that no cut blocks.
-fn reach(arrow: &Arrow) -> f64 {
+fn unblocked_fraction(arrow: &Arrow) -> f64 {
     arrow.wall.unwrap_or(1.0)
 }
 
@@ -346,7 +346,13 @@ fn grip(pen: &mut Pen, key: &str, arrow: &Arrow, shaft: Shaft, tip: f64, style: 
 }
 
 /// Draws a dense chunk as one path per hue and fate, merging lines that round to the same px.
-fn dense(pen: &mut Pen, moment: &Moment<'_>, lanes: &Lanes, event_layout: &EventLayout, chunk: &Chunk) {
+fn draw_dense_chunk(
+    pen: &mut Pen,
+    moment: &Moment<'_>,
+    lanes: &Lanes,
+    event_layout: &EventLayout,
+    chunk: &Chunk,
+) {
     let mut lines: Vec<(Option<u8>, FateKind, [i64; 4])> = Vec::new();
     let mut count = 0;
     for &place in &chunk.arrows {

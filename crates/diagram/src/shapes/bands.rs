@@ -11,7 +11,7 @@ use crate::shapes::moment::Moment;
 use crate::shapes::pen::{PathBuilder, Pen};
 
 /// Half the width of a gate, in px.
-const GATE: f64 = 8.0;
+const GATE_HALF_WIDTH_PX: f64 = 8.0;
 
 pub(crate) fn draw(
     pen: &mut Pen,
@@ -47,14 +47,16 @@ pub(crate) fn draw(
         // opening.
         let is_here = |gate: &&Gate| {
             let [one, other] = gate.way.map(|place| place.along);
-            moment.shows(gate.sent) && one.min(other) - GATE < to && one.max(other) + GATE > from
+            moment.shows(gate.sent)
+                && one.min(other) - GATE_HALF_WIDTH_PX < to
+                && one.max(other) + GATE_HALF_WIDTH_PX > from
         };
         let way = band.gates.iter().filter(is_here).fold(pen.way(), |way, &Gate { way: [near, far], .. }| {
             let beside = |place: Place, by: f64| at(place.along + by, place.across);
-            way.to(beside(near, -GATE))
-                .line(beside(near, GATE))
-                .line(beside(far, GATE))
-                .line(beside(far, -GATE))
+            way.to(beside(near, -GATE_HALF_WIDTH_PX))
+                .line(beside(near, GATE_HALF_WIDTH_PX))
+                .line(beside(far, GATE_HALF_WIDTH_PX))
+                .line(beside(far, -GATE_HALF_WIDTH_PX))
                 .close()
         });
         if !way.is_empty() {

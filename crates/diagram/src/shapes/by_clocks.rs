@@ -27,8 +27,8 @@ use crate::layout::shaft::Shaft;
 use crate::shapes::arrows::head;
 use crate::shapes::pen::Pen;
 
-const TITLE: f64 = 1.8;
-const LANE: f64 = 3.6;
+const TITLE_HEIGHT_EM: f64 = 1.8;
+const LANE_HEIGHT_EM: f64 = 3.6;
 /// The length of a lane before its first dot, and after its last.
 const OVERHANG: f64 = 2.2;
 
@@ -36,7 +36,7 @@ const OVERHANG: f64 = 2.2;
 /// The true order is left out if the size has no room for both.
 pub fn by_clocks(session: &dyn Session, answer: &Answer, text_px: f64, (width, height): (f64, f64)) -> Scene {
     let nodes: Set<NodeId> = answer.events.iter().map(|id| id.node).collect();
-    let needed = (TITLE + LANE * nodes.len() as f64) * text_px;
+    let needed = (TITLE_HEIGHT_EM + LANE_HEIGHT_EM * nodes.len() as f64) * text_px;
     let panels: &[bool] = if 2.0 * needed <= height { &[false, true] } else { &[true] };
     let height = height.max(needed).floor();
     let each = height / panels.len() as f64;
@@ -105,11 +105,11 @@ impl Panel<'_> {
             self.pen.line("rule", "ending-rule", at(0.0, self.top), at(self.size.0, self.top));
         }
 
-        let pitch = (self.size.1 - TITLE * em) / nodes.len() as f64;
+        let pitch = (self.size.1 - TITLE_HEIGHT_EM * em) / nodes.len() as f64;
         let lanes: Map<NodeId, f64> = nodes
             .iter()
             .zip(0..)
-            .map(|(&node, place)| (node, self.top + TITLE * em + pitch * (f64::from(place) + 0.5)))
+            .map(|(&node, place)| (node, self.top + TITLE_HEIGHT_EM * em + pitch * (f64::from(place) + 0.5)))
             .collect();
         let gutter = lanes.iter().map(|(&node, &y)| self.name(node, y)).fold(0.0, f64::max);
         let dots = self.dots(&lanes, gutter + OVERHANG * em);

@@ -60,21 +60,21 @@ pub struct Part {
 }
 
 /// A lane with more visible bars than this is drawn as one shape, without labels.
-const CROWDED: usize = 150;
+const MAX_LABELLED_BARS: usize = 150;
 
-/// The minimum (`CLOSE`) and maximum (`WIDE`) distance between lanes, in em.
-const CLOSE: f64 = 2.9;
+/// The minimum (`MIN_LANE_GAP_EM`) and maximum (`MAX_LANE_GAP_EM`) distance between lanes, in em.
+const MIN_LANE_GAP_EM: f64 = 2.9;
 
-const WIDE: f64 = 7.0;
+const MAX_LANE_GAP_EM: f64 = 7.0;
 
 /// The maximum width reserved for a label, in em.
-const LONGEST: f64 = 32.0;
+const MAX_LABEL_WIDTH_EM: f64 = 32.0;
 
 impl Calls {
     /// Lays out a history. `moments` is the number of invocations and returns, and `room` the space across the lanes in
     /// px.
     pub fn new(clients: Vec<String>, calls: Vec<Call>, moments: usize, (text_px, room): (f64, f64)) -> Calls {
-        let gap = (room / text_px / (clients.len() + 1) as f64).clamp(CLOSE, WIDE);
+        let gap = (room / text_px / (clients.len() + 1) as f64).clamp(MIN_LANE_GAP_EM, MAX_LANE_GAP_EM);
         let mut lanes = vec![Vec::<u32>::new(); clients.len()];
         let mut ends: Vec<Option<usize>> = vec![None; moments];
         for (place, call) in calls.iter().enumerate() {
@@ -93,7 +93,7 @@ impl Calls {
 
         let end_of_label = |xs: &[f64], call: &Call| {
             let from = xs.get(call.began as usize).copied().unwrap_or_default();
-            from + width(&call.words, text_px).min(LONGEST * text_px) + text_px
+            from + width(&call.words, text_px).min(MAX_LABEL_WIDTH_EM * text_px) + text_px
         };
         let mut xs: Vec<f64> = Vec::with_capacity(moments);
         let mut x = text_px;
@@ -186,7 +186,7 @@ impl Calls {
             let first = lane.partition_point(|&call| bar(call).is_some_and(|bar| bar.to < part.along.0));
             let last = lane.partition_point(|&call| bar(call).is_some_and(|bar| bar.from <= part.along.1));
             let here = &lane[first.min(last)..last];
-            if here.len() > CROWDED {
+            if here.len() > MAX_LABELLED_BARS {
                 self.together(&mut pen, client, here, part.zoom);
                 continue;
             }
@@ -238,7 +238,8 @@ impl Calls {
     fn label(&self, pen: &mut Pen, (place, call): (u32, &Call), bar: Extent, part: &Part) {
         let class = if call.fate == Fate::Fail { "op-text fail" } else { "op-text" };
         let lead = self.text * 0.4;
-        let again = AGAIN.max(width(&call.words, self.text).min(LONGEST * self.text) + 4.0 * self.text);
+        let again =
+            AGAIN.max(width(&call.words, self.text).min(MAX_LABEL_WIDTH_EM * self.text) + 4.0 * self.text);
         let first = ((part.along.0 - bar.from) / again).floor().max(0.0) as usize;
         for count in first.. {
             let start = bar.from + count as f64 * again;

@@ -30,7 +30,7 @@ pub(crate) fn draw(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, caption:
         pen.line(format!("{}~leader", text.key), format!("{} {kind}{dim}", Class::Leader), from, to);
     }
     if text.topic == Topic::Count {
-        return count(pen, caption, layout.view.text_px);
+        return draw_count(pen, caption, layout.view.text_px);
     }
 
     let may_refuse = text.topic == Topic::Role || matches!(text.about, About::Arrow(_));
@@ -89,7 +89,7 @@ fn tag(pen: &mut Pen, caption: &Caption, class: String, em: f64) {
     pen.rect(format!("{}~tag", caption.text.key), class, one, other, em * 0.3).hue(caption.text.hue);
 }
 
-fn count(pen: &mut Pen, Caption { text, wording, area, .. }: &Caption, em: f64) {
+fn draw_count(pen: &mut Pen, Caption { text, wording, area, .. }: &Caption, em: f64) {
     let (_, pieces) = &text.figures[*wording];
     let (wide, half) = extent(pieces);
     let mut signs = Signs::new((area.x - area.half.0, area.y), em);

@@ -21,10 +21,10 @@ use crate::layout::lanes::Lanes;
 use crate::shapes::pen::Pen;
 
 /// A band reaches this many em beyond the middle of a dot.
-const REACH: f64 = 0.8;
+const BAND_OVERHANG_EM: f64 = 0.8;
 
 pub(crate) fn cones(pen: &mut Pen, layout: &Layout, trace: &Trace, related: &Related, now: Key) {
-    let reach = REACH * layout.view.text_px;
+    let reach = BAND_OVERHANG_EM * layout.view.text_px;
     for (lane, node) in trace.nodes().iter().enumerate() {
         let Some(across) = layout.lanes.across(node) else { continue };
 
@@ -53,7 +53,7 @@ pub(crate) fn cones(pen: &mut Pen, layout: &Layout, trace: &Trace, related: &Rel
 /// `now` affect neither range.
 fn spans(layout: &Layout, trace: &Trace, related: &Related, lane: usize, now: Key) -> [(f64, f64); 2] {
     let node = trace.nodes().at(lane);
-    let reach = REACH * layout.view.text_px;
+    let reach = BAND_OVERHANG_EM * layout.view.text_px;
     let until = if layout.view.hide_future { now } else { Key::end_of(Ns::NEVER) };
     let count = trace.node_count_until(node, until);
     let x = |index| layout.along_of(trace, EventId { node, index }).unwrap_or_default();

@@ -52,7 +52,7 @@ pub(crate) fn desc(moment: &Moment<'_>, layout: &Layout) -> String {
     sentences.extend(titled.map(|column| column.heading.to_string()));
     sentences.extend(focus(moment).filter(|_| layout.told.is_none() || layout.is_board()));
     for band in layout.bands.iter().filter(|band| moment.shows(band.from)).take(8) {
-        sentences.push(format!("{} from {}", capital(&band.name), band.from.0));
+        sentences.push(format!("{} from {}", capitalize(&band.name), band.from.0));
     }
     // Use binary search: this runs on every step, and scanning a long run's arrows would take a whole frame.
     let lost = layout.event_layout.lost.partition_point(|&over| over <= moment.now.instant());
@@ -91,7 +91,7 @@ fn focus(moment: &Moment<'_>) -> Option<String> {
     (!what.is_empty()).then(|| format!("In focus, from {from} on: {}", what.trim_end_matches('.')))
 }
 
-fn capital(text: &str) -> String {
+fn capitalize(text: &str) -> String {
     let mut chars = text.chars();
     chars.next().map(|first| first.to_uppercase().chain(chars).collect()).unwrap_or_default()
 }

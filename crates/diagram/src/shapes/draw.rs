@@ -18,7 +18,7 @@ use crate::layout::cache::LayerInputs;
 use crate::layout::geometry::Area;
 use crate::layout::measures::CHUNK;
 use crate::layout::shaft::Shaft;
-use crate::layout::story::states::States;
+use crate::layout::story::states::StateColumnLayout;
 use crate::shapes::annotations::{Depth, PresentLine};
 use crate::shapes::moment::Moment;
 use crate::shapes::pen::{Pen, TIMER};
@@ -182,7 +182,7 @@ impl Painter<'_> {
         self.now(LayerKind::Current.name(), &|pen| {
             last.iter().for_each(|&id| last_event::emphasize(pen, layout, moment, id));
             last_event::in_scene(pen, layout, moment);
-            current(pen, layout, moment);
+            draw_latest_event(pen, layout, moment);
         });
         self.now("selection", &|pen| selection(pen, layout, moment));
         if is_story {
@@ -201,7 +201,7 @@ impl Painter<'_> {
     }
 
     /// Draws a story's columns with states in place of lanes and marks.
-    fn states(&mut self, states: &States) {
+    fn states(&mut self, states: &StateColumnLayout) {
         let Painter { layout, moment, .. } = *self;
         self.now("episodes", &|pen| story::ground(pen, layout, moment, false));
         self.layers.extend(states::layers(layout, states, moment.session, moment.now));
@@ -386,10 +386,10 @@ impl Painter<'_> {
 
 /// Draws the latest event above the veil, which would cover half of its mark. If the event is folded, also draws the
 /// message that it handled.
-fn current(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
+fn draw_latest_event(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
     let last = moment.trace.last_event(moment.now);
     let Some(id) = last.filter(|&id| !layout.folds.is_aside(Target::Event(id))) else { return };
-    unfolded(pen, layout, moment, id);
+    draw_folded_event(pen, layout, moment, id);
     let lane = layout.nodes.index(id.node).filter(|&lane| !layout.folds.is_quiet(lane, id.index));
     let (Some(lane), Some((x, y)), Some(event)) = (lane, layout.event_at(id), moment.trace.event(id)) else {
         return;
@@ -399,7 +399,7 @@ fn current(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
 }
 
 /// If the event is folded, draws it and the message that caused it.
-fn unfolded(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, id: EventId) {
+fn draw_folded_event(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, id: EventId) {
     let unit = layout.view.text_px / 12.0;
     let (Some(lane), Some(event)) = (layout.nodes.index(id.node), moment.trace.event(id)) else { return };
     if !layout.folds.is_quiet(lane, id.index) {
@@ -445,7 +445,7 @@ fn selected_event(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, id: Event
     else {
         return;
     };
-    unfolded(pen, layout, moment, id);
+    draw_folded_event(pen, layout, moment, id);
     for seq in moment.trace.sends(id) {
         folded_message(pen, layout, moment, lightcone_sim::ids::MsgId::new(id.node, seq), unit);
     }

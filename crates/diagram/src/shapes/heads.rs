@@ -33,8 +33,8 @@ pub(crate) fn heads(pen: &mut Pen, layout: &Layout, session: &dyn Session, now: 
     for (place, &node) in layout.lanes.shown().iter().enumerate() {
         tint_place(pen, layout, session, node);
         match layout.view.flow {
-            Flow::LeftToRight => beside(pen, layout, session, node, now),
-            Flow::TopToBottom => above(pen, layout, session, (node, place), rows, now),
+            Flow::LeftToRight => draw_head_beside_lane(pen, layout, session, node, now),
+            Flow::TopToBottom => draw_head_above(pen, layout, session, (node, place), rows, now),
         }
     }
 }
@@ -160,7 +160,7 @@ struct Summary {
 }
 
 /// Shortens the name of a log's host to `room` px: in the middle, if its beginning alone would read like another host's.
-fn fitted(layout: &Layout, session: &dyn Session, name: String, size: f64, room: f64) -> String {
+fn fit_host_name(layout: &Layout, session: &dyn Session, name: String, size: f64, room: f64) -> String {
     if names::are_whole(session, &layout.view) || bold_width(&name, size) <= room {
         return name;
     }
@@ -219,7 +219,7 @@ fn summary(layout: &Layout, session: &dyn Session, node: NodeId, now: Key) -> Su
     }
 }
 
-fn beside(pen: &mut Pen, layout: &Layout, session: &dyn Session, node: NodeId, now: Key) {
+fn draw_head_beside_lane(pen: &mut Pen, layout: &Layout, session: &dyn Session, node: NodeId, now: Key) {
     let Some(y) = layout.lanes.across(node) else { return };
     let text = layout.view.text_px;
     let summary = summary(layout, session, node, now);
@@ -227,8 +227,8 @@ fn beside(pen: &mut Pen, layout: &Layout, session: &dyn Session, node: NodeId, n
     let title = title(&name, &summary);
     let (x, room) = (text * 0.9, layout.gutter - text * 1.2);
     let mut upper = names::lines(session, &layout.lanes, &layout.view, &name);
-    let name = fitted(layout, session, upper.pop().unwrap_or_default(), text * 1.25, room);
-    pen.shapes.push(hit(layout, node, y));
+    let name = fit_host_name(layout, session, upper.pop().unwrap_or_default(), text * 1.25, room);
+    pen.shapes.push(head_hit_area(layout, node, y));
     let put =
         |pen: &mut Pen, key: &str, part: HeadText, x: f64, y: f64, size: f64, room: f64, content: &str| {
             let wide = if part == HeadText::Role { size } else { size * BOLD };
@@ -278,7 +278,7 @@ fn beside(pen: &mut Pen, layout: &Layout, session: &dyn Session, node: NodeId, n
     }
 }
 
-fn above(
+fn draw_head_above(
     pen: &mut Pen,
     layout: &Layout,
     session: &dyn Session,
@@ -348,7 +348,7 @@ fn name_above(
     let (lanes, text) = (&layout.lanes, layout.view.text_px);
     let (room, large) = (lanes.gap - text * APART, text * names::LARGE);
     let size = if rows == 1 && bold_width(&name, large) <= room { large } else { text };
-    let lines = names::lines(session, lanes, &layout.view, &fitted(layout, session, name, size, room));
+    let lines = names::lines(session, lanes, &layout.view, &fit_host_name(layout, session, name, size, room));
     let first = if session.trace().is_sketch() { rows.saturating_sub(lines.len()) } else { place % rows };
     let line = |(row, content): (usize, String)| PlacedText {
         x: names::middle(lanes, x, bold_width(&content, size)),
@@ -365,7 +365,7 @@ fn title(name: &str, summary: &Summary) -> String {
 }
 
 /// The clickable area of a lane's head.
-fn hit(layout: &Layout, node: NodeId, y: f64) -> Shape {
+fn head_hit_area(layout: &Layout, node: NodeId, y: f64) -> Shape {
     let half = layout.lanes.gap_of(node) / 2.0;
     let mut pen = Pen::new(Flow::LeftToRight);
     pen.rect(format!("{node}-hit"), "head-hit", at(0.0, y - half), at(layout.gutter, y + half), 0.0)

@@ -32,8 +32,12 @@ pub(crate) fn draw(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
             |local: i64| axis.x_of((Ns(local.max(0) as u64), u32::MAX)).min(layout.event_layout.length);
         let (from, to, high) = (along(earliest), along(latest), layout.view.text_px * 0.5);
         let (near, far) = (across - high, across + high);
-        let tooltip =
-            format!("at {} {node} believes it to be between {} and {}", when.at, ms(earliest), ms(latest));
+        let tooltip = format!(
+            "at {} {node} believes it to be between {} and {}",
+            when.at,
+            format_local_time(earliest),
+            format_local_time(latest)
+        );
         pen.rect(node.to_string(), honest, at(from, near), at(to, far), 0.0).title(tooltip);
         for (end, x) in [("from", from), ("to", to)] {
             pen.line(format!("{node}-{end}"), honest, at(x, near), at(x, far));
@@ -41,6 +45,6 @@ pub(crate) fn draw(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
     }
 }
 
-fn ms(local: i64) -> String {
+fn format_local_time(local: i64) -> String {
     format!("{}{}", if local < 0 { "−" } else { "" }, Ns(local.unsigned_abs()))
 }

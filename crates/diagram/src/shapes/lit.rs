@@ -32,10 +32,10 @@ pub fn layer(layout: &Layout, session: &dyn Session, request: EventId) -> Option
 }
 
 /// With more visible search results than this, they are drawn as ticks instead of rings.
-const RINGS: usize = 250;
+const MAX_RINGS: usize = 250;
 
 /// The minimum distance between ticks on a lane, in px.
-const APART: f64 = 2.5;
+const MIN_TICK_GAP_PX: f64 = 2.5;
 
 /// Marks the search results inside `window`. `found` must be in run order.
 pub fn hits(layout: &Layout, session: &dyn Session, found: &[EventId], window: (f64, f64)) -> Vec<Shape> {
@@ -50,7 +50,7 @@ pub fn hits(layout: &Layout, session: &dyn Session, found: &[EventId], window: (
         let key = trace.event(id)?.key;
         Some(at(layout.x_on(id.node, key.instant()), layout.lanes.across(id.node)?))
     };
-    if end - begin <= RINGS {
+    if end - begin <= MAX_RINGS {
         for &id in &found[begin..end] {
             if let Some(place) = place(id) {
                 pen.circle(format!("hit {id}"), "hit", place, 8.0 * unit).target(Target::Event(id));
@@ -63,7 +63,7 @@ pub fn hits(layout: &Layout, session: &dyn Session, found: &[EventId], window: (
     for &id in &found[begin..end] {
         let Some(place) = place(id) else { continue };
         let before = ends.get(&id.node).copied();
-        if before.is_none_or(|before| place.along - before >= APART) {
+        if before.is_none_or(|before| place.along - before >= MIN_TICK_GAP_PX) {
             ends.insert(id.node, place.along);
             let tick = |by: f64| at(place.along, place.across + by * unit);
             ticks.push((tick(-9.0), tick(9.0)));
@@ -74,7 +74,7 @@ pub fn hits(layout: &Layout, session: &dyn Session, found: &[EventId], window: (
 }
 
 /// The approximate limit on the spans drawn per request. Spans nearest the root come first.
-const MOST: usize = 2_000;
+const MAX_DRAWN_SPANS: usize = 2_000;
 
 /// Draws a request and its critical path, and fades everything else.
 pub fn path(layout: &Layout, session: &dyn Session, path: &CriticalPath, window: (f64, f64)) -> Vec<Shape> {
@@ -123,7 +123,7 @@ impl<'a> Rows<'a> {
         while let Some(&(event, parent)) = next.get(place) {
             place += 1;
             rows.add(session, event, parent);
-            if next.len() < MOST {
+            if next.len() < MAX_DRAWN_SPANS {
                 next.extend(session.parts(event).into_iter().map(|part| (part, Some(event))));
             }
         }

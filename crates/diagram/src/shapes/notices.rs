@@ -16,7 +16,7 @@ use crate::content::names::{name_of, name_of_cut};
 use crate::shapes::pen::Pen;
 
 /// The height of a line, and the gaps after a name and around the list, in em.
-const LINE: f64 = 1.3;
+const LINE_HEIGHT_EM: f64 = 1.3;
 const GAP: f64 = 0.6;
 
 /// The list reserves lines for texts that appear later in the run, so that the picture above it does not move during
@@ -47,7 +47,7 @@ impl Notices {
     }
 
     pub fn height(&self) -> f64 {
-        if self.lines == 0 { 0.0 } else { (self.lines as f64 * LINE + GAP) * self.em }
+        if self.lines == 0 { 0.0 } else { (self.lines as f64 * LINE_HEIGHT_EM + GAP) * self.em }
     }
 
     /// Draws the list from `top` downwards.
@@ -159,7 +159,7 @@ impl Notices {
     /// Adds a text that begins in the next free line.
     fn put(&mut self, class: &'static str, x: f64, lines: &[String]) {
         let line = |(row, line): (usize, &String)| {
-            let y = (GAP / 2.0 + 1.0 + (self.lines + row) as f64 * LINE) * self.em;
+            let y = (GAP / 2.0 + 1.0 + (self.lines + row) as f64 * LINE_HEIGHT_EM) * self.em;
             PlacedText { x, y, ..PlacedText::unplaced(line, self.em, false) }
         };
         let lines = lines.iter().enumerate().map(line).collect();

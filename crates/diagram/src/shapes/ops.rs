@@ -20,7 +20,7 @@ pub(crate) struct Viewport {
 pub(crate) fn chunk(pen: &mut Pen, moment: &Moment<'_>, bars: &Bars, chunk: usize, viewport: Viewport) {
     let here = bars.of_chunk(chunk);
     if bars.are_crowded(chunk) {
-        return together(pen, moment, here, viewport);
+        return draw_merged_bars(pen, moment, here, viewport);
     }
     for bar in here.iter().filter(|bar| moment.shows(bar.called)) {
         draw(pen, moment, bar, viewport);
@@ -45,7 +45,7 @@ fn end(bar: &Bar, viewport: Viewport) -> f64 {
     bar.to.min(viewport.known).max(bar.from + viewport.text)
 }
 
-fn together(pen: &mut Pen, moment: &Moment<'_>, bars: &[Bar], viewport: Viewport) {
+fn draw_merged_bars(pen: &mut Pen, moment: &Moment<'_>, bars: &[Bar], viewport: Viewport) {
     let mut way = pen.way();
     let mut count = 0;
     for bar in bars.iter().filter(|bar| moment.shows(bar.called)) {

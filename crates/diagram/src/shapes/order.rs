@@ -24,19 +24,19 @@ use crate::shapes::pen::Pen;
 const ENTRIES: [(&str, &str); 3] = [("past", "of"), ("future", "of"), ("concurrent", "with")];
 
 /// The room before an entry's words and after them, and the legend's height, in em.
-const SWATCH: f64 = 1.7;
-const APART: f64 = 0.5;
+const SWATCH_ROOM_EM: f64 = 1.7;
+const ENTRY_GAP_EM: f64 = 0.5;
 const HEIGHT: f64 = 1.5;
 
 /// The most places along the axis that are tried for the legend.
 const MAX_PLACES: u32 = 60;
 
 /// The places for an event's name, in em from its dot, the best first.
-const AROUND: [(f64, f64); 8] =
+const NAME_OFFSETS_EM: [(f64, f64); 8] =
     [(0.0, -1.5), (0.0, 1.5), (-1.3, -1.3), (1.3, -1.3), (-1.3, 1.3), (1.3, 1.3), (-1.5, 0.0), (1.5, 0.0)];
 
 /// Covering a text or a dot costs as much as covering this many arrows.
-const COVERED: usize = 8;
+const COVERING_COST: usize = 8;
 
 impl Layout {
     /// Labels events with the short names that `answer` gives them, such as `a` and `b`, and draws the causal past and
@@ -69,10 +69,11 @@ impl Layout {
         let mut taken = obstacles(layers);
         for (id, name) in answer.names.iter().filter(|(id, name)| session.caption(*id) != Some(name)) {
             let Some((x, y)) = self.event_at(*id).filter(|_| is_drawn(*id)) else { continue };
-            let places = AROUND.map(|(dx, dy)| Area::upright(x + dx * em, y + dy * em, 0.5 * em, 0.6 * em));
+            let places =
+                NAME_OFFSETS_EM.map(|(dx, dy)| Area::upright(x + dx * em, y + dy * em, 0.5 * em, 0.6 * em));
             let inside = places.into_iter().filter(|place| place.x.min(place.y) > 0.7 * em);
-            let Some(place) = clearest(inside, &taken) else { continue };
-            taken.push((place, COVERED));
+            let Some(place) = least_obstructed_place(inside, &taken) else { continue };
+            taken.push((place, COVERING_COST));
 
             let words = PlacedText::unplaced(name, 1.3 * em, true);
             let words = PlacedText { x: place.x, y: place.y + 0.4 * em, anchor: Anchor::Middle, ..words };
@@ -93,9 +94,9 @@ impl Layout {
         let name = name.filter(|_| flow == Flow::LeftToRight && to - from > 32.0 * em);
         let texts = ENTRIES
             .map(|(kind, joint)| name.map_or(kind.to_owned(), |name| format!("{kind} {joint} {name}")));
-        let length = |text: &String| width(text, em) + (SWATCH + APART) * em;
+        let length = |text: &String| width(text, em) + (SWATCH_ROOM_EM + ENTRY_GAP_EM) * em;
         let size = Area::upright(0.0, 0.0, texts.iter().map(length).sum::<f64>() / 2.0, HEIGHT * em / 2.0);
-        let place = clearest(self.legend_places(size, (from, to)), &obstacles(layers))?;
+        let place = least_obstructed_place(self.legend_places(size, (from, to)), &obstacles(layers))?;
 
         // The legend is upright in either flow.
         let mut pen = Pen::new(Flow::LeftToRight);
@@ -106,7 +107,7 @@ impl Layout {
             let [one, other] = [-0.5, 0.5].map(|side| at(x + (0.85 + side) * em, place.y + side * 0.9 * em));
             pen.rect(format!("{kind}~swatch"), format!("cone-swatch {kind}"), one, other, em / 5.0);
             let words = PlacedText {
-                x: x + SWATCH * em,
+                x: x + SWATCH_ROOM_EM * em,
                 y: place.y + 0.35 * em,
                 ..PlacedText::unplaced(text, em, false)
             };
@@ -148,16 +149,16 @@ impl Layout {
 /// The areas of the texts, dots and arrows, each with the cost of covering it.
 fn obstacles(layers: &[Layer]) -> Vec<(Area, usize)> {
     let area = |shape: &Shape| match shape.geometry {
-        Geometry::Circle { cx, cy, r } => Some((Area::upright(cx, cy, r, r), COVERED)),
+        Geometry::Circle { cx, cy, r } => Some((Area::upright(cx, cy, r, r), COVERING_COST)),
         Geometry::Line { x1, y1, x2, y2 } if shape.has(Class::Arrow) => {
             Some((Area::along(Line { from: (x1, y1), to: (x2, y2) }), 1))
         }
-        _ => Some((shape.text_area()?.padded(4.0, 0.0), COVERED)),
+        _ => Some((shape.text_area()?.padded(4.0, 0.0), COVERING_COST)),
     };
     layers.iter().flat_map(|layer| layer.shapes.iter()).filter_map(area).collect()
 }
 
-fn clearest(places: impl Iterator<Item = Area>, taken: &[(Area, usize)]) -> Option<Area> {
+fn least_obstructed_place(places: impl Iterator<Item = Area>, taken: &[(Area, usize)]) -> Option<Area> {
     places.min_by_key(|place| {
         taken.iter().filter(|(area, _)| area.overlaps(place)).map(|(_, cost)| cost).sum::<usize>()
     })

@@ -15,17 +15,22 @@ use crate::content::state::cells::{ASIDE, DELETED, SAID, Sign, deleted};
 use crate::content::status::Condition;
 use crate::layout::Layout;
 use crate::layout::story::Fold;
-use crate::layout::story::states::{Snapshot, States};
+use crate::layout::story::states::{Snapshot, StateColumnLayout};
 use crate::layout::tail::Row;
 use crate::layout::tail::cells::{GAP, LINE, flow, length};
 use crate::shapes::state::signs::Signs;
 use crate::shapes::story::revealed;
 
 /// The padding of the box around a leader's row, in em: at the sides, and above and below.
-const AIR: (f64, f64) = (0.45, 0.18);
+const LEADER_BOX_PADDING_EM: (f64, f64) = (0.45, 0.18);
 
 /// A layer for each column that shows at `now`.
-pub(crate) fn layers(layout: &Layout, states: &States, session: &dyn Session, now: Key) -> Vec<Layer> {
+pub(crate) fn layers(
+    layout: &Layout,
+    states: &StateColumnLayout,
+    session: &dyn Session,
+    now: Key,
+) -> Vec<Layer> {
     let known = states.drawn.take();
     let mut layers = Vec::new();
     let mut before = Key::START;
@@ -48,7 +53,7 @@ pub(crate) fn layers(layout: &Layout, states: &States, session: &dyn Session, no
 
 struct Painter<'a> {
     layout: &'a Layout,
-    states: &'a States,
+    states: &'a StateColumnLayout,
     session: &'a dyn Session,
     snapshot: Snapshot,
 }
@@ -89,8 +94,13 @@ impl Painter<'_> {
         let status = session.trace().status(row.node, snapshot.now).filter(|&it| layout.names_role(it));
         if !row.node.is_client() && status.is_some_and(|status| status.weight == Weight::Thick) {
             let (wide, high) = states.size;
-            let left = (row.x - AIR.0, row.y + (high - layout.tail.room.1) / 2.0);
-            signs.rect("state-leader", left, (wide + 2.0 * AIR.0, high + 2.0 * AIR.1), 0.5);
+            let left = (row.x - LEADER_BOX_PADDING_EM.0, row.y + (high - layout.tail.room.1) / 2.0);
+            signs.rect(
+                "state-leader",
+                left,
+                (wide + 2.0 * LEADER_BOX_PADDING_EM.0, high + 2.0 * LEADER_BOX_PADDING_EM.1),
+                0.5,
+            );
         }
 
         let (class, words, epoch) = match (layout.condition(session.trace(), row.node, snapshot.now), status)

@@ -86,7 +86,7 @@ const NEIGHBOURS: u32 = 60;
 /// The distance beyond the rings or the window at which texts may stand, in px.
 const MARGIN: f64 = 1_000.0;
 /// The cost limit for placing the witness's texts. It is high, so that a text is drawn even if it covers some bars.
-const LIMIT: usize = 100 * FLAW;
+const MAX_PLACEMENT_COST: usize = 100 * FLAW;
 
 /// Draws a witness. `bar` returns the bounds of an operation's bar.
 pub fn witness(witness: &Witness, bar: &dyn Fn(u32) -> Option<Extent>, surface: &Surface) -> Vec<Shape> {
@@ -199,7 +199,7 @@ impl Painter {
     fn word(&mut self, key: &str, near: Near, text: &str, title: &str) {
         let words = PlacedText::unplaced(text, self.em, true);
         if self.occupancy.bounds.distance_to(&near.mark) < self.em
-            && let Some(label) = self.occupancy.label(Near { limit: LIMIT, ..near }, &words)
+            && let Some(label) = self.occupancy.label(Near { limit: MAX_PLACEMENT_COST, ..near }, &words)
         {
             let first = self.pen.shapes.len();
             self.pen.label(key, "witness-word", &label, None, None);
@@ -226,9 +226,9 @@ impl Painter {
                 (Area::upright(x, y, wide, high), (3 * right.abs() + down.abs() / 4) as usize)
             };
             let mut spots = (-4..=4).flat_map(|right| (-60..160).map(move |down| (right, down))).map(spot);
-            let (area, cost) = self.occupancy.cheapest(&mut spots, LIMIT).unwrap_or_else(|| {
+            let (area, cost) = self.occupancy.cheapest(&mut spots, MAX_PLACEMENT_COST).unwrap_or_else(|| {
                 let above = spot((0, 0)).0;
-                (Area { y: above.y.max(high), ..above }, LIMIT)
+                (Area { y: above.y.max(high), ..above }, MAX_PLACEMENT_COST)
             });
             (cost + (column - 30.0).abs() as usize, area, lines)
         };

@@ -28,7 +28,7 @@ pub fn svg_between(scene: &Scene, theme: Theme, part: (f64, f64)) -> String {
 
 /// Like `svg_between`, but scaled and centred on a page of the given (width, height) in px, if any.
 pub fn svg_on(scene: &Scene, theme: Theme, part: (f64, f64), sheet: Option<(f64, f64)>) -> String {
-    written(scene, &plain_css(theme, more_css(scene)), part, sheet, None)
+    render_svg(scene, &plain_css(theme, more_css(scene)), part, sheet, None)
 }
 
 /// The style sheet for a scene, with the theme's custom properties.
@@ -49,7 +49,7 @@ fn more_css(scene: &Scene) -> &'static str {
 /// Like `svg_between`, but follows the browser's light or dark mode and includes only the CSS rules in use. Makes a
 /// small file for web pages.
 pub fn svg_of_either(scene: &Scene, part: (f64, f64)) -> String {
-    written(scene, &used_css(scene), part, None, None)
+    render_svg(scene, &used_css(scene), part, None, None)
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -68,7 +68,7 @@ const WITH_CAPTION: &str = "#caption:target ~ .ground { fill: none; }
 /// Like `svg_of_either`, with an optional caption. Opening the file with the fragment `#caption` shows the caption
 /// below the picture, on a transparent background.
 pub fn svg_with_caption(scene: &Scene, part: (f64, f64), caption: Caption<'_>) -> String {
-    written(scene, &(used_css(scene) + WITH_CAPTION), part, None, Some(caption))
+    render_svg(scene, &(used_css(scene) + WITH_CAPTION), part, None, Some(caption))
 }
 
 fn used_css(scene: &Scene) -> String {
@@ -117,7 +117,7 @@ fn extent(scene: &Scene, [_, _, width, height]: [f64; 4]) -> (f64, f64) {
     if heads_are_beside(scene) { (width + more, height) } else { (width, height + more) }
 }
 
-fn written(
+fn render_svg(
     scene: &Scene,
     css: &str,
     (from, to): (f64, f64),

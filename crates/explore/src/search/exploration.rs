@@ -10,7 +10,7 @@ use super::{Counterexample, Limits, Order, Progress, Report, Strategy};
 use crate::space::{Batch, StateSpace, TooBig};
 
 /// The number of expansions between two checks of the memory limit.
-const LOOK: u64 = 256;
+const EXPANSIONS_PER_MEMORY_CHECK: u64 = 256;
 
 /// The visited set, frontier and counters of a search. The state space is passed to each method.
 pub(super) struct Exploration {
@@ -211,7 +211,8 @@ impl Exploration {
 
     pub(super) fn look_at_limits(&mut self, space: &StateSpace) {
         if self.visited.len() as u64 >= self.limits.states
-            || (self.expanded.is_multiple_of(LOOK) && self.bytes(space) > self.limits.bytes)
+            || (self.expanded.is_multiple_of(EXPANSIONS_PER_MEMORY_CHECK)
+                && self.bytes(space) > self.limits.bytes)
         {
             self.progress = Progress::Limit;
         }

@@ -17,14 +17,19 @@ pub(super) struct FingerprintSet {
 }
 
 /// The initial number of home slots.
-const LEAST: usize = 64;
+const INITIAL_HOME_SLOTS: usize = 64;
 
 /// The number of overflow slots after the last home slot.
-const BEHIND: usize = 64;
+const OVERFLOW_SLOTS: usize = 64;
 
 impl Default for FingerprintSet {
     fn default() -> FingerprintSet {
-        FingerprintSet { slots: vec![0; LEAST + BEHIND], places: LEAST, count: 0, has_zero: false }
+        FingerprintSet {
+            slots: vec![0; INITIAL_HOME_SLOTS + OVERFLOW_SLOTS],
+            places: INITIAL_HOME_SLOTS,
+            count: 0,
+            has_zero: false,
+        }
     }
 }
 
@@ -86,7 +91,7 @@ impl FingerprintSet {
     fn grow(&mut self) {
         let before = self.slots.len();
         self.places += self.places / 2;
-        let added = self.places / 3 + BEHIND;
+        let added = self.places / 3 + OVERFLOW_SLOTS;
         self.slots.reserve_exact(added);
         self.slots.resize(before + added, 0);
         // No fingerprint moves further than the table has grown, so none is overwritten before it is read.

@@ -45,15 +45,15 @@ impl fmt::Display for Growth {
     }
 }
 
-const SAMPLE: usize = 20_000;
-const MOST: usize = 3;
+const MAX_SAMPLED_STATES: usize = 20_000;
+const MAX_GROWING_FIELDS: usize = 3;
 
 impl Exploration {
     pub fn growing(&self, space: &StateSpace) -> Vec<Growth> {
         let mut growing: Vec<Growth> = self.messages(space).into_iter().collect();
         let mut fields = fields(space);
         fields.sort_by_key(|(late, _)| std::cmp::Reverse(*late));
-        growing.extend(fields.into_iter().map(|(_, field)| field).take(MOST));
+        growing.extend(fields.into_iter().map(|(_, field)| field).take(MAX_GROWING_FIELDS));
         growing
     }
 
@@ -68,7 +68,9 @@ impl Exploration {
         let waiting = (self.done..self.now.len()).map(|place| (&self.now, place));
         let waiting = waiting.chain((0..self.next.len()).map(|place| (&self.next, place)));
         let mut state = Vec::new();
-        for (level, place) in waiting.step_by((self.now.len() - self.done + self.next.len()) / SAMPLE + 1) {
+        for (level, place) in
+            waiting.step_by((self.now.len() - self.done + self.next.len()) / MAX_SAMPLED_STATES + 1)
+        {
             level.read(place, &mut state);
             for &message in &state[space.fixed()..] {
                 *counts.entry(message).or_default() += 1;
@@ -85,7 +87,7 @@ impl Exploration {
 fn fields(space: &StateSpace) -> Vec<(usize, Growth)> {
     let states = space.tables.locals.len();
     let mut of_nodes: BTreeMap<usize, Vec<Vec<(&'static str, String)>>> = BTreeMap::new();
-    for number in (0..states).step_by(states / SAMPLE + 1) {
+    for number in (0..states).step_by(states / MAX_SAMPLED_STATES + 1) {
         let (place, fields) = space.model.fields(number as u32);
         of_nodes.entry(place).or_default().push(fields);
     }

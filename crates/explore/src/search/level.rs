@@ -3,7 +3,7 @@
 use super::packed;
 
 /// The number of states per block. Memory is allocated and freed in blocks.
-const BLOCK: usize = 1_024;
+const STATES_PER_BLOCK: usize = 1_024;
 
 #[derive(Debug, Default)]
 pub(super) struct Level {
@@ -29,7 +29,7 @@ impl Block {
 
 impl Level {
     pub fn push(&mut self, state: &[u32]) {
-        if self.len == self.blocks.len() * BLOCK {
+        if self.len == self.blocks.len() * STATES_PER_BLOCK {
             if let Some(full) = self.blocks.last_mut() {
                 full.bytes.shrink_to_fit();
                 self.bytes += full.size();
@@ -38,7 +38,7 @@ impl Level {
             let room = self.blocks.last().map_or(0, |full| full.bytes.len() + full.bytes.len() / 8);
             self.blocks.push(Block { bytes: Vec::with_capacity(room), ends: Vec::new() });
         }
-        let block = &mut self.blocks[self.len / BLOCK];
+        let block = &mut self.blocks[self.len / STATES_PER_BLOCK];
         packed::write_all(&mut block.bytes, state);
         block.ends.push(block.bytes.len() as u32);
         self.len += 1;
@@ -49,11 +49,11 @@ impl Level {
         let Some(last) = self.len.checked_sub(1) else { return };
         self.read(last, state);
         self.len = last;
-        if self.blocks.len() > last / BLOCK + 1 {
+        if self.blocks.len() > last / STATES_PER_BLOCK + 1 {
             self.blocks.pop();
-            self.bytes -= self.blocks[last / BLOCK].size();
+            self.bytes -= self.blocks[last / STATES_PER_BLOCK].size();
         }
-        let block = &mut self.blocks[last / BLOCK];
+        let block = &mut self.blocks[last / STATES_PER_BLOCK];
         block.ends.pop();
         block.bytes.truncate(block.ends.last().map_or(0, |&end| end as usize));
     }
@@ -63,15 +63,15 @@ impl Level {
     }
 
     pub fn read(&self, place: usize, state: &mut Vec<u32>) {
-        let (block, place) = (&self.blocks[place / BLOCK], place % BLOCK);
+        let (block, place) = (&self.blocks[place / STATES_PER_BLOCK], place % STATES_PER_BLOCK);
         let from = place.checked_sub(1).map_or(0, |before| block.ends[before]);
         packed::read_all(&block.bytes[from as usize..block.ends[place] as usize], state);
     }
 
     /// Frees a block once all its states are before index `place`. Must be called for each index in turn.
     pub fn release(&mut self, place: usize) {
-        if place.is_multiple_of(BLOCK) && place > 0 && place < self.len {
-            self.bytes -= std::mem::take(&mut self.blocks[place / BLOCK - 1]).size();
+        if place.is_multiple_of(STATES_PER_BLOCK) && place > 0 && place < self.len {
+            self.bytes -= std::mem::take(&mut self.blocks[place / STATES_PER_BLOCK - 1]).size();
         }
     }
 
@@ -96,9 +96,9 @@ mod tests {
     #[test]
     fn states_come_back_as_they_went_in() {
         let (mut level, mut read) = (Level::default(), Vec::new());
-        (0..3 * BLOCK).for_each(|number| level.push(&state(number)));
+        (0..3 * STATES_PER_BLOCK).for_each(|number| level.push(&state(number)));
         let whole = level.bytes();
-        for number in 0..3 * BLOCK {
+        for number in 0..3 * STATES_PER_BLOCK {
             level.release(number);
             level.read(number, &mut read);
             assert_eq!(read, state(number));
@@ -109,7 +109,12 @@ mod tests {
     #[test]
     fn it_is_a_stack_across_the_ends_of_blocks() {
         let (mut level, mut stack, mut read) = (Level::default(), Vec::new(), Vec::new());
-        for (pushes, pops) in [(BLOCK + 1, 1), (1, 2), (2 * BLOCK, BLOCK + 3), (5, 2 * BLOCK + 1)] {
+        for (pushes, pops) in [
+            (STATES_PER_BLOCK + 1, 1),
+            (1, 2),
+            (2 * STATES_PER_BLOCK, STATES_PER_BLOCK + 3),
+            (5, 2 * STATES_PER_BLOCK + 1),
+        ] {
             for _ in 0..pushes {
                 stack.push(state(stack.len() + pops));
                 level.push(&stack[stack.len() - 1]);

@@ -18,9 +18,9 @@ use crate::intern::Lists;
 use crate::space::{Batch, StateSpace, TooBig};
 
 /// The maximum number of states per thread between two merges.
-const PART: u64 = 8_192;
+const MAX_STATES_PER_THREAD: u64 = 8_192;
 /// The minimum number of states that justifies a thread.
-const LEAST: u64 = 64;
+const MIN_STATES_PER_THREAD: u64 = 64;
 
 /// One worker's results for its part of a level.
 #[derive(Default)]
@@ -65,8 +65,8 @@ impl Exploration {
                 self.go_deeper();
                 continue;
             }
-            let threads = u64::from(self.strategy.threads).min(waiting / LEAST).max(1);
-            let count = waiting.min(states).min(threads * PART);
+            let threads = u64::from(self.strategy.threads).min(waiting / MIN_STATES_PER_THREAD).max(1);
+            let count = waiting.min(states).min(threads * MAX_STATES_PER_THREAD);
             states -= count;
             if threads == 1 {
                 for _ in 0..count {

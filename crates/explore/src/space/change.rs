@@ -51,7 +51,7 @@ pub(crate) struct Change {
 }
 
 /// The increment for one call in a client's progress word, whose upper 16 bits count calls.
-const CALL: u32 = 1 << 16;
+const CALL_INCREMENT: u32 = 1 << 16;
 
 impl StateSpace {
     pub(super) fn is_changed_simply(&self) -> bool {
@@ -109,9 +109,12 @@ impl StateSpace {
         if spent != state[at] {
             replace(counter_print(at, state[at]), counter_print(at, spent));
         }
-        if counted(cause, outcome) > 0 {
+        if progress_increment(cause, outcome) > 0 {
             let at = self.at_client(place - self.servers());
-            replace(counter_print(at, state[at]), counter_print(at, state[at] + counted(cause, outcome)));
+            replace(
+                counter_print(at, state[at]),
+                counter_print(at, state[at] + progress_increment(cause, outcome)),
+            );
         }
         let change =
             Change { print, is_idle: print == before.print, cause, place: place as u32, local, history };
@@ -153,7 +156,7 @@ impl StateSpace {
     fn count(&self, state: &mut [u32], place: usize, cause: Cause) {
         state[self.at_spent()] = self.spent_by(state, cause);
         if cause.is_call {
-            state[self.at_client(place - self.servers())] += CALL;
+            state[self.at_client(place - self.servers())] += CALL_INCREMENT;
         }
     }
 
@@ -223,6 +226,6 @@ impl StateSpace {
 }
 
 /// Returns the amount to add to a client's progress word (its counts of calls and responses) for one step.
-fn counted(cause: Cause, outcome: Transition) -> u32 {
-    u32::from(cause.is_call) * CALL + u32::from(outcome.replies)
+fn progress_increment(cause: Cause, outcome: Transition) -> u32 {
+    u32::from(cause.is_call) * CALL_INCREMENT + u32::from(outcome.replies)
 }

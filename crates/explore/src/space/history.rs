@@ -17,10 +17,10 @@ pub(super) struct History {
     pub broken: Option<Broken>,
 }
 
-/// A client event is packed into one word. This bit marks a response, the bits from `CLIENT` up hold the client, and
+/// A client event is packed into one word. This bit marks a response, the bits from `CLIENT_SHIFT` up hold the client, and
 /// the lower bits hold the operation or result.
-const ANSWERED: u32 = 1 << 31;
-const CLIENT: u32 = 26;
+const RESPONSE_BIT: u32 = 1 << 31;
+const CLIENT_SHIFT: u32 = 26;
 
 impl StateSpace {
     pub(super) fn history_number(&mut self, milestones: Vec<u32>, orders: u32) -> u32 {
@@ -67,11 +67,11 @@ impl StateSpace {
     }
 
     pub(super) fn call_of(client: usize, op: u32) -> u32 {
-        (client as u32) << CLIENT | op
+        (client as u32) << CLIENT_SHIFT | op
     }
 
     pub(super) fn answer_to(client: usize, ret: u32) -> u32 {
-        ANSWERED | Self::call_of(client, ret)
+        RESPONSE_BIT | Self::call_of(client, ret)
     }
 
     /// Returns whether a message may still arrive at a node in this state, or `None` on a cache miss.
@@ -85,8 +85,8 @@ impl StateSpace {
         }
         let before = &self.history[history as usize];
         let (milestones, mut seen) = (before.milestones.clone(), self.orders.get(before.orders).clone());
-        let (client, what) = ((by & !ANSWERED) >> CLIENT, by & ((1 << CLIENT) - 1));
-        if by & ANSWERED == 0 {
+        let (client, what) = ((by & !RESPONSE_BIT) >> CLIENT_SHIFT, by & ((1 << CLIENT_SHIFT) - 1));
+        if by & RESPONSE_BIT == 0 {
             seen.called(client as u16, (client as u16, what));
         } else {
             let (model, tables) = (&mut self.model, &mut self.tables);

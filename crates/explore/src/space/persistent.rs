@@ -27,7 +27,7 @@ use crate::choice::Intervention;
 use crate::tables::{Input, Transition};
 
 /// The maximum number of steps examined before a candidate is rejected.
-const MOST: usize = 1_000;
+const MAX_EXAMINED_STEPS: usize = 1_000;
 
 /// A candidate persistent set: some inputs to one node.
 struct Candidate {
@@ -201,7 +201,7 @@ impl StateSpace {
                 continue;
             }
             free.steps += 1;
-            if free.steps > MOST
+            if free.steps > MAX_EXAMINED_STEPS
                 || (is_own
                     && !candidate.inputs.iter().all(|&deed| {
                         self.commute(place, local, deed, input) && self.is_unseen(state, place, local, deed)

@@ -20,7 +20,7 @@ use crate::assumptions::Network;
 use crate::intern::scattered;
 
 /// Marks a cache entry that is not computed yet.
-const NONE: u32 = u32::MAX;
+const NOT_COMPUTED: u32 = u32::MAX;
 
 #[derive(Clone, Copy, Debug)]
 enum IdKind {
@@ -29,7 +29,7 @@ enum IdKind {
     History,
 }
 
-const THINGS: usize = 3;
+const ITEM_KIND_COUNT: usize = 3;
 
 /// The interchangeable nodes, and the caches for permuting them.
 #[derive(Debug, Default)]
@@ -41,9 +41,9 @@ pub(crate) struct Symmetry {
     /// The possible swaps. A value `i` swaps `members[i]` and `members[i + 1]`.
     swaps: Vec<usize>,
     /// An item's number after a swap, indexed by `[kind][swap][number]`.
-    renamed: [Vec<Vec<u32>>; THINGS],
+    renamed: [Vec<Vec<u32>>; ITEM_KIND_COUNT],
     /// The equivalence class of each (item, member) pair, indexed by `[kind][number * members.len() + member]`.
-    classes: [Vec<u32>; THINGS],
+    classes: [Vec<u32>; ITEM_KIND_COUNT],
     class_count: u32,
     /// Scratch space for each member's mark in the current state.
     marks: Vec<u64>,
@@ -94,7 +94,7 @@ impl StateSpace {
             symmetry.groups.push((from, symmetry.members.len()));
             symmetry.swaps.extend(from..symmetry.members.len() - 1);
         }
-        symmetry.renamed = [(); THINGS].map(|()| vec![Vec::new(); symmetry.swaps.len()]);
+        symmetry.renamed = [(); ITEM_KIND_COUNT].map(|()| vec![Vec::new(); symmetry.swaps.len()]);
         self.symmetry = Some(symmetry);
         Ok(())
     }
@@ -179,7 +179,7 @@ impl StateSpace {
     fn add_classes(&mut self, symmetry: &mut Symmetry, thing: IdKind, number: u32) {
         let count = symmetry.members.len();
         let at = number as usize * count;
-        if symmetry.classes[thing as usize].get(at).is_none_or(|&class| class == NONE) {
+        if symmetry.classes[thing as usize].get(at).is_none_or(|&class| class == NOT_COMPUTED) {
             for member in 0..count {
                 self.classify(symmetry, thing, number, member);
             }
@@ -197,9 +197,9 @@ impl StateSpace {
             let classes = &mut symmetry.classes[thing as usize];
             let at = number as usize * count + member;
             if classes.len() <= at {
-                classes.resize((number as usize + 1) * count, NONE);
+                classes.resize((number as usize + 1) * count, NOT_COMPUTED);
             }
-            let is_new = classes[at] == NONE;
+            let is_new = classes[at] == NOT_COMPUTED;
             classes[at] = if is_new { symmetry.class_count } else { classes[at] };
             is_new
         };
@@ -227,7 +227,7 @@ impl StateSpace {
     /// Returns an item's number after a swap.
     fn renamed(&mut self, symmetry: &mut Symmetry, thing: IdKind, swap: usize, number: u32) -> u32 {
         let known = symmetry.renamed[thing as usize][swap].get(number as usize);
-        if let Some(&known) = known.filter(|&&known| known != NONE) {
+        if let Some(&known) = known.filter(|&&known| known != NOT_COMPUTED) {
             return known;
         }
         let first = symmetry.swaps[swap];
@@ -255,7 +255,7 @@ impl StateSpace {
         let table = &mut symmetry.renamed[thing as usize][swap];
         let most = number.max(renamed) as usize + 1;
         if table.len() < most {
-            table.resize(most, NONE);
+            table.resize(most, NOT_COMPUTED);
         }
         table[number as usize] = renamed;
         table[renamed as usize] = number;

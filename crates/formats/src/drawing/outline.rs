@@ -9,7 +9,7 @@ pub(crate) type Point = (f64, f64);
 pub(crate) type Bounds = [f64; 4];
 
 /// The number of straight pieces that replace a curve when its path is cut.
-const PIECES: u32 = 8;
+const PIECES_PER_CURVE: u32 = 8;
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum Segment {
@@ -127,7 +127,7 @@ pub(super) fn clipped(mark: Primitive, window: Bounds) -> Vec<Primitive> {
     for points in polylines(&mark.form.outline()) {
         for pair in points.windows(2) {
             let Some((from, to)) =
-                (0..4).try_fold((pair[0], pair[1]), |line, side| inside(line, window, side))
+                (0..4).try_fold((pair[0], pair[1]), |line, side| clip_to_side(line, window, side))
             else {
                 continue;
             };
@@ -139,7 +139,7 @@ pub(super) fn clipped(mark: Primitive, window: Bounds) -> Vec<Primitive> {
         // Sutherland and Hodgman's algorithm: cut the polygon at one side after another.
         let corners = (0..4).fold(points, |corners, side| {
             let lines = corners.iter().copied().zip(corners.iter().copied().cycle().skip(1));
-            let kept = lines.filter_map(|line| inside(line, window, side));
+            let kept = lines.filter_map(|line| clip_to_side(line, window, side));
             let mut kept: Vec<Point> = kept.flat_map(|(from, to)| [from, to]).collect();
             kept.dedup();
             kept
@@ -159,7 +159,7 @@ pub(super) fn clipped(mark: Primitive, window: Bounds) -> Vec<Primitive> {
 }
 
 /// The part of a line on the inner side of `window[side]`.
-fn inside((from, to): (Point, Point), window: Bounds, side: usize) -> Option<(Point, Point)> {
+fn clip_to_side((from, to): (Point, Point), window: Bounds, side: usize) -> Option<(Point, Point)> {
     let depth = |(x, y): Point| [x - window[0], y - window[1], window[2] - x, window[3] - y][side];
     let crossing = || between(from, to, depth(from) / (depth(from) - depth(to)));
     match (depth(from) >= 0.0, depth(to) >= 0.0) {
@@ -179,8 +179,9 @@ fn polylines(segments: &[Segment]) -> Vec<Vec<Point>> {
             (Segment::Close, Some(line)) => line.push(line[0]),
             (Segment::Curve([first, second, to]), Some(line)) => {
                 let from = line[line.len() - 1];
-                line.extend((1..=PIECES).map(|piece| {
-                    let mix = |one, other| between(one, other, f64::from(piece) / f64::from(PIECES));
+                line.extend((1..=PIECES_PER_CURVE).map(|piece| {
+                    let mix =
+                        |one, other| between(one, other, f64::from(piece) / f64::from(PIECES_PER_CURVE));
                     let middle = mix(first, second);
                     mix(mix(mix(from, first), middle), mix(middle, mix(second, to)))
                 }));

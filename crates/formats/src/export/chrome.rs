@@ -7,7 +7,7 @@
 //! arguments.
 //!
 //! Handlers take no simulated time, but a flow can only bind to a slice with a duration. So slices last up to
-//! [`LONGEST`], and a node's simultaneous events are spaced by [`APART`]. The exact time is in the slice's arguments.
+//! [`MAX_INSTANT_SLICE_NS`], and a node's simultaneous events are spaced by [`SLICE_SPACING_NS`]. The exact time is in the slice's arguments.
 //!
 //! An imported span keeps its duration and attributes. A thread's slices must nest, so a span that outlasts the
 //! enclosing one becomes a short slice plus an asynchronous slice of its full duration.
@@ -23,12 +23,12 @@ use crate::lines::{Line, Lines};
 use crate::spans;
 
 /// The maximum slice duration for an instantaneous event, in ns.
-const LONGEST: u64 = 100_000;
+const MAX_INSTANT_SLICE_NS: u64 = 100_000;
 /// The spacing of simultaneous slices, in ns. Large enough to survive a viewer's rounding.
-const APART: u64 = 10;
-/// A span that overruns the enclosing one by at most this many ns is trimmed to fit, since [`APART`] may have delayed
+const SLICE_SPACING_NS: u64 = 10;
+/// A span that overruns the enclosing one by at most this many ns is trimmed to fit, since [`SLICE_SPACING_NS`] may have delayed
 /// its start.
-const SLACK: u64 = 1_000;
+const MAX_OVERRUN_NS: u64 = 1_000;
 
 /// The trace events written so far, one per line. As text, they take a tenth of the memory of JSON values.
 struct Entries(String);
@@ -62,7 +62,7 @@ pub(super) fn write(session: &dyn Session, until: Ns) -> String {
         let Some(at) = start(id) else { continue };
         let next = start(EventId { index: id.index + 1, ..id }).unwrap_or(u64::MAX);
         // Perfetto drops a slice that overlaps the one before it, even by a rounding error.
-        let short = (next - at).saturating_sub(APART / 2).min(LONGEST);
+        let short = (next - at).saturating_sub(SLICE_SPACING_NS / 2).min(MAX_INSTANT_SLICE_NS);
         let (tid, lasted) = (thread(id.node), session.lasted(id).map(|lasted| lasted.0));
         let (length, is_whole) = nest(&mut open[tid - 1], at, lasted, short);
         let slice = slice(session, (id, event), tid, (at, length));
@@ -91,7 +91,7 @@ fn nest(open: &mut Vec<u64>, at: u64, lasted: Option<u64>, short: u64) -> (u64, 
     while open.pop_if(|end| *end <= at).is_some() {}
     // End slightly before the enclosing slice, so that a viewer's rounding cannot break the nesting.
     let room = open.last().map_or(u64::MAX, |end| (end - at).saturating_sub(2));
-    let whole = lasted.filter(|&lasted| lasted <= room.saturating_add(SLACK));
+    let whole = lasted.filter(|&lasted| lasted <= room.saturating_add(MAX_OVERRUN_NS));
     let length = whole.unwrap_or(short).min(room);
     open.push(at.saturating_add(length));
     (length, whole.is_some())
@@ -109,7 +109,7 @@ fn starts(session: &dyn Session, until: Ns) -> Vec<Vec<u64>> {
         };
         let senders = trace.received_at(id).filter_map(|message| start(trace.sender(message)?));
         let before = senders.chain(starts[lane].last().copied()).max();
-        let free = before.map_or(0, |before| before.saturating_add(APART));
+        let free = before.map_or(0, |before| before.saturating_add(SLICE_SPACING_NS));
         starts[lane].push(event.at().0.max(free));
     }
     starts

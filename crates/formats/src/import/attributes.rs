@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 /// Values are truncated to this many bytes.
-const LONGEST: usize = 2_000;
+const MAX_VALUE_BYTES: usize = 2_000;
 
 pub(super) fn push(lines: &mut String, key: &str, value: &str) {
     let (key, value) = (key.trim(), value.trim());
@@ -14,7 +14,8 @@ pub(super) fn push(lines: &mut String, key: &str, value: &str) {
         lines.push('\n');
     }
     let line = |text: &str| text.replace(['\n', '\r'], " ");
-    let end = (0..=value.len().min(LONGEST)).rev().find(|&end| value.is_char_boundary(end)).unwrap_or(0);
+    let end =
+        (0..=value.len().min(MAX_VALUE_BYTES)).rev().find(|&end| value.is_char_boundary(end)).unwrap_or(0);
     lines.push_str(&crate::text::one_line(key));
     lines.push('=');
     lines.push_str(&line(&value[..end]));

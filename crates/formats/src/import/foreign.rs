@@ -29,7 +29,7 @@ pub fn foreign(text: &str) -> Option<String> {
             "Computing initial states",
         ]) =>
         {
-            return Some(tlc(text));
+            return Some(explain_missing_tlc_trace(text));
         }
         () if first == "+++" => {
             "this is a lab: `lightcone lab check` checks it, and the page of labs opens it"
@@ -87,7 +87,7 @@ pub(super) fn is_scenario(head: &str) -> bool {
 }
 
 /// Explains why TLC's output contains no trace.
-fn tlc(text: &str) -> String {
+fn explain_missing_tlc_trace(text: &str) -> String {
     let error = text.lines().find_map(|line| line.strip_prefix("Error: "));
     match error {
         _ if text.contains("No error has been found") => {

@@ -58,7 +58,7 @@ pub(super) async fn read(
             meta.and_then(about).into_iter().chain(looping).reduce(|one, other| format!("{one} {other}"));
         Behaviour { states, about, back_to }
     } else {
-        dumped(text).ok_or_else(|| json.expected("an object with a list `states`"))?
+        parse_tlc_dump(text).ok_or_else(|| json.expected("an object with a list `states`"))?
     };
     trace(behaviour, contradictions, pause).await
 }
@@ -110,7 +110,7 @@ pub(super) fn is_list_of_states(text: &str) -> bool {
 }
 
 /// The states that TLC writes with `-dumpTrace json`. A state is `[number, variables]`, an action `[state, {name}, state]`.
-fn dumped(text: &str) -> Option<Behaviour> {
+fn parse_tlc_dump(text: &str) -> Option<Behaviour> {
     let whole: Value = serde_json::from_str(text).ok()?;
     let list = |name: &str| whole.get("counterexample").unwrap_or(&whole)[name].as_array();
     let actions = list("action").into_iter().flatten();

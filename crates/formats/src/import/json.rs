@@ -6,7 +6,7 @@ use serde::de::{DeserializeOwned, IgnoredAny};
 use super::{BadTrace, ExternalTrace, not_json};
 
 /// The number of bytes to parse between pauses.
-const PORTION: usize = 1 << 16;
+const BYTES_BETWEEN_PAUSES: usize = 1 << 16;
 
 /// The maximum number of truncated records, since finding each may scan the rest of the file.
 const MAX_CUTS: u32 = 100;
@@ -192,7 +192,7 @@ impl<'a> Json<'a> {
             return Ok(false);
         }
         while !self.ends(b']') {
-            if self.at - self.paused >= PORTION {
+            if self.at - self.paused >= BYTES_BETWEEN_PAUSES {
                 self.paused = self.at;
                 pause().await;
             }

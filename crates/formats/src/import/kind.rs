@@ -22,10 +22,10 @@ pub enum Kind {
 }
 
 /// The number of leading bytes searched first. Enough to identify most files.
-const HEAD: usize = 1 << 16;
+const HEAD_BYTES: usize = 1 << 16;
 
 pub(super) fn head(text: &str) -> &str {
-    let end = (0..=HEAD.min(text.len())).rev().find(|&end| text.is_char_boundary(end));
+    let end = (0..=HEAD_BYTES.min(text.len())).rev().find(|&end| text.is_char_boundary(end));
     &text[..end.unwrap_or(0)]
 }
 
@@ -46,7 +46,10 @@ impl Kind {
             }
             let has_clocks = || pattern::of_json_line(head).map(|_| Kind::ShiViz);
             let has_states = || itf::is_list_of_states(text).then_some(Kind::Itf);
-            return json(head).or_else(|| later(&text[head.len()..])).or_else(has_clocks).or_else(has_states);
+            return detect_json_kind(head)
+                .or_else(|| detect_kind_in_rest(&text[head.len()..]))
+                .or_else(has_clocks)
+                .or_else(has_states);
         }
         let has_parser = head.contains("(?<host>") && head.contains("(?<clock>");
         let has_clock = || head.match_indices('{').any(|(at, _)| is_clock(&head[at + 1..]));
@@ -92,11 +95,11 @@ fn is_clock(object: &str) -> bool {
 }
 
 pub(super) fn has_key(text: &str, key: &str) -> bool {
-    values(text, key).next().is_some()
+    texts_after_key(text, key).next().is_some()
 }
 
 /// The text after each occurrence of a key and its colon.
-fn values<'a>(text: &'a str, key: &'a str) -> impl Iterator<Item = &'a str> {
+fn texts_after_key<'a>(text: &'a str, key: &'a str) -> impl Iterator<Item = &'a str> {
     let found = text.match_indices(key).filter(|(at, _)| text[..*at].ends_with('"'));
     found.filter_map(|(at, _)| {
         Some(text[at + key.len()..].strip_prefix('"')?.trim_start().strip_prefix(':')?.trim_start())
@@ -105,7 +108,7 @@ fn values<'a>(text: &'a str, key: &'a str) -> impl Iterator<Item = &'a str> {
 
 /// Whether the JSON is a history of client operations. Checked first, since its values and errors may contain any key.
 fn is_history(head: &str) -> bool {
-    has_key(head, "process") && values(head, "type").any(|value| value.starts_with("\"invoke\""))
+    has_key(head, "process") && texts_after_key(head, "type").any(|value| value.starts_with("\"invoke\""))
 }
 
 /// Whether the text contains OpenTelemetry spans. Other formats also use the key `batches`, so it counts only together
@@ -120,11 +123,12 @@ fn has_spans(text: &str) -> bool {
         || otlp::node::is_node(text)
 }
 
-fn json(head: &str) -> Option<Kind> {
+fn detect_json_kind(head: &str) -> Option<Kind> {
     let has = |key: &str| has_key(head, key);
     // Nested payloads, tags and arguments may contain any key, so keys near the start of the file are the most reliable
     // sign of its format.
-    let begins_with = |key: &str| values(head, key).next().is_some_and(|rest| head.len() - rest.len() < 100);
+    let begins_with =
+        |key: &str| texts_after_key(head, key).next().is_some_and(|rest| head.len() - rest.len() < 100);
     let is_list = head.starts_with('[');
     // TLC's `-dumpTrace json`.
     let is_dump =
@@ -152,7 +156,7 @@ fn json(head: &str) -> Option<Kind> {
 }
 
 /// Detects the format from the rest of the file, since long metrics or metadata may come first.
-fn later(text: &str) -> Option<Kind> {
+fn detect_kind_in_rest(text: &str) -> Option<Kind> {
     match () {
         () if text.is_empty() => None,
         () if has_spans(text) => Some(Kind::Otlp),

@@ -15,8 +15,8 @@ pub(super) enum Contradictions {
 }
 
 /// The number of rounds of dropping events before giving up.
-const ROUNDS: usize = 50;
-const NAMED: usize = 10;
+const MAX_DROP_ROUNDS: usize = 50;
+const MAX_LISTED_LINES: usize = 10;
 
 impl Contradictions {
     pub async fn trace(
@@ -29,7 +29,7 @@ impl Contradictions {
             return ExternalTrace::of_clocks(lanes, events, pause).await;
         }
         let mut out = BTreeSet::new();
-        for _ in 0..ROUNDS {
+        for _ in 0..MAX_DROP_ROUNDS {
             let conflicts =
                 match ExternalTrace::build(lanes.names.clone(), events.clone(), Search::All, pause).await {
                     Ok(mut trace) => {
@@ -69,8 +69,8 @@ fn worst(conflicts: &[Conflict], events: usize) -> BTreeSet<u32> {
 }
 
 fn left_out(lines: &BTreeSet<u32>) -> Option<String> {
-    let named: Vec<String> = lines.iter().take(NAMED).map(u32::to_string).collect();
-    let others = lines.len().saturating_sub(NAMED);
+    let named: Vec<String> = lines.iter().take(MAX_LISTED_LINES).map(u32::to_string).collect();
+    let others = lines.len().saturating_sub(MAX_LISTED_LINES);
     let more = if others > 0 { format!(" and {others} more") } else { String::new() };
     match lines.len() {
         0 => None,

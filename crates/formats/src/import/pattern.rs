@@ -86,13 +86,13 @@ pub(super) fn regex(pattern: &str) -> Result<Regex, BadTrace> {
                     (rest, can_repeat) = (&rest[length..], true);
                     continue;
                 }
-                if let Some(class) = escaped.and_then(|escaped| ascii(escaped, in_class)) {
+                if let Some(class) = escaped.and_then(|escaped| ascii_class_for(escaped, in_class)) {
                     out.push_str(&class);
                     (rest, can_repeat) = (&rest[length..], true);
                     continue;
                 }
             }
-            '{' if !in_class => match repetition(rest).filter(|_| can_repeat) {
+            '{' if !in_class => match repetition_length(rest).filter(|_| can_repeat) {
                 Some(whole) => length = whole,
                 None => out.push('\\'),
             },
@@ -117,7 +117,7 @@ pub(super) fn regex(pattern: &str) -> Result<Regex, BadTrace> {
 }
 
 /// Returns the ASCII-only equivalent of `\w`, `\d`, `\s`, their negations, or `\b`.
-fn ascii(escaped: char, in_class: bool) -> Option<String> {
+fn ascii_class_for(escaped: char, in_class: bool) -> Option<String> {
     let all = match escaped.to_ascii_lowercase() {
         'w' => "0-9A-Za-z_",
         'd' => "0-9",
@@ -129,7 +129,7 @@ fn ascii(escaped: char, in_class: bool) -> Option<String> {
 }
 
 /// The length of `{3}`, `{1,3}` or `{2,}` at the beginning of a text.
-fn repetition(text: &str) -> Option<usize> {
+fn repetition_length(text: &str) -> Option<usize> {
     let (inside, _) = text.strip_prefix('{')?.split_once('}')?;
     let (least, most) = inside.split_once(',').unwrap_or((inside, ""));
     let is_number = |text: &str| text.bytes().all(|digit| digit.is_ascii_digit());

@@ -16,7 +16,7 @@ use super::pattern::{DELIMITER, KNOWN, of_json_line, regex};
 use super::{BadTrace, Event, ExternalTrace, Lanes, foreign};
 
 /// The number of lines sampled to guess the expression. An event takes one or two.
-const SAMPLE: usize = 400;
+const SAMPLE_LINES: usize = 400;
 
 #[derive(Clone, Debug)]
 pub struct Parser {
@@ -44,7 +44,7 @@ impl Parser {
 
     /// Uses the expressions at the top of the log, or guesses if there are none.
     pub fn found(text: &str) -> Result<Parser, BadTrace> {
-        let (own, log, _) = head(text)?;
+        let (own, log, _) = split_header(text)?;
         own.map_or_else(|| guess(log), Ok)
     }
 
@@ -54,14 +54,14 @@ impl Parser {
 }
 
 pub fn unread(line: &str) -> &'static str {
-    match clocks(line) {
+    match count_clocks(line) {
         1.. => "there is a clock, but the expression does not match here",
         0 if line.contains('{') => "what is in braces is no vector clock",
         0 => "there is no vector clock",
     }
 }
 
-fn clocks(text: &str) -> usize {
+fn count_clocks(text: &str) -> usize {
     // Clocks contain no nested braces, so a clock's `}` comes before the next `{`.
     let objects =
         text.split('{').skip(1).filter_map(|object| Some(format!("{{{}}}", object.split_once('}')?.0)));
@@ -94,7 +94,7 @@ pub(super) struct Pieces {
 }
 
 /// The maximum length of an event in bytes. At least this much text is held back for the next chunk.
-const LONGEST: usize = 1 << 16;
+const MAX_EVENT_BYTES: usize = 1 << 16;
 
 impl Pieces {
     pub fn new(parser: Option<Parser>) -> Pieces {
@@ -111,7 +111,9 @@ impl Pieces {
     pub fn push(&mut self, piece: &str) -> Result<(), BadTrace> {
         self.rest.push_str(piece);
         // Batch small chunks, since each pass rescans the text that was held back.
-        let Some(until) = self.rest.len().checked_sub(LONGEST).filter(|&until| until >= LONGEST) else {
+        let Some(until) =
+            self.rest.len().checked_sub(MAX_EVENT_BYTES).filter(|&until| until >= MAX_EVENT_BYTES)
+        else {
             return Ok(());
         };
         let from = std::mem::replace(&mut self.unbroken, until);
@@ -126,7 +128,7 @@ impl Pieces {
     ) -> Result<Vec<Recorded>, BadTrace> {
         let first = self.line;
         let text = self.rest.trim_end();
-        let last_line = self.line + breaks(text);
+        let last_line = self.line + count_newlines(text);
         let is_open =
             text.rsplit('\n').next().and_then(|line| line.rfind('{').map(|at| !line[at..].contains('}')));
         self.take(self.rest.len())?;
@@ -157,7 +159,7 @@ impl Pieces {
         self.unbroken = 0;
         if self.line == 1 {
             self.foreign = foreign(&text);
-            let (own, log, line) = head(&text)?;
+            let (own, log, line) = split_header(&text)?;
             (from, self.line) = (text.len() - log.len(), line);
             parser = parser.or(own);
         }
@@ -168,7 +170,7 @@ impl Pieces {
             let Some(part) = self.executions.last_mut() else { break };
             from = part.take(&text[..end], &parser.event, (from, end.min(until)), &mut self.line)?;
             let Some(next) = next else { break };
-            self.line += breaks(&text[from..next.to]);
+            self.line += count_newlines(&text[from..next.to]);
             from = next.to;
             self.executions.push(Part { name: next.name, ..Part::default() });
         }
@@ -252,7 +254,7 @@ impl Part {
                 let lane = self.lanes.place(host);
                 self.events.push((Event { lane, label: event.to_owned(), at, line: *line }, clock));
             }
-            *line += breaks(&text[begin..whole.end()]);
+            *line += count_newlines(&text[begin..whole.end()]);
             self.last_line = *line - u32::from(whole.as_str().ends_with('\n'));
             from = whole.end();
         }
@@ -267,7 +269,7 @@ impl Part {
             .zip(text.split('\n'))
             .filter(|&(number, line)| number != last_line && !line.trim().is_empty());
         self.unread.extend(lines.map(|(line, _)| line));
-        *line += breaks(text);
+        *line += count_newlines(text);
     }
 }
 
@@ -329,7 +331,7 @@ impl serde::de::Visitor<'_> for Place<'_> {
 }
 
 /// Splits off the header. Returns its parser if there is one, the remaining log, and that log's first line number.
-fn head(text: &str) -> Result<(Option<Parser>, &str, u32), BadTrace> {
+fn split_header(text: &str) -> Result<(Option<Parser>, &str, u32), BadTrace> {
     let (event, rest) = text.split_once('\n').unwrap_or((text, ""));
     if !["(?<host>", "(?<clock>", "(?<event>"].iter().all(|group| event.contains(group)) {
         return Ok((None, text, 1));
@@ -353,9 +355,9 @@ type Rank = (usize, usize, Reverse<usize>);
 /// Picks the expression that finds the most clocks at the start of the log. Ties go to fewer unread lines, then to more
 /// named groups.
 fn guess(log: &str) -> Result<Parser, BadTrace> {
-    let end = log.match_indices('\n').nth(SAMPLE - 1).map_or(log.len(), |(end, _)| end);
+    let end = log.match_indices('\n').nth(SAMPLE_LINES - 1).map_or(log.len(), |(end, _)| end);
     let sample = &log[..end];
-    let all = clocks(sample);
+    let all = count_clocks(sample);
     let of_json = of_json_line(sample);
     let mut best: Option<(Rank, &str, Regex)> = None;
     for text in of_json.as_deref().into_iter().chain(KNOWN.map(|(_, text)| text)) {
@@ -379,6 +381,6 @@ fn guess(log: &str) -> Result<Parser, BadTrace> {
     Ok(Parser { text: text.to_owned(), event, delimiter, is_guessed: true })
 }
 
-fn breaks(text: &str) -> u32 {
+fn count_newlines(text: &str) -> u32 {
     text.bytes().filter(|&byte| byte == b'\n').count() as u32
 }

@@ -15,7 +15,7 @@ use super::states::{Behaviour, State, trace};
 use super::{BadTrace, Recorded, tla};
 
 /// TLC prints this before an initial state that violates a property. That state has no header line.
-const INITIAL: &str = " is violated by the initial state:";
+const INITIAL_VIOLATION_MARKER: &str = " is violated by the initial state:";
 
 /// Returns the action name if the line is a state header.
 pub(super) fn head(line: &str) -> Option<&str> {
@@ -30,7 +30,7 @@ pub(super) fn head(line: &str) -> Option<&str> {
 pub(super) fn has_state(text: &str) -> bool {
     let mut states = text.match_indices("State ").filter(|(at, _)| text[..*at].ends_with('\n') || *at == 0);
     let is_head = |(at, _): (usize, &str)| head(text[at..].lines().next().unwrap_or_default()).is_some();
-    states.any(is_head) || text.contains("@!@!@STARTMSG 2217:") || text.contains(INITIAL)
+    states.any(is_head) || text.contains("@!@!@STARTMSG 2217:") || text.contains(INITIAL_VIOLATION_MARKER)
 }
 
 #[derive(Default)]
@@ -81,7 +81,7 @@ impl Output {
             if self.next.behaviour.about.is_none() && !is_heading {
                 self.next.behaviour.about = Some(error.trim().trim_end_matches(':').to_owned());
             }
-            if error.contains(INITIAL) {
+            if error.contains(INITIAL_VIOLATION_MARKER) {
                 self.begin_state("Initial predicate", number, true);
             }
         } else if let Some(state) = label.strip_prefix("Back to state") {

@@ -58,7 +58,7 @@ struct Endpoint {
 }
 
 /// Client ports from this number up are chosen per connection, so they do not identify a process.
-const EPHEMERAL: u16 = 32_768;
+const MIN_EPHEMERAL_PORT: u16 = 32_768;
 
 impl Endpoint {
     fn name(&self) -> Option<&str> {
@@ -71,7 +71,11 @@ impl Endpoint {
 
     fn parts(&self, is_server: bool) -> Vec<String> {
         let address = if self.ipv4.is_empty() { &self.ipv6 } else { &self.ipv4 };
-        let port = self.port.parse::<u16>().ok().filter(|&port| port > 0 && (is_server || port < EPHEMERAL));
+        let port = self
+            .port
+            .parse::<u16>()
+            .ok()
+            .filter(|&port| port > 0 && (is_server || port < MIN_EPHEMERAL_PORT));
         let port = port.map(|port| format!(":{port}")).unwrap_or_default();
         vec![self.name().unwrap_or(UNKNOWN).to_owned(), address.clone(), port]
     }
@@ -106,7 +110,7 @@ pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<ExternalT
             Entry::Trace(spans) => spans,
             Entry::Span(span) => vec![*span],
         };
-        all.iter().for_each(|span| take(span, line, &mut processes, &mut spans));
+        all.iter().for_each(|span| push_span_halves(span, line, &mut processes, &mut spans));
         Ok(())
     };
     while !json.is_over() {
@@ -191,7 +195,7 @@ impl ZipkinSpan {
     }
 }
 
-fn take(span: &ZipkinSpan, line: u32, processes: &mut Processes, spans: &mut Vec<Span>) {
+fn push_span_halves(span: &ZipkinSpan, line: u32, processes: &mut Processes, spans: &mut Vec<Span>) {
     // An `error` tag means failure, whatever its value.
     let failed =
         span.tags.contains_key("error") || span.binary_annotations.iter().any(|tag| tag.key == "error");

@@ -22,7 +22,7 @@ pub(super) struct Columns {
 }
 
 /// The width of the description column. Longer text overflows.
-const WHAT: usize = 44;
+const DESCRIPTION_WIDTH_CHARS: usize = 44;
 
 impl Columns {
     pub(super) fn of(session: &dyn Session, until: Ns) -> Columns {
@@ -92,7 +92,11 @@ impl Columns {
             format!("{:>1$}", at.0 / STEP.0, self.seconds)
         };
         let what = if self.is_sketch { &what.replace('\n', " ↵ ") } else { what };
-        let row = format!("{when}  {:<1$}  {what:<WHAT$}  {why}", self.hosts.name(node), self.node);
+        let row = format!(
+            "{when}  {:<1$}  {what:<DESCRIPTION_WIDTH_CHARS$}  {why}",
+            self.hosts.name(node),
+            self.node
+        );
         writeln!(to, "{}", row.trim_end())
     }
 }

@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-fn comment(text: &str) -> Option<usize> {
+fn leading_comment_length(text: &str) -> Option<usize> {
     match text.as_bytes() {
         [b'/', b'/', ..] | [b'#', ..] => Some(text.find(['\n', '\r']).unwrap_or(text.len())),
         [b'/', b'*', ..] => Some(text[2..].find("*/").map_or(text.len(), |end| end + 4)),
@@ -18,7 +18,7 @@ pub(super) fn blanked(text: &str) -> Cow<'_, str> {
             b'\\' if is_quoted => at += 1,
             b'"' => is_quoted = !is_quoted,
             b'/' | b'#' if !is_quoted => {
-                if let Some(length) = comment(&text[at..]) {
+                if let Some(length) = leading_comment_length(&text[at..]) {
                     plain.push_str(&text[copied..at]);
                     copied = at + length;
                     plain.extend(text[at..copied].bytes().map(|byte| if byte == b'\n' { '\n' } else { ' ' }));
@@ -36,7 +36,7 @@ pub(super) fn blanked(text: &str) -> Cow<'_, str> {
 pub fn is_commented_scenario(text: &str) -> bool {
     let start = text.trim_start_matches('\u{feff}').trim_start();
     let mut rest = start;
-    while let Some(length) = comment(rest) {
+    while let Some(length) = leading_comment_length(rest) {
         rest = rest[length..].trim_start();
     }
     let has = |key: &str| rest.contains(key);

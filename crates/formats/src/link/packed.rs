@@ -8,11 +8,15 @@ use miniz_oxide::inflate::{TINFLStatus, decompress_to_vec_with_limit};
 use super::{BadLink, Document, MAX_UNPACKED, MOVES_VERSION, file, version_of};
 
 /// The compression level, from 0 to 10.
-const EFFORT: u8 = 9;
+const COMPRESSION_LEVEL: u8 = 9;
 
 pub(super) fn write(document: &Document) -> String {
     let file = file::write(document, false);
-    format!("{}~{}", version_of(document), URL_SAFE_NO_PAD.encode(compress_to_vec(file.as_bytes(), EFFORT)))
+    format!(
+        "{}~{}",
+        version_of(document),
+        URL_SAFE_NO_PAD.encode(compress_to_vec(file.as_bytes(), COMPRESSION_LEVEL))
+    )
 }
 
 /// Splits a packed link into version and content. `None` unless it starts with a number and `~`.

@@ -11,8 +11,8 @@ use super::{BadLink, Document, MOVES_VERSION, Names, is_quiet, moves, quiet, ver
 use crate::checksum::Seal;
 use crate::text::{decode, exact_time, excerpt, push_encoded};
 
-const PARAM: &str = "p.";
-const VIEW: &str = "view.";
+const PARAM_PREFIX: &str = "p.";
+const VIEW_PREFIX: &str = "view.";
 
 /// Writes a readable link, or `None` for an unknown protocol. Differences that a link cannot express are lost, so the
 /// caller must check the round trip.
@@ -30,7 +30,7 @@ pub(super) fn write(document: &Document, names: &dyn Names) -> Option<String> {
         exact_time(scenario.until)
     });
     for (name, value) in scenario.params.iter().filter(|(name, _)| *name != MOVES) {
-        link.pair_unless(usual.params.get(name) == Some(value), &format!("{PARAM}{name}"), || {
+        link.pair_unless(usual.params.get(name) == Some(value), &format!("{PARAM_PREFIX}{name}"), || {
             param_text(value)
         });
     }
@@ -38,7 +38,7 @@ pub(super) fn write(document: &Document, names: &dyn Names) -> Option<String> {
         link.pair("t", &moment_text(playhead));
     }
     for (name, value) in &document.view {
-        link.pair(&format!("{VIEW}{name}"), &json_text(value, is_json));
+        link.pair(&format!("{VIEW_PREFIX}{name}"), &json_text(value, is_json));
     }
     if document.quiz {
         link.flag("quiz");
@@ -102,7 +102,7 @@ pub(super) fn read(fragment: &str, names: &dyn Names) -> Result<Document, BadLin
 
     let mut seal = SealParts::default();
     for (key, value) in pairs {
-        set(&mut document, &mut seal, &key, value)?;
+        apply_link_pair(&mut document, &mut seal, &key, value)?;
     }
     names.fit(&mut document.scenario);
     if is_tidy {
@@ -127,8 +127,9 @@ fn take_moves(
     let Some(place) = pairs.iter().position(is_text) else { return Ok(None) };
     let (_, text) = pairs.remove(place);
 
-    let is_setting =
-        |key: &str| key.starts_with(PARAM) || ["nodes", "seed", "until", "quiet", "tidy"].contains(&key);
+    let is_setting = |key: &str| {
+        key.starts_with(PARAM_PREFIX) || ["nodes", "seed", "until", "quiet", "tidy"].contains(&key)
+    };
     match pairs.iter().find(|(key, _)| is_setting(key)) {
         Some((key, _)) => Err(BadLink::Damaged(format!(
             "`{}` does not go with moves: their first line has the settings",
@@ -164,13 +165,13 @@ fn value_of<'a>(pairs: &'a [(String, String)], wanted: &str) -> Option<&'a str> 
 
 fn server_count(text: &str) -> Result<u16, BadLink> {
     let count = text.parse().ok().filter(|count| (1..=MAX_SERVERS).contains(count));
-    count.ok_or_else(|| bad("nodes", text, &format!("a whole number from 1 to {MAX_SERVERS}")))
+    count.ok_or_else(|| bad_value_error("nodes", text, &format!("a whole number from 1 to {MAX_SERVERS}")))
 }
 
 fn check_version(text: &str) -> Result<(), BadLink> {
     let digits = !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
     match text.parse::<u64>().unwrap_or(if digits { u64::MAX } else { 0 }) {
-        0 => Err(bad("v", text, "a format's version, such as 1")),
+        0 => Err(bad_value_error("v", text, "a format's version, such as 1")),
         version if version > u64::from(MOVES_VERSION) => Err(BadLink::Newer(version)),
         _ => Ok(()),
     }
@@ -195,27 +196,36 @@ impl SealParts {
     }
 }
 
-fn set(document: &mut Document, seal: &mut SealParts, key: &str, value: String) -> Result<(), BadLink> {
+fn apply_link_pair(
+    document: &mut Document,
+    seal: &mut SealParts,
+    key: &str,
+    value: String,
+) -> Result<(), BadLink> {
     let scenario = &mut document.scenario;
-    if let Some(name) = key.strip_prefix(PARAM) {
+    if let Some(name) = key.strip_prefix(PARAM_PREFIX) {
         scenario.params.insert(name.to_owned(), param_value(value));
         return Ok(());
     }
-    if let Some(name) = key.strip_prefix(VIEW) {
+    if let Some(name) = key.strip_prefix(VIEW_PREFIX) {
         document.view.insert(name.to_owned(), json_value(value));
         return Ok(());
     }
     match key {
-        "seed" => scenario.seed = value.parse().map_err(|_| bad(key, &value, "a whole number below 2^64"))?,
+        "seed" => {
+            scenario.seed =
+                value.parse().map_err(|_| bad_value_error(key, &value, "a whole number below 2^64"))?
+        }
         "until" => {
-            scenario.until = value.parse::<Ns>().map_err(|_| bad(key, &value, "a time, such as 20s"))?
+            scenario.until =
+                value.parse::<Ns>().map_err(|_| bad_value_error(key, &value, "a time, such as 20s"))?
         }
         "t" => document.playhead = Some(moment(key, &value)?),
         "quiz" if value.is_empty() => document.quiz = true,
         "quiet" if value.is_empty() => *scenario = quiet(scenario.clone()),
         "tidy" if value.is_empty() => {}
         "quiz" | "quiet" | "tidy" => {
-            return Err(bad(key, &value, &format!("allowed: write `{key}` without a value")));
+            return Err(bad_value_error(key, &value, &format!("allowed: write `{key}` without a value")));
         }
         // Already handled in `read`.
         "v" | "nodes" => {}
@@ -237,7 +247,7 @@ fn moment(key: &str, value: &str) -> Result<Key, BadLink> {
     value
         .parse::<Key>()
         .or_else(|_| value.parse().map(Key::end_of))
-        .map_err(|_| bad(key, value, "a moment, such as 2.31s"))
+        .map_err(|_| bad_value_error(key, value, "a moment, such as 2.31s"))
 }
 
 fn moment_text(key: Key) -> String {
@@ -280,6 +290,6 @@ fn damaged(part: &str) -> BadLink {
     BadLink::Damaged(format!("`{}` is no properly encoded part of a link", excerpt(part)))
 }
 
-fn bad(key: &str, value: &str, wanted: &str) -> BadLink {
+fn bad_value_error(key: &str, value: &str, wanted: &str) -> BadLink {
     BadLink::Damaged(format!("`{key}={}` is not {wanted}", excerpt(value)))
 }

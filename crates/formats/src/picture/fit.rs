@@ -15,9 +15,9 @@ const FRAMED_PX: f64 = 1_200.0;
 /// When time runs downwards, the time axis is stretched to at most this length.
 const DOWN_PX: f64 = 800.0;
 /// The maximum factor by which the natural zoom is reduced, so that labels stay legible.
-const NEARER: f64 = 6.0;
+const MAX_ZOOM_REDUCTION: f64 = 6.0;
 /// The maximum factor by which a picture is shrunk to fit.
-const SMALLER: f64 = 12.0;
+const MAX_SHRINK_FACTOR: f64 = 12.0;
 /// The margin at both ends of the selected time range.
 const MARGIN_PX: f64 = 14.0;
 /// Subtracted from the height that lanes may fill. A scene's height is rounded up, so an exact fit could otherwise come
@@ -37,7 +37,7 @@ pub(super) fn natural(session: &dyn Session, mut view: View, width: Option<f64>,
         _ if view.overview => Layout::fitting_zoom(session, along_px),
         Some(_) if view.scale == TimeScale::True => Layout::fitting_zoom(session, along_px),
         Some(_) => Layout::fitted_zoom(session, &view, space),
-        None => Layout::fitted_zoom(session, &view, space).max(natural / NEARER),
+        None => Layout::fitted_zoom(session, &view, space).max(natural / MAX_ZOOM_REDUCTION),
     };
     if !view.overview {
         // A vertical diagram need not fill a page, so stretch it less.
@@ -98,17 +98,24 @@ pub(super) fn within(
         // Allow for rounding error in an exact fit.
         self::scale(extent(&layout, part(&layout, span)), room) <= scale * 1.000_1
     };
-    let nearest = natural / NEARER;
-    let scale = if fits(1.0, nearest) { 1.0 } else { between((SMALLER, 1.0), |scale| fits(scale, nearest)) };
-    let px_per_s =
-        if fits(scale, natural) { natural } else { between((nearest, natural), |zoom| fits(scale, zoom)) };
+    let nearest = natural / MAX_ZOOM_REDUCTION;
+    let scale = if fits(1.0, nearest) {
+        1.0
+    } else {
+        bisect_geometrically((MAX_SHRINK_FACTOR, 1.0), |scale| fits(scale, nearest))
+    };
+    let px_per_s = if fits(scale, natural) {
+        natural
+    } else {
+        bisect_geometrically((nearest, natural), |zoom| fits(scale, zoom))
+    };
     let space = space(scale, px_per_s);
     let stretch = if span == (None, None) { Layout::stretch(session, view, space) } else { 1.0 };
     known.again(session, &View { stretch, ..view.clone() }, space)
 }
 
 /// Bisects geometrically between `good` and `bad`. Returns the value closest to `bad` that fits.
-fn between((mut good, mut bad): (f64, f64), fits: impl Fn(f64) -> bool) -> f64 {
+fn bisect_geometrically((mut good, mut bad): (f64, f64), fits: impl Fn(f64) -> bool) -> f64 {
     for _ in 0..7 {
         let middle = (good * bad).sqrt();
         if fits(middle) { good = middle } else { bad = middle }

@@ -17,7 +17,7 @@ use super::views::Pen;
 use super::{Picture, PictureLayout, Screen, Size, fit};
 
 /// The height of the line that says what a slide leaves out, in em.
-const FOOT: f64 = 1.8;
+const FOOTER_HEIGHT_EM: f64 = 1.8;
 /// The maximum number of episodes that `end_of_slide` considers, counted from the slide's main episode.
 const MAX_EPISODES: usize = 16;
 
@@ -72,7 +72,7 @@ impl Screen {
             && session.trace().step(now).is_none()
         {
             telling.now = self.end_of_slide(session, story, telling).unwrap_or(now);
-            foot = later(story, telling.now, now);
+            foot = omitted_events_sentence(story, telling.now, now);
         }
         self.lay_by(session, |picture| picture.lay_story(session, story, &self.telling(telling), foot))
     }
@@ -142,7 +142,7 @@ impl PictureLayout {
 }
 
 /// A sentence that counts the episodes and faults between `shown` and `end`, if there are any.
-fn later(story: &Story, shown: Key, end: Key) -> Option<String> {
+fn omitted_events_sentence(story: &Story, shown: Key, end: Key) -> Option<String> {
     let counts = [
         (story.episodes(end).len() - story.episodes(shown).len(), "episode"),
         (story.faults(end).len() - story.faults(shown).len(), "fault event"),
@@ -188,7 +188,7 @@ impl Picture {
 }
 
 fn foot_px(text_px: f64) -> f64 {
-    (FOOT * text_px).ceil()
+    (FOOTER_HEIGHT_EM * text_px).ceil()
 }
 
 /// Makes a horizontal scene one line taller, and writes `text` there.

@@ -16,9 +16,9 @@ use super::{Deck, Role, SIZE};
 use crate::drawing::{Drawing, Form, Paint, Primitive, Rgb, Segment, Style, Text};
 
 /// Points per px. A page is 160 mm wide, as a Beamer frame in 16:9.
-const SCALE: f32 = 453.543 / SIZE.0 as f32;
-const PAGE: (f32, f32) = (SIZE.0 as f32 * SCALE, SIZE.1 as f32 * SCALE);
-const IDENTITY: SystemInfo<'_> =
+const POINTS_PER_PX: f32 = 453.543 / SIZE.0 as f32;
+const PAGE: (f32, f32) = (SIZE.0 as f32 * POINTS_PER_PX, SIZE.1 as f32 * POINTS_PER_PX);
+const IDENTITY_SYSTEM_INFO: SystemInfo<'_> =
     SystemInfo { registry: Str(b"Adobe"), ordering: Str(b"Identity"), supplement: 0 };
 
 struct Font<'a> {
@@ -55,7 +55,8 @@ impl Deck {
             pdf.stream(stream, &compress_to_vec_zlib(&content, 6)).filter(Filter::FlateDecode);
             let label = slide.text_boxes().into_iter().find(|text| text.role == Role::Link);
             let link = label.zip(slide.usable_link()).map(|(label, address)| {
-                let (id, [left, top, right, bottom]) = (next.bump(), label.room.map(|px| px as f32 * SCALE));
+                let (id, [left, top, right, bottom]) =
+                    (next.bump(), label.room.map(|px| px as f32 * POINTS_PER_PX));
                 let mut link = pdf.annotation(id);
                 link.subtype(AnnotationType::Link).rect(Rect::new(
                     left,
@@ -85,7 +86,7 @@ impl Deck {
     }
 }
 
-fn shares(colour: Rgb) -> [f32; 3] {
+fn rgb_fractions(colour: Rgb) -> [f32; 3] {
     colour.0.map(|part| f32::from(part) / 255.0)
 }
 
@@ -96,8 +97,10 @@ fn opacity_name([fill, stroke]: [u8; 2]) -> String {
 impl Resources<'_> {
     fn draw(&mut self, drawing: &Drawing) -> Vec<u8> {
         let mut content = Content::new();
-        content.transform([SCALE, 0.0, 0.0, -SCALE, 0.0, PAGE.1]).set_line_join(LineJoinStyle::RoundJoin);
-        let [red, green, blue] = shares(drawing.ground);
+        content
+            .transform([POINTS_PER_PX, 0.0, 0.0, -POINTS_PER_PX, 0.0, PAGE.1])
+            .set_line_join(LineJoinStyle::RoundJoin);
+        let [red, green, blue] = rgb_fractions(drawing.ground);
         content.set_fill_rgb(red, green, blue).rect(0.0, 0.0, SIZE.0 as f32, SIZE.1 as f32).fill_nonzero();
         for Primitive { form, style, .. } in &drawing.marks {
             content.save_state();
@@ -116,10 +119,10 @@ impl Resources<'_> {
         let opacities = [style.fill, style.stroke].map(percent);
         self.opacities.insert(opacities);
         content.set_parameters(Name(opacity_name(opacities).as_bytes()));
-        if let Some([red, green, blue]) = style.fill.map(|paint| shares(paint.colour)) {
+        if let Some([red, green, blue]) = style.fill.map(|paint| rgb_fractions(paint.colour)) {
             content.set_fill_rgb(red, green, blue);
         }
-        if let Some([red, green, blue]) = style.stroke.map(|paint| shares(paint.colour)) {
+        if let Some([red, green, blue]) = style.stroke.map(|paint| rgb_fractions(paint.colour)) {
             content.set_stroke_rgb(red, green, blue).set_line_width(style.width as f32);
             content.set_dash_pattern(style.dashes.iter().map(|&dash| dash as f32), 0.0);
             content.set_line_cap(if style.has_round_caps {
@@ -226,9 +229,12 @@ impl Font<'_> {
             .descendant_font(glyphs)
             .to_unicode(letters);
         let mut font = pdf.cid_font(glyphs);
-        font.subtype(CidFontType::Type2).base_font(name).system_info(IDENTITY).font_descriptor(descriptor);
+        font.subtype(CidFontType::Type2)
+            .base_font(name)
+            .system_info(IDENTITY_SYSTEM_INFO)
+            .font_descriptor(descriptor);
         font.cid_to_gid_map_stream(numbers);
-        let (mut widths, mut map) = (font.widths(), UnicodeCmap::new(Name(b"Letters"), IDENTITY));
+        let (mut widths, mut map) = (font.widths(), UnicodeCmap::new(Name(b"Letters"), IDENTITY_SYSTEM_INFO));
         for (&glyph, &letter) in &self.used {
             widths.consecutive(glyph, [self.advance(glyph)]);
             map.pair(glyph, letter);

@@ -46,7 +46,7 @@ enum Stimulus {
 }
 
 /// Each kind of stimulus, with the percentage of runs that may draw it.
-const STEPS: [(Stimulus, u64); 11] = [
+const STIMULUS_PERCENTAGES: [(Stimulus, u64); 11] = [
     (Stimulus::Call, 100),
     (Stimulus::Race, 50),
     (Stimulus::Burst, 45),
@@ -61,7 +61,7 @@ const STEPS: [(Stimulus, u64); 11] = [
 ];
 
 /// The kinds of faults that `Draft::add_cluster` draws from. A kind that is listed twice is twice as likely.
-const CLUSTER: [Kind; 10] = {
+const CLUSTER_FAULT_KINDS: [Kind; 10] = {
     use Kind::{Crash, CrashInside, Delay, Fire, Lose, Partition, Repeat};
     [Fire, Crash, Crash, CrashInside, Delay, Delay, Repeat, Repeat, Lose, Partition]
 };
@@ -154,7 +154,7 @@ impl Draft {
 
     fn take_steps(&mut self, dice: &mut Dice) {
         let mut steps = vec![Stimulus::Call; 2];
-        for (step, share) in STEPS {
+        for (step, share) in STIMULUS_PERCENTAGES {
             if dice.percent(share) {
                 steps.extend(vec![step; dice.one_of([1, 1, 2])]);
             }
@@ -385,7 +385,7 @@ impl Draft {
             self.mix.first_entry = self.mix.first_entry.min(self.scenario.next_entry().0);
         }
 
-        let kinds = CLUSTER.into_iter().filter(|kind| kind.needs().is_within(self.mix.hazards));
+        let kinds = CLUSTER_FAULT_KINDS.into_iter().filter(|kind| kind.needs().is_within(self.mix.hazards));
         self.mix.kinds = if is_torn { vec![Kind::CrashInside] } else { kinds.collect() };
         self.mix.is_clustered = true;
         for _ in 0..if is_torn { 1 } else { dice.between(1, 3) } {

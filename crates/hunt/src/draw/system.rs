@@ -71,12 +71,12 @@ pub(crate) fn system(hunt: &Hunt, seed: u64, is_first: bool, dice: &mut Dice) ->
 
 /// Returns the hunted scenario with a random size and random options, and its promises.
 pub(crate) fn configuration(hunt: &Hunt, dice: &mut Dice) -> (Scenario, Promises) {
-    let drawn = (0..20).find_map(|_| configured(hunt, dice));
+    let drawn = (0..20).find_map(|_| draw_configuration(hunt, dice));
     drawn.unwrap_or_else(|| (hunt.scenario.clone(), hunt.promises.clone()))
 }
 
 /// Returns `None` if the protocol rejects the drawn combination.
-fn configured(hunt: &Hunt, dice: &mut Dice) -> Option<(Scenario, Promises)> {
+fn draw_configuration(hunt: &Hunt, dice: &mut Dice) -> Option<(Scenario, Promises)> {
     let mut scenario = hunt.scenario.clone();
     if let Some(&nodes) =
         dice.pick(hunt.promises.sizes).filter(|&&nodes| !hunt.fixed.nodes && nodes != scenario.nodes)

@@ -15,7 +15,7 @@ use crate::script;
 use crate::trial::Trial;
 
 /// The number of messages or events on each side of a target's old time that are searched for its match.
-const NEAR: usize = 24;
+const MATCH_SEARCH_RADIUS: usize = 24;
 
 /// A fault's script entries, and a description of their original target.
 pub(super) struct Aim {
@@ -132,7 +132,10 @@ pub(super) fn aim_again(mut scenario: Scenario, session: &dyn Session, aims: &[A
 /// Finds the target nearest to `at` that matches `was`. Returns its number, and the time for an entry aimed at it.
 fn nearest(session: &dyn Session, action: &Action, at: Ns, was: &Description) -> Option<(u32, Ns)> {
     let trace = session.trace();
-    let around = |place: usize| (place.saturating_sub(NEAR) + 1..=place + NEAR).map(|number| number as u32);
+    let around = |place: usize| {
+        (place.saturating_sub(MATCH_SEARCH_RADIUS) + 1..=place + MATCH_SEARCH_RADIUS)
+            .map(|number| number as u32)
+    };
     let mut candidates: Vec<(u32, Ns, Target)> = match action.target() {
         Target::Message(MsgId { node, .. }) | Target::Copy(MsgId { node, .. }) => {
             let place = trace.lane(node)?.messages.partition_point(|message| message.sent.0 < at);

@@ -35,7 +35,7 @@ pub(super) enum Edit {
         gone: Vec<NodeId>,
         among: u16,
     },
-    /// Applies this item of [`SIMPLER`].
+    /// Applies this item of [`SIMPLIFICATIONS`].
     Simplify(usize),
     LimitGaps(Ns),
     ShortenGap {
@@ -52,7 +52,7 @@ pub(super) enum Edit {
     PinCalls,
 }
 
-const SIMPLER: [fn(&mut Scenario); 10] = [
+const SIMPLIFICATIONS: [fn(&mut Scenario); 10] = [
     |scenario| scenario.faults.clear(),
     |scenario| scenario.network.loss_ppm = 0,
     |scenario| scenario.network.duplicate_ppm = 0,
@@ -112,7 +112,7 @@ impl Pass {
             Pass::Gaps(least) => gaps::edits(scenario, fails, least),
             Pass::Network => {
                 let links = (0..scenario.network.links.len()).rev().map(Edit::RemoveLink);
-                (0..SIMPLER.len()).map(Edit::Simplify).chain(links).collect()
+                (0..SIMPLIFICATIONS.len()).map(Edit::Simplify).chain(links).collect()
             }
             Pass::Faults => chunks(script::faults(scenario).iter().map(script::ids))
                 .map(|ids| Edit::Remove(ids.concat()))
@@ -193,7 +193,7 @@ impl Edit {
                 pin_servers(&mut scenario, trial, *gone.first()?);
                 nodes::remove(&mut scenario, &gone)?;
             }
-            Edit::Simplify(place) => SIMPLER[place](&mut scenario),
+            Edit::Simplify(place) => SIMPLIFICATIONS[place](&mut scenario),
             Edit::LimitGaps(most) => gaps::limit(&mut scenario, fails, most),
             Edit::ShortenGap { gap, percent } => gaps::shorten(&mut scenario, fails, gap, percent)?,
             Edit::Calm(seed) => {

@@ -10,16 +10,16 @@ use super::size::ORDINARY_LATENCY;
 use crate::script;
 
 /// The length that remains of a gap that is shortened to 0 percent.
-const CLOSED: Ns = Ns::ms(20);
+const CLOSED_GAP_LENGTH: Ns = Ns::ms(20);
 
 /// Gaps that are not closed entirely shrink by multiples of this time, so that later faults keep their timing relative
 /// to typical heartbeats.
-const UNIT: Ns = Ns::ms(100);
+const GAP_SHRINK_STEP: Ns = Ns::ms(100);
 
 /// The percentages of a gap's length to try keeping, in order. From 6% on, each fraction is about the square root of
 /// the one before, which makes a binary search on a logarithmic scale. The shortest come first, because short runs are
 /// cheap.
-const SHARES: [u64; 7] = [0, 6, 25, 50, 71, 84, 92];
+const KEPT_GAP_PERCENTAGES: [u64; 7] = [0, 6, 25, 50, 71, 84, 92];
 
 #[derive(Clone, Copy)]
 struct Gap {
@@ -44,21 +44,23 @@ pub(super) fn edits(scenario: &Scenario, fails: Ns, least: Ns) -> Vec<Edit> {
     long.sort_by_key(|(_, gap)| Reverse(gap.length));
 
     let all = (long.len() > 1).then_some(Edit::LimitGaps(least));
-    let each = long.into_iter().flat_map(|(gap, _)| SHARES.map(|percent| Edit::ShortenGap { gap, percent }));
+    let each = long
+        .into_iter()
+        .flat_map(|(gap, _)| KEPT_GAP_PERCENTAGES.map(|percent| Edit::ShortenGap { gap, percent }));
     all.into_iter().chain(each).collect()
 }
 
 pub(super) fn limit(scenario: &mut Scenario, fails: Ns, most: Ns) {
     for gap in gaps(scenario, fails).into_iter().rev().filter(|gap| gap.length > most) {
-        take_from(scenario, gap, gap.length - most, UNIT);
+        take_from(scenario, gap, gap.length - most, GAP_SHRINK_STEP);
     }
 }
 
 pub(super) fn shorten(scenario: &mut Scenario, fails: Ns, place: usize, percent: u64) -> Option<()> {
     let gap = *gaps(scenario, fails).get(place)?;
     match percent {
-        0 => take_from(scenario, gap, gap.length.since(CLOSED), Ns::ms(1)),
-        _ => take_from(scenario, gap, Ns(gap.length.0 / 100 * (100 - percent)), UNIT),
+        0 => take_from(scenario, gap, gap.length.since(CLOSED_GAP_LENGTH), Ns::ms(1)),
+        _ => take_from(scenario, gap, Ns(gap.length.0 / 100 * (100 - percent)), GAP_SHRINK_STEP),
     }
     Some(())
 }

@@ -29,7 +29,7 @@ const RANDOM_WORK: u64 = 2_000_000;
 
 /// Random edits of faults end after this many unsuccessful ones in a row, times the number of things left to remove, up
 /// to four. Each fault after the first is one such thing, and so is having a timer that fires early.
-const PATIENCE: usize = 240;
+const MAX_MISSES_PER_REMOVAL: usize = 240;
 
 /// If plain edits leave more faults than this, the shrinker hunts for a simpler failing run.
 const MANY_FAULTS: usize = 25;
@@ -146,7 +146,7 @@ impl FaultShrinker {
     fn search(&mut self, run: &FailingRun, budget: u64) -> bool {
         let Size { weight, calls, .. } = run.size;
         let unwanted = weight.faults.saturating_sub(1) + usize::from(weight.has_early_timer);
-        let is_patient = self.misses < PATIENCE * unwanted.min(4);
+        let is_patient = self.misses < MAX_MISSES_PER_REMOVAL * unwanted.min(4);
         let random_work = (budget / 4 * 3).min(RANDOM_WORK);
 
         match &mut self.phase {
@@ -186,12 +186,15 @@ impl FaultShrinker {
                 self.misses = 0;
             }
             Phase::Calls
-                if self.misses < PATIENCE / 8 * calls.saturating_sub(2).min(10) && self.work < budget =>
+                if self.misses < MAX_MISSES_PER_REMOVAL / 8 * calls.saturating_sub(2).min(10)
+                    && self.work < budget =>
             {
                 self.try_fewer_calls(run)
             }
             Phase::Calls
-                if run.size.events > LONG_STORY && self.misses < 3 * PATIENCE && self.work < budget =>
+                if run.size.events > LONG_STORY
+                    && self.misses < 3 * MAX_MISSES_PER_REMOVAL
+                    && self.work < budget =>
             {
                 self.try_less_time(run)
             }

@@ -16,7 +16,7 @@ use crate::hunt::Hunt;
 use crate::trial::Finding;
 
 /// The maximum number of times that a move lets a server time out in order to win an election or to answer a call.
-const PATIENCE: u64 = 6;
+const MAX_TIMEOUTS_PER_MOVE: u64 = 6;
 
 /// A line of a scenario without time, such as `elect A`.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -81,10 +81,10 @@ impl Move {
         let nodes = &self.nodes;
         match &self.verb {
             Verb::Connect => director.connect(nodes.clone()),
-            Verb::Elect => _ = director.elect(nodes[0], PATIENCE),
+            Verb::Elect => _ = director.elect(nodes[0], MAX_TIMEOUTS_PER_MOVE),
             Verb::Call(op) => director.call(nodes[0], op.clone(), nodes[1]),
             Verb::Survey(op) => survey(director, nodes[0], op),
-            Verb::Serve => director.serve(nodes[0], PATIENCE),
+            Verb::Serve => director.serve(nodes[0], MAX_TIMEOUTS_PER_MOVE),
             Verb::Timeout => director.time_out(nodes[0], false),
             Verb::Hop => director.hop(),
             Verb::Settle => director.settle(),
@@ -106,9 +106,9 @@ fn survey(director: &mut Director, client: NodeId, op: &str) {
     let servers: Vec<NodeId> = coverage::servers(director.schedule.trace()).collect();
     director.connect(servers.clone());
     for &server in servers.iter().chain(servers.first()) {
-        if let Some(leader) = director.elect(server, PATIENCE) {
+        if let Some(leader) = director.elect(server, MAX_TIMEOUTS_PER_MOVE) {
             director.call(client, op.to_owned(), leader);
-            director.serve(leader, PATIENCE);
+            director.serve(leader, MAX_TIMEOUTS_PER_MOVE);
             director.settle();
         }
     }

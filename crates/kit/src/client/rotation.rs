@@ -5,7 +5,7 @@ use lightcone_sim::sorted::Map;
 
 /// The number of retries that a server gets before untried servers take priority. Two, because its first leader hint
 /// may have come just before an election.
-const TRIES: u8 = 2;
+const RETRIES_PER_SERVER: u8 = 2;
 
 /// Counts the retries that each server has had since the client's last answer.
 ///
@@ -18,12 +18,12 @@ pub struct Rotation {
 }
 
 impl Rotation {
-    /// Chooses the server for a retry. Returns `next`, unless `next` has used up its `TRIES`: then returns the first
+    /// Chooses the server for a retry. Returns `next`, unless `next` has used up its `RETRIES_PER_SERVER`: then returns the first
     /// untried server after it.
     pub fn choose(&mut self, next: NodeId, servers: impl Iterator<Item = NodeId>) -> NodeId {
         let untried = servers.filter(|server| !self.retries.contains_key(server));
         let chosen = match untried.min_by_key(|&server| (server < next, server)) {
-            Some(untried) if self.retries.get(&next) == Some(&TRIES) => untried,
+            Some(untried) if self.retries.get(&next) == Some(&RETRIES_PER_SERVER) => untried,
             Some(_) => next,
             None => {
                 self.retries.clear();

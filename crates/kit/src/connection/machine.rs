@@ -28,7 +28,7 @@ fn note<P: Protocol>(ctx: &mut Ctx<'_, P>, text: fmt::Arguments<'_>) {
 }
 
 /// Says what happens to the unacknowledged messages of a broken connection.
-fn fate(count: usize, resend: bool) -> String {
+fn describe_unacknowledged(count: usize, resend: bool) -> String {
     match (count, resend) {
         (0, _) => "Every message was acknowledged.".to_owned(),
         (_, true) => format!("Unacknowledged: {count}, to be sent again on a new connection."),
@@ -370,7 +370,9 @@ impl<P: Protocol, U: ConnectionDefaults> Connected<P, U> {
         }
         host.broken += 1;
         let (name, count, resend) = (end.mine, end.queue.len(), self.options.resend);
-        ctx.note(|| format!("{me}'s connection {name} with {peer} {why}. {}", fate(count, resend)));
+        ctx.note(|| {
+            format!("{me}'s connection {name} with {peer} {why}. {}", describe_unacknowledged(count, resend))
+        });
         if resend && count > 0 {
             self.open(host, peer, end.queue, ctx);
         } else {

@@ -1,7 +1,7 @@
 //! A retry budget as a token bucket: successes earn parts of a token, and each retry costs a whole one (Brooker, "Fixing
 //! retries with token buckets and circuit breakers", 2022).
 
-const TOKEN: u64 = 1_000_000;
+const UNITS_PER_TOKEN: u64 = 1_000_000;
 
 /// A caller's tokens, in millionths.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -14,7 +14,7 @@ pub struct Budget {
 impl Budget {
     /// Creates a full bucket. Each success adds `earned_ppm` millionths of a token.
     pub fn new(tokens: u32, earned_ppm: u32) -> Budget {
-        let most = u64::from(tokens) * TOKEN;
+        let most = u64::from(tokens) * UNITS_PER_TOKEN;
         Budget { balance: most, most, earned_ppm }
     }
 
@@ -24,10 +24,10 @@ impl Budget {
 
     /// Pays for a retry. Returns whether there was a token.
     pub fn spend(&mut self) -> bool {
-        self.balance.checked_sub(TOKEN).map(|rest| self.balance = rest).is_some()
+        self.balance.checked_sub(UNITS_PER_TOKEN).map(|rest| self.balance = rest).is_some()
     }
 
     pub fn tokens(&self) -> usize {
-        (self.balance / TOKEN) as usize
+        (self.balance / UNITS_PER_TOKEN) as usize
     }
 }

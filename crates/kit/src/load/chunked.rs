@@ -10,7 +10,7 @@ use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 /// A chunk with more items is split.
-const CHUNK: usize = 48;
+const MAX_CHUNK_ITEMS: usize = 48;
 
 type Chunk<K, V> = VecDeque<(K, V)>;
 
@@ -90,8 +90,8 @@ impl<K: Ord + Copy, V: Clone> Chunked<K, V> {
         } else {
             chunk.insert(chunk.partition_point(|item| item.0 < key), (key, value));
         }
-        if chunk.len() > CHUNK {
-            let lower = chunk.drain(..CHUNK * 2 / 3).collect();
+        if chunk.len() > MAX_CHUNK_ITEMS {
+            let lower = chunk.drain(..MAX_CHUNK_ITEMS * 2 / 3).collect();
             self.shared.insert(place, Arc::new(lower));
         }
     }

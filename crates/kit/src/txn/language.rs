@@ -29,7 +29,7 @@ use super::spoken;
 pub use crate::compat::txn_language::*;
 
 /// The maximum length of a transaction's text, in bytes.
-const LONGEST: usize = 400;
+const MAX_TRANSACTION_BYTES: usize = 400;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Op {
@@ -82,8 +82,8 @@ impl FromStr for Op {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Op, String> {
-        if text.len() > LONGEST {
-            return Err(format!("it must be shorter than that: {LONGEST} letters at most"));
+        if text.len() > MAX_TRANSACTION_BYTES {
+            return Err(format!("it must be shorter than that: {MAX_TRANSACTION_BYTES} letters at most"));
         }
         let steps = text
             .strip_prefix("txn ")

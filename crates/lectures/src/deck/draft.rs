@@ -16,7 +16,7 @@ use lightcone_sim::trace::Cause;
 use super::words;
 
 /// The number of a node's latest events that `last_event` searches, and the most messages that it keeps in focus.
-const LATEST: usize = 4;
+const MAX_LATEST_EVENTS: usize = 4;
 /// Up to this many lanes fit a slide easily, so `needless` hides none of them.
 const FEW_LANES: usize = 4;
 
@@ -83,11 +83,12 @@ impl Draft {
     pub fn last_event(&self, run: &dyn Session) -> Option<Draft> {
         let trace = run.trace();
         let last = trace.last_event(self.now).filter(|_| self.tells_last_event && !trace.is_sketch())?;
-        let events = (1..=last.index).rev().take(LATEST).map(|index| EventId { index, ..last });
+        let events = (1..=last.index).rev().take(MAX_LATEST_EVENTS).map(|index| EventId { index, ..last });
         let messages = events.flat_map(|id| {
             trace.received_at(id).chain(trace.sends(id).map(move |seq| MsgId::new(id.node, seq)))
         });
-        let on = messages.take(LATEST).map(|id| id.to_string()).chain([last.to_string()]).collect();
+        let on =
+            messages.take(MAX_LATEST_EVENTS).map(|id| id.to_string()).chain([last.to_string()]).collect();
 
         let mut draft = self.clone();
         draft.screen.picture.view.focus = Some(Focus { on, from: None, to: Some(self.now.at) });

@@ -38,7 +38,8 @@ fn next_picture(run: &dyn Session, drafts: &[Draft], theme: Theme) -> Vec<Vec<Sl
         pair[0].tells_last_event || one == next
     };
     for pair in drafts.windows(2).take_while(may_share) {
-        let Some(mut both) = screens.last().and_then(|screen| joined(run, screen, &pair[1].screen)) else {
+        let Some(mut both) = screens.last().and_then(|screen| merge_screens(run, screen, &pair[1].screen))
+        else {
             break;
         };
         pair.iter().for_each(|draft| draft.include_in(run, &mut both));
@@ -76,13 +77,13 @@ fn in_parts(group: &Group<'_>, draft: &Draft) -> Option<Vec<Slide>> {
         .find_map(|parts| parts.iter().map(fitting).collect())
 }
 
-fn groups(run: &dyn Session, focus: &Focus) -> usize {
+fn count_message_groups(run: &dyn Session, focus: &Focus) -> usize {
     find(run, focus).map_or(0, |marks| marks.groups())
 }
 
 /// Merges two screens into one that has the focus of both. `None` unless they are otherwise alike, their time ranges
 /// touch or overlap, and the result fits a slide.
-fn joined(run: &dyn Session, one: &Screen, next: &Screen) -> Option<Screen> {
+fn merge_screens(run: &dyn Session, one: &Screen, next: &Screen) -> Option<Screen> {
     let mut both = one.clone();
     both.picture.view.focus.clone_from(&next.picture.view.focus);
     (both.picture.view.marked, both.selected) = (next.picture.view.marked, next.selected);
@@ -103,7 +104,9 @@ fn joined(run: &dyn Session, one: &Screen, next: &Screen) -> Option<Screen> {
         to: first.to.zip(second.to).map(|(one, next)| one.max(next)),
     };
     let most = if one.shows_rule { MAX_GROUPS - 2 } else { MAX_GROUPS };
-    let fits = touch && groups(run, &focus) <= most.max(groups(run, first)).max(groups(run, second));
+    let fits = touch
+        && count_message_groups(run, &focus)
+            <= most.max(count_message_groups(run, first)).max(count_message_groups(run, second));
     both.picture.view.focus = Some(focus);
     fits.then_some(both)
 }

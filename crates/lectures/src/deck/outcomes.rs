@@ -113,7 +113,11 @@ fn fault(run: &dyn Session, id: EventId) -> String {
     let entry = cut.and_then(|cut| run.scenario().script.iter().find(|it| cut.cause == Cause::Entry(it.id)));
     match entry.map(|entry| &entry.action) {
         Some(Action::Partition { groups, one_way: false, .. }) if let [one, other] = &groups[..] => {
-            format!("A partition separates {} from {}", side(run, one), side(run, other))
+            format!(
+                "A partition separates {} from {}",
+                name_partition_side(run, one),
+                name_partition_side(run, other)
+            )
         }
         _ => event_title(run, id),
     }
@@ -121,7 +125,7 @@ fn fault(run: &dyn Session, id: EventId) -> String {
 
 /// Names the servers on one side of a partition, or its clients if it has no server. Clients are otherwise omitted,
 /// since a client has no lane before its first call.
-fn side(run: &dyn Session, nodes: &[NodeId]) -> String {
+fn name_partition_side(run: &dyn Session, nodes: &[NodeId]) -> String {
     let has_only_clients = nodes.iter().all(|node| node.is_client());
     let named = nodes.iter().filter(|node| has_only_clients || !node.is_client());
     let names: Vec<String> = named.map(|&node| Names(run).node(node)).collect();

@@ -71,7 +71,7 @@ fn steps(operation: &Operation) -> impl Iterator<Item = (bool, Version)> {
 }
 
 /// Formats a version, such as `key 3 = 1`.
-fn shown((key, value): Version) -> String {
+fn format_version((key, value): Version) -> String {
     match value {
         None => format!("key {key} = null"),
         Some(i64::MIN) => format!("something else than a number from key {key}"),
@@ -113,7 +113,8 @@ impl<'h> Facts<'h> {
                 let overwritten = written.insert(key, value).filter(|_| is_ok);
                 self.hidden.extend(overwritten.map(|value| ((key, value), (place, "G1b"))));
             } else if let Some(before) = before.filter(|&before| is_ok && before != value) {
-                let (name, read, before) = (self.name(place), shown(version), shown((key, before)));
+                let (name, read, before) =
+                    (self.name(place), format_version(version), format_version((key, before)));
                 let text = || format!("{name} read {read}, though its own last step left {before}.");
                 self.internal.get_or_insert_with(|| evidence("internal", &[place], text()));
             } else if before.is_none() {
@@ -146,7 +147,7 @@ impl<'h> Facts<'h> {
                     let text = format!(
                         "{} read {} from {}, {how}.",
                         self.name(reader),
-                        shown(version),
+                        format_version(version),
                         self.name(writer)
                     );
                     Some(evidence(anomaly, &[writer, reader], text))
@@ -158,8 +159,10 @@ impl<'h> Facts<'h> {
     fn lost_update(&self) -> Option<Evidence> {
         let (&version, both) = self.overwriters.iter().find(|(_, all)| all.len() > 1)?;
         let (one, other) = (self.name(both[0]), self.name(both[1]));
-        let text =
-            format!("{one} and {other} both read {} and overwrote it: one update is lost.", shown(version));
+        let text = format!(
+            "{one} and {other} both read {} and overwrote it: one update is lost.",
+            format_version(version)
+        );
         Some(evidence("lost-update", &both[..2], text))
     }
 
@@ -185,7 +188,7 @@ impl<'h> Facts<'h> {
     }
 
     fn edge(&self, &Dependency { from, to, relation, version }: &Dependency) -> Edge {
-        let (first, then, what) = (self.name(from), self.name(to), shown(version));
+        let (first, then, what) = (self.name(from), self.name(to), format_version(version));
         let text = match relation {
             Relation::WriteWrite => format!("{first} wrote {what}, which {then} read and overwrote"),
             Relation::WriteRead => format!("{first} wrote {what}, which {then} read"),

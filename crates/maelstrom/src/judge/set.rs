@@ -58,7 +58,7 @@ fn elements(read: &Operation) -> &[Value] {
 
 pub(super) fn check(record: &Record, calls: &Calls, is_finished: bool) -> Findings {
     let operations = &calls.history.operations;
-    let (trails, oddities) = follow(record, calls);
+    let (trails, oddities) = trace_elements(record, calls);
     let time = |position: u32| record.history[position as usize].time;
     let mut figures = SetFigures::default();
     let mut first_lost = None;
@@ -117,7 +117,7 @@ pub(super) fn unread(record: &Record, calls: &Calls) -> Option<Evidence> {
 }
 
 /// Follows each element through the reads. Also returns the first invented and the first repeated element.
-fn follow(record: &Record, calls: &Calls) -> (Vec<Trail>, Vec<Evidence>) {
+fn trace_elements(record: &Record, calls: &Calls) -> (Vec<Trail>, Vec<Evidence>) {
     let operations = &calls.history.operations;
     let trail = |(add, operation): (usize, &Operation)| {
         let known = operation.ended.filter(|_| operation.outcome == OpStatus::Ok).map(|ended| (ended, add));

@@ -10,7 +10,7 @@ use crate::record::{Availability, Record};
 /// Kafka clients restart through this operation, which never succeeds.
 const CRASH: &str = "crash";
 /// The maximum number of unsuccessful operations to show as examples.
-const EXAMPLES: usize = 3;
+const MAX_EXAMPLES: usize = 3;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Tally {
@@ -80,7 +80,7 @@ impl Stats {
             of_kind
                 .filter(|(_, call)| call.outcome != OpStatus::Ok)
                 .map(|(at, _)| at)
-                .take(EXAMPLES)
+                .take(MAX_EXAMPLES)
                 .collect()
         };
         let never = |(f, tally): (&str, Tally)| {

@@ -6,7 +6,7 @@ use super::{Calls, Findings, registers, verdict};
 use crate::record::Record;
 
 /// A small budget for finding anomalies that Maelstrom overlooks (`stricter`). That search is best effort.
-const SHORT: Budget = Budget { steps: 200_000, bytes: 1 << 28 };
+const BEST_EFFORT_BUDGET: Budget = Budget { steps: 200_000, bytes: 1 << 28 };
 
 /// Parses a name in `--consistency-models`. An Elle model that Lightcone lacks maps to the next weaker one.
 pub fn model(name: &str) -> Option<Model> {
@@ -69,7 +69,9 @@ pub(super) fn check_registers(record: &Record, calls: &Calls) -> Findings {
     for model in models(record) {
         if let Some(evidence) = registers::anomaly(&calls.history, model) {
             findings.failures.push(evidence);
-        } else if let Verdict::Violated(evidence) = verdict(calls, Data::RwRegister, model, SHORT) {
+        } else if let Verdict::Violated(evidence) =
+            verdict(calls, Data::RwRegister, model, BEST_EFFORT_BUDGET)
+        {
             findings.stricter.push(evidence);
         }
     }

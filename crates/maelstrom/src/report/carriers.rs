@@ -13,9 +13,9 @@ use crate::judge::Calls;
 use crate::record::{Fate, Message, Nanos, PartyId, Record};
 
 /// The number of message bytes to examine, from the start of the journal.
-const SAMPLE: usize = 4 << 20;
+const SAMPLE_BYTES: usize = 4 << 20;
 /// A nested list up to this length is treated as a tuple, with each position a separate field.
-const TUPLE: usize = 3;
+const MAX_TUPLE_LENGTH: usize = 3;
 
 /// The type of a message, and a path in its body.
 type Field = (String, String);
@@ -32,7 +32,7 @@ impl ElementFields {
     pub fn infer(record: &Record, calls: &Calls) -> ElementFields {
         let elements: BTreeSet<i64> =
             calls.history.operations.iter().filter_map(|it| it.asked.as_i64()).collect();
-        let mut room = SAMPLE;
+        let mut room = SAMPLE_BYTES;
         let sample = record.journal.messages.iter().filter(|it| !record.is_client(it.dest)).map_while(|it| {
             room = room.checked_sub(it.body.len())?;
             Some((it, contents(&it.body, |number| elements.contains(&number))))
@@ -42,7 +42,7 @@ impl ElementFields {
         for (field, numbers) in sample.iter().filter(|it| !record.is_client(it.0.src)).flat_map(|it| &it.1) {
             variety.entry(field).or_default().extend(numbers);
         }
-        let mut rejected = premature(record, &sample);
+        let mut rejected = fields_sent_before_receipt(record, &sample);
         variety.retain(|field, _| !rejected.contains(*field));
         let mut widest: BTreeMap<&str, usize> = BTreeMap::new();
         for (field, numbers) in &variety {
@@ -64,7 +64,7 @@ impl ElementFields {
 
 /// Returns the fields in which a node sent a number before it had received that number. Such a field cannot carry
 /// elements.
-fn premature(record: &Record, sample: &[(&Message, Contents)]) -> BTreeSet<Field> {
+fn fields_sent_before_receipt(record: &Record, sample: &[(&Message, Contents)]) -> BTreeSet<Field> {
     let mut first_receipts: BTreeMap<(PartyId, i64), Nanos> = BTreeMap::new();
     let mut fields = BTreeSet::new();
     for (message, contents) in sample {
@@ -105,7 +105,7 @@ fn visit(value: &Value, path: &str, each: &mut dyn FnMut(&str, i64)) {
             let words = text.split(|c: char| !c.is_alphanumeric() && !matches!(c, '.' | '-' | '_'));
             words.filter_map(|word| word.parse().ok()).for_each(|number| each(path, number));
         }
-        Value::Array(values) if path.ends_with("[]") && values.len() <= TUPLE => {
+        Value::Array(values) if path.ends_with("[]") && values.len() <= MAX_TUPLE_LENGTH => {
             values.iter().enumerate().for_each(|(at, value)| visit(value, &format!("{path}{at}"), each));
         }
         Value::Array(values) => {

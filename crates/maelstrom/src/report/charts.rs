@@ -13,7 +13,7 @@ use crate::record::{Entry, FaultKind, Nanos, Record};
 /// The width and height of a chart, in px.
 const SIZE: (f64, f64) = (900.0, 380.0);
 /// The maximum number of intervals in the rate chart. Intervals are at least a second long, unless the run is shorter.
-const INTERVALS: u64 = 120;
+const MAX_RATE_INTERVALS: u64 = 120;
 
 /// Each operation's latency, at the time of its invocation.
 pub(super) fn latency(record: &Record, calls: &Calls) -> String {
@@ -29,7 +29,7 @@ pub(super) fn latency(record: &Record, calls: &Calls) -> String {
 pub(super) fn rate(record: &Record, calls: &Calls) -> String {
     let began = record.began.unwrap_or(0);
     let length = record.ended.saturating_sub(began).max(1);
-    let count = (length / 1_000_000_000).clamp(1, INTERVALS);
+    let count = (length / 1_000_000_000).clamp(1, MAX_RATE_INTERVALS);
     let interval: Nanos = length.div_ceil(count);
     let series = series(record, calls, [Mark::Line, Mark::DashedLine], |operations| {
         let mut counts = vec![0.0; count as usize];

@@ -18,12 +18,12 @@ use crate::judge::{Calls, Judgement};
 use crate::record::{Fate, Nanos, Record};
 
 /// The approximate budget for the run data in the page. The hard limit is `link::MAX_UNPACKED`.
-const BYTES: usize = 1_600_000;
+const RUN_DATA_BUDGET_BYTES: usize = 1_600_000;
 /// The maximum number of events visible when the page opens.
 const IN_SIGHT: usize = 24;
 /// The margin and line height of the text above an SVG diagram, in px.
-const EDGE: f64 = 16.0;
-const LINE: f64 = 22.0;
+const TEXT_MARGIN_PX: f64 = 16.0;
+const LINE_HEIGHT_PX: f64 = 22.0;
 
 /// Embeds as much of the run as fits in the page. Returns the HTML and a description of the included part.
 pub(super) fn html(
@@ -33,7 +33,7 @@ pub(super) fn html(
     script: &str,
 ) -> Result<(String, String), String> {
     let (calls, title) = (&judgement.calls, summary::title(record, judgement));
-    for bytes in [BYTES, BYTES / 2, BYTES / 8] {
+    for bytes in [RUN_DATA_BUDGET_BYTES, RUN_DATA_BUDGET_BYTES / 2, RUN_DATA_BUDGET_BYTES / 8] {
         let selection = Selection::within(record, story, bytes);
         let part = selection.describe(record, story.is_some());
         let remark = format!("{CAVEAT} This diagram has {part}.");
@@ -104,18 +104,18 @@ pub(super) fn svg(
 /// Adds paragraphs, given as (text, font size, font weight), above a diagram. The diagram's styles supply their
 /// colours.
 fn below_text(diagram: &str, (wide, high): (f64, f64), paragraphs: &[(&String, f64, u32)]) -> String {
-    let (wide, mut y, mut text) = (wide.max(800.0), EDGE / 2.0, String::new());
+    let (wide, mut y, mut text) = (wide.max(800.0), TEXT_MARGIN_PX / 2.0, String::new());
     for &(paragraph, size, weight) in paragraphs {
         // Bold text is wider.
-        for line in wrapped(paragraph, size * 1.1, wide.min(1_400.0) - 2.0 * EDGE) {
-            y += LINE;
+        for line in wrapped(paragraph, size * 1.1, wide.min(1_400.0) - 2.0 * TEXT_MARGIN_PX) {
+            y += LINE_HEIGHT_PX;
             let line = escape_markup(&line);
             text += &format!(
-                "<text x=\"{EDGE}\" y=\"{y}\" font-size=\"{size}\" font-weight=\"{weight}\">{line}</text>\n"
+                "<text x=\"{TEXT_MARGIN_PX}\" y=\"{y}\" font-size=\"{size}\" font-weight=\"{weight}\">{line}</text>\n"
             );
         }
     }
-    let (top, high) = (y + EDGE, y + EDGE + high);
+    let (top, high) = (y + TEXT_MARGIN_PX, y + TEXT_MARGIN_PX + high);
     format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{wide:.0}\" height=\"{high:.0}\" viewBox=\"0 0 {wide:.0} {high:.0}\" \
          class=\"lightcone\">\n<rect class=\"ground\" width=\"100%\" height=\"100%\"/>\n{text}\

@@ -12,7 +12,7 @@ use crate::judge::{
 use crate::record::{Counts, Record, Workload};
 
 /// Maps and list items shorter than this are written without line breaks.
-const SHORT: usize = 50;
+const MAX_ONE_LINE_BYTES: usize = 50;
 
 type Fields = Vec<(String, String)>;
 
@@ -27,13 +27,16 @@ fn indented(text: &str, by: usize) -> String {
 fn map(fields: impl IntoIterator<Item = (String, String)>) -> String {
     let entry = |(key, value): (String, String)| format!("{key} {}", indented(&value, key.len() + 2));
     let entries: Vec<String> = fields.into_iter().map(entry).collect();
-    let is_short = entries.iter().map(String::len).sum::<usize>() < SHORT;
+    let is_short = entries.iter().map(String::len).sum::<usize>() < MAX_ONE_LINE_BYTES;
     format!("{{{}}}", entries.join(if is_short { ", " } else { ",\n " }))
 }
 
 fn list<T: ToString>(items: impl IntoIterator<Item = T>) -> String {
     let items: Vec<String> = items.into_iter().map(|item| indented(&item.to_string(), 1)).collect();
-    format!("({})", items.join(if items.iter().all(|item| item.len() < SHORT) { " " } else { "\n " }))
+    format!(
+        "({})",
+        items.join(if items.iter().all(|item| item.len() < MAX_ONE_LINE_BYTES) { " " } else { "\n " })
+    )
 }
 
 /// Like `list`, but returns `nil` if there are no items, as Clojure's `seq` does.
@@ -61,7 +64,7 @@ pub(super) fn text(record: &Record, judgement: &Judgement) -> String {
         "availability": map(fields!["valid?": is_available, "ok-fraction": format!("{:?}", stats.ok_fraction())]),
         "net": net(record, stats),
         "workload": workload(record, judgement),
-        "lightcone": own(record, judgement),
+        "lightcone": lightcone_section(record, judgement),
         "valid?": valid(judgement.validity),
     ];
     map(results) + "\n"
@@ -163,7 +166,7 @@ fn ids(calls: &Calls) -> Fields {
 }
 
 /// Formats the `:lightcone` section, which Maelstrom's results do not have.
-fn own(record: &Record, judgement: &Judgement) -> String {
+fn lightcone_section(record: &Record, judgement: &Judgement) -> String {
     let finding = |it: &Evidence| {
         let indices =
             it.operations.iter().map(|&place| judgement.calls.history.operations[place as usize].index);

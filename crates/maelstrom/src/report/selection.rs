@@ -9,7 +9,7 @@ use crate::record::{Message, MessageId, Nanos, Record};
 const FIRST_MESSAGES: usize = 40;
 const FEW_LINES: usize = 6;
 /// A stderr line belongs to a message if the sender logged it within this time of sending.
-const NEAR: Nanos = 5_000_000;
+const MAX_LOG_TIME_DISTANCE: Nanos = 5_000_000;
 /// Message bodies and stderr lines are truncated to this many characters.
 pub(super) const KEPT: usize = 200;
 
@@ -47,7 +47,7 @@ impl Selection {
         let is_near = |&at: &usize| {
             let line = &record.logs[at];
             let mut all = messages.iter().filter_map(|&id| record.journal.get(id));
-            all.any(|it| it.src == line.node && it.sent.abs_diff(line.time) <= NEAR)
+            all.any(|it| it.src == line.node && it.sent.abs_diff(line.time) <= MAX_LOG_TIME_DISTANCE)
         };
         let lines =
             (0..record.logs.len()).filter(is_near).filter(|&at| !repeats_message(&record.logs[at].text));

@@ -13,7 +13,7 @@ use crate::judge::Calls;
 use crate::record::{Fate, FaultKind, Loss, Message, MessageId, Nanos, PartyId, Record};
 
 /// The maximum number of messages to draw, separately for delivered and for lost ones.
-const DRAWN: usize = 6;
+const MAX_DRAWN_MESSAGES: usize = 6;
 
 /// Adds to `story` the reasons why an element was lost. The story's first operation must be the element's add, and its
 /// last a read that lacks the element.
@@ -34,9 +34,9 @@ pub(super) fn explain(record: &Record, calls: &Calls, story: &mut Diagnosis) -> 
     stale::explain(record, calls, &[read], story);
     let carriers = ElementFields::infer(record, calls);
     let spread = Spread::of(record, |message| carriers.carries(message, value), (origin, began), asked);
-    story.messages.extend(spread.first_receipts.iter().take(DRAWN));
+    story.messages.extend(spread.first_receipts.iter().take(MAX_DRAWN_MESSAGES));
     let cut: Vec<&Attempts> = spread.stopped(&lacking);
-    story.messages.extend(cut.iter().take(DRAWN).map(|attempts| attempts.last));
+    story.messages.extend(cut.iter().take(MAX_DRAWN_MESSAGES).map(|attempts| attempts.last));
     let killed = |node: PartyId, since: Nanos| {
         let kills = |kind: &FaultKind| matches!(kind, FaultKind::Kill(nodes) if nodes.contains(&node));
         let kill =

@@ -27,7 +27,7 @@ const SERVICES: [(&str, &str, &str); 2] = [
     ),
 ];
 /// The maximum number of stale replies to report.
-const NAMED: usize = 3;
+const MAX_REPORTED_REPLIES: usize = 3;
 
 /// A reply that shows a key's value to a node.
 struct Reply {
@@ -55,8 +55,8 @@ pub(super) fn explain(
 ) -> Option<()> {
     SERVICES.into_iter().find_map(|(service, source, rule)| {
         let replies = replies(record, record.parties.iter().position(|it| it.name == service)? as PartyId);
-        let found = suspects.iter().rev().map(|&it| behind(record, calls, it, &replies)).find(|it| !it.is_empty())?;
-        for (reply, Stale { request, write, old, newest }) in found.into_iter().take(NAMED) {
+        let found = suspects.iter().rev().map(|&it| stale_replies_during(record, calls, it, &replies)).find(|it| !it.is_empty())?;
+        for (reply, Stale { request, write, old, newest }) in found.into_iter().take(MAX_REPORTED_REPLIES) {
             let (node, key, at) = (record.name(reply.node), excerpt(&reply.key), moment(record.journal.get(reply.id)?.sent));
             story.messages.extend([write, request]);
             story.blame(reply.id, format!(
@@ -70,7 +70,7 @@ pub(super) fn explain(
 
 /// Takes the last reply for each key that the operation's node got during the operation, and returns the stale ones.
 /// For a final read, replies from before the operation count too.
-fn behind<'a>(
+fn stale_replies_during<'a>(
     record: &Record,
     calls: &Calls,
     place: usize,

@@ -8,9 +8,9 @@ use crate::judge::{Calls, Figures, Judgement};
 use crate::record::{Ending, Error, Fate, FaultKind, MessageId, Nanos, PartyId, Record, Workload};
 
 /// The maximum number of operations in a story. The last ones are kept, because they show the failure best.
-const OPERATIONS: usize = 8;
+const MAX_OPERATIONS: usize = 8;
 /// The maximum number of related messages to show per operation, or before a crash.
-const CONTEXT: usize = 8;
+const MAX_RELATED_MESSAGES: usize = 8;
 
 /// The explanation of a failure, or of an anomaly that Maelstrom overlooks.
 #[derive(Clone, Debug, Default)]
@@ -97,7 +97,7 @@ impl Diagnosis {
         });
         Some(Diagnosis {
             sentence: shortened(&problem.sentence, 400),
-            messages: messages.take(CONTEXT).map(|id| id as MessageId).collect(),
+            messages: messages.take(MAX_RELATED_MESSAGES).map(|id| id as MessageId).collect(),
             crash: Some((problem.time, problem.node)),
             ..Diagnosis::default()
         })
@@ -118,7 +118,7 @@ impl Diagnosis {
                 ends.contains(&node)
                     && ends.iter().all(|&party| !record.is_client(party) || Some(party) == call.client)
             });
-            self.messages.extend(own.map(|(_, id): (_, MessageId)| id).take(CONTEXT));
+            self.messages.extend(own.map(|(_, id): (_, MessageId)| id).take(MAX_RELATED_MESSAGES));
         }
         let lost = self.messages.iter().filter_map(|&id| Some((id, record.journal.get(id)?)));
         if let Some((_, message)) = lost.into_iter().find(|(_, it)| matches!(it.fate, Fate::Lost(..))) {
@@ -144,7 +144,7 @@ fn operations(evidence: &Evidence) -> Vec<usize> {
         evidence.operations.iter().copied().chain(ends).map(|place| place as usize).collect();
     all.sort_unstable();
     all.dedup();
-    all.split_off(all.len().saturating_sub(OPERATIONS))
+    all.split_off(all.len().saturating_sub(MAX_OPERATIONS))
 }
 
 /// A line for each operation of the evidence, and for each step of its cycle.
@@ -157,9 +157,9 @@ pub(super) fn proof(record: &Record, calls: &Calls, evidence: &Evidence) -> Vec<
         let (request, result) = (request(record, calls, place), result(record, calls, place));
         format!("{from} to {to}  {name}{client} at {node}: {request} → {result}")
     };
-    let omitted = evidence.operations.len().saturating_sub(OPERATIONS);
+    let omitted = evidence.operations.len().saturating_sub(MAX_OPERATIONS);
     let omitted = (omitted > 0).then(|| format!("({omitted} earlier, which results.edn lists)"));
-    let steps = evidence.cycle.iter().take(OPERATIONS).map(|edge| shortened(&edge.text, 200));
+    let steps = evidence.cycle.iter().take(MAX_OPERATIONS).map(|edge| shortened(&edge.text, 200));
     omitted.into_iter().chain(operations(evidence).into_iter().map(line)).chain(steps).collect()
 }
 

@@ -3,31 +3,31 @@
 pub(super) const MIB: usize = 1 << 20;
 
 /// The maximum length of a line of a node's stdout. Longer lines are dropped.
-pub(super) const LINE: usize = 8 * MIB;
+pub(super) const MAX_LINE_BYTES: usize = 8 * MIB;
 
 /// The maximum size of one node's unread input. Further messages are lost.
-pub(super) const UNREAD: usize = 16 * MIB;
+pub(super) const MAX_UNREAD_BYTES: usize = 16 * MIB;
 
 /// The maximum total size of messages in flight. Further messages are lost.
-pub(super) const IN_FLIGHT: usize = 128 * MIB;
+pub(super) const MAX_IN_FLIGHT_BYTES: usize = 128 * MIB;
 
 /// The maximum size of the journal. Further messages are only counted.
-pub(super) const JOURNAL: usize = 128 * MIB;
+pub(super) const MAX_JOURNAL_BYTES: usize = 128 * MIB;
 
 /// The run ends when the history exceeds this size.
-pub(super) const HISTORY: usize = 512 * MIB;
+pub(super) const MAX_HISTORY_BYTES: usize = 512 * MIB;
 
 /// The maximum data per service or replica. Further writes are refused.
-pub(super) const SERVICE: usize = 64 * MIB;
+pub(super) const MAX_SERVICE_BYTES: usize = 64 * MIB;
 
 /// The maximum size of each node's log file.
-pub(super) const LOG_FILE: usize = 64 * MIB;
+pub(super) const MAX_LOG_FILE_BYTES: usize = 64 * MIB;
 
 /// The maximum total size of the stderr lines in the record.
-pub(super) const LOG_LINES: usize = 32 * MIB;
+pub(super) const MAX_STDERR_BYTES: usize = 32 * MIB;
 
 /// Recorded and quoted lines are truncated to this length.
-pub(super) const QUOTE: usize = 500;
+pub(super) const MAX_QUOTE_BYTES: usize = 500;
 
 /// The approximate overhead per message, line or key, on top of its text.
-pub(super) const OVERHEAD: usize = 96;
+pub(super) const OVERHEAD_BYTES: usize = 96;

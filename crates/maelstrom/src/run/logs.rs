@@ -12,7 +12,7 @@ use crate::options::Options;
 use crate::record::{LogLine, Nanos, PartyId};
 
 /// The number of stderr lines to quote after a crash.
-const TAIL: usize = 32;
+const QUOTED_STDERR_LINES: usize = 32;
 
 struct NodeLog {
     file: File,
@@ -37,7 +37,7 @@ impl Logs {
         fs::create_dir_all(folder)?;
         let log = |name: &String| {
             let file = File::create(folder.join(format!("{name}.log")))?;
-            Ok(NodeLog { file, size: 0, lines: Lines::new(limits::QUOTE), tail: VecDeque::new() })
+            Ok(NodeLog { file, size: 0, lines: Lines::new(limits::MAX_QUOTE_BYTES), tail: VecDeque::new() })
         };
         let nodes = options.test.nodes.iter().map(log).collect::<io::Result<_>>()?;
         let prints = options.log_stderr;
@@ -54,7 +54,7 @@ impl Logs {
 
     pub fn write(&mut self, problems: &mut Problems, time: Nanos, node: PartyId, bytes: &[u8]) {
         let log = &mut self.nodes[node as usize];
-        if let Some(room) = limits::LOG_FILE.checked_sub(log.size) {
+        if let Some(room) = limits::MAX_LOG_FILE_BYTES.checked_sub(log.size) {
             log.size += bytes.len();
             if let Err(error) = log.file.write_all(&bytes[..bytes.len().min(room)]) {
                 self.error.get_or_insert(error);
@@ -68,13 +68,13 @@ impl Logs {
             if self.prints {
                 self.unprinted.push((node, text.clone()));
             }
-            if self.bytes < limits::LOG_LINES {
-                self.bytes += text.len() + limits::OVERHEAD;
+            if self.bytes < limits::MAX_STDERR_BYTES {
+                self.bytes += text.len() + limits::OVERHEAD_BYTES;
                 self.lines.push(LogLine { time, node, text: text.clone() });
             } else {
                 self.omitted += 1;
             }
-            if log.tail.len() == TAIL {
+            if log.tail.len() == QUOTED_STDERR_LINES {
                 log.tail.pop_front();
             }
             log.tail.push_back(text);

@@ -30,7 +30,7 @@ pub(super) struct Packet {
 
 impl Packet {
     fn size(&self) -> usize {
-        self.body.len() + limits::OVERHEAD
+        self.body.len() + limits::OVERHEAD_BYTES
     }
 }
 
@@ -170,7 +170,7 @@ impl Network {
 
     /// Whether the next message between nodes or services will be lost for lack of memory.
     pub fn is_full(&self) -> bool {
-        self.bytes_in_flight >= limits::IN_FLIGHT
+        self.bytes_in_flight >= limits::MAX_IN_FLIGHT_BYTES
     }
 
     pub fn send(&mut self, now: Nanos, src: PartyId, dest: PartyId, body: &str) -> MessageId {
@@ -179,7 +179,7 @@ impl Network {
         let latency = if has_client { 0 } else { self.draw_latency() };
         let mut packet = Packet { due: now + latency, id, is_copy: false, src, dest, body: body.into() };
         self.counts(&packet).sent += 1;
-        if self.bytes_in_journal < limits::JOURNAL {
+        if self.bytes_in_journal < limits::MAX_JOURNAL_BYTES {
             self.bytes_in_journal += packet.size();
             let (fate, body) = (Fate::InFlight, body.into());
             self.journal.messages.push(Message { src, dest, sent: now, fate, copy_delivered: None, body });

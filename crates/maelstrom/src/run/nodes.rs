@@ -18,10 +18,10 @@ use crate::options::Options;
 use crate::record::{Error, Loss, Nanos, PartyId};
 
 /// The maximum read per pipe and round, so that a flooding node cannot starve the others.
-const CHUNK: usize = 1 << 16;
+const MAX_READ_BYTES: usize = 1 << 16;
 
 /// The time that a node has to exit after it missed the handshake and its stdin was closed.
-const PROBE: Duration = Duration::from_secs(5);
+const EXIT_GRACE_PERIOD: Duration = Duration::from_secs(5);
 
 struct Node {
     /// `None` while the node is down.
@@ -54,14 +54,14 @@ impl<'a> Nodes<'a> {
     pub fn new(options: &'a Options, logs: Logs) -> Nodes<'a> {
         let node = |_| Node {
             process: None,
-            output: Lines::new(limits::LINE),
+            output: Lines::new(limits::MAX_LINE_BYTES),
             handshake: None,
             is_paused: false,
             has_erred: false,
         };
         let (nodes, problems) =
             (options.test.nodes.iter().map(node).collect(), Problems::new(&options.test.nodes));
-        Nodes { logs, problems, has_failed: false, options, nodes, buffer: vec![0; CHUNK] }
+        Nodes { logs, problems, has_failed: false, options, nodes, buffer: vec![0; MAX_READ_BYTES] }
     }
 
     pub fn ids(&self) -> Vec<PartyId> {
@@ -136,7 +136,7 @@ impl<'a> Nodes<'a> {
         for &id in ids {
             self.read(network, now, Pipe::Output(id));
             let node = &mut self.nodes[id as usize];
-            (node.process, node.output) = (None, Lines::new(limits::LINE));
+            (node.process, node.output) = (None, Lines::new(limits::MAX_LINE_BYTES));
             network.close(now, id);
             if let Some(client) = node.handshake.take() {
                 network.close(now, client.party);
@@ -167,7 +167,7 @@ impl<'a> Nodes<'a> {
     pub fn deliver(&mut self, network: &mut Network, now: Nanos, packet: &Packet) {
         let node = &mut self.nodes[packet.dest as usize];
         let Some(process) = &mut node.process else { return network.lose(now, packet, Loss::Down) };
-        if process.unread.len() >= limits::UNREAD {
+        if process.unread.len() >= limits::MAX_UNREAD_BYTES {
             if !node.is_paused {
                 self.problems.add(now, packet.dest, Mistake::Unread, []);
             }
@@ -246,7 +246,7 @@ impl<'a> Nodes<'a> {
     fn drain_errors(&mut self, now: Nanos, id: PartyId) {
         // Read at most 1 MiB, the most that a pipe holds. A surviving child could otherwise keep this loop going
         // forever.
-        for _ in 0..limits::MIB / CHUNK {
+        for _ in 0..limits::MIB / MAX_READ_BYTES {
             if !self.read_errors(now, id) {
                 break;
             }
@@ -299,7 +299,7 @@ impl<'a> Nodes<'a> {
     fn output_at_exit(&mut self, now: Nanos, id: PartyId) -> String {
         const STEP: Duration = Duration::from_millis(10);
         let mut output = std::mem::take(&mut self.nodes[id as usize].output.partial);
-        for _ in 0..PROBE.as_millis() / STEP.as_millis() {
+        for _ in 0..EXIT_GRACE_PERIOD.as_millis() / STEP.as_millis() {
             self.read_errors(now, id);
             let Some(process) = &mut self.nodes[id as usize].process else { break };
             process.stdin = None;

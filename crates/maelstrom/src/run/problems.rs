@@ -100,7 +100,7 @@ impl Mistake {
                 "{node} printed more text after a message, on the same line; that text is ignored. Write each message and its \
                  newline in one piece, under a lock if there are threads."),
             LongLine => format!(
-                "{node} printed a line of more than {} MiB, which is dropped. End each message with a newline.", limits::LINE / MIB),
+                "{node} printed a line of more than {} MiB, which is dropped. End each message with a newline.", limits::MAX_LINE_BYTES / MIB),
             UnknownSource(name) => format!(
                 "{node} sent a message from `{}`, which does not exist. Use the `node_id` of `init` as `src`.", quote(name)),
             UnknownDestination(name) => format!(
@@ -120,27 +120,28 @@ impl Mistake {
                  explains that, check that the program handles `{kind}`, and flushes standard output after each message."),
             Unread => format!(
                 "{node} has {} MiB of unread messages, so further ones are lost. It has stopped reading its input, or a sender \
-                 floods it.", limits::UNREAD / MIB),
+                 floods it.", limits::MAX_UNREAD_BYTES / MIB),
             Flood => format!(
                 "{node} sent a message while {} MiB of messages were on their way, so it is lost. Look for messages that nodes \
-                 forward or retry without end.", limits::IN_FLIGHT / MIB),
+                 forward or retry without end.", limits::MAX_IN_FLIGHT_BYTES / MIB),
             UnknownRequest(service) => format!(
                 "{node} sent {service} a message of a type that it does not know, and gets no reply. The key-value services know \
                  `read`, `write` and `cas`; lin-tso knows `ts`."),
             ServiceFull(service) => format!(
-                "{node} wrote to {service}, which is full at {} MiB and answers with error 11.", limits::SERVICE / MIB),
+                "{node} wrote to {service}, which is full at {} MiB and answers with error 11.", limits::MAX_SERVICE_BYTES / MIB),
             LogFull => format!(
-                "{node} wrote more than {} MiB to standard error. Its log file ends there.", limits::LOG_FILE / MIB),
+                "{node} wrote more than {} MiB to standard error. Its log file ends there.", limits::MAX_LOG_FILE_BYTES / MIB),
             HistoryFull => format!(
                 "The history reached {} MiB with a reply from {node}, so the run ends early. Lower --rate or --time-limit.",
-                limits::HISTORY / MIB),
+                limits::MAX_HISTORY_BYTES / MIB),
         }
     }
 }
 
-/// Truncates a line to `limits::QUOTE` bytes and replaces control characters.
+/// Truncates a line to `limits::MAX_QUOTE_BYTES` bytes and replaces control characters.
 pub(super) fn quote(line: &str) -> String {
-    let end = (0..=line.len().min(limits::QUOTE)).rfind(|&end| line.is_char_boundary(end)).unwrap_or(0);
+    let end =
+        (0..=line.len().min(limits::MAX_QUOTE_BYTES)).rfind(|&end| line.is_char_boundary(end)).unwrap_or(0);
     let start = line[..end].replace(char::is_control, " ");
     if end < line.len() { start + "…" } else { start }
 }

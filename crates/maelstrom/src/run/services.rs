@@ -13,7 +13,7 @@ use crate::options::SERVICES;
 use crate::record::PartyId;
 
 /// The number of recent states from which `seq-kv` may serve a read.
-const STATES: usize = 32;
+const MAX_READABLE_STATES: usize = 32;
 
 /// A request's fields, each as the JSON text that the node wrote.
 struct Request<'a>(BTreeMap<Cow<'a, str>, &'a str>);
@@ -89,9 +89,9 @@ impl Store {
     fn apply(&mut self, key: &str, request: &Request<'_>) -> Result<String, Full> {
         let Effect { fields, write } = request.effect(self.get(key));
         if let Some(value) = write {
-            let size = |value: &str| key.len() + value.len() + limits::OVERHEAD;
+            let size = |value: &str| key.len() + value.len() + limits::OVERHEAD_BYTES;
             let bytes = self.bytes + size(&value) - self.get(key).map_or(0, size);
-            if bytes > limits::SERVICE {
+            if bytes > limits::MAX_SERVICE_BYTES {
                 return Err(Full);
             }
             self.bytes = bytes;
@@ -135,7 +135,7 @@ impl Sequential {
         let earlier = self.newest.get(key).map(str::to_owned);
         let fields = self.newest.apply(key, request)?;
         self.undo.push_back((key.to_owned(), earlier));
-        if self.undo.len() == STATES {
+        if self.undo.len() == MAX_READABLE_STATES {
             self.undo.pop_front();
         }
         self.version += 1;
@@ -267,7 +267,8 @@ mod tests {
 
     #[test]
     fn a_full_store_refuses_to_grow() {
-        let mut store = Store { bytes: limits::SERVICE - limits::OVERHEAD - 2, ..Store::default() };
+        let mut store =
+            Store { bytes: limits::MAX_SERVICE_BYTES - limits::OVERHEAD_BYTES - 2, ..Store::default() };
         let write = Request::parse(r#"{"type":"write","value":1}"#);
         assert!(store.apply("1", &write).is_ok() && store.apply("1", &write).is_ok());
         assert!(store.apply("2", &write).is_err());

@@ -96,7 +96,7 @@ impl Workers {
     }
 
     pub fn is_history_full(&self) -> bool {
-        self.history_bytes > limits::HISTORY
+        self.history_bytes > limits::MAX_HISTORY_BYTES
     }
 
     /// Invokes the due operations and returns the next due time.
@@ -286,7 +286,7 @@ impl Workers {
     }
 
     fn write(&mut self, entry: Entry) {
-        let error_bytes = entry.error.as_ref().map_or(0, |_| limits::QUOTE);
+        let error_bytes = entry.error.as_ref().map_or(0, |_| limits::MAX_QUOTE_BYTES);
         self.history_bytes += size_of::<Entry>() + error_bytes + memory(&entry.value);
         self.history.push(entry);
     }
@@ -326,7 +326,7 @@ fn memory(value: &Value) -> usize {
                 TREE_NODE
                     + fields
                         .iter()
-                        .map(|(key, value)| key.len() + limits::OVERHEAD + memory(value))
+                        .map(|(key, value)| key.len() + limits::OVERHEAD_BYTES + memory(value))
                         .sum::<usize>()
             }
             _ => 0,

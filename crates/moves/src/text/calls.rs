@@ -4,7 +4,7 @@
 use super::Language;
 
 /// The (written, spoken) patterns that apply to every protocol. The spoken verbs are those on the page's buttons.
-const USUAL: &[(&str, &str)] = &[
+const COMMON_PATTERNS: &[(&str, &str)] = &[
     ("put {} {}", "write {}={}"),
     ("get {}", "read {}"),
     ("run", "transact"),
@@ -13,7 +13,7 @@ const USUAL: &[(&str, &str)] = &[
 
 impl Language<'_> {
     pub fn spoken(self, op: &str) -> String {
-        let mut patterns = self.entry.spoken().iter().chain(USUAL);
+        let mut patterns = self.entry.spoken().iter().chain(COMMON_PATTERNS);
         patterns.find_map(|(written, spoken)| translate(op, written, spoken)).unwrap_or_else(|| op.to_owned())
     }
 
@@ -21,7 +21,7 @@ impl Language<'_> {
         self.entry
             .spoken()
             .iter()
-            .chain(USUAL)
+            .chain(COMMON_PATTERNS)
             .find_map(|(written, spoken)| translate(words, spoken, written))
     }
 }

@@ -8,7 +8,7 @@ use lightcone_sim::time::Ns;
 use super::{GENERAL_FAULTS, Language, NODE_FAULTS, duration, plain, quoted};
 use crate::model::{Deed, Fate, Move, Start};
 
-const TOGETHER: [&str; 3] = ["at once", "together", "at the same time"];
+const TOGETHER_PHRASES: [&str; 3] = ["at once", "together", "at the same time"];
 const TIMES_OUT: [&str; 4] = ["times out", "time out", "timeout", "retries"];
 const MILLION: i64 = 1_000_000;
 
@@ -273,7 +273,7 @@ impl Language<'_> {
             )
         };
 
-        if TOGETHER.contains(&words) {
+        if TOGETHER_PHRASES.contains(&words) {
             one.start = Start::Together;
         } else if let Some(round) = words.strip_prefix("after round ") {
             let round = round.parse().map_err(|_| bad())?;
@@ -332,8 +332,9 @@ fn split_quoted(line: &str) -> (Option<String>, &str) {
 
 /// The offsets at which a clause may end, in order. Some clauses need no comma before them.
 fn clause_ends(line: &str) -> Vec<usize> {
-    let begins_clause =
-        |rest: &str| TOGETHER.iter().chain(&["reaching ", "after round "]).any(|it| rest.starts_with(it));
+    let begins_clause = |rest: &str| {
+        TOGETHER_PHRASES.iter().chain(&["reaching ", "after round "]).any(|it| rest.starts_with(it))
+    };
     // A comma before a single letter does not end a clause: it is part of a list of servers, as in `b, c`.
     let is_in_list = |rest: &str| {
         rest.trim_start().trim_start_matches("and ").split([' ', ',']).next().is_some_and(|it| it.len() == 1)

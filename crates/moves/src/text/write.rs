@@ -122,7 +122,7 @@ impl Language<'_> {
             Action::Clock { node, offset, drift_ppm, .. }
                 if *action == Action::clock(node, offset, drift_ppm) =>
             {
-                format!("{}'s clock {}", self.name(node), clock(offset, drift_ppm)?)
+                format!("{}'s clock {}", self.name(node), describe_clock_change(offset, drift_ppm)?)
             }
             _ => GENERAL_FAULTS.iter().find(|(_, own)| own == action)?.0[0].to_owned(),
         })
@@ -142,7 +142,7 @@ impl Language<'_> {
     }
 }
 
-fn clock(offset: Option<i64>, drift_ppm: Option<i64>) -> Option<String> {
+fn describe_clock_change(offset: Option<i64>, drift_ppm: Option<i64>) -> Option<String> {
     Some(match (offset, drift_ppm) {
         (Some(ns), None) => {
             format!("is {} {}", exact(Ns(ns.unsigned_abs())), if ns < 0 { "behind" } else { "ahead" })

@@ -15,7 +15,7 @@ use super::stop::{Result, refuse, type_error};
 use super::value::{Body, Frozen, Kind, Value, View};
 
 /// The fuel of one step. An operation costs 1, and a copy costs in proportion to its size.
-const FUEL: usize = 100_000;
+const FUEL_PER_STEP: usize = 100_000;
 
 /// The deepest nesting of objects in a frozen value.
 pub(super) const DEEPEST: u32 = 100;
@@ -155,20 +155,20 @@ impl Heap {
     #[inline]
     pub fn burn(&mut self, fuel: usize) -> Result<()> {
         self.burnt = self.burnt.saturating_add(fuel);
-        if self.burnt <= FUEL { Ok(()) } else { self.out_of_fuel() }
+        if self.burnt <= FUEL_PER_STEP { Ok(()) } else { self.out_of_fuel() }
     }
 
     /// Burns `fuel` and returns true if that much is left. Otherwise burns nothing.
     #[inline]
     pub(super) fn try_burn(&mut self, fuel: usize) -> bool {
-        let is_left = self.burnt.saturating_add(fuel) <= FUEL;
+        let is_left = self.burnt.saturating_add(fuel) <= FUEL_PER_STEP;
         self.burnt += if is_left { fuel } else { 0 };
         is_left
     }
 
     #[cold]
     fn out_of_fuel(&mut self) -> Result<()> {
-        self.burnt = FUEL;
+        self.burnt = FUEL_PER_STEP;
         refuse(
             "this step needs more than 100,000 operations. Does a loop never end, or does a value keep growing?",
         )

@@ -34,7 +34,7 @@ pub(super) struct Token {
 
 /// The operators, longest first, so that the first match is the longest. The lexer recognises brackets and separators
 /// without this list.
-const SIGNS: &str = ">>>= ... === !== **= <<= >>= >>> &&= ||= ??= => == != <= >= && || ?? ?. ++ -- += -= *= /= %= &= |= ^= << >> ** \
+const OPERATORS: &str = ">>>= ... === !== **= <<= >>= >>> &&= ||= ??= => == != <= >= && || ?? ?. ++ -- += -= *= /= %= &= |= ^= << >> ** \
     { } < > + - * / % & | ^ ! ~ ? = .";
 
 pub(super) const KEYWORDS: [&str; 41] = [
@@ -168,7 +168,7 @@ impl<'a> Lexer<'a> {
         }
         // `a?.5:1` is a conditional.
         let is_sign = |sign: &&str| rest.starts_with(sign) && !(*sign == "?." && has_digit_at(2));
-        let sign = SIGNS.split_ascii_whitespace().find(is_sign);
+        let sign = OPERATORS.split_ascii_whitespace().find(is_sign);
         self.at += sign.map_or(0, |sign| sign.len() - 1);
         sign.map(|_| TokenKind::Sign).ok_or_else(|| format!("the character {first:?} has no meaning here"))
     }

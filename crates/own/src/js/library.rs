@@ -9,8 +9,8 @@ use super::stop::{Result, refuse};
 use super::syntax::{ExprKind, Place, Program};
 use super::value::Value;
 
-const PROMISES: &str = include_str!("../../programs/library/promises.js");
-const TIMERS: &str = include_str!("../../programs/library/timers.js");
+const PROMISES_SOURCE: &str = include_str!("../../programs/library/promises.js");
+const TIMERS_SOURCE: &str = include_str!("../../programs/library/timers.js");
 pub(crate) const REQUESTS: &str = include_str!("../../programs/library/requests.js");
 
 const PROMISE_NAMES: [&str; 5] = ["all", "allSettled", "any", "race", "finally"];
@@ -18,7 +18,7 @@ const TIMER_NAMES: [&str; 5] = ["setTimeout", "setInterval", "clearTimeout", "cl
 const REQUEST_NAMES: [&str; 3] = ["onRequest", "rpc", "quorum"];
 
 /// The built-in functions that only the library can call.
-const INTERNAL: [&str; 2] = ["mistake", "firstStartNumber"];
+const LIBRARY_ONLY_BUILTINS: [&str; 2] = ["mistake", "firstStartNumber"];
 
 /// The library's functions that a program can name.
 pub(super) fn names<'a>() -> impl Iterator<Item = &'a str> {
@@ -40,7 +40,7 @@ impl Program {
             has_timers || uses(&["Promise"]) || self.functions.iter().any(|function| function.is_async);
         let combines = has_promises && self.words().any(|word| PROMISE_NAMES.contains(&word.as_str()));
 
-        let files = [(combines, PROMISES), (has_timers, TIMERS), (has_requests, REQUESTS)];
+        let files = [(combines, PROMISES_SOURCE), (has_timers, TIMERS_SOURCE), (has_requests, REQUESTS)];
         files.into_iter().filter_map(|(is_needed, text)| is_needed.then_some(text)).collect()
     }
 
@@ -51,7 +51,7 @@ impl Program {
             return None;
         }
         self.library_function(name)
-            .or_else(|| INTERNAL.into_iter().find(|&known| known == name).map(Value::Builtin))
+            .or_else(|| LIBRARY_ONLY_BUILTINS.into_iter().find(|&known| known == name).map(Value::Builtin))
     }
 
     /// The place of the library's `openRequests` among the top-level variables.

@@ -8,11 +8,11 @@ use ecow::EcoVec;
 use super::stop::Result;
 use super::value::{Summary, Value};
 
-const CHUNK: usize = 32;
+const ITEMS_PER_CHUNK: usize = 32;
 
 #[derive(Clone, Default)]
 pub(crate) struct List {
-    /// Each has exactly `CHUNK` values. So equal lists have equal chunks, and equal hashes.
+    /// Each has exactly `ITEMS_PER_CHUNK` values. So equal lists have equal chunks, and equal hashes.
     chunks: Vec<Arc<Chunk>>,
     /// The values after the last full chunk. Clones of the list share them until one clone changes a value, which is
     /// rare in a list of an object's keys.
@@ -31,11 +31,11 @@ struct Chunk {
 
 impl List {
     pub fn with_capacity(capacity: usize) -> List {
-        List { tail: EcoVec::with_capacity(capacity.min(CHUNK)), ..List::default() }
+        List { tail: EcoVec::with_capacity(capacity.min(ITEMS_PER_CHUNK)), ..List::default() }
     }
 
     pub fn len(&self) -> usize {
-        self.chunks.len() * CHUNK + self.tail.len()
+        self.chunks.len() * ITEMS_PER_CHUNK + self.tail.len()
     }
 
     /// The fuel for a copy of the list.
@@ -44,9 +44,9 @@ impl List {
     }
 
     pub fn get(&self, place: usize) -> Option<&Value> {
-        match self.chunks.get(place / CHUNK) {
-            Some(chunk) => chunk.values.get(place % CHUNK),
-            None => self.tail.get(place - self.chunks.len() * CHUNK),
+        match self.chunks.get(place / ITEMS_PER_CHUNK) {
+            Some(chunk) => chunk.values.get(place % ITEMS_PER_CHUNK),
+            None => self.tail.get(place - self.chunks.len() * ITEMS_PER_CHUNK),
         }
     }
 
@@ -65,30 +65,30 @@ impl List {
     /// Panics if the index `place` is out of range.
     pub fn set(&mut self, place: usize, value: Value) {
         self.plain_hash = None;
-        match self.chunks.get_mut(place / CHUNK) {
+        match self.chunks.get_mut(place / ITEMS_PER_CHUNK) {
             Some(chunk) => {
                 let chunk = Arc::make_mut(chunk);
-                (chunk.values.make_mut()[place % CHUNK], chunk.summary) = (value, None);
+                (chunk.values.make_mut()[place % ITEMS_PER_CHUNK], chunk.summary) = (value, None);
             }
-            None => self.tail.make_mut()[place % CHUNK] = value,
+            None => self.tail.make_mut()[place % ITEMS_PER_CHUNK] = value,
         }
     }
 
     pub fn push(&mut self, value: Value) {
         self.plain_hash = None;
         self.tail.push(value);
-        if self.tail.len() == CHUNK {
+        if self.tail.len() == ITEMS_PER_CHUNK {
             self.chunks.push(Arc::new(Chunk { values: std::mem::take(&mut self.tail), summary: None }));
         }
     }
 
     pub fn truncate(&mut self, len: usize) {
         self.plain_hash = None;
-        if let Some(chunk) = self.chunks.get(len / CHUNK) {
-            self.tail = chunk.values[..len % CHUNK].into();
-            self.chunks.truncate(len / CHUNK);
+        if let Some(chunk) = self.chunks.get(len / ITEMS_PER_CHUNK) {
+            self.tail = chunk.values[..len % ITEMS_PER_CHUNK].into();
+            self.chunks.truncate(len / ITEMS_PER_CHUNK);
         }
-        self.tail.truncate(len - self.chunks.len() * CHUNK);
+        self.tail.truncate(len - self.chunks.len() * ITEMS_PER_CHUNK);
     }
 
     /// Finds the first value at index `from` or later for which `Value::is_linked` holds. Returns its index and the
@@ -98,20 +98,20 @@ impl List {
             return None;
         }
         loop {
-            let chunk = self.chunks.get(from / CHUNK);
+            let chunk = self.chunks.get(from / ITEMS_PER_CHUNK);
             if chunk.and_then(|chunk| chunk.summary).is_none_or(|summary| summary.has_reference) {
-                let rest = &chunk.map_or(&self.tail, |chunk| &chunk.values)[from % CHUNK..];
+                let rest = &chunk.map_or(&self.tail, |chunk| &chunk.values)[from % ITEMS_PER_CHUNK..];
                 if let Some(offset) = rest.iter().position(Value::is_linked) {
                     return Some((from + offset, &rest[offset]));
                 }
             }
-            from += chunk?.values.len() - from % CHUNK;
+            from += chunk?.values.len() - from % ITEMS_PER_CHUNK;
         }
     }
 
     /// The number of values that `summarize` would hash.
     pub fn changed(&self) -> usize {
-        self.chunks.iter().filter(|chunk| chunk.summary.is_none()).count() * CHUNK + self.tail.len()
+        self.chunks.iter().filter(|chunk| chunk.summary.is_none()).count() * ITEMS_PER_CHUNK + self.tail.len()
     }
 
     /// Summarizes a list of frozen values, but skips the chunks that have not changed. Long strings burn fuel.

@@ -11,7 +11,7 @@ use super::syntax::{ExprId, ExprKind, Pattern, Place, Program, Update, Variable}
 use super::value::{Kind, Value};
 
 /// The deepest nesting of statements, expressions and calls. It keeps an unoptimised build within a stack of 1 MB.
-const DEEPEST: u32 = 400;
+const MAX_NESTING_DEPTH: u32 = 400;
 /// The initial capacity of `Machine::stack`.
 const FIRST_STACK: usize = 32;
 /// The most variables that an error shows.
@@ -176,7 +176,7 @@ impl<'a> Machine<'a> {
     #[inline]
     pub(super) fn descend(&mut self) -> Result<()> {
         self.depth += 1;
-        if self.depth > DEEPEST {
+        if self.depth > MAX_NESTING_DEPTH {
             return refuse(
                 "calls or operators are nested too deeply here. Does a function call itself without end?",
             );
@@ -204,7 +204,7 @@ impl<'a> Machine<'a> {
     #[inline]
     fn at_hand(&self, id: ExprId) -> Option<&Value> {
         let value = match &self.program.expressions[id].kind {
-            _ if self.is_resuming() || self.is_inspected || self.depth >= DEEPEST => return None,
+            _ if self.is_resuming() || self.is_inspected || self.depth >= MAX_NESTING_DEPTH => return None,
             ExprKind::Constant(value) => return Some(value),
             ExprKind::Variable(Variable { place: Place::Local(slot), .. }) => &self.stack[self.frame + slot],
             ExprKind::Variable(Variable { place: Place::Global(slot), .. }) => &self.globals[*slot],

@@ -10,7 +10,7 @@ use super::tables::index_in;
 use super::value::{Kind, Value};
 
 /// The names that a plain object inherits in JavaScript.
-const INHERITED: [&str; 8] = [
+const INHERITED_NAMES: [&str; 8] = [
     "constructor",
     "toString",
     "valueOf",
@@ -69,7 +69,9 @@ impl Heap {
     fn own_place(&mut self, table: usize, key: &Value) -> Result<Option<usize>> {
         let Value::Text(name) = key else { return self.key(key).and_then(|key| self.find(table, &key)) };
         match self.find(table, key)? {
-            None if INHERITED.contains(&name.as_str()) => refuse(format!("objects have no `{name}` here")),
+            None if INHERITED_NAMES.contains(&name.as_str()) => {
+                refuse(format!("objects have no `{name}` here"))
+            }
             None => private_name(key).map_or(Ok(None), lacks_private),
             place => Ok(place),
         }

@@ -11,8 +11,8 @@ use super::stop::{Result, refuse};
 use super::value::{Body, Kind, Value};
 
 /// An object, map or set gets a hash index once its lookups have made more than this many comparisons per key.
-const SEARCHES: usize = 8;
-const SMALL: usize = 32;
+const MAX_COMPARISONS_PER_KEY: usize = 8;
+const MAX_UNINDEXED_KEYS: usize = 32;
 
 /// The number that a key such as `"7"` stands for. Objects list such keys first.
 pub(super) fn index_in(key: &str) -> Option<usize> {
@@ -55,7 +55,7 @@ impl Heap {
         let (slot, keys) = (&self.slots[table], &self.body(table).keys);
         let len = keys.len();
         if let Some(index) = &slot.index {
-            let found = index.get(&normal(key).summary().hash).copied();
+            let found = index.get(&normalize_key(key).summary().hash).copied();
             let found =
                 found.filter(|&place| keys.get(place).is_some_and(|other| self.is_same(table, other, key)));
             self.burn(2 + key.weight())?;
@@ -68,7 +68,7 @@ impl Heap {
             None => keys.position(|other| self.is_same(table, other, key)),
         };
         let compared = found.unwrap_or(len);
-        if len > SMALL && slot.compared > SEARCHES * len {
+        if len > MAX_UNINDEXED_KEYS && slot.compared > MAX_COMPARISONS_PER_KEY * len {
             let mut index = BTreeMap::new();
             for place in 0..len {
                 let key = self.key_at(table, place)?.unwrap_or_default();
@@ -104,7 +104,7 @@ impl Heap {
         if key.as_text() == Some("__proto__") && self.body(table).kind == Kind::Object {
             return refuse("`__proto__` cannot be a key. Use a Map");
         }
-        let (key, place) = (normal(&key), self.places(table));
+        let (key, place) = (normalize_key(&key), self.places(table));
         if let Some(index) = &mut self.slots[table].index {
             index.insert(key.summary().hash, place);
         }
@@ -115,7 +115,7 @@ impl Heap {
     }
 
     pub(super) fn add_member(&mut self, set: usize, member: &Value) -> Result<()> {
-        self.insert(set, member.clone(), normal(member))
+        self.insert(set, member.clone(), normalize_key(member))
     }
 
     pub(super) fn remove(&mut self, table: usize, place: usize) -> Result<()> {
@@ -137,6 +137,6 @@ impl Heap {
 }
 
 /// Makes -0 and 0 the same key.
-fn normal(key: &Value) -> Value {
+fn normalize_key(key: &Value) -> Value {
     key.as_number().map_or_else(|| key.clone(), |number| Value::Number(number + 0.0))
 }

@@ -11,7 +11,7 @@ use super::text::shorten;
 use super::value::Value;
 
 /// The fields that a program can read without ever writing them: those of built-in values, and of a client's call.
-const GIVEN: [&str; 10] =
+const PREDEFINED_FIELDS: [&str; 10] =
     ["length", "size", "name", "message", "stack", "cause", "constructor", "id", "client", "number"];
 /// The API functions that give objects to the program, each with the fields of those objects.
 const GIVEN_BY: [(&str, &[&str]); 4] = [
@@ -21,7 +21,8 @@ const GIVEN_BY: [(&str, &[&str]); 4] = [
     ("Promise.allSettled", &["status", "value", "reason"]),
 ];
 /// The functions that send, each with the function that declares its handlers.
-const SENDERS: [(&str, &str); 3] = [("send", "on"), ("rpc", "onRequest"), ("quorum", "onRequest")];
+const SEND_AND_HANDLER_FUNCTIONS: [(&str, &str); 3] =
+    [("send", "on"), ("rpc", "onRequest"), ("quorum", "onRequest")];
 /// After this many warnings, further ones suggest no similar name, because each suggestion compares all names.
 const MAX_HINTS: usize = 50;
 const LONGEST_NAME: usize = 40;
@@ -46,7 +47,7 @@ pub fn warnings(source: &str, rules: &str) -> Vec<Warning> {
     let rules = Program::parse(rules).unwrap_or_default();
 
     let mut warnings = program.unwritten_fields(&rules);
-    for (sender, receiver) in SENDERS {
+    for (sender, receiver) in SEND_AND_HANDLER_FUNCTIONS {
         warnings.extend(program.unhandled_messages(sender, receiver));
     }
     warnings.sort_by_key(|warning| (warning.line, warning.column));
@@ -59,11 +60,11 @@ pub fn syntax_error(source: &str) -> Option<Warning> {
     let problem = Program::parse(source).err()?;
     let line = problem.line as usize;
     let text = source.lines().nth(line.checked_sub(1)?).unwrap_or_default();
-    let column = 1 + units(text) - units(text.trim_start());
-    Some(Warning { line, column, length: units(text.trim()), text: problem.text })
+    let column = 1 + utf16_len(text) - utf16_len(text.trim_start());
+    Some(Warning { line, column, length: utf16_len(text.trim()), text: problem.text })
 }
 
-fn units(text: &str) -> usize {
+fn utf16_len(text: &str) -> usize {
     text.encode_utf16().count()
 }
 
@@ -136,7 +137,7 @@ impl Program {
             names.extend(class.members.iter().flatten().map(|(name, _)| name.as_str()));
         }
 
-        names.extend(GIVEN);
+        names.extend(PREDEFINED_FIELDS);
         for (_, fields) in GIVEN_BY.into_iter().filter(|(function, _)| self.uses_builtin(function)) {
             names.extend(fields);
         }
@@ -229,6 +230,6 @@ impl Program {
         let Range { start, end } = self.expressions[id].span;
         let before = self.source[..start].rsplit('\n').next().unwrap_or_default();
         let line = self.expressions[id].line as usize;
-        Warning { line, column: 1 + units(before), length: units(&self.source[start..end]), text }
+        Warning { line, column: 1 + utf16_len(before), length: utf16_len(&self.source[start..end]), text }
     }
 }

@@ -18,7 +18,7 @@ use crate::words;
 /// shown in addition.
 const MAX_EVENTS: usize = 8;
 /// The number of the run's latest events to pick from.
-const SEARCHED: usize = 2_000;
+const MAX_SEARCHED_EVENTS: usize = 2_000;
 
 pub(super) fn answer(session: &dyn Session, story: &Story, now: Key) -> Option<Answer> {
     let trace = session.trace();
@@ -38,8 +38,14 @@ pub(super) fn answer(session: &dyn Session, story: &Story, now: Key) -> Option<A
     };
     let is_backward = |&(_, from, to): &(MsgId, EventId, EventId)| stamp(to) < stamp(from);
 
-    let past =
-        || trace.order()[..trace.count_until(now)].iter().rev().take(SEARCHED).copied().filter(is_shown);
+    let past = || {
+        trace.order()[..trace.count_until(now)]
+            .iter()
+            .rev()
+            .take(MAX_SEARCHED_EVENTS)
+            .copied()
+            .filter(is_shown)
+    };
     let news = || past().filter(|&id| !story.is_routine(session, id));
     let backward =
         news().flat_map(arrivals).find(is_backward).or_else(|| past().flat_map(arrivals).find(is_backward));

@@ -14,8 +14,8 @@ use crate::scenario::{Action, Entry, Scenario, located};
 use crate::session::Session;
 use crate::words::{Names, clock, list, name};
 
-const WITHOUT: &str = "without";
-const WITH: &str = "with";
+const WITHOUT_KEY: &str = "without";
+const WITH_KEY: &str = "with";
 const PARAMS: &str = "params";
 
 /// The most script entries that one user action adds and removes in total. Delaying a message for a second time reaches
@@ -23,7 +23,7 @@ const PARAMS: &str = "params";
 const MAX_ENTRIES: usize = 4;
 
 /// The fields of a scenario that a patch replaces as a whole.
-const FIELDS: [&str; 7] = ["nodes", "names", "network", "faults", "clocks", "workload", "seed"];
+const REPLACED_FIELDS: [&str; 7] = ["nodes", "names", "network", "faults", "clocks", "workload", "seed"];
 
 /// Returns the patch that turns `from` into `to`. A patch is a JSON object with these keys:
 ///
@@ -35,14 +35,14 @@ const FIELDS: [&str; 7] = ["nodes", "names", "network", "faults", "clocks", "wor
 /// The value `null` resets a parameter or a field to its default.
 pub fn patch_between(from: &Scenario, to: &Scenario) -> Value {
     let mut patch = changes(&fields(from), &fields(to));
-    patch.retain(|name, _| FIELDS.contains(&name.as_str()));
+    patch.retain(|name, _| REPLACED_FIELDS.contains(&name.as_str()));
     if from.params != to.params {
         patch.insert(PARAMS.to_owned(), changes(&from.params, &to.params).into());
     }
 
     let without: Vec<Value> = entries_only_in(from, to).map(|entry| entry.id.0.into()).collect();
     let with = entries_only_in(to, from).filter_map(|entry| serde_json::to_value(entry).ok()).collect();
-    for (key, values) in [(WITHOUT, without), (WITH, with)] {
+    for (key, values) in [(WITHOUT_KEY, without), (WITH_KEY, with)] {
         patch.extend((!values.is_empty()).then(|| (key.to_owned(), values.into())));
     }
     patch.into()
@@ -61,15 +61,17 @@ pub fn patched(scenario: &Scenario, patch: &Value) -> Result<Scenario, String> {
 
     for (key, value) in patch {
         match (key.as_str(), value) {
-            (WITHOUT, Value::Array(ids)) => {
+            (WITHOUT_KEY, Value::Array(ids)) => {
                 for id in ids {
                     let place = kept.iter().position(|entry| *id == entry.id.0);
                     kept.remove(place.ok_or_else(|| format!("the script has no entry {id}"))?);
                 }
             }
-            (WITH, _) => set(&mut fields, "script", value),
-            (PARAMS, Value::Object(own)) => own.iter().for_each(|(key, value)| set(&mut params, key, value)),
-            (key, _) if FIELDS.contains(&key) => set(&mut fields, key, value),
+            (WITH_KEY, _) => set_or_remove(&mut fields, "script", value),
+            (PARAMS, Value::Object(own)) => {
+                own.iter().for_each(|(key, value)| set_or_remove(&mut params, key, value))
+            }
+            (key, _) if REPLACED_FIELDS.contains(&key) => set_or_remove(&mut fields, key, value),
             _ => return Err(format!("a patch cannot set `{key}` to this value")),
         }
     }
@@ -109,7 +111,8 @@ pub fn are_related(one: &Scenario, other: &Scenario) -> bool {
     // Adding a call may also add its client to the workload. That is part of the same edit, not a changed setting.
     let mut settings = changes(&fields(one), &fields(other));
     settings.retain(|key, _| {
-        FIELDS.contains(&key.as_str()) && !(key == "workload" && entries.iter().any(|it| is_call(it)))
+        REPLACED_FIELDS.contains(&key.as_str())
+            && !(key == "workload" && entries.iter().any(|it| is_call(it)))
     });
     let has_same_settings = settings.is_empty() && one.params == other.params;
 
@@ -130,7 +133,7 @@ fn changes(from: &Map<String, Value>, to: &Map<String, Value>) -> Map<String, Va
     changed.map(|key| (key.clone(), to.get(key).cloned().unwrap_or_default())).collect()
 }
 
-fn set(map: &mut Map<String, Value>, key: &str, value: &Value) {
+fn set_or_remove(map: &mut Map<String, Value>, key: &str, value: &Value) {
     if value.is_null() {
         map.remove(key);
     } else {
@@ -154,7 +157,7 @@ pub(super) fn words(before: &dyn Session, after: &dyn Session) -> Option<String>
     }
     if is_replay || added.is_empty() && removed.is_empty() {
         let rules = [before, after].map(|session| session.missing_rule(variant(session.scenario())));
-        return setting(old, new).map(|words| match rules {
+        return describe_changed_setting(old, new).map(|words| match rules {
             [old, Some(rule)] if old != Some(rule) => format!("Without the rule “{rule}”"),
             [Some(rule), None] => format!("With the rule “{rule}”"),
             _ => words,
@@ -172,7 +175,7 @@ pub(super) fn words(before: &dyn Session, after: &dyn Session) -> Option<String>
     let is_call = matches!(fresh[..], [Action::Op { .. }]);
     let has_other_setting = changes(&fields(old), &fields(new))
         .keys()
-        .any(|key| FIELDS.contains(&key.as_str()) && !(is_call && key == "workload"));
+        .any(|key| REPLACED_FIELDS.contains(&key.as_str()) && !(is_call && key == "workload"));
 
     Some(match (&fresh[..], &added[..], &removed[..]) {
         _ if old.params != new.params || has_other_setting => return None,
@@ -233,9 +236,9 @@ fn changed_move<'a>(before: &dyn Session, after: &'a dyn Session) -> Option<&'a 
 }
 
 /// Describes a changed parameter or field: `With pre vote on`. `None` unless exactly one differs.
-fn setting(old: &Scenario, new: &Scenario) -> Option<String> {
+fn describe_changed_setting(old: &Scenario, new: &Scenario) -> Option<String> {
     let mut all = changes(&fields(old), &fields(new));
-    all.retain(|key, _| FIELDS.contains(&key.as_str()));
+    all.retain(|key, _| REPLACED_FIELDS.contains(&key.as_str()));
     all.extend(changes(&old.params, &new.params));
     all.remove(MOVES);
 

@@ -93,7 +93,8 @@ impl Endings {
         let sentence = if stories.iter().all(Story::is_empty) {
             format!("Neither run has an outcome by {}.", clock(contrast.until))
         } else {
-            let aftermath = violation(&contrast, moments).or_else(|| waiting(sessions, contrast.until));
+            let aftermath = late_violation_sentence(&contrast, moments)
+                .or_else(|| unfinished_runs_sentence(sessions, contrast.until));
             sentence(sessions, &names, &contrast) + &aftermath.unwrap_or_default()
         };
         Ok(Endings { before, stories, names, edit_at, moments, rests, sentence })
@@ -122,7 +123,7 @@ fn rest(session: &dyn Session, story: &Story, ending: Key, edit_at: Ns, until: N
 
 /// An extra sentence about unfinished runs: either the user is holding back all messages in both, or in just one of
 /// them servers are still waiting at `until`.
-fn waiting(sessions: [&dyn Session; 2], until: Ns) -> Option<String> {
+fn unfinished_runs_sentence(sessions: [&dyn Session; 2], until: Ns) -> Option<String> {
     let is_held = |session: &dyn Session| session.trace().held_spans().iter().any(|(_, to)| to.0 > until);
     if sessions.into_iter().all(is_held) {
         return Some(" Neither run is over: their messages are held.".to_owned());
@@ -179,7 +180,7 @@ fn sentence(sessions: [&dyn Session; 2], names: &[String; 2], contrast: &Contras
 
 /// An extra sentence if only one run violates an invariant, and does so after its ending, where the main sentence would
 /// miss it.
-fn violation(contrast: &Contrast, moments: [Key; 2]) -> Option<String> {
+fn late_violation_sentence(contrast: &Contrast, moments: [Key; 2]) -> Option<String> {
     let (run, deed) = contrast.violation.as_ref().filter(|(run, deed)| deed.at > moments[*run])?;
     let side = if *run == 0 { "without" } else { "with" };
     Some(format!(" Only {side} the change, {} at {}.", deed.phrase.title(), clock(deed.at.at)))

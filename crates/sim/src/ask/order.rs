@@ -25,9 +25,9 @@ pub(super) fn answer(session: &dyn Session, one: EventId, other: EventId) -> Opt
     events.dedup();
     let names = names(session, &events);
     let (sentence, messages) = match &names[..] {
-        [a, b] if trace.happens_before(one, other) => ordered(session, a, b)?,
-        [a, b] if trace.happens_before(other, one) => ordered(session, b, a)?,
-        [a, b] => (concurrent(session, a, b), Vec::new()),
+        [a, b] if trace.happens_before(one, other) => explain_ordered(session, a, b)?,
+        [a, b] if trace.happens_before(other, one) => explain_ordered(session, b, a)?,
+        [a, b] => (explain_concurrent(session, a, b), Vec::new()),
         _ => (format!("Select a second event, to compare it with event {}.", names[0].1), Vec::new()),
     };
     Some(Answer {
@@ -60,7 +60,11 @@ fn names(session: &dyn Session, events: &[EventId]) -> Vec<Named> {
     events.iter().map(named).collect()
 }
 
-fn ordered(session: &dyn Session, (first, a): &Named, (then, b): &Named) -> Option<(String, Vec<MsgId>)> {
+fn explain_ordered(
+    session: &dyn Session,
+    (first, a): &Named,
+    (then, b): &Named,
+) -> Option<(String, Vec<MsgId>)> {
     let chain = shortest_chain(session.trace(), *first, *then)?;
     let nodes = chain.iter().map(|id| id.node).chain([then.node]);
     let route: Vec<String> = nodes.map(|node| name(session.scenario(), node)).collect();
@@ -74,7 +78,7 @@ fn ordered(session: &dyn Session, (first, a): &Named, (then, b): &Named) -> Opti
     Some((format!("{a} happened before {b}: {reason}."), chain))
 }
 
-fn concurrent(session: &dyn Session, (one, a): &Named, (other, b): &Named) -> String {
+fn explain_concurrent(session: &dyn Session, (one, a): &Named, (other, b): &Named) -> String {
     let trace = session.trace();
     let verdict = format!("{a} and {b} are concurrent: no chain of messages leads from one to the other.");
 

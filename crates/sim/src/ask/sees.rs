@@ -44,7 +44,10 @@ pub(super) fn answer(session: &dyn Session, viewer: NodeId, now: Key) -> Option<
         Some(_) => {
             let trigger = trigger(session, step).unwrap_or_default();
             if session.scenario().network.timing == Timing::Asynchronous {
-                format!("This is all that {name} can know{trigger}. {}", doubt(session, &silent))
+                format!(
+                    "This is all that {name} can know{trigger}. {}",
+                    uncertainty_sentence(session, &silent)
+                )
             } else {
                 format!(
                     "This is all that messages can have told {name}{trigger}. Delays are bounded, so an overdue \
@@ -102,7 +105,7 @@ fn trigger(session: &dyn Session, step: EventId) -> Option<String> {
     }
 }
 
-fn doubt(session: &dyn Session, silent: &[NodeId]) -> String {
+fn uncertainty_sentence(session: &dyn Session, silent: &[NodeId]) -> String {
     let unknown = match silent.len() {
         0 => "what has happened in the fog".to_owned(),
         1..=MAX_NAMED => format!("whether {} got its last message", list(silent, session.scenario())),

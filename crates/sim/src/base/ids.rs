@@ -15,26 +15,26 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 pub struct NodeId(u16);
 
 /// Clients have this bit set.
-const CLIENT: u16 = 0x8000;
+const CLIENT_BIT: u16 = 0x8000;
 
 impl NodeId {
     /// The server with this number, counted from 0 (`A`).
     pub const fn server(number: u16) -> NodeId {
-        NodeId(number & !CLIENT)
+        NodeId(number & !CLIENT_BIT)
     }
 
     /// The client with this number, counted from 0 (`c1`).
     pub const fn client(number: u16) -> NodeId {
-        NodeId(number | CLIENT)
+        NodeId(number | CLIENT_BIT)
     }
 
     pub const fn is_client(self) -> bool {
-        self.0 & CLIENT != 0
+        self.0 & CLIENT_BIT != 0
     }
 
     /// The node's number among the servers or among the clients, counted from 0.
     pub const fn number(self) -> u16 {
-        self.0 & !CLIENT
+        self.0 & !CLIENT_BIT
     }
 
     /// A number that orders all nodes: servers first.
@@ -100,7 +100,7 @@ impl FromStr for NodeId {
             let number = parse_number(digits).ok_or_else(bad)?;
             return u16::try_from(number - 1)
                 .ok()
-                .filter(|n| n & CLIENT == 0)
+                .filter(|n| n & CLIENT_BIT == 0)
                 .map(NodeId::client)
                 .ok_or_else(bad);
         }
@@ -108,7 +108,7 @@ impl FromStr for NodeId {
             return Err(bad());
         }
         let number = text.bytes().fold(0u32, |sum, b| sum * 26 + u32::from(b - b'A') + 1) - 1;
-        u16::try_from(number).ok().filter(|n| n & CLIENT == 0).map(NodeId::server).ok_or_else(bad)
+        u16::try_from(number).ok().filter(|n| n & CLIENT_BIT == 0).map(NodeId::server).ok_or_else(bad)
     }
 }
 
@@ -135,7 +135,7 @@ impl FromStr for EventId {
     type Err = BadId;
 
     fn from_str(text: &str) -> Result<EventId, BadId> {
-        let (node, index) = split(text, ':', "event", "A:12")?;
+        let (node, index) = parse_node_and_number(text, ':', "event", "A:12")?;
         Ok(EventId { node, index })
     }
 }
@@ -193,7 +193,7 @@ impl FromStr for MsgId {
             }
             None => (text, 1),
         };
-        let (node, seq) = split(original, '#', "message", "A#7")?;
+        let (node, seq) = parse_node_and_number(original, '#', "message", "A#7")?;
         Ok(MsgId { node, seq, copy })
     }
 }
@@ -216,12 +216,12 @@ impl FromStr for TimerId {
     type Err = BadId;
 
     fn from_str(text: &str) -> Result<TimerId, BadId> {
-        let (node, seq) = split(text, '@', "timer", "A@5")?;
+        let (node, seq) = parse_node_and_number(text, '@', "timer", "A@5")?;
         Ok(TimerId { node, seq })
     }
 }
 
-fn split(text: &str, sign: char, what: &str, example: &str) -> Result<(NodeId, u32), BadId> {
+fn parse_node_and_number(text: &str, sign: char, what: &str, example: &str) -> Result<(NodeId, u32), BadId> {
     let bad = || BadId(format!("`{}` is not a valid {what} id, such as {example}", excerpt(text)));
     let (node, number) = text.split_once(sign).ok_or_else(bad)?;
     Ok((node.parse()?, parse_number(number).ok_or_else(bad)?))

@@ -12,8 +12,8 @@
 //! A node's own entry is not read from the tree: it is the node's activation count.
 
 /// The base-2 logarithm of the tree's fan-out.
-const BITS: u32 = 2;
-const WIDTH: usize = 1 << BITS;
+const FAN_OUT_BITS: u32 = 2;
+const FAN_OUT: usize = 1 << FAN_OUT_BITS;
 
 pub(crate) const ZERO: u32 = 0;
 
@@ -23,7 +23,7 @@ pub(crate) const ZERO: u32 = 0;
 pub(crate) struct Vectors {
     /// Inner nodes hold child indices, and leaves hold entries. Node 0 is all zeros, so it serves as the zero subtree
     /// at every level.
-    tree: Vec<[u32; WIDTH]>,
+    tree: Vec<[u32; FAN_OUT]>,
     /// The number of levels above the leaves.
     height: u32,
 }
@@ -43,10 +43,10 @@ pub(crate) fn after(roots: &[u32], activations: u32) -> u32 {
 impl Vectors {
     pub fn new(entries: usize) -> Vectors {
         let mut height = 0;
-        while entries > WIDTH << (BITS * height) {
+        while entries > FAN_OUT << (FAN_OUT_BITS * height) {
             height += 1;
         }
-        Vectors { tree: vec![[ZERO; WIDTH]], height }
+        Vectors { tree: vec![[ZERO; FAN_OUT]], height }
     }
 
     /// The number of tree nodes. The arena is append-only.
@@ -63,7 +63,7 @@ impl Vectors {
     }
 
     pub fn get(&self, root: u32, entry: usize) -> u32 {
-        (0..=self.height).rev().fold(root, |node, level| self.tree[node as usize][part(entry, level)])
+        (0..=self.height).rev().fold(root, |node, level| self.tree[node as usize][child_slot(entry, level)])
     }
 
     pub fn row(&self, root: u32, entries: usize) -> Vec<u32> {
@@ -106,8 +106,8 @@ impl Vectors {
         let node = |place: usize| self.tree[four[place] as usize];
         let (a, b, c, d) = (node(0), node(1), node(2), node(3));
         let mut both = a;
-        for place in 0..WIDTH {
-            let set = set.filter(|&(entry, _)| part(entry, level) == place);
+        for place in 0..FAN_OUT {
+            let set = set.filter(|&(entry, _)| child_slot(entry, level) == place);
             both[place] = self.merge([a[place], b[place], c[place], d[place]], level - 1, set);
         }
         self.shared(both, [(a, four[0]), (b, four[1])])
@@ -118,13 +118,13 @@ impl Vectors {
         let (a, b) = (self.tree[mine as usize], self.tree[theirs as usize]);
         let mut both = std::array::from_fn(|place| a[place].max(b[place]));
         if let Some((entry, value)) = set {
-            both[part(entry, 0)] = value;
+            both[child_slot(entry, 0)] = value;
         }
         self.shared(both, [(a, mine), (b, theirs)])
     }
 
     #[inline(always)]
-    fn shared(&mut self, node: [u32; WIDTH], known: [([u32; WIDTH], u32); 2]) -> u32 {
+    fn shared(&mut self, node: [u32; FAN_OUT], known: [([u32; FAN_OUT], u32); 2]) -> u32 {
         match known {
             [(same, place), _] | [_, (same, place)] if same == node => place,
             _ => self.add(node),
@@ -133,7 +133,7 @@ impl Vectors {
 
     fn set(&mut self, node: u32, level: u32, entry: usize, value: u32) -> u32 {
         let mut parts = self.tree[node as usize];
-        let place = part(entry, level);
+        let place = child_slot(entry, level);
         parts[place] = match level.checked_sub(1) {
             None => value,
             Some(below) => self.set(parts[place], below, entry, value),
@@ -141,7 +141,7 @@ impl Vectors {
         self.add(parts)
     }
 
-    fn add(&mut self, node: [u32; WIDTH]) -> u32 {
+    fn add(&mut self, node: [u32; FAN_OUT]) -> u32 {
         self.tree.push(node);
         self.tree.len() as u32 - 1
     }
@@ -188,6 +188,6 @@ impl Pasts {
 }
 
 /// The child slot that leads to `entry` at this level.
-fn part(entry: usize, level: u32) -> usize {
-    entry >> (BITS * level) & (WIDTH - 1)
+fn child_slot(entry: usize, level: u32) -> usize {
+    entry >> (FAN_OUT_BITS * level) & (FAN_OUT - 1)
 }

@@ -38,7 +38,7 @@ fn dice(seed: u64) -> impl FnMut(u64) -> u64 {
 }
 
 /// Returns a clock with random changes applied, and the times of those changes.
-fn troubled(seed: u64) -> (Clock, Vec<u64>) {
+fn randomly_changed_clock(seed: u64) -> (Clock, Vec<u64>) {
     let mut roll = dice(seed);
     let mut clock = clock(roll(2_000) as i64 - 1_000, roll(400_000) as i64 - 200_000);
     let (mut at, mut times) = (0, Vec::new());
@@ -85,7 +85,7 @@ fn the_deadline_is_met_at_the_first_nanosecond_and_not_before() {
 #[test]
 fn whatever_is_done_to_a_clock_the_monotonic_one_never_runs_back_and_every_deadline_is_met_first_where_due() {
     for seed in 0..400 {
-        let (clock, _) = troubled(seed);
+        let (clock, _) = randomly_changed_clock(seed);
         let shown: Vec<u64> = (0..20_000).step_by(7).map(|at| clock.monotonic(Ns(at))).collect();
         assert!(shown.is_sorted(), "{seed}");
         for deadline in [1, 500, 3_000, 7_777, 12_000] {
@@ -103,7 +103,7 @@ fn whatever_is_done_to_a_clock_the_monotonic_one_never_runs_back_and_every_deadl
 #[test]
 fn but_for_steps_the_wall_clock_makes_no_jump() {
     for seed in 0..400 {
-        let (clock, times) = troubled(seed);
+        let (clock, times) = randomly_changed_clock(seed);
         let slope = |span: &Segment| {
             1.0 + span.rate_ppm.abs() as f64 / 1e6 + span.slew.0.abs() as f64 / span.slew.1.max(1) as f64
         };
@@ -119,7 +119,7 @@ fn but_for_steps_the_wall_clock_makes_no_jump() {
 #[test]
 fn what_is_set_later_changes_nothing_before_it() {
     for seed in 0..400 {
-        let (clock, times) = troubled(seed);
+        let (clock, times) = randomly_changed_clock(seed);
         let Some(&last) = times.last() else { continue };
         let mut later = clock.clone();
         set(&mut later, last + 500, rate(-3_000_000));
@@ -231,7 +231,7 @@ fn a_bound_that_grows_as_fast_as_the_clock_may_drift_never_lies() {
 #[test]
 fn a_clock_that_has_drifted_can_be_set_to_true_time() {
     for seed in 0..200 {
-        let (mut clock, times) = troubled(seed);
+        let (mut clock, times) = randomly_changed_clock(seed);
         let at = times.last().copied().unwrap_or_default() + 5_000;
         set(&mut clock, at, rate(0));
         let now = clock.offset_showing(Ns(at), 0);

@@ -13,13 +13,13 @@ use crate::order::{ENVIRONMENT, Key, OP};
 use crate::scenario::{Action, Target};
 use crate::sorted::Set;
 
-/// The initial number of events between snapshots (small in tests). At [`MOST`] snapshots, every other one is dropped
+/// The initial number of events between snapshots (small in tests). At [`MAX_SNAPSHOTS`] snapshots, every other one is dropped
 /// and the interval doubles, which bounds their memory.
-const FIRST: usize = if cfg!(feature = "planted") { 8 } else { 1_024 };
+const INITIAL_INTERVAL_EVENTS: usize = if cfg!(feature = "planted") { 8 } else { 1_024 };
 /// A snapshot copies every node, so the interval between snapshots is at least this many events times the number of
 /// nodes.
 const FIRST_EACH: usize = if cfg!(feature = "planted") { 0 } else { 16 };
-const MOST: usize = 64;
+const MAX_SNAPSHOTS: usize = 64;
 
 /// The state of the event loop after it has processed `key`.
 pub(super) struct Snapshot {
@@ -52,7 +52,7 @@ pub(super) struct Snapshots {
 
 impl Snapshots {
     pub fn new(nodes: usize) -> Snapshots {
-        let every = FIRST.max(FIRST_EACH * nodes);
+        let every = INITIAL_INTERVAL_EVENTS.max(FIRST_EACH * nodes);
         Snapshots { taken: Vec::new(), every, next: every }
     }
 
@@ -66,7 +66,7 @@ impl Snapshots {
     fn add(&mut self, snapshot: Snapshot) {
         self.next = snapshot.count + self.every;
         self.taken.push(Rc::new(snapshot));
-        if self.taken.len() >= MOST {
+        if self.taken.len() >= MAX_SNAPSHOTS {
             let mut place = 0;
             self.taken.retain(|_| {
                 place += 1;

@@ -55,7 +55,7 @@ trait Properties {
 // The `const` conditions avoid compiling the checks for protocols that do not use them.
 impl<P: Explored> Properties for P {
     fn before_start(&self, node: NodeId) -> AnyLocal {
-        shared(Local::new(self, node))
+        erase_local(Local::new(self, node))
     }
 
     fn reached(&self, node: NodeId, local: &dyn Any) -> Vec<Milestone> {
@@ -96,13 +96,13 @@ impl<P: Explored> Monitor<P> for Watch {
         let Some((place, known)) = self.last_seen(protocol, node, report.nodes()) else { return };
         let known = cast::<Local<P>>(known);
         if known.state.as_ref() != seen.state || known.stable != *seen.stable {
-            let local = shared(Local::<P>::observed(seen.state, seen.stable));
+            let local = erase_local(Local::<P>::observed(seen.state, seen.stable));
             self.update(protocol, place, local, report);
         }
     }
 }
 
-fn shared<P: Explored>(local: Local<P>) -> AnyLocal {
+fn erase_local<P: Explored>(local: Local<P>) -> AnyLocal {
     Rc::new(local)
 }
 

@@ -14,7 +14,7 @@ use crate::scenario::Latency;
 use crate::time::Ns;
 
 /// The cap on samples from heavy-tailed distributions: one hour, in ns.
-const LONGEST: f64 = 3_600e9;
+const MAX_SAMPLE_NS: f64 = 3_600e9;
 /// The 0.99 quantile of the standard normal distribution.
 const NORMAL_P99: f64 = 2.326_347_874_040_841;
 
@@ -31,16 +31,16 @@ impl Latency {
             Latency::Uniform { min, max } => min.0 + below(&mut draw, max.since(*min).0.saturating_add(1)),
             Latency::Exponential { min, mean } => {
                 // Inversion: −ln(u)·scale.
-                min.0.saturating_add((-libm::log(unit(&mut draw)) * mean.since(*min).0 as f64) as u64)
+                min.0.saturating_add((-libm::log(draw_uniform(&mut draw)) * mean.since(*min).0 as f64) as u64)
             }
             Latency::LogNormal { median, p99 } => {
                 let sigma = libm::log(p99.0 as f64 / median.0 as f64) / NORMAL_P99;
-                (median.0 as f64 * libm::exp(sigma * normal(&mut draw))).min(LONGEST) as u64
+                (median.0 as f64 * libm::exp(sigma * normal(&mut draw))).min(MAX_SAMPLE_NS) as u64
             }
             Latency::Pareto { min, shape } => {
                 // Inversion: min·u^(−1/α).
-                let exponent = -libm::log(unit(&mut draw)) * 1_000.0 / f64::from(*shape);
-                (min.0 as f64 * libm::exp(exponent)).min(LONGEST) as u64
+                let exponent = -libm::log(draw_uniform(&mut draw)) * 1_000.0 / f64::from(*shape);
+                (min.0 as f64 * libm::exp(exponent)).min(MAX_SAMPLE_NS) as u64
             }
             Latency::Empirical(measured) => {
                 let place = below(&mut draw, measured.len() as u64) as usize;
@@ -79,14 +79,14 @@ impl fmt::Display for Latency {
 }
 
 /// Draws uniformly from `(0, 1]`.
-fn unit(draw: &mut Draw) -> f64 {
+fn draw_uniform(draw: &mut Draw) -> f64 {
     ((draw.next_u64() >> 11) + 1) as f64 / (1u64 << 53) as f64
 }
 
 /// From the standard normal distribution (Marsaglia and Bray, *A Convenient Method for Generating Normal Variables*, 1964).
 fn normal(draw: &mut Draw) -> f64 {
     loop {
-        let (x, y) = (2.0 * unit(draw) - 1.0, 2.0 * unit(draw) - 1.0);
+        let (x, y) = (2.0 * draw_uniform(draw) - 1.0, 2.0 * draw_uniform(draw) - 1.0);
         let square = x * x + y * y;
         if square > 0.0 && square < 1.0 {
             return x * libm::sqrt(-2.0 * libm::log(square) / square);

@@ -147,7 +147,7 @@ pub struct LayerParams<L, Q> {
     pub inside: Q,
 }
 
-fn object(params: serde_json::Result<Value>) -> serde_json::Result<Map<String, Value>> {
+fn require_object(params: serde_json::Result<Value>) -> serde_json::Result<Map<String, Value>> {
     match params? {
         Value::Object(params) => Ok(params),
         _ => Err(serde::ser::Error::custom("parameters are an object")),
@@ -155,8 +155,8 @@ fn object(params: serde_json::Result<Value>) -> serde_json::Result<Map<String, V
 }
 
 fn merged(layer: serde_json::Result<Value>, inside: serde_json::Result<Value>) -> serde_json::Result<Value> {
-    let mut all = object(layer)?;
-    all.extend(object(inside)?);
+    let mut all = require_object(layer)?;
+    all.extend(require_object(inside)?);
     Ok(Value::Object(all))
 }
 
@@ -189,7 +189,7 @@ fn custom<E: serde::de::Error>(error: serde_json::Error) -> E {
 /// Splits the parameters `given` into two objects: the layer's, merged over its defaults `usual`, and the remaining
 /// ones, which go to the inner protocol.
 fn split(usual: serde_json::Result<Value>, given: Map<String, Value>) -> serde_json::Result<[Value; 2]> {
-    let (mut layer, mut inside) = (object(usual)?, Map::new());
+    let (mut layer, mut inside) = (require_object(usual)?, Map::new());
     for (name, value) in given {
         let part = if layer.contains_key(&name) { &mut layer } else { &mut inside };
         part.insert(name, value);

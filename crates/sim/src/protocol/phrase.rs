@@ -196,11 +196,11 @@ impl Phrase {
     }
 
     pub(crate) fn title(&self) -> String {
-        spaced(&self.subject, &self.deed())
+        join_with_space(&self.subject, &self.deed())
     }
 
     pub(crate) fn deed(&self) -> String {
-        spaced(&self.verb, &self.object)
+        join_with_space(&self.verb, &self.object)
     }
 
     /// Whether the verb is a main verb such as `votes`, which `so does B` can replace. False for `is`, `has` or
@@ -233,6 +233,6 @@ impl Phrase {
     }
 }
 
-fn spaced(first: &str, second: &str) -> String {
+fn join_with_space(first: &str, second: &str) -> String {
     if second.is_empty() { first.to_owned() } else { format!("{first} {second}") }
 }

@@ -4,7 +4,7 @@
 use crate::time::Ns;
 use crate::trace::FateKind;
 
-const KEY: &str = "lightcone.lost=";
+const MARKER_PREFIX: &str = "lightcone.lost=";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Lost<'a> {
@@ -20,12 +20,12 @@ impl<'a> Lost<'a> {
     /// Formats the message as a line of [`Detail::attributes`](super::Detail::attributes): `lightcone.lost=cut after
     /// 2500 ns to n3`.
     pub fn attribute(&self) -> String {
-        format!("{KEY}{} after {} ns to {}", self.fate.name(), self.after.0, self.to)
+        format!("{MARKER_PREFIX}{} after {} ns to {}", self.fate.name(), self.after.0, self.to)
     }
 
     pub(super) fn all(attributes: &'a str) -> impl Iterator<Item = Lost<'a>> {
         attributes.lines().filter_map(|line| {
-            let (name, rest) = line.strip_prefix(KEY)?.split_once(" after ")?;
+            let (name, rest) = line.strip_prefix(MARKER_PREFIX)?.split_once(" after ")?;
             let (after, to) = rest.split_once(" ns to ")?;
             let fates = [FateKind::Dropped, FateKind::Cut, FateKind::ToCrashed];
             let fate = fates.into_iter().find(|fate| fate.name() == name)?;

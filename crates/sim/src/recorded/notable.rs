@@ -9,14 +9,14 @@ const ERROR_WORDS: [&str; 9] =
 /// Log levels that indicate an error. Matched only in upper case, because in lower case they are ordinary words.
 const ERROR_LEVELS: [&str; 4] = ["ERR", "FAIL", "CRIT", "CRITICAL"];
 /// Words that negate a following error word: `no error`, `0 failed`.
-const DENIALS: [&str; 4] = ["no", "not", "without", "0"];
+const NEGATION_WORDS: [&str; 4] = ["no", "not", "without", "0"];
 /// Values that negate a preceding error word: `error=nil`.
 const EMPTY_VALUES: [&str; 5] = ["nil", "null", "none", "false", "0"];
 
 /// The window size of `densest_exchange`, in events.
-const EXCHANGE: usize = 12;
+const EXCHANGE_WINDOW_EVENTS: usize = 12;
 /// The number of events shown before an error.
-const LEAD: usize = 6;
+const EVENTS_BEFORE_ERROR: usize = 6;
 
 /// Whether a line of a log reports an error: `ERROR disk full`, `java.io.IOException`, but not `error=nil`.
 pub fn reports_error(line: &str) -> bool {
@@ -32,7 +32,7 @@ pub fn reports_error(line: &str) -> bool {
         // A log level is never negated: a `0` beside `ERROR` belongs to a timestamp or thread ID.
         let is_level = || word.bytes().all(|byte| byte.is_ascii_uppercase());
         let is_denied = |after: Option<&&str>| {
-            is_in(&DENIALS, before) || after.is_some_and(|after| is_in(&EMPTY_VALUES, after))
+            is_in(&NEGATION_WORDS, before) || after.is_some_and(|after| is_in(&EMPTY_VALUES, after))
         };
         if is_error && (is_level() || !is_denied(words.peek())) {
             return true;
@@ -46,23 +46,23 @@ impl Recording {
     /// The time range from a few events before the first error up to that error.
     pub fn first_error(&self) -> Option<(Ns, Ns)> {
         let place = (0..self.len()).find(|&place| reports_error(self.words(place)))?;
-        Some((self.events[place.saturating_sub(LEAD)].at, self.events[place].at))
+        Some((self.events[place.saturating_sub(EVENTS_BEFORE_ERROR)].at, self.events[place].at))
     }
 
     /// The time range of the 12 consecutive events with the most messages among them. `None` if the log is short or has
     /// no such messages.
     pub fn densest_exchange(&self) -> Option<(Ns, Ns)> {
-        if self.len() <= 2 * EXCHANGE {
+        if self.len() <= 2 * EXCHANGE_WINDOW_EVENTS {
             return None;
         }
         // The message count of each window, indexed by its first event.
-        let mut counts = vec![0_u32; self.len() - EXCHANGE + 1];
+        let mut counts = vec![0_u32; self.len() - EXCHANGE_WINDOW_EVENTS + 1];
         for &(from, to) in &self.messages {
-            let first = (to as usize + 1).saturating_sub(EXCHANGE);
+            let first = (to as usize + 1).saturating_sub(EXCHANGE_WINDOW_EVENTS);
             counts.iter_mut().take(from as usize + 1).skip(first).for_each(|count| *count += 1);
         }
         let most = counts.iter().max().filter(|&&most| most > 0)?;
         let first = counts.iter().position(|count| count == most)?;
-        Some((self.events[first].at, self.events[first + EXCHANGE - 1].at))
+        Some((self.events[first].at, self.events[first + EXCHANGE_WINDOW_EVENTS - 1].at))
     }
 }

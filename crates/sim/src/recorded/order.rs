@@ -25,7 +25,7 @@ pub(super) struct Shift {
 const MIN_SHIFT: u64 = 1_000_000;
 
 /// The maximum number of rounds in the search for constant clock offsets.
-const ROUNDS: usize = 64;
+const MAX_OFFSET_ROUNDS: usize = 64;
 
 impl Order {
     pub async fn of(
@@ -101,7 +101,7 @@ fn offsets(lanes: usize, logged: &[LoggedEvent<'_>], messages: &[Message], times
         *most = by.max(*most);
     }
     let mut offsets = vec![0u64; lanes];
-    for _ in 0..ROUNDS {
+    for _ in 0..MAX_OFFSET_ROUNDS {
         let mut is_settled = true;
         for (&(from, to), &by) in &behind {
             let least = u64::try_from(i128::from(offsets[from]) + by).unwrap_or(0);

@@ -132,7 +132,7 @@ impl Replay {
     }
 
     /// The recording's index of the event that sent a message.
-    fn sender(&self, id: MsgId) -> Option<usize> {
+    fn send_event_index(&self, id: MsgId) -> Option<usize> {
         self.place(EventId { node: id.node, index: self.trace.message(id)?.event })
     }
 
@@ -157,12 +157,12 @@ fn clocks(recording: &Recording) -> Vec<Clock> {
 }
 
 /// Appends the recording's next event to the trace.
-fn happen(trace: &mut Trace, past: &Past, event: usize) {
+fn append_event(trace: &mut Trace, past: &Past, event: usize) {
     let EventId { node, index } = past.id(event);
     let (lane, at) = (usize::from(node.number()), past.at(event));
     let [from, to] = [event, event + 1].map(|event| past.incoming_starts[event] as usize);
     let mut incoming: Vec<MsgId> =
-        past.incoming[from..to].iter().map(|&message| arrive(trace, past, message)).collect();
+        past.incoming[from..to].iter().map(|&message| mark_delivered(trace, past, message)).collect();
     let lamport = tick(trace, lane, &incoming);
     incoming.sort_unstable();
     // If the event receives several messages, use the key of the one that sorts last, so that the others have arrived
@@ -235,7 +235,7 @@ fn lost(past: &Past, event: usize) -> impl Iterator<Item = MessageRecord> {
 }
 
 /// Marks the recording's message at this index as delivered, and returns its ID.
-fn arrive(trace: &mut Trace, past: &Past, message: u32) -> MsgId {
+fn mark_delivered(trace: &mut Trace, past: &Past, message: u32) -> MsgId {
     let (from, to) = past.recording.messages[message as usize];
     let sender = past.id(from as usize);
     let lane = &mut trace.lanes[usize::from(sender.node.number())];
@@ -284,7 +284,7 @@ impl Session for Replay {
         }
         let trace = Arc::make_mut(&mut self.trace);
         let last = first.saturating_add(usize::try_from(max_events).unwrap_or(usize::MAX));
-        (first..last).take_while(is_due).for_each(|event| happen(trace, past, event));
+        (first..last).take_while(is_due).for_each(|event| append_event(trace, past, event));
         if is_due(&trace.order.len()) {
             return Progress::More;
         }
@@ -342,7 +342,7 @@ impl Session for Replay {
     fn explain(&self, event: EventId) -> Option<EventExplanation> {
         let title = format!("{}: {}", self.name(event.node), self.words(event)?);
         let incoming = self.trace.received_at(event).filter_map(|id| {
-            let from = self.sender(id)?;
+            let from = self.send_event_index(id)?;
             Some(format!("Heard from {}: {}", self.name(id.node), self.past.recording.words(from)))
         });
         let span = self.span(event).unwrap_or_default();
@@ -353,7 +353,7 @@ impl Session for Replay {
     }
 
     fn message(&self, id: MsgId) -> Option<MsgView> {
-        let from = self.sender(id)?;
+        let from = self.send_event_index(id)?;
         let sentence = format!("{}: {}", self.name(id.node), self.past.recording.words(from));
         Some(MsgView { kind: "message", label: String::new(), sentence, epoch: None, routine: false })
     }

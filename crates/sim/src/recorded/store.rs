@@ -19,14 +19,14 @@ const MAX_INSIDE: usize = 100_000;
 /// The number of recordings cached. The oldest is evicted first.
 const CACHE_SIZE: usize = 16;
 /// The number of bytes hashed between two pauses.
-const HASHED: usize = 1 << 20;
+const HASHED_BYTES_PER_PAUSE: usize = 1 << 20;
 /// The maximum length of a node's name in any scenario, in bytes.
 const MAX_NAME: usize = 40;
 
 /// Recordings by their hashes, the oldest first.
 static CACHE: Mutex<Vec<(String, Arc<Recording>)>> = Mutex::new(Vec::new());
 
-async fn keep(recording: Recording, pause: &impl AsyncFn()) -> String {
+async fn cache_recording(recording: Recording, pause: &impl AsyncFn()) -> String {
     let hash = recording.hash(pause).await;
     let mut cache = CACHE.lock().unwrap_or_else(PoisonError::into_inner);
     if !cache.iter().any(|(known, _)| *known == hash) {
@@ -54,7 +54,7 @@ pub async fn scenario_with_pauses(recording: Recording, title: &str, pause: &imp
     scenario.workload.clients = 0;
     scenario.until =
         recording.end() + if recording.is_timed { crate::time::Ns(recording.end().0 / 50) } else { STEP };
-    let names = (0..).zip(&recording.lanes).map(|(lane, name)| (NodeId::server(lane), short(name)));
+    let names = (0..).zip(&recording.lanes).map(|(lane, name)| (NodeId::server(lane), shorten_name(name)));
     scenario.names = names.filter(|(node, name)| !name.is_empty() && node.to_string() != *name).collect();
     if !title.is_empty() {
         scenario.params.insert("title".to_owned(), title.into());
@@ -63,7 +63,7 @@ pub async fn scenario_with_pauses(recording: Recording, title: &str, pause: &imp
     let text = is_short.then(|| recording.to_text()).filter(|text| text.len() <= MAX_INSIDE);
     let (key, value) = match text {
         Some(text) => ("log", text),
-        None => ("kept", keep(recording, pause).await),
+        None => ("kept", cache_recording(recording, pause).await),
     };
     scenario.params.insert(key.to_owned(), value.into());
     scenario
@@ -99,7 +99,7 @@ pub(super) fn of(scenario: &Scenario) -> Result<Arc<Recording>, BadScenario> {
     }
 }
 
-fn short(name: &str) -> String {
+fn shorten_name(name: &str) -> String {
     let name = crate::ids::one_line(name.trim());
     if name.len() <= MAX_NAME {
         return name;
@@ -115,7 +115,7 @@ impl Recording {
     async fn hash(&self, pause: &impl AsyncFn()) -> String {
         let mut hasher = PortableHasher::default();
         (&self.lanes, self.is_timed, self.events.len()).hash(&mut hasher);
-        for words in self.words.as_bytes().chunks(HASHED) {
+        for words in self.words.as_bytes().chunks(HASHED_BYTES_PER_PAUSE) {
             hasher.write(words);
             pause().await;
         }

@@ -85,17 +85,17 @@ impl Recording {
         let is_timed = match lines.next() {
             Some((_, "time")) => true,
             Some((_, "order")) => false,
-            _ => return Err(bad(1, "expected `time` or `order`")),
+            _ => return Err(error_at_line(1, "expected `time` or `order`")),
         };
         let mut recording = Recording { is_timed, ..Recording::default() };
         for (number, line) in lines {
             match line.strip_prefix('=') {
                 Some(lane) if recording.is_empty() => recording.read_lane(lane).ok_or_else(|| {
-                    bad(number, "expected a clock offset as `from+by`, such as `0+5000000`")
+                    error_at_line(number, "expected a clock offset as `from+by`, such as `0+5000000`")
                 })?,
                 _ => recording.read_event(line).ok_or_else(|| {
                     let text = format!("`{}` is not an event such as `1+2500<1 looks for 90`", excerpt(line));
-                    bad(number, &text)
+                    error_at_line(number, &text)
                 })?,
             }
         }
@@ -107,7 +107,7 @@ impl Recording {
         recording.messages.dedup();
         let count = recording.events.len() as u32;
         if recording.details.iter().any(|known| known.parent.is_some_and(|parent| parent >= count)) {
-            return Err(bad(1, "an event is part of another event that does not exist"));
+            return Err(error_at_line(1, "an event is part of another event that does not exist"));
         }
         Ok(recording)
     }
@@ -117,10 +117,10 @@ impl Recording {
         let lane = u16::try_from(self.lanes.len()).ok()?;
         for shift in shifts.into_iter().flat_map(|shifts| shifts.split(',')) {
             let (from, by) = shift.split_once('+')?;
-            let time = |text: &str| text.parse().ok().filter(|&ns: &u64| ns < LATEST).map(Ns);
+            let time = |text: &str| text.parse().ok().filter(|&ns: &u64| ns < MAX_TIME_NS).map(Ns);
             self.shifts.push(Shift { lane, from: time(from)?, by: time(by)? });
         }
-        self.lanes.push(plain(name));
+        self.lanes.push(unescape(name));
         Some(())
     }
 
@@ -137,13 +137,13 @@ impl Recording {
             (before, None) if !self.is_timed => before.map_or(0, |before| before.at.0).checked_add(STEP.0)?,
             (before, Some(after)) if self.is_timed => {
                 let after = after.parse().ok().filter(|&after: &u64| after > 0 || before.is_none())?;
-                before.map_or(0, |before| before.at.0).checked_add(after).filter(|&at| at < LATEST)?
+                before.map_or(0, |before| before.at.0).checked_add(after).filter(|&at| at < MAX_TIME_NS)?
             }
             _ => return None,
         };
         let (words, attributes) = split_attributes(words);
         if known.is_some() || attributes.is_some() {
-            self.attributes.push_str(&plain(attributes.unwrap_or_default()));
+            self.attributes.push_str(&unescape(attributes.unwrap_or_default()));
             let end = u32::try_from(self.attributes.len()).ok()?;
             let known = read_known(known.unwrap_or_default(), place)?;
             known.lasted.is_none_or(|_| self.is_timed).then_some(())?;
@@ -163,7 +163,7 @@ impl Recording {
                 self.spans.push((from, Some(place)));
             }
         }
-        self.words.push_str(&plain(words));
+        self.words.push_str(&unescape(words));
         self.events.push(Event { lane, at: Ns(at), end: u32::try_from(self.words.len()).ok()? });
         Some(())
     }
@@ -192,7 +192,7 @@ fn read_known(text: &str, event: u32) -> Option<StoredDetail> {
     let (length, parent) = text.split_once('^').map_or((text, None), |(text, back)| (text, Some(back)));
     let lasted = match length {
         "" => None,
-        length => Some(Ns(length.parse().ok().filter(|&length: &u64| length < LATEST)?)),
+        length => Some(Ns(length.parse().ok().filter(|&length: &u64| length < MAX_TIME_NS)?)),
     };
     let parent = match parent {
         None => None,
@@ -217,9 +217,9 @@ fn split_attributes(text: &str) -> (&str, Option<&str>) {
 }
 
 /// The upper bound on times, which leaves room for arithmetic without overflow.
-const LATEST: u64 = 1 << 62;
+const MAX_TIME_NS: u64 = 1 << 62;
 
-fn bad(line: u32, text: &str) -> BadScenario {
+fn error_at_line(line: u32, text: &str) -> BadScenario {
     BadScenario(format!("parameter `log`, line {line}: {text}"))
 }
 
@@ -234,7 +234,7 @@ fn push_escaped(to: &mut String, text: &str) {
     }
 }
 
-fn plain(text: &str) -> String {
+fn unescape(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     let mut rest = text.chars();
     while let Some(c) = rest.next() {

@@ -14,10 +14,10 @@ use crate::trace::{EventKind, FateKind, Trace};
 
 /// The lowest Strahler number that counts as multiplying work. Nested retries for each peer, value and batch reach only
 /// 5.
-const GENERATIONS: u8 = 6;
+const MIN_STRAHLER_NUMBER: u8 = 6;
 
 /// A node's timers count as a runaway if at least this many pending ones come from trees whose Strahler number reaches
-/// `GENERATIONS`. `MANY_MESSAGES` is the same limit for messages. The limit for timers is lower, because each pending
+/// `MIN_STRAHLER_NUMBER`. `MANY_MESSAGES` is the same limit for messages. The limit for timers is lower, because each pending
 /// JavaScript promise slows down every step.
 pub(super) const MANY_TIMERS: usize = 250;
 const MANY_MESSAGES: usize = 2_000;
@@ -26,7 +26,7 @@ const MANY_MESSAGES: usize = 2_000;
 const LONG_CHAIN: usize = 2_000;
 
 /// `Onset::event` comes after this many forks, or iterations of a loop, so that a reader can see the pattern.
-const REPEATS: usize = 8;
+const REPEATS_BEFORE_ONSET: usize = 8;
 
 /// The beginning of a runaway.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -45,7 +45,7 @@ impl Onset {
 
     /// Examines a run of any size, for a program that is known to run away.
     pub fn find_early(trace: &Trace) -> Option<Onset> {
-        let smallest_tree = 1 << (GENERATIONS - 1);
+        let smallest_tree = 1 << (MIN_STRAHLER_NUMBER - 1);
         of_timers(trace, smallest_tree)
             .or_else(|| of_messages(trace, smallest_tree))
             .or_else(|| of_loop(trace))
@@ -77,7 +77,7 @@ fn of_loop(trace: &Trace) -> Option<Onset> {
         return None;
     }
 
-    let event = chain[chain.len() - REPEATS];
+    let event = chain[chain.len() - REPEATS_BEFORE_ONSET];
     let is_timer = trace.event(event)?.kind == EventKind::Timer;
     Some(Onset { runaway: if is_timer { Runaway::TimerLoop } else { Runaway::MessageLoop }, event })
 }
@@ -122,7 +122,7 @@ fn early_fork(trace: &Trace, node: NodeId, creators: Vec<u32>, many: usize) -> O
         let Some(&tree) = trees.get(&event) else { continue };
         match trace.cause(event) {
             Some(cause) => trees.entry(cause).or_default().add(tree),
-            None if tree.strahler() >= GENERATIONS => multiplied += tree.leaves,
+            None if tree.strahler() >= MIN_STRAHLER_NUMBER => multiplied += tree.leaves,
             None => {}
         }
     }
@@ -130,13 +130,13 @@ fn early_fork(trace: &Trace, node: NodeId, creators: Vec<u32>, many: usize) -> O
         return None;
     }
 
-    // Find the earliest fork at which the Strahler number reaches `GENERATIONS`. Then skip `REPEATS` of the forks that
+    // Find the earliest fork at which the Strahler number reaches `MIN_STRAHLER_NUMBER`. Then skip `REPEATS_BEFORE_ONSET` of the forks that
     // descend from it, and return the next one.
-    let is_origin = |tree: &Tree| tree.second + 1 >= GENERATIONS;
+    let is_origin = |tree: &Tree| tree.second + 1 >= MIN_STRAHLER_NUMBER;
     let origin = trace.order().iter().position(|event| trees.get(event).is_some_and(is_origin))?;
     let mut family = BTreeSet::from([trace.order()[origin]]);
     let descendants = trace.order()[origin..].iter().copied().filter(|&event| {
         trace.cause(event).is_some_and(|cause| family.contains(&cause)) && family.insert(event)
     });
-    descendants.filter(|event| trees.get(event).is_some_and(|tree| tree.second > 0)).nth(REPEATS)
+    descendants.filter(|event| trees.get(event).is_some_and(|tree| tree.second > 0)).nth(REPEATS_BEFORE_ONSET)
 }

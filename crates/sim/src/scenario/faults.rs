@@ -16,7 +16,7 @@ use crate::time::Ns;
 pub use crate::compat::faults::*;
 
 /// The number of slots per mean time between faults.
-const SLOTS: u64 = 8;
+const SLOTS_PER_MEAN_INTERVAL: u64 = 8;
 
 /// A kind of fault that hits servers, or links between them, at random.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -62,7 +62,7 @@ pub enum RandomFaultKind {
 
 impl Fault {
     fn slot(&self) -> u64 {
-        (self.every.0 / SLOTS).max(1)
+        (self.every.0 / SLOTS_PER_MEAN_INTERVAL).max(1)
     }
 
     /// The number of random draws needed to schedule this fault up to `until`.

@@ -10,10 +10,10 @@ use crate::ids::excerpt;
 
 /// Like `serde_json::from_value`, for types whose maps have text as keys.
 pub fn read<T: DeserializeOwned>(value: Value) -> Result<T, Error> {
-    T::deserialize(Located(value)).map_err(|error| at("", &error))
+    T::deserialize(Located(value)).map_err(|error| error_at("", &error))
 }
 
-fn at(place: &str, error: &Error) -> Error {
+fn error_at(place: &str, error: &Error) -> Error {
     Error::custom(format!("{place}{}{}", plain(error), hint_for(error)))
 }
 
@@ -87,7 +87,7 @@ impl Fields {
     }
 
     fn locate(&self, error: &Error) -> Error {
-        at(&format!("`{}`: ", excerpt(&self.current.0)), error)
+        error_at(&format!("`{}`: ", excerpt(&self.current.0)), error)
     }
 }
 
@@ -118,7 +118,7 @@ impl Items {
     }
 
     fn locate(&self, error: &Error) -> Error {
-        at(&format!("number {}: ", self.number), error)
+        error_at(&format!("number {}: ", self.number), error)
     }
 }
 

@@ -10,9 +10,10 @@ use crate::validate::MAX_ENTRIES;
 
 /// JSON pointers to the lists whose items refer to nodes. The keys of `clocks` also refer to nodes, and are handled
 /// separately.
-const LISTS: [&str; 3] = ["/script", "/network/links", "/network/places"];
-/// The fields that hold a single node, in the items of `LISTS`.
-const FIELDS: [&str; 7] = ["/node", "/client", "/from", "/to", "/timer/node", "/message/from", "/message/to"];
+const NODE_LIST_POINTERS: [&str; 3] = ["/script", "/network/links", "/network/places"];
+/// The fields that hold a single node, in the items of `NODE_LIST_POINTERS`.
+const NODE_FIELD_POINTERS: [&str; 7] =
+    ["/node", "/client", "/from", "/to", "/timer/node", "/message/from", "/message/to"];
 
 /// Returns the node IDs that a name stands for. An empty result leaves the name unchanged.
 type Lookup<'a> = &'a mut dyn FnMut(&str) -> Vec<String>;
@@ -28,12 +29,12 @@ fn is_name(text: &str, servers: u64) -> bool {
 /// be resolved later.
 pub(super) fn set_aside(written: &mut Value) -> Option<Value> {
     let (servers, mut has_names) = (written["nodes"].as_u64().unwrap_or(0), false);
-    replace(written, &mut |text| {
+    replace_node_names(written, &mut |text| {
         has_names |= is_name(text, servers);
         Vec::new()
     });
     let whole = has_names.then(|| written.clone())?;
-    for path in LISTS {
+    for path in NODE_LIST_POINTERS {
         written.pointer_mut(path).and_then(Value::as_array_mut).into_iter().for_each(Vec::clear);
     }
     written.as_object_mut()?.remove("clocks");
@@ -42,7 +43,7 @@ pub(super) fn set_aside(written: &mut Value) -> Option<Value> {
 
 /// Replaces the names that `scenario` gives to its nodes by their ids.
 pub(super) fn to_ids(written: &mut Value, scenario: &Scenario) {
-    replace(written, &mut |text| {
+    replace_node_names(written, &mut |text| {
         if !is_name(text, scenario.nodes.into()) {
             return Vec::new();
         }
@@ -57,17 +58,17 @@ pub(super) fn to_ids(written: &mut Value, scenario: &Scenario) {
 /// Returns an error for each string in `written` that should identify a node, but is not a valid node ID.
 pub(super) fn bad_ids(written: &mut Value) -> Vec<BadId> {
     let mut errors = Vec::new();
-    replace(written, &mut |text| {
+    replace_node_names(written, &mut |text| {
         errors.extend(text.parse::<NodeId>().err());
         Vec::new()
     });
     errors
 }
 
-fn replace(written: &mut Value, lookup: Lookup<'_>) {
-    for path in LISTS {
+fn replace_node_names(written: &mut Value, lookup: Lookup<'_>) {
+    for path in NODE_LIST_POINTERS {
         let Some(Value::Array(list)) = written.pointer_mut(path) else { continue };
-        for field in FIELDS {
+        for field in NODE_FIELD_POINTERS {
             repeat_for_nodes(list, field, lookup);
         }
         for item in list {

@@ -109,7 +109,7 @@ pub(super) fn read_draft(mut value: Value) -> Result<(Scenario, NamedEntries), B
     let Value::Array(mut script) = script else { return bad("`script` must be a list of entries") };
     script.extend(shorthand::fault_ends(object.get_mut("faults")).map_err(BadScenario)?);
     let mut scenario: Scenario = located::read(value)
-        .map_err(|error| BadScenario(format!("the scenario is invalid: {}", line(&error))))?;
+        .map_err(|error| BadScenario(format!("the scenario is invalid: {}", one_line_error(&error))))?;
     if script.len() > MAX_ENTRIES {
         return bad(format!("`script` has {} entries; at most {MAX_ENTRIES} are allowed", script.len()));
     }
@@ -120,7 +120,7 @@ pub(super) fn read_draft(mut value: Value) -> Result<(Scenario, NamedEntries), B
         let name = id.map_or_else(|| format!("at place {}", place + 1), |id| id.to_string());
         let invalid = |why: String| BadScenario(format!("script entry {name} is invalid: {why}"));
         let description = Description::take(&mut entry).map_err(invalid)?;
-        let entry: Entry = located::read(entry).map_err(|error| invalid(line(&error)))?;
+        let entry: Entry = located::read(entry).map_err(|error| invalid(one_line_error(&error)))?;
         match description {
             Some(description) => named.entries.push(NamedEntry { entry, description }),
             None => scenario.script.push(entry),
@@ -129,7 +129,7 @@ pub(super) fn read_draft(mut value: Value) -> Result<(Scenario, NamedEntries), B
     Ok((scenario, named))
 }
 
-fn line(error: &serde_json::Error) -> String {
+fn one_line_error(error: &serde_json::Error) -> String {
     let text = crate::ids::one_line(&super::serde_errors::plain(error));
     if text.len() > 300 { format!("{}…", text.chars().take(300).collect::<String>()) } else { text }
 }
@@ -157,7 +157,9 @@ fn checked_params(factory: &Factory, scenario: &Scenario) -> Result<Option<Value
 
 fn refusal(error: BadParams) -> BadScenario {
     match error {
-        BadParams::Unreadable(error) => BadScenario(format!("the parameters are invalid: {}", line(&error))),
+        BadParams::Unreadable(error) => {
+            BadScenario(format!("the parameters are invalid: {}", one_line_error(&error)))
+        }
         BadParams::Refused(why) => BadScenario(why),
     }
 }
@@ -239,7 +241,7 @@ fn check_each_param(factory: &Factory, scenario: &Scenario) -> Result<(), BadSce
                 read_error(&all)
             });
             let error = as_text.flatten().unwrap_or(error);
-            return bad(format!("parameter `{name}` is invalid: {}", line(&error)));
+            return bad(format!("parameter `{name}` is invalid: {}", one_line_error(&error)));
         }
     }
     Ok(())

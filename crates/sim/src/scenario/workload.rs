@@ -8,11 +8,11 @@ use crate::plan::Plan;
 use crate::scenario::{Latency, Workload, WorkloadMode};
 use crate::time::Ns;
 
-/// Identifiers of a call's independent random draws: `WHICH` picks the operation, `WHEN` its time, and `KEYS` and above
+/// Identifiers of a call's independent random draws: `OPERATION_DRAW` picks the operation, `TIME_DRAW` its time, and `FIRST_KEY_DRAW` and above
 /// its keys.
-const WHICH: u32 = 0;
-const WHEN: u32 = 1;
-const KEYS: u32 = 2;
+const OPERATION_DRAW: u32 = 0;
+const TIME_DRAW: u32 = 1;
+const FIRST_KEY_DRAW: u32 = 2;
 
 impl Workload {
     pub(crate) fn is_closed(&self) -> bool {
@@ -34,7 +34,7 @@ impl Workload {
             WorkloadMode::Closed | WorkloadMode::Open => self.every,
             WorkloadMode::Poisson(rate) => {
                 let mean = Ns(Ns::s(u64::from(self.clients)).0 / u64::from(rate.max(1)));
-                Latency::Exponential { min: Ns::ZERO, mean }.sample(chance.workload(client, n, WHEN))
+                Latency::Exponential { min: Ns::ZERO, mean }.sample(chance.workload(client, n, TIME_DRAW))
             }
         };
         plan.paces.get(&client).map_or(now + pause, |pace| pace.end_of(now, pause))
@@ -47,7 +47,7 @@ impl Workload {
     /// The index in `ops` of the client's n-th operation, drawn by weight.
     pub(crate) fn which(&self, chance: Chance, client: NodeId, n: u32) -> Option<usize> {
         let total: u64 = self.ops.iter().map(|op| u64::from(op.weight)).sum();
-        let mut left = below(&mut chance.workload(client, n, WHICH), total);
+        let mut left = below(&mut chance.workload(client, n, OPERATION_DRAW), total);
         self.ops.iter().position(|op| match left.checked_sub(u64::from(op.weight)) {
             Some(rest) => {
                 left = rest;
@@ -67,7 +67,7 @@ pub fn fill(template: &str, chance: Chance, client: NodeId, n: u32) -> String {
     let mut parts = template.split('{');
     let mut text = String::with_capacity(template.len() + 8);
     text.extend(parts.next());
-    for (part, question) in parts.zip(KEYS..) {
+    for (part, question) in parts.zip(FIRST_KEY_DRAW..) {
         let filled = part.split_once('}').and_then(|(name, rest)| match name {
             "n" => Some((u64::from(n), rest)),
             "c" => Some((u64::from(client.number()) + 1, rest)),

@@ -14,7 +14,7 @@ use crate::scenario::{ClockSpec, CutRule, Latency, LinkSpec, Reorder, Timing, Wo
 use crate::time::Ns;
 
 /// Splits an enum value into tag and contents: an object with one key, or a bare string with null contents.
-fn kind(value: &Value) -> Option<(&str, &Value)> {
+fn split_enum_tag(value: &Value) -> Option<(&str, &Value)> {
     match value {
         Value::String(name) => Some((name, &Value::Null)),
         Value::Object(object) if object.len() == 1 => {
@@ -24,7 +24,7 @@ fn kind(value: &Value) -> Option<(&str, &Value)> {
     }
 }
 
-fn whole(name: &str, value: Option<&Value>) -> Result<u64, String> {
+fn whole_number(name: &str, value: Option<&Value>) -> Result<u64, String> {
     value.and_then(Value::as_u64).ok_or_else(|| format!("`{name}` must be a whole number"))
 }
 
@@ -32,11 +32,11 @@ fn whole(name: &str, value: Option<&Value>) -> Result<u64, String> {
 /// to 0. All are times, except `shape`, `c` and `ppm`.
 fn numbers<const N: usize>(of: &str, value: &Value, names: [&str; N]) -> Result<[u64; N], String> {
     let mut found = [0; N];
-    fill(of, value, &names, &mut found).map(|()| found)
+    fill_numbers(of, value, &names, &mut found).map(|()| found)
 }
 
 /// The non-generic part of `numbers`.
-fn fill(of: &str, value: &Value, names: &[&str], found: &mut [u64]) -> Result<(), String> {
+fn fill_numbers(of: &str, value: &Value, names: &[&str], found: &mut [u64]) -> Result<(), String> {
     let known = |name: &str| names.iter().any(|known| known.trim_start_matches('?') == name);
     let Some(object) = value.as_object().filter(|object| object.keys().all(|name| known(name))) else {
         let text = format!("`{of}` is an object with");
@@ -47,19 +47,19 @@ fn fill(of: &str, value: &Value, names: &[&str], found: &mut [u64]) -> Result<()
         if name == *written || object.contains_key(name) {
             *number = match object.get(name) {
                 Some(value) if !["shape", "c", "ppm"].contains(&name) => time(name, value)?.0,
-                value => whole(name, value)?,
+                value => whole_number(name, value)?,
             };
         }
     }
     Ok(())
 }
 
-fn small(name: &str, number: u64) -> Result<u32, String> {
+fn narrow_to_u32(name: &str, number: u64) -> Result<u32, String> {
     u32::try_from(number).map_err(|_| format!("`{name}` is {number}, which is too large"))
 }
 
 pub(crate) fn latency(value: &Value) -> Result<Latency, String> {
-    Ok(match kind(value) {
+    Ok(match split_enum_tag(value) {
         Some((of @ "constant", span)) => Latency::Constant(time(of, span)?),
         Some((of @ "uniform", bounds)) => {
             let [min, max] = numbers(of, bounds, ["min", "max"])?.map(Ns);
@@ -75,7 +75,7 @@ pub(crate) fn latency(value: &Value) -> Result<Latency, String> {
         }
         Some((of @ "pareto", tail)) => {
             let [min, shape] = numbers(of, tail, ["min", "shape"])?;
-            Latency::Pareto { min: Ns(min), shape: small("shape", shape)? }
+            Latency::Pareto { min: Ns(min), shape: narrow_to_u32("shape", shape)? }
         }
         Some((of @ "empirical", Value::Array(list))) => {
             let spans = list.iter().map(|span| time(of, span));
@@ -92,11 +92,11 @@ pub(crate) fn latency(value: &Value) -> Result<Latency, String> {
 }
 
 fn timing(value: &Value) -> Result<Timing, String> {
-    Ok(match kind(value) {
+    Ok(match split_enum_tag(value) {
         Some(("asynchronous", Value::Null)) => Timing::Asynchronous,
         Some((of @ "semi-synchronous", bounds)) => {
             let [unit, c, steps] = numbers(of, bounds, ["unit", "c", "?steps"])?;
-            Timing::SemiSynchronous { unit: Ns(unit), c: small("c", c)?, steps: Ns(steps) }
+            Timing::SemiSynchronous { unit: Ns(unit), c: narrow_to_u32("c", c)?, steps: Ns(steps) }
         }
         Some((of @ "synchronous", rounds)) => {
             let [round] = numbers(of, rounds, ["round"])?.map(Ns);
@@ -108,7 +108,7 @@ fn timing(value: &Value) -> Result<Timing, String> {
 
 fn reorder(value: &Value) -> Result<Reorder, String> {
     let [ppm, by] = numbers("reorder", value, ["ppm", "by"])?;
-    Ok(Reorder { ppm: small("ppm", ppm)?, by: Ns(by) })
+    Ok(Reorder { ppm: narrow_to_u32("ppm", ppm)?, by: Ns(by) })
 }
 
 /// The index of `word` in `known`, or an error that lists the choices.
@@ -198,10 +198,10 @@ impl<'de> Deserialize<'de> for WorkloadMode {
 
 fn mode(value: &Value) -> Result<WorkloadMode, String> {
     const POISSON: &str = r#"{ "poisson": 100 }, with the calls a second"#;
-    match kind(value) {
+    match split_enum_tag(value) {
         Some(("poisson", Value::Null)) => Err(format!("write random arrivals as {POISSON}")),
         Some(("poisson", rate)) => {
-            Ok(WorkloadMode::Poisson(small("poisson", whole("poisson", Some(rate))?)?))
+            Ok(WorkloadMode::Poisson(narrow_to_u32("poisson", whole_number("poisson", Some(rate))?)?))
         }
         Some((name, Value::Null)) => {
             let place = place("mode", name, &["closed", "open", "poisson"])?;

@@ -101,7 +101,7 @@ impl Story {
     fn phases(&self, trace: &Trace, call: &OpRecord) -> Vec<Key> {
         let invoked = EventId { node: call.id.client, index: call.invoked };
         let phases = successors(Some(vec![invoked]), |steps| {
-            let next = steps.iter().flat_map(|&step| handlers(trace, step));
+            let next = steps.iter().flat_map(|&step| handling_events(trace, step));
             Some(next.filter(|&step| self.are_of_one_wave(invoked, step)).collect())
         });
         let has_one_request = trace.sends(invoked).len() <= 1;
@@ -132,7 +132,7 @@ impl Story {
 
 /// The events that handle the messages which `step` sends, including the events in which those handlers continue after
 /// a write to a slow disk.
-fn handlers(trace: &Trace, step: EventId) -> impl Iterator<Item = EventId> {
+fn handling_events(trace: &Trace, step: EventId) -> impl Iterator<Item = EventId> {
     let arrivals = trace.sends(step).filter_map(move |seq| {
         let id = MsgId::new(step.node, seq);
         let message = trace.message(id).filter(|message| message.fate.event > 0)?;

@@ -28,7 +28,7 @@ const MAX_OUTCOMES: usize = 300;
 
 /// An outcome of the true run with the same title counts as the same outcome if it comes earlier, or at most this much
 /// later.
-const SLACK: Ns = Ns::s(1);
+const MAX_OUTCOME_DELAY: Ns = Ns::s(1);
 const MIN_SHIFT: Ns = Ns::ms(5);
 
 /// The outcomes of a rerun in which the clock of `node` is correct.
@@ -88,7 +88,7 @@ impl TrueRun {
     fn of(session: &dyn Session, node: NodeId, from: Ns) -> Option<TrueRun> {
         let mut run: Box<dyn Session> =
             Engine::start(with_true_clock(session.scenario(), node), session.blueprint()?.0).ok()?;
-        run.run_until(session.trace().reached() + SLACK + SLACK, MAX_EVENTS);
+        run.run_until(session.trace().reached() + MAX_OUTCOME_DELAY + MAX_OUTCOME_DELAY, MAX_EVENTS);
         let story = Story::of(run.trace());
 
         // A story leaves out repeats and stragglers, so read the declared outcomes from the trace as well. Otherwise an
@@ -104,7 +104,8 @@ impl TrueRun {
         let mut outcomes: Vec<_> = declared.chain(told).filter(|it| it.0 >= from).collect();
         outcomes.sort();
 
-        let known = outcomes.get(MAX_OUTCOMES).map_or(run.trace().reached(), |it| it.0).since(SLACK);
+        let known =
+            outcomes.get(MAX_OUTCOMES).map_or(run.trace().reached(), |it| it.0).since(MAX_OUTCOME_DELAY);
         let misaimed = session
             .scenario()
             .script
@@ -173,7 +174,11 @@ impl Episode<'_> {
             |run| {
                 let skew = Skew::of(session.trace(), run.node, lead.at)?;
                 let title = self.phrase(session, lead).title();
-                let same = run.titles.iter().filter(|it| it.1 == title && it.0 <= now + SLACK).map(|it| it.0);
+                let same = run
+                    .titles
+                    .iter()
+                    .filter(|it| it.1 == title && it.0 <= now + MAX_OUTCOME_DELAY)
+                    .map(|it| it.0);
                 let otherwise = same.min_by_key(|at| at.0.abs_diff(now.0));
 
                 let has_own_timer =

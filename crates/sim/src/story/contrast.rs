@@ -171,7 +171,7 @@ impl Contrast {
         let violation = all().find(|(_, deed)| matches!(deed.kind, Kind::Violation(_)));
         let violation = violation.map(|(run, deed)| (run, deed.clone()));
         let Some((run, first)) = all().min_by_key(|(_, deed)| deed.at) else {
-            return Contrast { difference: slight(&common), until, violation };
+            return Contrast { difference: detail_or_time_difference(&common), until, violation };
         };
 
         // The slower run may lack this outcome only because the compared time ended before it got there. That is not a
@@ -180,7 +180,11 @@ impl Contrast {
             common.iter().map(|pair| pair[1 - run].at.at.since(pair[run].at.at)).fold(Ns::ZERO, Ns::max);
         let is_last = own[1 - run].is_empty() && common.iter().all(|pair| pair[run].at < first.at);
         if is_last && violation.is_none() && first.at.at + lag > until {
-            return Contrast { difference: slight(&common), until: first.at.at.since(Ns(1)), violation };
+            return Contrast {
+                difference: detail_or_time_difference(&common),
+                until: first.at.at.since(Ns(1)),
+                violation,
+            };
         }
 
         let is_contested = own[1 - run].iter().any(|it| it.is_rival(first));
@@ -260,7 +264,7 @@ fn first_difference(run: usize, own: &[Vec<Deed>; 2], common: &[[Deed; 2]]) -> D
 
 /// The first difference in detail or time between two runs that have the same outcomes. A differing detail wins over
 /// any differing time, even an earlier one, because a detail may contain a value.
-fn slight(common: &[[Deed; 2]]) -> Difference {
+fn detail_or_time_difference(common: &[[Deed; 2]]) -> Difference {
     let detail = common.iter().find(|[one, other]| one.phrase.text() != other.phrase.text());
     let time = common.iter().find(|[one, other]| one.at.at.0.abs_diff(other.at.at.0) >= Ns::ms(1).0);
     detail

@@ -19,10 +19,10 @@ use crate::sorted::{Map, Set};
 use crate::trace::{Cause, EventKind, EventRecord, FateKind, Lane, Trace};
 
 /// A backward search looks at no more than this many outcomes, or headlines of one node.
-const RECENT: usize = 64;
+const MAX_LOOKBACK: usize = 64;
 
 /// An answer claims the messages of at most this many attempts at its call.
-const ATTEMPTS: usize = 3;
+const MAX_CLAIMED_ATTEMPTS: usize = 3;
 
 struct StoryBuilder<'a> {
     trace: &'a Trace,
@@ -324,20 +324,20 @@ impl StoryBuilder<'_> {
     /// Whether a monitor has already reported the outcome's topic in an earlier episode.
     fn follows_monitor(&self, outcome: &Outcome) -> bool {
         let own_column = if outcome.joins { self.last_episode().count() } else { 0 };
-        let mut earlier = self.story.outcomes.iter().rev().skip(own_column).take(RECENT);
+        let mut earlier = self.story.outcomes.iter().rev().skip(own_column).take(MAX_LOOKBACK);
         earlier.any(|it| matches!(it.kind, Kind::Observed { .. }) && it.kind.has_topic_of(outcome.kind))
     }
 
     /// The outcomes of the last episode, latest first.
     fn last_episode(&self) -> impl Iterator<Item = &Outcome> {
-        let recent =
-            &self.story.outcomes[self.story.outcomes.len().saturating_sub(RECENT).max(self.since_move)..];
+        let recent = &self.story.outcomes
+            [self.story.outcomes.len().saturating_sub(MAX_LOOKBACK).max(self.since_move)..];
         recent.chunk_by(|_, next| next.joins).next_back().into_iter().flatten().rev()
     }
 
     /// The outcomes since the last fault, latest first.
     fn recent(&self) -> impl Iterator<Item = &Outcome> {
-        self.story.outcomes[self.since_fault..].iter().rev().take(RECENT)
+        self.story.outcomes[self.since_fault..].iter().rev().take(MAX_LOOKBACK)
     }
 
     fn began(&self, wave: WaveId) -> Key {
@@ -494,7 +494,7 @@ impl StoryBuilder<'_> {
             self.story.outcomes.iter().rfind(|it| it.wave != outcome.wave).map_or(Key::START, |it| it.at);
         let earlier =
             |&wave: &WaveId| waves[wave].earlier.filter(|&it| !waves[it].has_lost && self.began(it) > since);
-        std::iter::successors(last, earlier).take(ATTEMPTS).collect()
+        std::iter::successors(last, earlier).take(MAX_CLAIMED_ATTEMPTS).collect()
     }
 }
 
@@ -543,7 +543,7 @@ pub(crate) fn headlines_at(trace: &Trace, event: EventId) -> &[Headline] {
 /// For a Raft election, these are the votes and the requests for them.
 fn counted(trace: &Trace, outcome: EventId, topic: u64) -> impl Iterator<Item = MsgId> {
     let said = trace.lane(outcome.node).map_or(&[][..], |lane| headlines_until(lane, outcome.index));
-    let steps = said.iter().rev().take(RECENT).filter(move |it| it.topic == topic && it.rank.is_none());
+    let steps = said.iter().rev().take(MAX_LOOKBACK).filter(move |it| it.topic == topic && it.rank.is_none());
     steps.filter_map(move |step| input(trace, EventId { index: step.event, ..outcome })).flat_map(
         move |reply| {
             let request = trace.sender(reply).and_then(|sender| input(trace, sender));

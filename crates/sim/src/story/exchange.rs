@@ -13,7 +13,7 @@ use crate::trace::{Cause, FateKind, Trace};
 /// of the node's next messages.
 const LATER_MESSAGES: usize = 64;
 /// The longest chain of causes that a search follows.
-const HOPS: usize = 24;
+const MAX_CAUSE_HOPS: usize = 24;
 
 /// A message and its fate as known at a given moment.
 #[derive(Clone, Copy, Debug)]
@@ -184,7 +184,7 @@ pub(crate) fn causes(trace: &Trace, event: EventId) -> impl Iterator<Item = Even
         Cause::Message(_) | Cause::Write(_) => trace.cause(id),
         _ => None,
     };
-    std::iter::successors(Some(event), cause).take(HOPS)
+    std::iter::successors(Some(event), cause).take(MAX_CAUSE_HOPS)
 }
 
 /// The first event of the step that contains `event`. On a slow disk a step spans several events: one where it begins,

@@ -152,7 +152,7 @@ impl<'a> Episode<'a> {
     pub fn heading(self, session: &dyn Session) -> Heading {
         let phrase = self.joined(session).0;
         match self.named_clock(session) {
-            Some(skew) => self.named(session, appended(phrase, skew.in_short())),
+            Some(skew) => self.named(session, with_appended_detail(phrase, skew.in_short())),
             None => self.named(session, phrase),
         }
     }
@@ -202,12 +202,14 @@ impl<'a> Episode<'a> {
 
         let joined = match lead.kind {
             Kind::Violation(_) => match others.next() {
-                Some(other) if other.rank == Rank::Violation => and(phrase, self.phrase(session, other)),
+                Some(other) if other.rank == Rank::Violation => {
+                    join_with_and(phrase, self.phrase(session, other))
+                }
                 Some(cause) => phrase.because(self.phrase(session, cause).title()),
                 None => phrase,
             },
             Kind::Stall { .. } => match deeds.find(|deed| deed.subject == phrase.subject) {
-                Some(deed) if phrase.detail.is_empty() => and(deed.clone(), &phrase),
+                Some(deed) if phrase.detail.is_empty() => join_with_and(deed.clone(), &phrase),
                 Some(deed) => deed.clone().clause(format!("and {}: {}", phrase.deed(), phrase.detail)),
                 None => return self.with_other_stalls(session, phrase),
             },
@@ -215,7 +217,11 @@ impl<'a> Episode<'a> {
                 Some(other) => in_one(&deeds.collect::<Vec<_>>()).unwrap_or_else(|| {
                     let second = self.phrase(session, other);
                     let is_earlier = matches!(other.kind, Kind::Declared(it) if it.place < declaration.place);
-                    if is_earlier { and(second.clone(), &phrase) } else { and(phrase, second) }
+                    if is_earlier {
+                        join_with_and(second.clone(), &phrase)
+                    } else {
+                        join_with_and(phrase, second)
+                    }
                 }),
                 None => match of_event.clone().find(|it| matches!(it.kind, Kind::Answer(_))) {
                     Some(answer) if phrase.detail.is_empty() => {
@@ -276,15 +282,15 @@ impl<'a> Episode<'a> {
             let is_shared = alike.iter().all(|it| self.phrase(session, it).detail == phrase.detail);
             let is_first = phrase.joint == Joint::Colon && alike.iter().all(|it| it.at.at > lead.at.at);
             let others: Set<NodeId> = alike.iter().map(|it| it.event.node).collect();
-            phrase = match then(&phrase, &others) {
+            phrase = match followers_clause(&phrase, &others) {
                 _ if is_shared && reach.is_none() => with_nodes(phrase, lead.event.node, others),
-                Some(words) if is_first && reach.is_none() => appended(phrase, words),
+                Some(words) if is_first && reach.is_none() => with_appended_detail(phrase, words),
                 _ => with_nodes(phrase.because(""), lead.event.node, others),
             };
         }
         if let Some((at, count)) = reach {
             moment = moment.max(at);
-            phrase = appended(phrase, format!("{count} of {} reached", session.scenario().nodes));
+            phrase = with_appended_detail(phrase, format!("{count} of {} reached", session.scenario().nodes));
         }
         (phrase, moment)
     }
@@ -317,7 +323,7 @@ fn with_nodes(phrase: Phrase, lead: NodeId, mut others: Set<NodeId>) -> Phrase {
 
 /// Words for the nodes that followed the lead: `then C and D commit t1`. `None` if the phrase has no reason that also
 /// suits several nodes, or if a plural verb is needed and the phrase has none.
-fn then(phrase: &Phrase, others: &Set<NodeId>) -> Option<String> {
+fn followers_clause(phrase: &Phrase, others: &Set<NodeId>) -> Option<String> {
     phrase.plural_detail.as_ref().filter(|reason| !reason.is_empty())?;
     let verb = if others.len() == 1 { phrase.verb.clone() } else { phrase.plural_verb()? };
     Some(format!("then {}", Phrase::new(other_nodes(others), &verb, &phrase.object).title()))
@@ -327,7 +333,7 @@ fn other_nodes(group: &Set<NodeId>) -> String {
     if group.len() > MAX_NAMED { format!("{} others", group.len()) } else { nodes(group) }
 }
 
-fn appended(phrase: Phrase, words: String) -> Phrase {
+fn with_appended_detail(phrase: Phrase, words: String) -> Phrase {
     if phrase.detail.is_empty() {
         return phrase.because(words);
     }
@@ -335,7 +341,7 @@ fn appended(phrase: Phrase, words: String) -> Phrase {
 }
 
 /// Joins two phrases with "and", naming a shared subject only once: `C steps down and deletes x=1`.
-fn and(first: Phrase, second: &Phrase) -> Phrase {
+fn join_with_and(first: Phrase, second: &Phrase) -> Phrase {
     if first.subject == second.subject && !second.verb.is_empty() {
         first.continued(format!("and {}", second.deed()))
     } else {
@@ -358,10 +364,10 @@ fn in_one(all: &[&Phrase]) -> Option<Phrase> {
 
     match (subjects.len(), different(|it| &it.verb).len(), objects.len()) {
         (1, 1, 1) => Some(shared),
-        (1, 1, _) if first.has_full_verb() => Some(Phrase { object: listed(&objects), ..shared }),
+        (1, 1, _) if first.has_full_verb() => Some(Phrase { object: join_names(&objects), ..shared }),
         (_, 1, 1) => {
             let detail = shared.plural_detail.clone().unwrap_or_default();
-            Some(Phrase { subject: listed(&subjects), verb: first.plural_verb()?, detail, ..shared })
+            Some(Phrase { subject: join_names(&subjects), verb: first.plural_verb()?, detail, ..shared })
         }
         _ => None,
     }
@@ -372,10 +378,10 @@ pub(super) fn nodes(group: &Set<NodeId>) -> String {
     if group.len() > MAX_NAMED {
         return format!("{} nodes", group.len());
     }
-    listed(&group.iter().map(NodeId::to_string).collect::<Vec<_>>())
+    join_names(&group.iter().map(NodeId::to_string).collect::<Vec<_>>())
 }
 
-fn listed(names: &[String]) -> String {
+fn join_names(names: &[String]) -> String {
     match names {
         [first, others @ ..] if names.len() > MAX_NAMED => format!("{first} and {} more", others.len()),
         [others @ .., last] if !others.is_empty() => format!("{} and {last}", others.join(", ")),

@@ -18,12 +18,12 @@ use crate::session::Session;
 use crate::trace::Trace;
 
 /// A search looks at no more than this many of a node's messages or headlines.
-const SEARCHED: usize = 1_000;
+const MAX_LOOKBACK: usize = 1_000;
 /// At most this many earlier counts of a round are read, because each costs a replay.
-const COUNTS: usize = 16;
+const MAX_EARLIER_COUNTS: usize = 16;
 /// A search for retries reads this many of the first messages to a peer, and this many of the latest. Other short
 /// searches in this file use the same limit.
-const ATTEMPTS: usize = 32;
+const SHORT_SEARCH_LIMIT: usize = 32;
 
 /// One attempt by a node to collect a quorum, as it stands at `now`.
 pub(crate) struct Round<'a> {
@@ -55,7 +55,7 @@ pub(crate) fn latest_headlines(
 ) -> impl Iterator<Item = (EventId, &Headline)> {
     let all =
         trace.lane(node).map_or(&[][..], |lane| headlines_until(lane, trace.node_count_until(node, now)));
-    all.iter().rev().take(SEARCHED).map(move |it| (EventId { node, index: it.event }, it))
+    all.iter().rev().take(MAX_LOOKBACK).map(move |it| (EventId { node, index: it.event }, it))
 }
 
 /// The phrase of the last count or wait that `event` declares for `topic`.
@@ -90,8 +90,9 @@ impl<'a> Round<'a> {
         // so a count that is not a subset of the next one belongs to an earlier round.
         let of_topic = latest_headlines(trace, event.node, trace.event(event)?.key)
             .filter(|(id, it)| it.topic == topic && *id != event);
-        let mut earlier =
-            of_topic.take(COUNTS).map_while(|(id, _)| Some((id, progress(session, id, topic)?.count?)));
+        let mut earlier = of_topic
+            .take(MAX_EARLIER_COUNTS)
+            .map_while(|(id, _)| Some((id, progress(session, id, topic)?.count?)));
         while counted.iter().any(|&voter| voter != event.node)
             || input(trace, round.first).is_some_and(|id| id.node == event.node)
         {
@@ -220,7 +221,7 @@ impl<'a> Round<'a> {
         if !is_mutual && furthest.is_some_and(|it| it.reply.is_some()) {
             return furthest;
         }
-        let word = self.of_wave(peer, node).take(ATTEMPTS).find(|&id| is_like_model(id));
+        let word = self.of_wave(peer, node).take(SHORT_SEARCH_LIMIT).find(|&id| is_like_model(id));
         match word.and_then(|id| Leg::of(trace, id, self.now)).filter(|leg| leg.handler.is_none()) {
             reply @ Some(_) => Some(Exchange { reply, ..Exchange::empty(peer) }),
             None => furthest,
@@ -233,11 +234,12 @@ impl<'a> Round<'a> {
         let trace = self.session.trace();
         let counts = latest_headlines(trace, self.event.node, trace.event(self.event)?.key)
             .filter(|(_, it)| it.topic == self.topic);
-        let of_counts = counts.take(COUNTS).flat_map(|(step, _)| sent_in(trace, step, self.now));
+        let of_counts = counts.take(MAX_EARLIER_COUNTS).flat_map(|(step, _)| sent_in(trace, step, self.now));
 
         // In an all-to-all phase, the node's own vote takes the place of a request, and may precede its first count.
         let reply = self.replies.first().and_then(|&id| self.session.message(id));
-        let latest = sent_since(trace, EventId { index: 1, ..self.event }, self.now).rev().take(ATTEMPTS);
+        let latest =
+            sent_since(trace, EventId { index: 1, ..self.event }, self.now).rev().take(SHORT_SEARCH_LIMIT);
         let like_reply = latest.filter(|&id| {
             reply.as_ref().zip(self.session.message(id)).is_some_and(|(reply, own)| own.label == reply.label)
         });
@@ -264,8 +266,8 @@ impl<'a> Round<'a> {
 
         let mut later = sent_since(trace, opener, self.now);
         let mut candidates: Vec<MsgId> =
-            later.by_ref().take(SEARCHED).filter(is_to_peer).take(ATTEMPTS).collect();
-        candidates.extend(later.rev().take(SEARCHED).filter(is_to_peer).take(ATTEMPTS));
+            later.by_ref().take(MAX_LOOKBACK).filter(is_to_peer).take(SHORT_SEARCH_LIMIT).collect();
+        candidates.extend(later.rev().take(MAX_LOOKBACK).filter(is_to_peer).take(SHORT_SEARCH_LIMIT));
         candidates.sort();
 
         candidates.retain(|&id| {
@@ -288,13 +290,13 @@ impl<'a> Round<'a> {
     /// back, also through timers. That links a server's retry timer to the call during which it was first set.
     fn call_behind(&self, event: EventId) -> Option<OpId> {
         let chain = std::iter::successors(Some(event), |&id| self.session.trace().cause(id));
-        chain.take(ATTEMPTS).find_map(|id| self.story.call_at(id)).map(|call| call.id)
+        chain.take(SHORT_SEARCH_LIMIT).find_map(|id| self.story.call_at(id)).map(|call| call.id)
     }
 
     /// The messages from `from` to `to` that belong to the same wave as the count, latest first.
     fn of_wave(&self, from: NodeId, to: NodeId) -> impl Iterator<Item = MsgId> {
         let trace = self.session.trace();
-        sent_since(trace, EventId { node: from, index: 1 }, self.now).rev().take(SEARCHED).filter(
+        sent_since(trace, EventId { node: from, index: 1 }, self.now).rev().take(MAX_LOOKBACK).filter(
             move |&id| {
                 receiver(trace, id) == Some(to)
                     && trace.sender(id).is_some_and(|it| self.story.are_of_one_wave(it, self.event))

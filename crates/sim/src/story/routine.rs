@@ -9,7 +9,7 @@ use crate::session::Session;
 use crate::trace::{Cause, FateKind};
 
 /// To recognise a retry, a message is compared with this many of its sender's earlier messages.
-const EARLIER: u32 = 32;
+const RETRY_LOOKBACK_MESSAGES: u32 = 32;
 
 impl Story {
     /// Whether an event is routine: it has no outcome, changes no role, and handles and sends only routine messages or
@@ -77,7 +77,8 @@ fn says_nothing_new(session: &dyn Session, id: MsgId) -> bool {
         return true;
     }
 
-    let earlier = (id.seq.saturating_sub(EARLIER)..id.seq).rev().map(|seq| MsgId { seq, ..id });
+    let earlier =
+        (id.seq.saturating_sub(RETRY_LOOKBACK_MESSAGES)..id.seq).rev().map(|seq| MsgId { seq, ..id });
     let on_link = earlier.filter_map(|id| Some((id, trace.message(id).filter(|it| it.to == record.to)?)));
     on_link.take_while(|(_, it)| it.fate_at(record.sent) != FateKind::Delivered).any(|(id, earlier)| {
         let is_in_fog = trace.viewer().is_some() && earlier.is_held();

@@ -13,9 +13,9 @@ use crate::sorted::Set;
 use crate::trace::{FateKind, Trace};
 
 /// Limits the search for a quorum's size in `is_tolerated`. After the lost message's sender and one running server that
-/// the same step sent to, it tries the run's first `SEARCHED` nodes. At each node it reads the latest `SEARCHED` counts
+/// the same step sent to, it tries the run's first `QUORUM_SEARCH_LIMIT` nodes. At each node it reads the latest `QUORUM_SEARCH_LIMIT` counts
 /// and waits.
-const SEARCHED: usize = 8;
+const QUORUM_SEARCH_LIMIT: usize = 8;
 
 impl Tally {
     /// Explains why the quorum was not reached: too few voters are up, too many refuse, or the requests to all other
@@ -45,9 +45,9 @@ impl Tally {
             let up = self.parts.iter().filter(|&&(node, _)| !is_down(node)).count();
             return Some(match up {
                 _ if up == 0 || self.needed >= all || self.has_shape => {
-                    format!("{} {} down", nodes(&down), be(down.len()))
+                    format!("{} {} down", nodes(&down), is_or_are(down.len()))
                 }
-                _ => format!("only {up} of {all} {} up; {} are needed", be(up), self.needed),
+                _ => format!("only {up} of {all} {} up; {} are needed", is_or_are(up), self.needed),
             });
         }
         if !refusers.is_empty() && all - down.len() - refusers.len() < self.needed {
@@ -120,10 +120,14 @@ impl Outcome {
 
         let of_step = sent_in(trace, trace.sender(id)?, self.at).filter_map(|id| receiver(trace, id));
         let other = of_step.filter(|to| !to.is_client()).find(is_up)?;
-        let count =
-            [id.node, other].into_iter().chain(trace.nodes().iter().take(SEARCHED)).find_map(|node| {
+        let count = [id.node, other]
+            .into_iter()
+            .chain(trace.nodes().iter().take(QUORUM_SEARCH_LIMIT))
+            .find_map(|node| {
                 let latest = latest_headlines(trace, node, self.at).filter(|(_, it)| it.is_progress());
-                latest.take(SEARCHED).find_map(|(step, it)| progress(session, step, it.topic)?.count)
+                latest
+                    .take(QUORUM_SEARCH_LIMIT)
+                    .find_map(|(step, it)| progress(session, step, it.topic)?.count)
             })?;
         let up = count.voters.iter().copied().filter(is_up).count();
         Some(!count.has_shape && count.voters.contains(&down) && up >= count.needed)
@@ -185,7 +189,7 @@ impl Loss {
         match (fate, receivers.len()) {
             (FateKind::Cut, _) if lasts => format!("{from} cannot reach {to}"),
             (FateKind::Cut, _) => format!("{from} could not reach {to}"),
-            (FateKind::ToCrashed, count) if lasts => format!("{to} {} down", be(count)),
+            (FateKind::ToCrashed, count) if lasts => format!("{to} {} down", is_or_are(count)),
             (FateKind::ToCrashed, 1) => format!("{to} was down, and missed {from}'s message"),
             (FateKind::ToCrashed, _) => format!("{to} were down, and missed {from}'s messages"),
             (_, 1) => format!("{from}'s message to {to} is lost"),
@@ -194,6 +198,6 @@ impl Loss {
     }
 }
 
-fn be(subjects: usize) -> &'static str {
+fn is_or_are(subjects: usize) -> &'static str {
     if subjects == 1 { "is" } else { "are" }
 }

@@ -112,8 +112,9 @@ pub(crate) fn waiting_servers(session: &dyn Session, now: Key) -> Option<String>
     let waits = session.pending(now).into_iter().filter_map(|pending| {
         let PendingItem::Timer(timer) = pending.what else { return None };
         let peers = why::awaited_peers(session, timer, now).filter(|_| can_wait(timer.node))?;
-        let absent =
-            peers.into_iter().filter_map(|peer| Some((peer, absence(session, timer.node, peer, now)?)));
+        let absent = peers
+            .into_iter()
+            .filter_map(|peer| Some((peer, reason_for_silence(session, timer.node, peer, now)?)));
         Some((timer.node, absent.collect::<Vec<_>>())).filter(|(_, absent)| !absent.is_empty())
     });
     let waits: Vec<_> = waits.collect();
@@ -133,7 +134,7 @@ pub(crate) fn waiting_servers(session: &dyn Session, now: Key) -> Option<String>
 }
 
 /// The fault that still keeps `peer` from answering `node` at `now`, in words. `None` if there is none.
-fn absence(session: &dyn Session, node: NodeId, peer: NodeId, now: Key) -> Option<&'static str> {
+fn reason_for_silence(session: &dyn Session, node: NodeId, peer: NodeId, now: Key) -> Option<&'static str> {
     let trace = session.trace();
     let has_asked_in_vain = || is_cut(trace, node, peer, now) && !has_heard_last(session, node, peer, now);
     match session.node(peer, now)?.condition {

@@ -14,7 +14,7 @@ use crate::trace::{Cause, EventKind, EventRecord, FateKind, OpRecord, Trace};
 
 /// A wave keeps at least this many of its latest unclaimed messages, and at most twice as many. The limit is needed
 /// because some waves never end, such as that of a circling token.
-const REMEMBERED: usize = 200;
+const UNCLAIMED_MESSAGES_KEPT: usize = 200;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct WaveId(u32);
@@ -182,8 +182,8 @@ impl Waves {
 
     fn send(&mut self, trace: &Trace, wave: WaveId, id: MsgId, sent: Key) {
         let Wave { unclaimed, in_flight, .. } = &mut self[wave];
-        if unclaimed.len() == 2 * REMEMBERED {
-            unclaimed.drain(..REMEMBERED);
+        if unclaimed.len() == 2 * UNCLAIMED_MESSAGES_KEPT {
+            unclaimed.drain(..UNCLAIMED_MESSAGES_KEPT);
         }
         unclaimed.push(id);
         *in_flight += 1;

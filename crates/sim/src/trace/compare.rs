@@ -88,7 +88,8 @@ impl Common {
         let more = other.nodes().iter().filter(|&node| one.lane(node).is_none());
         for node in one.nodes().iter().chain(more) {
             let common = self.count(node) as usize;
-            let rest = [one, other].map(|trace| line(trace, node, reached).get(common..).unwrap_or_default());
+            let rest = [one, other]
+                .map(|trace| events_until(trace, node, reached).get(common..).unwrap_or_default());
             parting.only_first += rest[0].len();
             parting.only_second += rest[1].len();
             let next = rest.into_iter().filter_map(|events| events.first()).map(|event| event.key);
@@ -137,7 +138,7 @@ impl Divergence {
     }
 }
 
-fn line(trace: &Trace, node: NodeId, reached: Ns) -> &[EventRecord] {
+fn events_until(trace: &Trace, node: NodeId, reached: Ns) -> &[EventRecord] {
     let events = trace.lane(node).map_or(&[][..], |lane| &lane.events);
     &events[..events.partition_point(|event| event.at() <= reached)]
 }

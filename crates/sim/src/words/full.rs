@@ -100,7 +100,7 @@ pub(crate) fn step(session: &dyn Session, id: EventId, event: &EventRecord) -> S
         }
     }
 
-    match notes.into_iter().next().or_else(|| consequence(session, id)) {
+    match notes.into_iter().next().or_else(|| consequence_sentence(session, id)) {
         Some(more) => format!("{trigger} {more}"),
         None => trigger,
     }
@@ -116,7 +116,7 @@ fn stands_alone(session: &dyn Session, id: EventId, decision: &str) -> bool {
 }
 
 /// A sentence about the call that a simulated step completes, or else about the first message that the step sends.
-fn consequence(session: &dyn Session, id: EventId) -> Option<String> {
+fn consequence_sentence(session: &dyn Session, id: EventId) -> Option<String> {
     if session.words(id).is_some() {
         return None;
     }

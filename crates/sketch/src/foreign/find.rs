@@ -5,8 +5,8 @@ use super::{CHOICE, Dialect, Line};
 const FENCES: [&str; 2] = ["```", "~~~"];
 /// A line opens a diagram if it has one of these prefixes and names the language. Covers Markdown, HTML, Azure DevOps,
 /// Hugo, Jekyll and AsciiDoc.
-const OPENERS: [&str; 7] = ["```", "~~~", "<", ":::", "{{", "{%", "["];
-const CLOSERS: [&str; 8] = ["`", "~~~", "</", ":::", "{{", "{%", "----", "...."];
+const DIAGRAM_OPENERS: [&str; 7] = ["```", "~~~", "<", ":::", "{{", "{%", "["];
+const DIAGRAM_CLOSERS: [&str; 8] = ["`", "~~~", "</", ":::", "{{", "{%", "----", "...."];
 
 /// The text of one diagram. A PlantUML block is not necessarily a sequence diagram.
 pub(super) struct Block<'a> {
@@ -28,11 +28,12 @@ pub(super) fn blocks(text: &str) -> Vec<Block<'_>> {
     let (mut opener, mut title, mut heading, mut has_prose) = ("", "", "", false);
     while let Some(&whole) = lines.get(next) {
         next += 1;
-        let line = unquoted(whole);
-        if starts_with_any(line, &OPENERS) && (line.contains("mermaid") || line.contains("uml")) {
+        let line = strip_blockquote(whole);
+        if starts_with_any(line, &DIAGRAM_OPENERS) && (line.contains("mermaid") || line.contains("uml")) {
             opener = line;
         } else if starts_with_any(line, &FENCES) || line.starts_with("</") {
-            let is_before_header = lines.get(next).is_some_and(|line| header(unquoted(line)).is_some());
+            let is_before_header =
+                lines.get(next).is_some_and(|line| header(strip_blockquote(line)).is_some());
             opener = if is_before_header { line } else { "" };
         }
         let is_set_apart = !opener.is_empty() || !has_prose || is_directive(line);
@@ -51,7 +52,7 @@ pub(super) fn blocks(text: &str) -> Vec<Block<'_>> {
         let is_code = starts_with_any(opener, &FENCES) || (opener.is_empty() && !has_prose);
         let frame = Frame {
             dialect,
-            closers: if is_code { &FENCES } else { &CLOSERS },
+            closers: if is_code { &FENCES } else { &DIAGRAM_CLOSERS },
             opener: std::mem::take(&mut opener),
             delimiter: is_delimiter(line).then_some(line),
             is_directive: is_directive(line),
@@ -90,7 +91,7 @@ impl Frame<'_> {
         let tag = self.opener.strip_prefix('<').and_then(|tag| tag.split([' ', '>']).next());
         let tags = tag.map(|tag| (format!("<{tag}"), format!("</{tag}>")));
         let below = below.iter().take_while(|line| !self.ends_before(line));
-        let below = below.map(|line| if self.is_quoted { unquoted(line) } else { line.trim() });
+        let below = below.map(|line| if self.is_quoted { strip_blockquote(line) } else { line.trim() });
         // A directive's options, such as `:caption:`, are no statements.
         let below = below.map(|line| if self.is_directive && line.starts_with(':') { "" } else { line });
         let mut body = Vec::new();
@@ -112,7 +113,7 @@ impl Frame<'_> {
     }
 
     fn ends_before(&self, whole: &str) -> bool {
-        let line = unquoted(whole);
+        let line = strip_blockquote(whole);
         let is_closed = match self.dialect {
             Dialect::Mermaid => {
                 (starts_with_any(line, self.closers) || self.is_indented && is_outdented(whole))
@@ -152,7 +153,7 @@ fn bare_plantuml(opener: &str, line: &str, below: &[&str]) -> Option<(Dialect, &
         matches!(language, Some("plantuml" | "puml"))
     };
     let end = if starts_with_any(line, &FENCES) && is_plantuml(line) {
-        below.iter().position(|it| starts_with_any(unquoted(it), &FENCES))
+        below.iter().position(|it| starts_with_any(strip_blockquote(it), &FENCES))
     } else if is_delimiter(line) && opener.starts_with('[') && is_plantuml(opener) {
         Some(below.iter().position(|it| it.trim() == line)?)
     } else if is_directive(line) {
@@ -162,7 +163,7 @@ fn bare_plantuml(opener: &str, line: &str, below: &[&str]) -> Option<(Dialect, &
     };
 
     let body = &below[..end.unwrap_or(below.len())];
-    body.iter().all(|line| !unquoted(line).starts_with("@start")).then_some((Dialect::PlantUml, ""))
+    body.iter().all(|line| !strip_blockquote(line).starts_with("@start")).then_some((Dialect::PlantUml, ""))
 }
 
 fn is_delimiter(line: &str) -> bool {
@@ -183,7 +184,7 @@ fn strip_word<'a>(line: &'a str, word: &str) -> Option<&'a str> {
     (head.eq_ignore_ascii_case(word) && is_whole).then(|| rest.trim())
 }
 
-fn unquoted(line: &str) -> &str {
+fn strip_blockquote(line: &str) -> &str {
     line.trim_start_matches(['>', ' ', '\t']).trim()
 }
 

@@ -3,7 +3,7 @@
 use crate::scripts::{bracketed, shift};
 
 /// A table of mathematical symbols. Each word is a symbol and then one of its names in LaTeX or HTML, as in `αalpha`.
-const SIGNS: &str = "αalpha βbeta γgamma δdelta εepsilon εvarepsilon ζzeta ηeta θtheta ιiota κkappa λlambda μmu νnu ξxi
+const MATH_SYMBOLS: &str = "αalpha βbeta γgamma δdelta εepsilon εvarepsilon ζzeta ηeta θtheta ιiota κkappa λlambda μmu νnu ξxi
     πpi ρrho σsigma τtau υupsilon φphi φvarphi χchi ψpsi ωomega ΓGamma ΔDelta ΘTheta ΛLambda ΠPi ΣSigma ΦPhi ΨPsi ΩOmega
     ≤le ≤leq ≥ge ≥geq ≠ne ≠neq ≈approx ≡equiv ×times ·cdot ·middot ±pm ±plusmn −minus ⊕oplus ∞infty ∞infin ∑sum ∏prod
     →to →rightarrow →rarr ←gets ←leftarrow ←larr ↔leftrightarrow ↔harr ⇒Rightarrow ⇒rArr ↦mapsto ↑uarr ↓darr
@@ -13,7 +13,7 @@ const SIGNS: &str = "αalpha βbeta γgamma δdelta εepsilon εvarepsilon ζzet
 const MAX_DEPTH: usize = 16;
 
 pub(super) fn sign(name: &str) -> Option<char> {
-    SIGNS.split_whitespace().find_map(|entry| {
+    MATH_SYMBOLS.split_whitespace().find_map(|entry| {
         let mut letters = entry.chars();
         letters.next().filter(|_| letters.as_str() == name)
     })

@@ -5,9 +5,9 @@ use lightcone_sim::session::Annotation;
 use super::Sequence;
 use crate::model::{Remark, Time, excerpt};
 
-const BEGINNINGS: [&str; 8] = ["alt", "opt", "loop", "par", "par2", "par_over", "critical", "break"];
+const FRAME_KEYWORDS: [&str; 8] = ["alt", "opt", "loop", "par", "par2", "par_over", "critical", "break"];
 /// Words that end one branch and begin the next.
-const BRANCHES: [&str; 4] = ["else", "also", "and", "option"];
+const BRANCH_KEYWORDS: [&str; 4] = ["else", "also", "and", "option"];
 
 /// The kind of frame that a divider such as `== Voting ==` begins. No `end` line closes such a frame.
 const PHASE: &str = "phase";
@@ -23,12 +23,12 @@ pub(super) struct OpenFrame {
 }
 
 pub(super) fn is_frame(word: &str) -> bool {
-    BEGINNINGS.contains(&word) || BRANCHES.contains(&word)
+    FRAME_KEYWORDS.contains(&word) || BRANCH_KEYWORDS.contains(&word)
 }
 
 impl Sequence {
     pub(super) fn begin_frame(&mut self, word: &str, label: &str) {
-        if BRANCHES.contains(&word) {
+        if BRANCH_KEYWORDS.contains(&word) {
             self.end_block();
         }
         let label = self.plain(label);

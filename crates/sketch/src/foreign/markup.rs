@@ -5,7 +5,7 @@ use crate::model::{excerpt, label_lines};
 use crate::scripts::shift;
 
 /// PlantUML's delimiters for bold, monospaced, italic, underlined and wavy text.
-const STYLES: [&str; 5] = ["**", "\"\"", "//", "__", "~~"];
+const STYLE_DELIMITERS: [&str; 5] = ["**", "\"\"", "//", "__", "~~"];
 /// Limits the input that is scanned. Labels are later shortened much further.
 const MAX_CHARS: usize = 4_000;
 
@@ -20,16 +20,16 @@ pub(super) fn plain(dialect: Dialect, text: &str, warnings: &mut Vec<String>) ->
             let wraps = ["wrap:", "nowrap:", ":wrap:", ":nowrap:"];
             wraps.iter().find_map(|wrap| text.strip_prefix(wrap)).unwrap_or(&text).to_owned()
         }
-        Dialect::PlantUml => STYLES.into_iter().fold(without_links(&text), without_style),
+        Dialect::PlantUml => STYLE_DELIMITERS.into_iter().fold(without_links(&text), without_style),
     };
-    label_lines(&convert(dialect, &text, warnings))
+    label_lines(&to_plain_text(dialect, &text, warnings))
 }
 
-fn convert(dialect: Dialect, mut rest: &str, warnings: &mut Vec<String>) -> String {
+fn to_plain_text(dialect: Dialect, mut rest: &str, warnings: &mut Vec<String>) -> String {
     let mut plain = String::new();
     while let Some(first) = rest.chars().next() {
         if let Some((shown, after)) =
-            script(dialect, rest, warnings).or_else(|| mathematics(dialect, rest, warnings))
+            subscript_or_superscript(dialect, rest, warnings).or_else(|| mathematics(dialect, rest, warnings))
         {
             plain += &shown;
             rest = after;
@@ -51,25 +51,28 @@ fn convert(dialect: Dialect, mut rest: &str, warnings: &mut Vec<String>) -> Stri
 }
 
 /// If `text` begins with `open`, returns the parts before and after the next `close`.
-fn enclosed<'a>(text: &'a str, open: &str, close: &str) -> Option<(&'a str, &'a str)> {
+fn split_enclosed<'a>(text: &'a str, open: &str, close: &str) -> Option<(&'a str, &'a str)> {
     let (_, rest) = text.split_at_checked(open.len()).filter(|(head, _)| head.eq_ignore_ascii_case(open))?;
     let end = rest.to_ascii_lowercase().find(close)?;
     Some((&rest[..end], &rest[end + close.len()..]))
 }
 
-fn script<'a>(dialect: Dialect, text: &'a str, warnings: &mut Vec<String>) -> Option<(String, &'a str)> {
+fn subscript_or_superscript<'a>(
+    dialect: Dialect,
+    text: &'a str,
+    warnings: &mut Vec<String>,
+) -> Option<(String, &'a str)> {
     [('^', "<sup>", "</sup>"), ('_', "<sub>", "</sub>")].into_iter().find_map(|(mark, open, close)| {
-        let (group, rest) = enclosed(text, open, close)?;
-        Some((shift(mark, &convert(dialect, group, warnings), rest), rest))
+        let (group, rest) = split_enclosed(text, open, close)?;
+        Some((shift(mark, &to_plain_text(dialect, group, warnings), rest), rest))
     })
 }
 
 fn mathematics<'a>(dialect: Dialect, text: &'a str, warnings: &mut Vec<String>) -> Option<(String, &'a str)> {
     let (source, rest) = match dialect {
-        Dialect::Mermaid => enclosed(text, "$$", "$$")?,
-        Dialect::PlantUml => {
-            enclosed(text, "<latex>", "</latex>").or_else(|| enclosed(text, "<math>", "</math>"))?
-        }
+        Dialect::Mermaid => split_enclosed(text, "$$", "$$")?,
+        Dialect::PlantUml => split_enclosed(text, "<latex>", "</latex>")
+            .or_else(|| split_enclosed(text, "<math>", "</math>"))?,
     };
     // `<math>` holds AsciiMath, which must not be read as LaTeX: there, the exponent of `2^32` is 32, not 3.
     let is_latex = !text[1..].starts_with(['m', 'M']);
@@ -136,7 +139,7 @@ fn tag<'a>(dialect: Dialect, text: &'a str, warnings: &mut Vec<String>) -> Marku
         }
         "b" | "i" | "u" | "s" | "w" | "del" | "strike" | "plain" => !value.starts_with(' '),
         "color" | "size" | "font" | "back" | "img" => !value.is_empty() || inside.starts_with('/'),
-        _ if name.starts_with("u+") => return Some((Some(hexadecimal(&name[2..])?), rest)),
+        _ if name.starts_with("u+") => return Some((Some(char_from_hex(&name[2..])?), rest)),
         // A sprite or an icon.
         _ => is_plantuml && name.starts_with(['$', '&']) && value.is_empty(),
     };
@@ -157,14 +160,14 @@ fn tag<'a>(dialect: Dialect, text: &'a str, warnings: &mut Vec<String>) -> Marku
 
 fn entity<'a>(mark: char, text: &'a str, warnings: &mut Vec<String>) -> Markup<'a> {
     let (name, rest) = text.split_once(';').filter(|(name, _)| name.len() < 12)?;
-    let shown = formula::sign(name).or_else(|| character(name));
+    let shown = formula::sign(name).or_else(|| decode_entity(name));
     if shown.is_none() && name.len() > 1 && name.chars().all(|c| c.is_ascii_alphabetic()) {
         warnings.push(format!("`{mark}{name};` stays as typed: write the character itself"));
     }
     Some((Some(shown?), rest))
 }
 
-fn character(entity: &str) -> Option<char> {
+fn decode_entity(entity: &str) -> Option<char> {
     Some(match entity.trim_start_matches('#').to_ascii_lowercase().as_str() {
         "nbsp" => ' ',
         "lt" => '<',
@@ -172,11 +175,11 @@ fn character(entity: &str) -> Option<char> {
         "amp" => '&',
         "quot" => '"',
         "apos" => '\'',
-        code if code.starts_with('x') => hexadecimal(&code[1..])?,
+        code if code.starts_with('x') => char_from_hex(&code[1..])?,
         code => char::from_u32(code.parse().ok()?)?,
     })
 }
 
-fn hexadecimal(code: &str) -> Option<char> {
+fn char_from_hex(code: &str) -> Option<char> {
     char::from_u32(u32::from_str_radix(code, 16).ok()?)
 }

@@ -11,7 +11,7 @@ const ARROWS: [&str; 28] = [
     "\\\\-",
 ];
 /// Statements that only change the look.
-const STYLING: [&str; 9] = [
+const STYLING_KEYWORDS: [&str; 9] = [
     "activate",
     "deactivate",
     "autonumber",
@@ -83,7 +83,7 @@ fn statement(sequence: &mut Sequence, line: &str) -> Result<(), String> {
         "create" => return participant(sequence, first_word(rest).1),
         "participant" | "actor" => return participant(sequence, rest),
         "note" => return note(sequence, rest),
-        word if STYLING.contains(&word) => sequence.skip_styling(line),
+        word if STYLING_KEYWORDS.contains(&word) => sequence.skip_styling(line),
         word => match lost_meaning(word) {
             Some(why) => sequence.skip(line, why),
             None => return message(sequence, line),

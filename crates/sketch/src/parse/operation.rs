@@ -1,7 +1,7 @@
 //! Splits an operation into its words, without the punctuation that people put between them.
 
 /// Signs between a key and its value, as in `k: 4`, `k := 4` and `k <- 4`.
-const SIGNS: [char; 12] = [':', ';', '.', '?', '!', '<', '>', '←', '–', '—', '…', '：'];
+const KEY_VALUE_SEPARATORS: [char; 12] = [':', ';', '.', '?', '!', '<', '>', '←', '–', '—', '…', '：'];
 
 /// The verb and its arguments. `has_result` says that the last word of a read is the value that it returns.
 pub(super) fn words(request: &str, has_result: bool) -> Vec<&str> {
@@ -18,7 +18,9 @@ pub(super) fn words(request: &str, has_result: bool) -> Vec<&str> {
 
     // A sign such as `:` can separate key and value, be a value itself, or be part of a key such as `user:1`. The
     // number of words that the verb expects decides which.
-    if words.len() > count.unwrap_or(3) && words[2].chars().all(|c| c == '-' || SIGNS.contains(&c)) {
+    if words.len() > count.unwrap_or(3)
+        && words[2].chars().all(|c| c == '-' || KEY_VALUE_SEPARATORS.contains(&c))
+    {
         words.remove(2);
     } else if count == Some(words.len() + 1)
         && let Some(&joined) = words.get(1)
@@ -40,8 +42,8 @@ pub(super) fn words(request: &str, has_result: bool) -> Vec<&str> {
 }
 
 fn key(word: &str) -> &str {
-    let bare = word.trim_end_matches("<-").trim_end_matches(SIGNS);
-    // Keep the closing `>` of a key such as `list<int>`, although `>` is one of `SIGNS`.
+    let bare = word.trim_end_matches("<-").trim_end_matches(KEY_VALUE_SEPARATORS);
+    // Keep the closing `>` of a key such as `list<int>`, although `>` is one of `KEY_VALUE_SEPARATORS`.
     if bare.is_empty() || bare.contains('<') { value(word) } else { bare }
 }
 

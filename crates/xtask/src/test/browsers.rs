@@ -13,7 +13,7 @@ use crate::system::{self, BrowserTools, Program};
 use crate::{command, installed, package, quarto, tools};
 
 /// The browser tests serve the page under this prefix, to check that all its URLs are relative.
-const UNDER: &str = "/some/where/";
+const SITE_PREFIX: &str = "/some/where/";
 
 /// A dead address, for tests that must not use the page in dist/.
 const NO_PAGE: &str = "http://127.0.0.1:9/";
@@ -21,7 +21,7 @@ const NO_PAGE: &str = "http://127.0.0.1:9/";
 const WASM_RUNNER: &str = "CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER";
 
 /// The test program that hashes random latencies.
-const HASHES: &str = "hashes";
+const LATENCY_HASH_TEST: &str = "hashes";
 
 pub(super) fn wasm_stage(project: &Project) -> StageResult {
     match wasm_tests(project) {
@@ -70,7 +70,7 @@ pub(super) fn firefox_stage(
     let hashes =
         match tests_for_wasm(project).and_then(|tests| Ok((tests, tools::wasm_test_runner(project)?))) {
             Ok((mut tests, runner)) => {
-                tests.args(["--test", HASHES]);
+                tests.args(["--test", LATENCY_HASH_TEST]);
                 // The runner's path is relative to the tested package's folder, because cargo runs tests there.
                 tests.env(WASM_RUNNER, "node ../browser/wasm-runner.mjs").env("WASM_TEST_SERVER", runner);
                 counted(tools.configure(&mut tests))
@@ -104,7 +104,7 @@ fn package_tests(project: &Project, repository: &str) -> StageResult {
         return StageResult::of_step(Err(missing));
     }
     let on = |mut tests: Command| {
-        tests.args(TESTING).env("LIGHTCONE_REPOSITORY", repository);
+        tests.args(NODE_TEST_ARGS).env("LIGHTCONE_REPOSITORY", repository);
         tests.env("LIGHTCONE_PACKAGES", package::folder(project)).current_dir(project.root());
         tests.env("LIGHTCONE_URL", NO_PAGE);
         tests.envs(quarto.as_ref().map(|quarto| ("LIGHTCONE_QUARTO", quarto)));
@@ -120,7 +120,7 @@ fn package_tests(project: &Project, repository: &str) -> StageResult {
 const AT_ONCE: &str = "--test-concurrency=2";
 
 /// Arguments for node. The timeout keeps a hung page from blocking the run.
-const TESTING: [&str; 4] = ["--test", "--test-reporter=spec", "--test-timeout=1200000", AT_ONCE];
+const NODE_TEST_ARGS: [&str; 4] = ["--test", "--test-reporter=spec", "--test-timeout=1200000", AT_ONCE];
 
 pub(super) fn stories_stage(draft: &Project) -> StageResult {
     if draft.built_page().is_err() {
@@ -168,7 +168,7 @@ fn page_tests(
     wanted: impl Fn(&str) -> bool,
 ) -> StageResult {
     let ready = tools.and_then(|tools| {
-        let site = Site::new(project.built_page()?, Prefix::parse(UNDER).unwrap_or_else(Prefix::root));
+        let site = Site::new(project.built_page()?, Prefix::parse(SITE_PREFIX).unwrap_or_else(Prefix::root));
         Ok((tools, test_files(folder, wanted)?, Server::start(site, Some(0))?))
     });
     match ready {
@@ -178,7 +178,7 @@ fn page_tests(
 }
 
 fn on(project: &Project, mut tests: Command, server: &Server) -> Command {
-    tests.args(TESTING).env("LIGHTCONE_URL", server.address()).current_dir(project.root());
+    tests.args(NODE_TEST_ARGS).env("LIGHTCONE_URL", server.address()).current_dir(project.root());
     tests
 }
 

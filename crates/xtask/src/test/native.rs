@@ -11,46 +11,61 @@ use crate::package;
 use crate::project::Project;
 use crate::system::{self, Program};
 
-const SLOW: &str = "::slow_";
-const HEAVY: &str = "::heavy_";
-const SWEEP: &str = "sweep_";
+const SLOW_TEST_FILTER: &str = "::slow_";
+const HEAVY_TEST_FILTER: &str = "::heavy_";
+const SWEEP_TEST_FILTER: &str = "sweep_";
 const LONG_SWEEP: &str = "long_sweep_";
 
 /// The environment variable and value that make `sweep_…` tests go through all their cases instead of a sample.
-const WHOLE: (&str, &str) = ("LIGHTCONE_SWEEPS", "whole");
+const WHOLE_SWEEPS_ENV: (&str, &str) = ("LIGHTCONE_SWEEPS", "whole");
 
 /// The cargo profile of plain `cargo test`.
-const QUICK: &str = "test";
+const QUICK_PROFILE: &str = "test";
 /// The optimised cargo profile, for tests that run so long that optimising saves more time than it costs.
-const OPTIMISED: &str = "heavy";
+const OPTIMISED_PROFILE: &str = "heavy";
 
 /// Runs plain `cargo test`. Slow and heavy tests are filtered out, so that they do not count as skipped.
 pub(super) fn sample_stage(project: &Project) -> StageResult {
-    counted(workspace_tests(project, QUICK).args(["--", "--skip", SLOW, "--skip", HEAVY]))
+    counted(workspace_tests(project, QUICK_PROFILE).args([
+        "--",
+        "--skip",
+        SLOW_TEST_FILTER,
+        "--skip",
+        HEAVY_TEST_FILTER,
+    ]))
 }
 
 pub(super) fn slow_stage(project: &Project) -> StageResult {
-    counted(whole_tests(project, QUICK).args([SLOW, SWEEP, "--skip", LONG_SWEEP]))
+    counted(whole_tests(project, QUICK_PROFILE).args([
+        SLOW_TEST_FILTER,
+        SWEEP_TEST_FILTER,
+        "--skip",
+        LONG_SWEEP,
+    ]))
 }
 
 pub(super) fn seeds_stage(project: &Project) -> StageResult {
-    counted(whole_tests(project, OPTIMISED).args([HEAVY, LONG_SWEEP]))
+    counted(whole_tests(project, OPTIMISED_PROFILE).args([HEAVY_TEST_FILTER, LONG_SWEEP]))
 }
 
 pub(super) fn native_stage(project: &Project) -> StageResult {
-    counted(workspace_tests(project, OPTIMISED).envs([WHOLE]).args(["--", "--include-ignored"]))
+    counted(
+        workspace_tests(project, OPTIMISED_PROFILE)
+            .envs([WHOLE_SWEEPS_ENV])
+            .args(["--", "--include-ignored"]),
+    )
 }
 
 pub(super) fn yew_stage(project: &Project) -> StageResult {
     let packages = ["lightcone-web", "lightcone-web-labs", FEATURES];
     let mut tests = cargo_test(project, &["--locked"]);
     tests.args(packages.iter().flat_map(|package| ["-p", package]));
-    counted(tests.envs([WHOLE]).args(["--", "--include-ignored"]))
+    counted(tests.envs([WHOLE_SWEEPS_ENV]).args(["--", "--include-ignored"]))
 }
 
 /// Runs the native test that writes the scenarios for tests/browser/golden.test.mjs.
 pub(super) fn write_golden_cases(project: &Project) -> StageResult {
-    counted(workspace_tests(project, QUICK).args([
+    counted(workspace_tests(project, QUICK_PROFILE).args([
         "--test",
         "hashes",
         "--",
@@ -61,7 +76,7 @@ pub(super) fn write_golden_cases(project: &Project) -> StageResult {
 /// Builds the `lightcone` binary of the optimised tests with the page embedded, and returns its path. Only
 /// `lightcone-cli` is compiled again.
 pub(super) fn tested_program(project: &Project) -> Result<PathBuf, Failure> {
-    let mut build = workspace_tests(project, OPTIMISED);
+    let mut build = workspace_tests(project, OPTIMISED_PROFILE);
     // Cargo builds a package's binary along with any of its integration tests.
     build.args(["--no-run", "--test", "readers"]).env("LIGHTCONE_PAGE", package::packed_page(project)?);
     command::run(&mut build)?;
@@ -76,7 +91,7 @@ pub(super) fn native_tests(project: &Project, scope: &[&str]) -> StageResult {
 /// cases. The caller may append test filters.
 fn whole_tests(project: &Project, profile: &str) -> Command {
     let mut tests = workspace_tests(project, profile);
-    tests.envs([WHOLE]).args(["--tests", "--", "--include-ignored"]);
+    tests.envs([WHOLE_SWEEPS_ENV]).args(["--tests", "--", "--include-ignored"]);
     tests
 }
 

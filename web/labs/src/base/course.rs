@@ -47,7 +47,7 @@ pub async fn ahead() {
     }
 }
 
-fn loaded(id: &str) -> Option<LoadedLab> {
+fn loaded_lab(id: &str) -> Option<LoadedLab> {
     HERE.with_borrow(|here| here.get(id).cloned())
 }
 
@@ -63,12 +63,12 @@ pub enum Fetched {
 #[hook]
 pub fn use_lab(id: &str, wanted: bool) -> (Fetched, Callback<()>) {
     let missing = use_mut_ref(|| MISSING.take().filter(|(missing, _)| **missing == *id).map(|(_, why)| why));
-    let fetched = use_state_eq(|| loaded(id).map_or(Fetched::Coming, Fetched::Here));
+    let fetched = use_state_eq(|| loaded_lab(id).map_or(Fetched::Coming, Fetched::Here));
     // Changing this counter triggers a retry.
     let tries = use_state_eq(|| 0_u32);
     use_effect_with((Rc::<str>::from(id), wanted, *tries), {
         let set = fetched.setter();
-        move |(id, wanted, _)| match loaded(id) {
+        move |(id, wanted, _)| match loaded_lab(id) {
             Some(known) => set.set(Fetched::Here(known)),
             None if *wanted => {
                 if let Some(why) = missing.take() {
@@ -88,7 +88,7 @@ pub fn use_lab(id: &str, wanted: bool) -> (Fetched, Callback<()>) {
 }
 
 pub async fn fetch(id: &Rc<str>) -> Result<LoadedLab, Refused> {
-    if let Some(known) = loaded(id) {
+    if let Some(known) = loaded_lab(id) {
         return Ok(known);
     }
     let text = lab_text(id).await.map_err(Refused::Missing)?;

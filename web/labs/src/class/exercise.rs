@@ -118,7 +118,7 @@ pub fn Sheet(props: &SheetProps) -> Html {
     let typing = use_state_eq(|| None);
     let is_settled = |place: usize| props.onchange.is_some() && (*is_marked || *typing != Some(place));
     let needs =
-        |place: usize| exercise.blanks[place].needs(given(answers, place)).filter(|_| is_settled(place));
+        |place: usize| exercise.blanks[place].needs(answer_at(answers, place)).filter(|_| is_settled(place));
     let places = 0..exercise.blanks.len();
     let hint = places
         .clone()
@@ -140,7 +140,7 @@ pub fn Sheet(props: &SheetProps) -> Html {
     }
 }
 
-fn given(answers: &[String], place: usize) -> &str {
+fn answer_at(answers: &[String], place: usize) -> &str {
     answers.get(place).map_or("", String::as_str)
 }
 
@@ -151,7 +151,7 @@ fn field(
     typing: &UseStateSetter<Option<usize>>,
 ) -> Html {
     let blank = &props.exercise.blanks[place];
-    let value = given(&props.answers, place).to_owned();
+    let value = answer_at(&props.answers, place).to_owned();
     let is_right = (is_marked || is_malformed).then(|| blank.mistake(&value).is_none());
     let (answers, count) = (props.answers.clone(), props.exercise.blanks.len());
     let set = props.onchange.clone().unwrap_or_default().reform(move |answer: String| {
@@ -199,8 +199,9 @@ fn reason(exercise: &Exercise) -> Html {
 /// Explains the first mistake only, because later ones often follow from it.
 fn verdict(exercise: &Exercise, answers: &[String]) -> Html {
     let blanks = exercise.blanks.iter().enumerate();
-    let wrong: Vec<_> =
-        blanks.filter_map(|(place, blank)| Some((blank, blank.mistake(given(answers, place))?))).collect();
+    let wrong: Vec<_> = blanks
+        .filter_map(|(place, blank)| Some((blank, blank.mistake(answer_at(answers, place))?)))
+        .collect();
     let count = exercise.blanks.len();
     let (sort, words) = match (wrong.first(), &exercise.blanks[..]) {
         (None, [_]) => ("done", format!("Your answer is right. {}", exercise.key())),

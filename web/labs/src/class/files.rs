@@ -14,7 +14,7 @@ pub fn listed(list: &FileList) -> Vec<File> {
 
 /// Reads a file. Returns `None` for a hidden file inside a selected folder.
 pub async fn read_file(file: &File) -> Option<Upload> {
-    let path = text(file, "webkitRelativePath");
+    let path = string_property(file, "webkitRelativePath");
     match path.split_once('/') {
         Some((_, inner)) if Upload::is_hidden(inner) => None,
         Some(_) => Some(read(path, file.clone()).await),
@@ -38,7 +38,7 @@ pub fn entries_with_folder(data: &DataTransfer) -> Option<Vec<JsValue>> {
 pub async fn read_entries(mut entries: Vec<JsValue>) -> Vec<Upload> {
     let mut files = Vec::new();
     while let Some(entry) = entries.pop() {
-        let path = text(&entry, "fullPath").trim_start_matches('/').to_owned();
+        let path = string_property(&entry, "fullPath").trim_start_matches('/').to_owned();
         let failed = |why: &str| Upload { path: path.clone(), content: Err(why.to_owned()) };
         if is_folder(&entry) {
             match children(&entry).await {
@@ -64,7 +64,7 @@ async fn children(folder: &JsValue) -> Result<Vec<JsValue>, JsValue> {
         if batch.length() == 0 {
             return Ok(children);
         }
-        children.extend(batch.iter().filter(|child| !Upload::is_hidden(&text(child, "name"))));
+        children.extend(batch.iter().filter(|child| !Upload::is_hidden(&string_property(child, "name"))));
     }
 }
 
@@ -72,7 +72,7 @@ fn is_folder(entry: &JsValue) -> bool {
     Reflect::get(entry, &"isDirectory".into()).is_ok_and(|value| value.is_truthy())
 }
 
-fn text(object: &JsValue, property: &str) -> String {
+fn string_property(object: &JsValue, property: &str) -> String {
     Reflect::get(object, &property.into()).ok().and_then(|value| value.as_string()).unwrap_or_default()
 }
 

@@ -26,7 +26,7 @@ use crate::base::grader;
 use crate::reader::backup::{self, Restored};
 use crate::reader::progress::{Progress, ProgressAction};
 
-const FORGET: &str = "Forget your name, your exercises and programs, and your answers and solutions in all labs? The next student at this \
+const FORGET_CONFIRMATION: &str = "Forget your name, your exercises and programs, and your answers and solutions in all labs? The next student at this \
     browser starts afresh. To keep your work, cancel, and choose “Export progress” first.";
 
 pub struct Shared<T>(Rc<T>);
@@ -69,7 +69,7 @@ pub fn Page(props: &Props) -> Html {
     let grader = use_grader(desk.text.clone().map(|text| (text, *seed)));
     let set = use_callback(desk.dispatcher(), |_, desk| desk.dispatch(Change::Set));
     let close = use_callback((desk.dispatcher(), props.progress.dispatcher()), |_, (desk, progress)| {
-        if gloo::dialogs::confirm(FORGET) {
+        if gloo::dialogs::confirm(FORGET_CONFIRMATION) {
             progress.dispatch(ProgressAction::Forget);
             desk.dispatch(Change::Close);
         }
@@ -119,7 +119,7 @@ pub fn Page(props: &Props) -> Html {
                     <div class="row" hidden={!is_student}>{ is_student.then(|| backup::buttons(&props.progress, onrestored.clone())) }</div>
                     { backup::report(restored.as_ref()) }
                 </div>
-                <div>{ (!is_student).then(|| opening(ready.map_or(CAVEAT, |grader| grader.caveat()))) }</div>
+                <div>{ (!is_student).then(|| open_and_grade_section(ready.map_or(CAVEAT, |grader| grader.caveat()))) }</div>
                 <div class="row closing" hidden={!is_student && desk.files.is_empty()}>
                     { Button::new(Sign::Cross, closing, onclose).worded().class("quiet").html() }
                 </div>
@@ -172,7 +172,7 @@ fn seed_field(seed: &UseStateHandle<u64>) -> Html {
     }
 }
 
-fn opening(caveat: &'static str) -> Html {
+fn open_and_grade_section(caveat: &'static str) -> Html {
     let open = |files: FileList| open_files(listed(&files), drop);
     html! {
         <section class="chapter" aria-label="Open and grade">

@@ -64,7 +64,7 @@ pub fn Student(props: &Props) -> Html {
     let programs = use_memo(grader.clone(), |grader| programs(grader));
     let saved = use_state_eq(|| None::<HandIn>);
     let new_name = use_state_eq(|| None::<String>);
-    let work = collect(grader, &draft, &props.progress);
+    let work = build_hand_in(grader, &draft, &props.progress);
     let keeping = use_keeping(&props.progress, assignment_address);
     // If the browser has refused to store the answers, leaving this page would lose them, so open links in a new tab.
     let target = is_unsaved(&props.progress).then_some("_blank");
@@ -102,7 +102,7 @@ pub fn Student(props: &Props) -> Html {
         has_name.then(|| {
             html! {
                 <section key={item.id.clone()} class="chapter" aria-label={item.id.clone()}>
-                    <h2>{ format!("Exercise: {}", item.title) }{ worth(grader, item) }</h2>
+                    <h2>{ format!("Exercise: {}", item.title) }{ possible_points_label(grader, item) }</h2>
                     { sheet }
                 </section>
             }
@@ -117,7 +117,7 @@ pub fn Student(props: &Props) -> Html {
             <div>{ keeping }</div>
             <div>{ for grader.assignment.labs().map(|id| lab(grader, id, &work)) }</div>
             <div>{ for grader.items.iter().zip(&*questions).filter_map(exercise) }</div>
-            <div>{ for programs.iter().map(|program| programming(grader, program, &work, target)) }</div>
+            <div>{ for programs.iter().map(|program| programming_task(grader, program, &work, target)) }</div>
             <div class="row hand-in">
                 <button type="button" class="button strong" disabled={!has_name || new_name.is_some()} {onclick}>{ icon(Sign::Save) }<span>{ "Hand in" }</span></button>
                 <span role="status">{ status }</span>
@@ -180,7 +180,7 @@ fn name_field(draft: &Draft, new_name: &UseStateHandle<Option<String>>, change: 
     }
 }
 
-fn collect(grader: &Grader, draft: &Draft, progress: &Progress) -> HandIn {
+fn build_hand_in(grader: &Grader, draft: &Draft, progress: &Progress) -> HandIn {
     let mut work =
         HandIn { assignment: grader.assignment.title.clone(), name: tidy(&draft.name), ..HandIn::default() };
     for item in &grader.items {
@@ -219,7 +219,7 @@ fn in_words(points: Points) -> String {
     if points == Points::from(1) { "1 point".to_owned() } else { format!("{points} points") }
 }
 
-fn worth(grader: &Grader, item: &Item) -> Option<Html> {
+fn possible_points_label(grader: &Grader, item: &Item) -> Option<Html> {
     (grader.version() > 1).then(
         || html! { <span class="small worth">{ format!(" · {}", in_words(grader.possible(item))) }</span> },
     )
@@ -281,7 +281,7 @@ fn program_state(item: &Item, source: &str, error: Option<&Warning>) -> String {
     format!("{state} The last Check {result}{since}.")
 }
 
-fn programming(
+fn programming_task(
     grader: &Grader,
     Program { item, address, parts, .. }: &Program,
     work: &HandIn,
@@ -295,7 +295,7 @@ fn programming(
     };
     html! {
         <section class="chapter" aria-label={item.id.clone()}>
-            <h2><a href={address.clone()} {target}>{ format!("Program: {}", item.title) }</a>{ worth(grader, item) }</h2>
+            <h2><a href={address.clone()} {target}>{ format!("Program: {}", item.title) }</a>{ possible_points_label(grader, item) }</h2>
             <ul class="assigned" hidden={parts.is_empty()}>{ for parts.iter().map(assigned_part) }</ul>
             <p class={if error.is_some() { "note" } else { "small" }}><span>{ with_code(&state) }</span></p>
         </section>
@@ -318,7 +318,7 @@ fn lab(grader: &Grader, id: &str, work: &HandIn) -> Html {
         };
         let href = Place::Lab { id: id.to_owned(), step }.fragment();
         Some(
-            html! { <li><a {href}>{ format!("{what}: {}", item.title) }</a>{ " " }<span {class}>{ word }</span>{ worth(grader, item) }</li> },
+            html! { <li><a {href}>{ format!("{what}: {}", item.title) }</a>{ " " }<span {class}>{ word }</span>{ possible_points_label(grader, item) }</li> },
         )
     };
     html! {

@@ -103,7 +103,7 @@ pub fn Writing(props: &Props) -> Html {
                 <div key="open">{ homework.map(|homework| open_link(homework, &text, props.desk.clone())) }</div>
             </div>
             <div>{ homework.map(|homework| html! { <Link key={(*text).clone()} fragment={homework.fragment()} /> }) }</div>
-            <div>{ saving(&text, homework) }</div>
+            <div>{ save_controls(&text, homework) }</div>
             <div>{ list }</div>
         </>
     }
@@ -138,7 +138,7 @@ fn folder_chooser(desk: UseReducerDispatcher<Desk>) -> Html {
 }
 
 /// `homework` is `None` while the text has an error.
-fn saving(text: &str, homework: Option<&Homework>) -> Html {
+fn save_controls(text: &str, homework: Option<&Homework>) -> Html {
     if !Homework::carries_files(text) {
         return html! { <div class="row">{ save_button("Save as file", "assignment.txt".to_owned(), text.to_owned()) }</div> };
     }

@@ -51,7 +51,7 @@ pub fn End(Props { course, progress }: &Props) -> Html {
                     <h2>{ "What to remember" }</h2>
                     { for course.parts().iter().map(|part| claims(part, *course == Course::Short, progress)) }
                 </section>
-                { next(*course, progress) }
+                { where_next_section(*course, progress) }
             </main>
         </div>
     }
@@ -126,7 +126,7 @@ fn claims(part: &Part, open: bool, progress: &Progress) -> Html {
 }
 
 /// Offers each chapter's first unfinished lab, and things to do beyond the labs.
-fn next(course: Course, progress: &Progress) -> Html {
+fn where_next_section(course: Course, progress: &Progress) -> Html {
     let is_offered = |lab: &&Summary| {
         let is_covered = course == Course::Short && course.has(&lab.id);
         !is_covered && !is_through(lab, &progress.of(&lab.id))
@@ -137,16 +137,16 @@ fn next(course: Course, progress: &Progress) -> Html {
         <section aria-label="Where to go next">
             <h2>{ "Where to go next" }</h2>
             <ul class="end-offers">
-                { offer("Program", "Write Raft yourself", "Your program runs in the simulator, against crashes and lost messages.", "#program/raft".to_owned()) }
-                { offer("Experiment", "Break a protocol", "In the sandbox, you choose the protocol and every fault.", format!("../{SANDBOX}")) }
-                { for labs.map(|lab| offer(&lab.chapter, &lab.title, lab.lead(), href(lab, progress))) }
+                { suggestion_card("Program", "Write Raft yourself", "Your program runs in the simulator, against crashes and lost messages.", "#program/raft".to_owned()) }
+                { suggestion_card("Experiment", "Break a protocol", "In the sandbox, you choose the protocol and every fault.", format!("../{SANDBOX}")) }
+                { for labs.map(|lab| suggestion_card(&lab.chapter, &lab.title, lab.lead(), href(lab, progress))) }
             </ul>
             <a class="button" href="#">{ "All labs" }</a>
         </section>
     }
 }
 
-fn offer(topic: &str, title: &str, text: &str, href: String) -> Html {
+fn suggestion_card(topic: &str, title: &str, text: &str, href: String) -> Html {
     html! {
         <li>
             <p class="way-word">{ topic }</p>

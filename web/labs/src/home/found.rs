@@ -51,17 +51,17 @@ fn Found(Props { words, progress }: &Props) -> Html {
             <div>{ loaded.map(|loaded| loaded.notice) }</div>
             <section class="chapter" aria-label="Found" hidden={cards.is_empty()}>
                 <h2 class="unseen">{ "Found" }</h2>
-                { folded("cards", cards) }
+                { folded_list("cards", cards) }
             </section>
             <section class="chapter" aria-label="Runs" hidden={runs.is_empty()}>
                 <h2>{ "Runs in the sandbox" }</h2>
-                { folded("sandboxes", runs) }
+                { folded_list("sandboxes", runs) }
             </section>
         </div>
     }
 }
 
-fn folded(class: &'static str, mut items: Vec<Html>) -> Html {
+fn folded_list(class: &'static str, mut items: Vec<Html>) -> Html {
     let rest = items.split_off(items.len().min(FIRST_HITS));
     html! {
         <>

@@ -12,7 +12,7 @@ use crate::reader::standing::tally;
 use crate::reader::way::{Course, Onward, due, onward};
 
 /// The maximum number of review questions listed.
-const MOST: usize = 5;
+const MAX_REVIEW_QUESTIONS: usize = 5;
 
 pub fn way(progress: &Progress) -> Html {
     let course = Course::current(progress);
@@ -21,10 +21,10 @@ pub fn way(progress: &Progress) -> Html {
         Onward::Continue(lab, step) => ("Where you were", "Continue", lab, step),
         Onward::Next(lab) => ("Next lab", "Start", lab, 0),
         Onward::Through => {
-            return html! { <div class="way">{ ended(course, progress) }{ again(progress) }{ practice(progress) }</div> };
+            return html! { <div class="way">{ course_end_section(course, progress) }{ review_section(progress) }{ missed_practice_section(progress) }</div> };
         }
     };
-    let href = to(lab, step);
+    let href = step_href(lab, step);
     let place =
         (step > 0).then(|| format!("Step {} of {}: {}", step + 1, lab.steps.len(), lab.steps[step].title));
     html! {
@@ -36,12 +36,12 @@ pub fn way(progress: &Progress) -> Html {
                 <a class="button strong" {href} aria-label={format!("{verb}: {}", lab.title)}>{ verb }{ icon(Sign::Right) }</a>
             </section>
             { short::is_followed().then(|| short_course(progress)) }
-            { again(progress) }{ practice(progress) }
+            { review_section(progress) }{ missed_practice_section(progress) }
         </div>
     }
 }
 
-fn ended(course: Course, progress: &Progress) -> Html {
+fn course_end_section(course: Course, progress: &Progress) -> Html {
     html! {
         <section class="way-on" aria-label="The end">
             <p class="way-word">{ "The end" }</p>
@@ -63,7 +63,7 @@ fn short_course(progress: &Progress) -> Html {
     }
 }
 
-fn practice(progress: &Progress) -> Option<Html> {
+fn missed_practice_section(progress: &Progress) -> Option<Html> {
     let topics = missed_cases(progress);
     (!topics.is_empty()).then(|| {
         html! {
@@ -77,25 +77,26 @@ fn practice(progress: &Progress) -> Option<Html> {
     })
 }
 
-fn to(lab: &Summary, step: usize) -> String {
+fn step_href(lab: &Summary, step: usize) -> String {
     Place::Lab { id: lab.id.clone(), step }.fragment()
 }
 
-fn again(progress: &Progress) -> Html {
+fn review_section(progress: &Progress) -> Html {
     let due = due(progress, today());
     let count = due.len();
     if count == 0 {
         return html! { <section hidden=true /> };
     }
-    let more = (count > MOST).then(|| format!("And {} more after these.", count - MOST));
+    let more = (count > MAX_REVIEW_QUESTIONS)
+        .then(|| format!("And {} more after these.", count - MAX_REVIEW_QUESTIONS));
     html! {
         <section class="way-again" aria-label="Review">
             <p class="way-word">{ "Review" }</p>
             <h2>{ if count == 1 { "One question again".to_owned() } else { format!("{count} questions again") } }</h2>
             <p>{ "You got this wrong a few days ago. Try it again." }</p>
             <ul>
-                { for due.into_iter().take(MOST).map(|(lab, step)| html! {
-                    <li key={format!("{} {step}", lab.id)}><a href={to(lab, step)}>{ format!("{}: {}", lab.title, lab.steps[step].title) }</a></li>
+                { for due.into_iter().take(MAX_REVIEW_QUESTIONS).map(|(lab, step)| html! {
+                    <li key={format!("{} {step}", lab.id)}><a href={step_href(lab, step)}>{ format!("{}: {}", lab.title, lab.steps[step].title) }</a></li>
                 }) }
             </ul>
             <p class="small">{ more }</p>

@@ -19,10 +19,10 @@ use crate::base::course::{Fetched, LoadedLab, use_lab};
 use crate::base::viewport::use_in_sight;
 
 /// The minimum layout size in px. The image is scaled down for display.
-const ROOM: Room = Room { width: 520.0, height: 290.0, ..Room::DESK };
+const MIN_LAYOUT_SIZE: Room = Room { width: 520.0, height: 290.0, ..Room::DESK };
 /// The interval between animation frames, in ms.
-const EVERY: u32 = 100;
-const PICTURES: u64 = 90;
+const FRAME_INTERVAL_MS: u32 = 100;
+const FRAMES_PER_LOOP: u64 = 90;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -45,11 +45,15 @@ impl Drawn {
         // Nobody can read headings at this size.
         scene.is_board = false;
         let lanes = scene.run.trace().nodes().len().max(1) as f64;
-        let lane_gap_px = ((ROOM.height - 70.0) / lanes).clamp(20.0, 110.0);
+        let lane_gap_px = ((MIN_LAYOUT_SIZE.height - 70.0) / lanes).clamp(20.0, 110.0);
         scene.view = View { labels: Labels::None, state: Some(Vec::new()), lane_gap_px, ..scene.view };
         // With many lanes, enlarge the picture at the same aspect ratio, so that the lanes do not crowd together.
-        let height = scene.framed(ROOM).0.across().max(ROOM.height);
-        let (layout, frame) = scene.framed(Room { width: height * ROOM.width / ROOM.height, height, ..ROOM });
+        let height = scene.framed(MIN_LAYOUT_SIZE).0.across().max(MIN_LAYOUT_SIZE.height);
+        let (layout, frame) = scene.framed(Room {
+            width: height * MIN_LAYOUT_SIZE.width / MIN_LAYOUT_SIZE.height,
+            height,
+            ..MIN_LAYOUT_SIZE
+        });
         Some(Rc::new(Drawn { layout, window: frame.window?, at: scene.playhead.at, run: scene.run }))
     }
 
@@ -63,7 +67,7 @@ impl Drawn {
     /// The time of an animation frame. The playhead moves evenly in px, so it passes quickly over compressed idle time.
     fn moment(&self, picture: u64) -> Ns {
         let (from, to) = self.window;
-        let share = (picture % PICTURES) as f64 / PICTURES as f64;
+        let share = (picture % FRAMES_PER_LOOP) as f64 / FRAMES_PER_LOOP as f64;
         self.layout.time_at(from + (to - from) * share)
     }
 }
@@ -97,7 +101,8 @@ pub fn Thumbnail(props: &Props) -> Html {
         let count = count.setter();
         move |&(moves, is_drawn, before)| {
             let next = before.map_or(0, |before| before + 1);
-            let timer = (moves && is_drawn).then(|| Timeout::new(EVERY, move || count.set(Some(next))));
+            let timer =
+                (moves && is_drawn).then(|| Timeout::new(FRAME_INTERVAL_MS, move || count.set(Some(next))));
             move || drop(timer)
         }
     });

@@ -13,7 +13,7 @@ use crate::base::course::LoadedLab;
 use crate::reader::progress::RUN_KEY;
 
 /// Marks a stored run as containing a revealed solution.
-const HELPED: &str = "helped";
+const SOLUTION_REVEALED_MARK: &str = "helped";
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct SavedRun {
@@ -36,7 +36,7 @@ pub fn use_remembering(sandbox: &Actions, known: &LoadedLab, own: Option<(usize,
             let selection =
                 sandbox.pick.get().filter(|&pick| Some(pick) == sandbox.view_state.get().opens.pick);
             made.view.extend(selection.map(Pick::option));
-            remember(id, step, &made, helped);
+            store_run(id, step, &made, helped);
         }
     });
     use_effect_with((save.clone(), own, sandbox.doc.get().scenario.clone()), |(save, ..)| save.emit(()));
@@ -51,8 +51,8 @@ pub fn use_remembering(sandbox: &Actions, known: &LoadedLab, own: Option<(usize,
     save
 }
 
-fn remember(id: &str, step: usize, made: &Document, helped: bool) {
-    let helped = if helped { HELPED } else { "" };
+fn store_run(id: &str, step: usize, made: &Document, helped: bool) {
+    let helped = if helped { SOLUTION_REVEALED_MARK } else { "" };
     keep::set(RUN_KEY, &format!("{id} {step}\n{helped}\n{}", link::fragment(made)));
 }
 
@@ -64,5 +64,5 @@ pub fn recall(known: &LoadedLab, step: usize) -> Option<SavedRun> {
     let made = link::from_link(fragment).ok().filter(|_| place == format!("{} {step}", known.id))?;
     // The saved run may come from another lab file, or have another protocol, seed or parameters.
     let is_same = made.scenario.is_same_world(known.lab.scenario_of(step));
-    is_same.then_some(SavedRun { made, helped: helped == HELPED })
+    is_same.then_some(SavedRun { made, helped: helped == SOLUTION_REVEALED_MARK })
 }

@@ -11,15 +11,19 @@ use crate::reader::short;
 use crate::route::Route;
 
 /// The session storage key of the origin page's URL fragment.
-const KEPT: &str = "lightcone.labs.origin";
+const ORIGIN_STORAGE_KEY: &str = "lightcone.labs.origin";
 
 pub fn remember(place: &Place) {
     match Route::of(place) {
-        Route::Home | Route::Homework | Route::ShortCourse => keep::set(KEPT, &place.fragment()),
-        Route::Lecture { path } => keep::set(KEPT, lectures::outline_of(path).as_deref().unwrap_or("#")),
+        Route::Home | Route::Homework | Route::ShortCourse => {
+            keep::set(ORIGIN_STORAGE_KEY, &place.fragment())
+        }
+        Route::Lecture { path } => {
+            keep::set(ORIGIN_STORAGE_KEY, lectures::outline_of(path).as_deref().unwrap_or("#"))
+        }
         // A fresh tab has no origin, but its reader may be in the middle of the short course.
-        Route::Lab { id, .. } if short::place_of(id).is_some() && keep::get(KEPT).is_none() => {
-            keep::set(KEPT, &format!("#{}", short::ROUTE));
+        Route::Lab { id, .. } if short::place_of(id).is_some() && keep::get(ORIGIN_STORAGE_KEY).is_none() => {
+            keep::set(ORIGIN_STORAGE_KEY, &format!("#{}", short::ROUTE));
         }
         _ => {}
     }
@@ -31,7 +35,7 @@ pub fn links() -> Html {
 }
 
 fn link() -> Html {
-    let href = keep::get(KEPT).unwrap_or_else(|| "#".to_owned());
+    let href = keep::get(ORIGIN_STORAGE_KEY).unwrap_or_else(|| "#".to_owned());
     let name = match Route::of(&Place::parse(&href)) {
         Route::Home => "Labs",
         Route::Homework => "Homework",

@@ -158,7 +158,7 @@ pub fn Page(props: &Props) -> Html {
                     { origin::links() }
                     <span class="text-gap"></span>
                     <Share known={known.clone()} {step} {solved} />
-                    { present(&execute) }
+                    { present_button(&execute) }
                 </header>
                 <div>{ progress.is_unsaved().then(|| html! { <Keeping progress={progress.clone()} /> }) }</div>
                 <ContextProvider<FocusLinks> context={focus_links}>
@@ -172,12 +172,12 @@ pub fn Page(props: &Props) -> Html {
                         <div>{ build_up.switch() }</div>
                         if is_whole {
                             { tables_if(!of.asks_before_tables()) }
-                            <div class="asks-all">{ asks(props, sandbox, step, (&acts, *helped), (verdict, outcome), &terms) }</div>
+                            <div class="asks-all">{ prediction_and_task(props, sandbox, step, (&acts, *helped), (verdict, outcome), &terms) }</div>
                             { tables_if(of.asks_before_tables() && !is_asked) }
                             <div class="after">{ (!is_asked && is_over).then(|| render(&of.after, &terms.after, true)) }</div>
-                            <div class="recap">{ (!is_asked && step + 1 == lab.steps.len()).then(|| closing(known)) }</div>
+                            <div class="recap">{ (!is_asked && step + 1 == lab.steps.len()).then(|| recap_and_next_lab(known)) }</div>
                             <div>
-                                <div class="changed">{ changed(known, step, made.as_ref(), &acts.onagain) }</div>
+                                <div class="changed">{ changed_run_notice(known, step, made.as_ref(), &acts.onagain) }</div>
                                 <p class="small source">{ lab.source.as_ref().filter(|_| step == 0).map(|source| self::source(source)) }</p>
                                 <div>{ (step + 1 == lab.steps.len()).then(|| tick(known, &done)) }</div>
                                 <div>{ tells_risk.then(|| html! { <Keeping progress={progress.clone()} /> }) }</div>
@@ -210,7 +210,7 @@ fn context(known: &LoadedLab) -> String {
     in_course.unwrap_or_else(|| known.lab.chapter.clone())
 }
 
-fn asks(
+fn prediction_and_task(
     props: &Props,
     sandbox: &Actions,
     step: usize,
@@ -237,7 +237,7 @@ fn asks(
     }
 }
 
-fn present(execute: &Callback<PlayerCommand>) -> Html {
+fn present_button(execute: &Callback<PlayerCommand>) -> Html {
     let onclick = execute.reform(|_: MouseEvent| PlayerCommand::Present);
     html! {
         <button type="button" class="button quiet present" title="Lecture mode: show this lab step by step (v)" {onclick}>{ icon(Sign::Screen) }<span>{ "Present" }</span></button>
@@ -286,7 +286,7 @@ fn needs(known: &LoadedLab, progress: &Progress) -> Html {
     }
 }
 
-fn closing(known: &LoadedLab) -> Html {
+fn recap_and_next_lab(known: &LoadedLab) -> Html {
     html! {
         <>
             if let Some(recap) = known.lab.recap() {
@@ -313,7 +313,12 @@ fn source(source: &str) -> Html {
 }
 
 /// Renders a notice if the sandbox's run is not the one that the text describes.
-fn changed(known: &LoadedLab, step: usize, made: Option<&Document>, onagain: &Callback<()>) -> Option<Html> {
+fn changed_run_notice(
+    known: &LoadedLab,
+    step: usize,
+    made: Option<&Document>,
+    onagain: &Callback<()>,
+) -> Option<Html> {
     let of = known.lab.steps.get(step)?;
     let made = made?;
     (of.task.is_none() && of.exercise.is_none() && differs(known, step, made)).then(|| {

@@ -53,7 +53,7 @@ pub fn Task(props: &Props) -> Html {
                 <Tools {tools} has_directions={task.kind == TaskKind::Challenge} />
             }
             <div ref={feedback} class="feedback">
-                <p class={classes!("verdict", sort(&props.verdict))} role="status" data-verdict={sort(&props.verdict)}>{ sign(&props.verdict) }<span>{ words(props) }</span></p>
+                <p class={classes!("verdict", verdict_class(&props.verdict))} role="status" data-verdict={verdict_class(&props.verdict)}>{ sign(&props.verdict) }<span>{ words(props) }</span></p>
                 <p class="outcome" hidden={summary.is_none()}>{ summary.unwrap_or_default() }</p>
                 { missing(&props.verdict) }
                 <div class="row try-again" hidden={!has_missed}>
@@ -98,7 +98,7 @@ fn missing(verdict: &Verdict) -> Html {
     }
 }
 
-fn sort(verdict: &Verdict) -> &'static str {
+fn verdict_class(verdict: &Verdict) -> &'static str {
     match verdict {
         Verdict::Waiting => "waiting",
         Verdict::Elsewhere => "elsewhere",

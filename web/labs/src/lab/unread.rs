@@ -8,19 +8,19 @@ use web_sys::Element;
 
 use crate::base::viewport::text;
 
-const PIECES: &str = "h1, h2, h3, p, li:not(.choices > li), pre, summary, tr, figcaption, .lab-chart, .choice, .control-row, .answer-row, .row";
+const PIECE_SELECTOR: &str = "h1, h2, h3, p, li:not(.choices > li), pre, summary, tr, figcaption, .lab-chart, .choice, .control-row, .answer-row, .row";
 /// Selects the elements that take up space in the layout, but that the reader need not read.
-const IGNORED: &str =
+const IGNORED_SELECTOR: &str =
     ".unseen, .build-up, .keeping, .prediction > .small, .lab-chart *, details:not([open]) :not(summary)";
 /// Selects the containers whose pieces are scrolled into view together, if they fit.
-const GROUPS: &str = ".ask, .lab-controls, .table, .recap";
+const GROUP_SELECTOR: &str = ".ask, .lab-controls, .table, .recap";
 
 /// The gap left above a piece after scrolling to it.
 const MARGIN_PX: f64 = 8.0;
 /// Allows for rounded scroll positions.
 const SLACK_PX: f64 = 1.5;
 /// When paging through a piece that is taller than the window: the fraction of the window's height that is shown again.
-const OVERLAP: f64 = 0.15;
+const PAGE_OVERLAP_FRACTION: f64 = 0.15;
 
 #[derive(PartialEq)]
 struct Piece {
@@ -37,12 +37,12 @@ impl Unread {
     /// Records the pieces that are in sight.
     pub fn measure(&self) {
         let Some(text) = text() else { return };
-        let Ok(nodes) = text.query_selector_all(PIECES) else { return };
+        let Ok(nodes) = text.query_selector_all(PIECE_SELECTOR) else { return };
         let window = text.get_bounding_client_rect();
         let earlier = self.0.take();
 
         for element in (0..nodes.length()).filter_map(|index| nodes.get(index)?.dyn_into::<Element>().ok()) {
-            if element.matches(IGNORED).unwrap_or(false) {
+            if element.matches(IGNORED_SELECTOR).unwrap_or(false) {
                 continue;
             }
 
@@ -85,11 +85,11 @@ impl Piece {
             return None;
         }
 
-        let group = self.element.closest(GROUPS).ok().flatten();
+        let group = self.element.closest(GROUP_SELECTOR).ok().flatten();
         let group_top = group.map(|group| group.get_bounding_client_rect().top());
         let fitting =
             group_top.into_iter().chain([rect.top()]).find(|top| rect.bottom() - top + MARGIN_PX <= height);
-        Some(fitting.unwrap_or(rect.top() + (self.seen_px - height * OVERLAP).max(0.0)))
+        Some(fitting.unwrap_or(rect.top() + (self.seen_px - height * PAGE_OVERLAP_FRACTION).max(0.0)))
     }
 }
 

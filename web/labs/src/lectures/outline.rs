@@ -129,9 +129,9 @@ pub fn Outline(props: &Props) -> Html {
                 <input class="lecture-name" aria-label="Name of the lecture" value={lecture.title.clone()} onchange={edit.reform(|event| Edit::Name(dom::value(&event)))} />
             }
             <div class="row">
-                { Button::new(Sign::Screen, "Present", presenting(address, (0, 0, 0))).worded().class("strong").disabled(count == 0).html() }
-                <span hidden={last.is_none()}>{ last.map(|spot| Button::new(Sign::Play, format!("Continue at item {}", spot.0), presenting(address, spot)).worded().html()) }</span>
-                <span hidden={is_mine}>{ copy(&lecture, trouble.setter()) }</span>
+                { Button::new(Sign::Screen, "Present", present_on_click(address, (0, 0, 0))).worded().class("strong").disabled(count == 0).html() }
+                <span hidden={last.is_none()}>{ last.map(|spot| Button::new(Sign::Play, format!("Continue at item {}", spot.0), present_on_click(address, spot)).worded().html()) }</span>
+                <span hidden={is_mine}>{ copy_button(&lecture, trouble.setter()) }</span>
                 <span class="small">{ format!("About {} min", lecture.minutes()) }</span>
             </div>
             <p class="home-lead" hidden={count > 0}>{ "This lecture is empty. Add a lab below. Or, in any lab, lesson, run or sketch, choose Share, then Add to lecture." }</p>
@@ -158,7 +158,7 @@ fn use_focus() -> Callback<Option<String>> {
     })
 }
 
-fn presenting(address: &str, spot: Spot) -> Callback<MouseEvent> {
+fn present_on_click(address: &str, spot: Spot) -> Callback<MouseEvent> {
     let href = href(address, Some(spot));
     Callback::from(move |_| {
         dom::full_screen(true);
@@ -166,7 +166,7 @@ fn presenting(address: &str, spot: Spot) -> Callback<MouseEvent> {
     })
 }
 
-fn copy(lecture: &Lecture, trouble: UseStateSetter<&'static str>) -> Html {
+fn copy_button(lecture: &Lecture, trouble: UseStateSetter<&'static str>) -> Html {
     let text = lecture.to_string();
     let onclick = Callback::from(move |_| {
         let own = read(MINE).ok().filter(|own| !own.items.is_empty() && own.to_string() != text);
@@ -245,7 +245,7 @@ fn row(address: &str, (place, count): (usize, usize), item: &Item, edit: Option<
             <span class="small item-kind">{ format!("{number} {}", item.keyword()) }</span>
             <div class="item-name">{ name }</div>
             <div class="item-buttons">
-                <button type="button" class="button quiet" aria-label={from_here.clone()} title={from_here} onclick={presenting(address, (number, 0, 0))}>{ icon(Sign::Screen) }</button>
+                <button type="button" class="button quiet" aria-label={from_here.clone()} title={from_here} onclick={present_on_click(address, (number, 0, 0))}>{ icon(Sign::Screen) }</button>
                 { buttons }
             </div>
             { warnings(item) }

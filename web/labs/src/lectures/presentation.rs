@@ -20,7 +20,7 @@ use crate::step::keys::use_keys;
 use crate::step::sandbox::{mounted, use_player};
 
 /// The session storage key of the presenter window's number, which keeps that window connected after a reload.
-const NOTES: &str = "lightcone.lecture.notes";
+const PRESENTER_WINDOW_KEY: &str = "lightcone.lecture.notes";
 /// The session storage key of the last presented route.
 pub const LAST: &str = "lightcone.lecture.last";
 
@@ -59,7 +59,7 @@ fn Presentation(PresentationProps { address, beats }: &PresentationProps) -> Htm
         use_callback((player.clone(), address.clone()), |order: PlayerCommand, (player, address)| {
             player.execute(order);
             let audience = player.actions.lecture.get();
-            audience.window.inspect(|number| keep::set(NOTES, &number.to_string()));
+            audience.window.inspect(|number| keep::set(PRESENTER_WINDOW_KEY, &number.to_string()));
             if audience.on {
                 // Replace the URL without adding a history entry, so that the browser's Back button leaves the lecture.
                 let _ = window().location().replace(&href(address, Some(spot_of(player))));
@@ -89,7 +89,7 @@ fn Presentation(PresentationProps { address, beats }: &PresentationProps) -> Htm
 
 /// Starts at the beat that the address names. The returned listener follows later changes of the address.
 fn start((player, address): (Player, AttrValue)) -> EventListener {
-    let presenter = keep::get(NOTES).and_then(|number| number.parse().ok());
+    let presenter = keep::get(PRESENTER_WINDOW_KEY).and_then(|number| number.parse().ok());
     player.actions.lecture.set(Audience { on: true, window: presenter, ..Audience::default() });
     let follow = move || {
         let spot = parse(&dom::fragment()).filter(|route| *route.0 == *address).and_then(|route| route.1);

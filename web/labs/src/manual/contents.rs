@@ -10,15 +10,17 @@ use super::title;
 pub(super) fn contents(manual: &Manual, open: &str, details: NodeRef) -> Option<Html> {
     let index = manual.page(CONTENTS)?;
     let group = |section: &Section| {
-        let entries =
-            listed(manual, index, section).into_iter().map(|name| entry(manual, name, name == open));
+        let entries = linked_page_names(manual, index, section)
+            .into_iter()
+            .map(|name| entry(manual, name, name == open));
         html! { <><@{format!("h{}", section.level)}>{ section.heading.clone() }</@><ul>{ for entries }</ul></> }
     };
 
     // Group each section with its subsections. Drop the groups that link to no page of this site, such as the one for
     // contributors.
     let parts = index.sections.get(1..)?.chunk_by(|_, next| next.level > 2);
-    let parts = parts.filter(|part| part.iter().any(|section| !listed(manual, index, section).is_empty()));
+    let parts =
+        parts.filter(|part| part.iter().any(|section| !linked_page_names(manual, index, section).is_empty()));
 
     // On a phone the list of pages is above the text, so collapse it once the reader has chosen a page.
     let onclick = move |_| {
@@ -30,7 +32,7 @@ pub(super) fn contents(manual: &Manual, open: &str, details: NodeRef) -> Option<
 }
 
 /// The names of the pages that a section of the index links to.
-fn listed<'a>(manual: &'a Manual, index: &Page, section: &Section) -> Vec<&'a str> {
+fn linked_page_names<'a>(manual: &'a Manual, index: &Page, section: &Section) -> Vec<&'a str> {
     section.links.iter().filter_map(|link| manual.name_of(&index.resolve(link).0)).collect()
 }
 

@@ -8,7 +8,7 @@ use yew::prelude::*;
 
 use super::{element_id, title};
 
-const LABS: &str = "crates/labs/labs/";
+const LABS_DIRECTORY: &str = "crates/labs/labs/";
 
 /// Renders the HTML that the manual may hold: an anchor, and a line break in a table's cell.
 fn inline_html(tag: &str) -> Html {
@@ -100,7 +100,7 @@ impl<'a> Renderer<'a> {
         }
 
         let (path, section) = self.page.resolve(target);
-        if let Some(lab) = path.strip_prefix(LABS).and_then(|file| file.strip_suffix(".md")) {
+        if let Some(lab) = path.strip_prefix(LABS_DIRECTORY).and_then(|file| file.strip_suffix(".md")) {
             return html! { <a href={format!("#{lab}")}>{ text }</a> };
         }
         if let Some(name) = self.manual.name_of(&path) {

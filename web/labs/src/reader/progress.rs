@@ -16,11 +16,11 @@ use yew::prelude::*;
 use crate::reader::drill::{self, Drill};
 use crate::reader::mastery::{Attempt, Mastery};
 
-const KEPT: &str = "lightcone.labs";
+const STORAGE_KEY: &str = "lightcone.labs";
 /// The session storage key of the reader's edited run.
 pub const RUN_KEY: &str = "lightcone.labs.run";
 /// The number of days from a wrong answer until its question is due for review.
-const REST: u32 = 3;
+const REVIEW_DELAY_DAYS: u32 = 3;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
@@ -220,7 +220,7 @@ impl Done {
         let answers = self.answers.entry(step).or_default();
         match (answers.is_empty(), is_right) {
             (true, true) => drop(self.again.remove(&step)),
-            (true, false) => drop(self.again.insert(step, today + REST)),
+            (true, false) => drop(self.again.insert(step, today + REVIEW_DELAY_DAYS)),
             (false, _) => {}
         }
         if !answers.contains(&answer) {
@@ -297,7 +297,7 @@ impl Done {
 
 impl Progress {
     pub fn recall() -> Progress {
-        let text = keep::browser().and_then(|store| store.get_item(KEPT).ok().flatten());
+        let text = keep::browser().and_then(|store| store.get_item(STORAGE_KEY).ok().flatten());
         text.and_then(|text| serde_json::from_str(&text).ok()).unwrap_or_default()
     }
 
@@ -362,7 +362,8 @@ impl Progress {
     /// Writes the progress to browser storage, and returns whether that succeeded.
     fn keep(&self) -> bool {
         let (Some(store), Ok(text)) = (keep::browser(), serde_json::to_string(self)) else { return false };
-        if self.is_empty() { store.remove_item(KEPT) } else { store.set_item(KEPT, &text) }.is_ok()
+        if self.is_empty() { store.remove_item(STORAGE_KEY) } else { store.set_item(STORAGE_KEY, &text) }
+            .is_ok()
     }
 
     fn merge(&mut self, other: &Progress) {
@@ -466,7 +467,7 @@ mod tests {
         let done = wrong.of("raft/election");
         assert_eq!(done.answers(0, day), ["A", "C"]);
         assert!(done.knows(0, day) && done.due(day).next().is_none());
-        let later = day + REST;
+        let later = day + REVIEW_DELAY_DAYS;
         assert_eq!(done.due(later).collect::<Vec<_>>(), [0]);
         assert!(
             !done.knows(0, later) && done.answers(0, later).is_empty(),
@@ -475,7 +476,7 @@ mod tests {
 
         let wrong_again = answered(&wrong, "B", false, later).of("raft/election");
         assert_eq!(
-            (wrong_again.answers(0, later), wrong_again.is_due(0, later + REST)),
+            (wrong_again.answers(0, later), wrong_again.is_due(0, later + REVIEW_DELAY_DAYS)),
             (&["B".to_owned()][..], true)
         );
         let right = answered(&wrong, "C", true, later).of("raft/election");
@@ -492,7 +493,7 @@ mod tests {
         for wrong in
             [answered(&Progress::default(), "A", false, day), serde_json::from_str(released).unwrap()]
         {
-            let reviewed = answered(&wrong, "C", true, day + REST);
+            let reviewed = answered(&wrong, "C", true, day + REVIEW_DELAY_DAYS);
             for progress in
                 [merged(&wrong, &afresh), merged(&afresh, &wrong), merged(&wrong, &reviewed), reviewed]
             {
@@ -511,8 +512,8 @@ mod tests {
         let day = 20_000;
         let wrong = answered(&Progress::default(), "A", false, day);
         let corrected = answered(&wrong, "C", true, day);
-        let wrong_again = answered(&corrected, "B", false, day + REST);
-        let right = answered(&wrong_again, "C", true, day + 2 * REST);
+        let wrong_again = answered(&corrected, "B", false, day + REVIEW_DELAY_DAYS);
+        let right = answered(&wrong_again, "C", true, day + 2 * REVIEW_DELAY_DAYS);
         let story = [Progress::default(), wrong, corrected, wrong_again, right];
         for (place, later) in story.iter().enumerate() {
             for earlier in &story[..=place] {

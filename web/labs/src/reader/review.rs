@@ -9,7 +9,7 @@ use crate::reader::standing;
 use crate::reader::way::Course;
 
 /// The route prefix for reviewing a single lab's questions, as in `#again/paxos/single/3`.
-const AGAIN: &str = "again";
+const REVIEW_ROUTE_PREFIX: &str = "again";
 
 /// A missed question that is asked again. Its route begins with that of the page to return to:
 /// `#course/end/paxos/single/3` returns to `#course/end`.
@@ -24,13 +24,15 @@ pub struct Review {
 impl Review {
     pub fn parse(route: &str, step: usize) -> Option<Review> {
         [Some(Course::Short), Some(Course::Whole), None].into_iter().find_map(|course| {
-            let id = route.strip_prefix(course.map_or(AGAIN, Course::end_route))?.strip_prefix('/')?;
+            let id = route
+                .strip_prefix(course.map_or(REVIEW_ROUTE_PREFIX, Course::end_route))?
+                .strip_prefix('/')?;
             Some(Review { course, lab: summary_of(id)?, step })
         })
     }
 
     pub fn place(self) -> Place {
-        let prefix = self.course.map_or(AGAIN, Course::end_route);
+        let prefix = self.course.map_or(REVIEW_ROUTE_PREFIX, Course::end_route);
         Place::Lab { id: format!("{prefix}/{}", self.lab.id), step: self.step }
     }
 

@@ -10,7 +10,7 @@ use crate::reader::way::{self, Course};
 pub const ROUTE: &str = "course";
 /// The storage key that is "1" while the reader follows the short course. Each tab has its own value, so that another tab cannot
 /// change it. A fresh tab starts with the value in local storage.
-const KEPT: &str = "lightcone.labs.short";
+const STORAGE_KEY: &str = "lightcone.labs.short";
 
 /// The title of each part, and the indices of its labs.
 pub(crate) const PARTS: [(&str, std::ops::Range<usize>); 5] = [
@@ -26,29 +26,29 @@ pub(crate) const PARTS: [(&str, std::ops::Range<usize>); 5] = [
 /// step to the lab after it.
 pub fn follow(from: &Place, to: &Place) {
     let Place::Lab { id, .. } = to else { return };
-    if leaves(from, to) {
+    if is_leaving_short_course(from, to) {
         set_followed(false);
     } else if id == ROUTE || place_of(id).is_some() {
         set_followed(true);
     }
 }
 
-fn leaves(from: &Place, to: &Place) -> bool {
+fn is_leaving_short_course(from: &Place, to: &Place) -> bool {
     let Place::Lab { id, step } = from else { return false };
     let is_last_step = summary_of(id).is_some_and(|lab| step + 1 >= lab.steps.len());
     is_last_step && !Course::Short.has(id) && way::after(id) == *to
 }
 
 pub fn is_followed() -> bool {
-    let kept = keep::get(KEPT).or_else(|| keep::browser()?.get_item(KEPT).ok()?);
+    let kept = keep::get(STORAGE_KEY).or_else(|| keep::browser()?.get_item(STORAGE_KEY).ok()?);
     kept.as_deref() == Some("1")
 }
 
 fn set_followed(is_followed: bool) {
-    keep::set(KEPT, if is_followed { "1" } else { "0" });
+    keep::set(STORAGE_KEY, if is_followed { "1" } else { "0" });
     if let Some(store) = keep::browser() {
         // Without storage, the labs follow each other in the order of their chapters.
-        let _ = if is_followed { store.set_item(KEPT, "1") } else { store.remove_item(KEPT) };
+        let _ = if is_followed { store.set_item(STORAGE_KEY, "1") } else { store.remove_item(STORAGE_KEY) };
     }
 }
 

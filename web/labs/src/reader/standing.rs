@@ -27,7 +27,7 @@ impl Standing {
 
         // Require at least one success: release 0.1 stored no answers, so its progress has no wrong ones either.
         let has_success = done.right_answers() > 0 || !done.solved.is_empty();
-        let has_gap = missed(lab, done).next().is_some() || unmet(lab, done).next().is_some();
+        let has_gap = missed(lab, done).next().is_some() || unsolved_challenges(lab, done).next().is_some();
         if has_success && !has_gap { Standing::Solved } else { Standing::Finished }
     }
 
@@ -58,7 +58,7 @@ fn challenges(lab: &Summary) -> impl Iterator<Item = usize> {
     (0..lab.steps.len()).filter(|&step| lab.steps[step].challenge)
 }
 
-fn unmet(lab: &Summary, done: &Done) -> impl Iterator<Item = usize> {
+fn unsolved_challenges(lab: &Summary, done: &Done) -> impl Iterator<Item = usize> {
     challenges(lab).filter(|step| !done.solved.contains(step))
 }
 
@@ -77,7 +77,7 @@ pub fn score(lab: &Summary, done: &Done) -> String {
     }
 
     let all = challenges(lab).count();
-    let met = all - unmet(lab, done).count();
+    let met = all - unsolved_challenges(lab, done).count();
     if all > 0 {
         let total = counted(all, "challenge");
         parts.push(if met > 0 || is_through(lab, done) { format!("{met} of {total} met") } else { total });
@@ -106,7 +106,7 @@ pub fn result(id: &str, done: &Done) -> Html {
         let href = Review { course: None, lab, step }.place().fragment();
         html! { <li><a {href}>{ format!("Answer the question of step {} again", step + 1) }</a></li> }
     });
-    let tasks = unmet(lab, done).map(|step| {
+    let tasks = unsolved_challenges(lab, done).map(|step| {
         if step + 1 == lab.steps.len() {
             return html! { <li>{ "Meet the challenge above yourself" }</li> };
         }

@@ -77,7 +77,7 @@ pub enum Onward {
 
 /// The labs that have gained steps since a release, each with its number of steps in that release. A reader who had
 /// finished such a lab must still see it as finished.
-const GROWN: [(&str, usize); 7] = [
+const RELEASED_STEP_COUNTS: [(&str, usize); 7] = [
     ("raft/election", 8),
     ("raft/replication", 6),
     ("raft/safety", 6),
@@ -89,7 +89,7 @@ const GROWN: [(&str, usize); 7] = [
 
 /// The number of steps, counted from the first, that a reader must complete to finish a lab.
 pub fn required_steps(id: &str, steps: usize) -> usize {
-    GROWN.iter().find(|grown| grown.0 == id).map_or(steps, |grown| grown.1)
+    RELEASED_STEP_COUNTS.iter().find(|grown| grown.0 == id).map_or(steps, |grown| grown.1)
 }
 
 pub fn is_through(lab: &Summary, done: &Done) -> bool {

@@ -50,7 +50,7 @@ pub fn LabSlide(Props { slide, beat }: &Props) -> Html {
         now: use_playhead(sandbox, !of.charts.is_empty()),
         ongo,
     };
-    let charts = charts.before_audience(part);
+    let charts = charts.for_presentation(part);
     let parts = of.beats();
     let notice = if slide.is_edited { " · This is the lab's own run, without your changes." } else { "" };
     let text = html! {

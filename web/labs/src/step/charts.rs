@@ -54,7 +54,7 @@ impl Charts<'_> {
 
     /// Renders the charts for a beat of a presentation. At the last beat, charts that follow the question or task
     /// replace the others.
-    pub fn before_audience(&self, beat: StepBeat) -> Option<Html> {
+    pub fn for_presentation(&self, beat: StepBeat) -> Option<Html> {
         let step = self.step.0;
         let is_after = step.beats().last() == Some(&beat) && step.charts.iter().any(|chart| chart.is_after);
         let width = gloo::utils::body().client_width();

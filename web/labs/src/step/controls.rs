@@ -22,7 +22,7 @@ use crate::base::course::LoadedLab;
 use crate::step::sandbox::use_scene_state;
 
 /// The debounce delay of a slider in ms, which keeps dragging smooth.
-const REST: u32 = 100;
+const SLIDER_DEBOUNCE_MS: u32 = 100;
 /// The debounce delay in a step with charts. Charts follow the slider at once, and the diagram would compete with them
 /// for the CPU.
 const REST_WITH_CHARTS: u32 = 200;
@@ -75,7 +75,7 @@ pub fn use_controls(
     let wanted = (*moved).clone().filter(|moved| moved.step == step);
     let (last_good, refusal) = (use_state_eq(|| None::<Scenario>), use_state_eq(|| None));
     let is_charted = known.lab.steps.get(step).is_some_and(|of| !of.charts.is_empty());
-    let rest = if is_charted { REST_WITH_CHARTS } else { REST };
+    let rest = if is_charted { REST_WITH_CHARTS } else { SLIDER_DEBOUNCE_MS };
     use_effect_with(wanted.clone(), {
         let (sandbox, lab) = (sandbox.clone(), known.lab.clone());
         let (last_good, refusal) = (last_good.setter(), refusal.setter());

@@ -53,7 +53,7 @@ pub fn use_focus_links(sandbox: &Actions, known: &LoadedLab, step: usize) -> Foc
             if earlier.is_some_and(|earlier| earlier.0 == link) {
                 sandbox.show(&scene);
                 chosen.set(None);
-            } else if let Some(document) = focused(&sandbox.doc.get().run, &scene, target, subjects) {
+            } else if let Some(document) = focused_scene(&sandbox.doc.get().run, &scene, target, subjects) {
                 sandbox.show(&document);
                 chosen.set(Some((link, scene)));
             }
@@ -99,7 +99,7 @@ fn in_inline(inline: &Inline) -> Vec<&Target> {
 
 /// Returns the scene focused on a focus link's marks, or `None` if the run has no such marks. Searches the scene's time
 /// span first.
-fn focused(run: &Run, scene: &Document, target: &Target, subjects: &[String]) -> Option<Document> {
+fn focused_scene(run: &Run, scene: &Document, target: &Target, subjects: &[String]) -> Option<Document> {
     let session = run.session();
     let near =
         Focus { on: subjects.to_vec(), ..ViewState::from_map(&scene.view).view.focus.unwrap_or_default() };

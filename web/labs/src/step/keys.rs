@@ -13,7 +13,7 @@ use yew::prelude::*;
 
 /// Maps a key to a command. In a presentation, a clicker's keys move between beats, while j, k and l still control the
 /// run.
-fn meaning(key: &str, presenting: bool) -> Option<PlayerCommand> {
+fn command_for_key(key: &str, presenting: bool) -> Option<PlayerCommand> {
     Some(match (key, presenting) {
         ("v", _) => PlayerCommand::Present,
         ("Escape", true) => PlayerCommand::Back,
@@ -82,7 +82,10 @@ fn handle(event: &KeyboardEvent, sandbox: &Actions, execute: &Callback<PlayerCom
         sandbox.detour().is_none() || matches!(order, PlayerCommand::Present | PlayerCommand::Notes)
     };
     has_answered
-        || meaning(&event.key(), presenting).filter(is_ours).map(|order| execute.emit(order)).is_some()
+        || command_for_key(&event.key(), presenting)
+            .filter(is_ours)
+            .map(|order| execute.emit(order))
+            .is_some()
 }
 
 /// Whether the key edits the focused field. A slider takes only the arrow keys, Home and End.

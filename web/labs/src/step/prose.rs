@@ -19,7 +19,7 @@ pub enum Spot {
     Search(String),
 }
 
-const EXPLORE: &str = "lightcone explore ";
+const EXPLORE_COMMAND_PREFIX: &str = "lightcone explore ";
 
 /// Renders prose, and explains each term at its first use.
 pub struct ProseRenderer<'a> {
@@ -86,7 +86,9 @@ impl<'a> ProseRenderer<'a> {
     fn inline(&self, inline: &Inline) -> Html {
         match inline {
             Inline::Text(text) => self.text(text),
-            Inline::Code(text) if self.has_links && text.starts_with(EXPLORE) => search(text, self.onspot),
+            Inline::Code(text) if self.has_links && text.starts_with(EXPLORE_COMMAND_PREFIX) => {
+                explore_button(text, self.onspot)
+            }
             Inline::Code(text) => html! { <code translate="no">{ text }</code> },
             // A link without text is the author's marker for a pause (see `lab/build_up.rs`), and renders nothing.
             Inline::Link { content, .. } if content.is_empty() => Html::default(),
@@ -131,8 +133,8 @@ impl<'a> ProseRenderer<'a> {
 }
 
 /// Renders `lightcone explore raft --set amnesias=1` as the button "Explore raft, amnesias=1", which runs that search.
-fn search(command: &str, onspot: &Callback<Spot>) -> Html {
-    let question = command.trim_start_matches(EXPLORE);
+fn explore_button(command: &str, onspot: &Callback<Spot>) -> Html {
+    let question = command.trim_start_matches(EXPLORE_COMMAND_PREFIX);
     let label = format!("Explore {}", question.replace(" --set ", ", ").replace(" --", ", "));
     let spot = Spot::Search(question.to_owned());
     let onclick = onspot.reform(move |_: MouseEvent| spot.clone());

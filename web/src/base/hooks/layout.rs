@@ -21,13 +21,13 @@ where
     use_memo(deps.clone(), |deps| {
         let (deps, pending) = (deps.clone(), Rc::clone(&pending));
         pending.set(Some(Box::new(move || effect(&deps))));
-        spawn_local(async move { run(&pending) });
+        spawn_local(async move { run_pending_effect(&pending) });
     });
     // After a fast render, run in the usual order with the other effects.
-    use_effect_with(deps, move |_| run(&pending));
+    use_effect_with(deps, move |_| run_pending_effect(&pending));
 }
 
-fn run(pending: &Cell<Option<Box<dyn FnOnce()>>>) {
+fn run_pending_effect(pending: &Cell<Option<Box<dyn FnOnce()>>>) {
     if let Some(effect) = pending.take() {
         effect();
     }

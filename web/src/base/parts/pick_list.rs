@@ -32,7 +32,7 @@ pub fn PickList(props: &PickListProps) -> Html {
         let (onpick, present, node) = (props.onpick.clone(), props.value.clone(), node.clone());
         Callback::from(move |event: Event| {
             let chosen = dom::value(&event);
-            show(&node, &present);
+            set_selected_value(&node, &present);
             onpick.emit(chosen);
         })
     };
@@ -65,12 +65,12 @@ fn use_value(node: &NodeRef, props: &PickListProps) {
     let is_due = use_memo((props.value.clone(), props.choices.clone()), |_| Cell::new(true));
     if is_due.get() {
         // Set it now, since effects may run after the next paint, and again below once new options exist.
-        show(node, &props.value);
+        set_selected_value(node, &props.value);
     }
     let (node, value) = (node.clone(), props.value.clone());
     use_effect(move || {
         if is_due.take() {
-            show(&node, &value);
+            set_selected_value(&node, &value);
         }
     });
 }
@@ -91,7 +91,7 @@ fn grouped(props: &PickListProps) -> Vec<Group<'_>> {
     groups
 }
 
-fn show(node: &NodeRef, value: &str) {
+fn set_selected_value(node: &NodeRef, value: &str) {
     if let Some(list) = node.cast::<HtmlSelectElement>().filter(|list| list.value() != value) {
         list.set_value(value);
     }

@@ -13,7 +13,7 @@ use crate::base::hooks::media::least_px;
 use crate::base::style;
 use crate::render::chart::CSS;
 
-const HOW: &str = "Left and right arrows move from point to point, up and down from line to line. Enter shows the point's request in the diagram.";
+const KEYBOARD_HELP: &str = "Left and right arrows move from point to point, up and down from line to line. Enter shows the point's request in the diagram.";
 
 /// The playhead of a chart over time.
 #[derive(Clone, Debug, PartialEq)]
@@ -48,7 +48,7 @@ pub fn PlotView(props: &PlotViewProps) -> Html {
     let playhead = props.playhead.as_ref().filter(|_| props.plot.is_over_time);
     let known = playhead.filter(|now| now.hides).map(|now| known(&props.plot, now.at));
     let plot = use_memo((props.plot.clone(), known), |(plot, known)| {
-        known.map_or_else(|| plot.clone(), |known| Rc::new(until(plot, known)))
+        known.map_or_else(|| plot.clone(), |known| Rc::new(without_data_after(plot, known)))
     });
     let props = &PlotViewProps { plot: (*plot).clone(), ..props.clone() };
     let is_all_shown = known.is_none_or(|known| plot.range.is_some_and(|(_, end)| known >= end));
@@ -78,7 +78,7 @@ pub fn PlotView(props: &PlotViewProps) -> Html {
     html! {
         <div class="plot-view">
             <div ref={node} class={classes!("plot", has_cause.then_some("leads"))} tabindex="0" role="application"
-                aria-label={format!("Chart: {name}")} aria-description={HOW} {onpointermove} {onpointerleave} {onclick} {onkeydown}>
+                aria-label={format!("Chart: {name}")} aria-description={KEYBOARD_HELP} {onpointermove} {onpointerleave} {onclick} {onkeydown}>
                 <div class="plot-picture" aria-hidden="true">{ (*picture).as_ref().map(|(_, svg)| svg.clone()) }</div>
                 { drawn.map_or_else(|| html! { <svg /> }, |drawn| marks(&drawn, now, spot)) }
                 <p class={classes!("plot-words", is_right.then_some("left"))} role="status">{ words }</p>
@@ -99,7 +99,7 @@ fn end(point: &Point) -> f64 {
 }
 
 /// Drops the data after `known` seconds, so that not even the vertical scale reveals it.
-fn until(plot: &Plot, known: f64) -> Plot {
+fn without_data_after(plot: &Plot, known: f64) -> Plot {
     let mut plot = plot.clone();
     for line in plot.panels.iter_mut().flat_map(|panel| &mut panel.lines) {
         line.points.retain(|point| end(point) <= known);

@@ -14,9 +14,9 @@ use crate::state::doc::OpenDocument;
 use crate::state::view_state::ViewState;
 use crate::state::{code, link};
 
-const LAB: &str = "lab/";
+const LAB_PREFIX: &str = "lab/";
 /// The largest text in a diagram, in px.
-const LARGEST: f64 = 48.0;
+const MAX_TEXT_PX: f64 = 48.0;
 
 pub enum Content {
     Run(Box<Document>),
@@ -33,7 +33,7 @@ impl Content {
         // Also accept URLs of the labs page, whose fragments have no `lab/` prefix.
         let is_labs =
             page.split('?').next().is_some_and(|page| page.trim_end_matches("index.html").ends_with("labs/"));
-        let lab = if is_labs { Some(fragment) } else { fragment.strip_prefix(LAB) };
+        let lab = if is_labs { Some(fragment) } else { fragment.strip_prefix(LAB_PREFIX) };
         match lab.map(Place::parse) {
             Some(Place::Lab { id, step }) => {
                 let lesson =
@@ -41,7 +41,7 @@ impl Content {
                 Ok((Content::Lab(id, lesson), step))
             }
             Some(Place::Home) => Err("This address names no lab.".to_owned()),
-            None => Ok((Content::Run(Box::new(run(fragment).await?)), 0)),
+            None => Ok((Content::Run(Box::new(load_linked_run(fragment).await?)), 0)),
         }
     }
 
@@ -98,7 +98,7 @@ impl Content {
 /// fewer marks, and so has room for larger type.
 pub fn text_px((width, height): (f64, f64), is_story: bool) -> f64 {
     let ems = if is_story { 62.0 } else { 71.0 };
-    (width / ems).min(height / 30.0).round().clamp(MIN_TEXT_PX, LARGEST)
+    (width / ems).min(height / 30.0).round().clamp(MIN_TEXT_PX, MAX_TEXT_PX)
 }
 
 pub fn is_narrow((width, height): (f64, f64)) -> bool {
@@ -106,7 +106,7 @@ pub fn is_narrow((width, height): (f64, f64)) -> bool {
 }
 
 /// Parses a link, and loads its protocol's code.
-async fn run(fragment: &str) -> Result<Document, String> {
+async fn load_linked_run(fragment: &str) -> Result<Document, String> {
     let read = || match fragment {
         "" => link::first().ok_or_else(|| "There is no protocol here.".to_owned()),
         _ => link::from_link(fragment),

@@ -23,7 +23,7 @@ const CAPTION_PX: f64 = 34.0;
 /// The least zoom. Below it, too many marks overlap.
 const MIN_ZOOM: f64 = 0.15;
 /// The share of the time axis that lies before the playhead.
-const PAST: f64 = 0.7;
+const PAST_FRACTION: f64 = 0.7;
 /// A run with fewer events is stretched to fill the picture.
 const SHORT_RUN: usize = 1_000;
 /// A run with more events gets no picture, because laying it out would block the page.
@@ -94,7 +94,7 @@ pub fn figure(
     };
 
     let length = (space.along_px - layout.pinned()).max(1.0);
-    let start = (layout.x_of(doc.now.instant()) - PAST * length).min(layout.length() - length);
+    let start = (layout.x_of(doc.now.instant()) - PAST_FRACTION * length).min(layout.length() - length);
     let start = layout.clear_edge(start.max(0.0)).max(0.0);
     let window = layout.window().unwrap_or((start, start + length));
     let mut scene = layout.scene(&*session, &Frame { window: Some(window), ..Frame::at(doc.now) });

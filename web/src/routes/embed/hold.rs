@@ -47,7 +47,7 @@ pub fn use_swipes(keys: Keys, host: &HostChannel, held: bool) {
                         return from.set(place.filter(|_| event.touches().length() == 1));
                     }
                     let (Some((x0, y0)), Some((x, y))) = (from.take(), place) else { return };
-                    if let Some(key) = swiped(x - x0, y - y0) {
+                    if let Some(key) = key_for_swipe(x - x0, y - y0) {
                         host.send(&key, None);
                     }
                 })
@@ -58,7 +58,7 @@ pub fn use_swipes(keys: Keys, host: &HostChannel, held: bool) {
 }
 
 /// Returns the arrow key for a finger movement, or `None` if it was not a horizontal swipe.
-fn swiped(x: f64, y: f64) -> Option<Notice> {
+fn key_for_swipe(x: f64, y: f64) -> Option<Notice> {
     let key = if x < 0.0 { "ArrowRight" } else { "ArrowLeft" };
     (x.abs() >= SWIPE_PX && x.abs() > 2.0 * y.abs()).then(|| Notice::Key {
         key: key.to_owned(),

@@ -78,7 +78,7 @@ impl HostChannel {
         let field = |name: &&str| {
             let value =
                 Reflect::get(&data, &JsValue::from_str(name)).ok().filter(|value| !value.is_undefined())?;
-            Some(((*name).to_owned(), plain(&value)))
+            Some(((*name).to_owned(), primitive_to_json(&value)))
         };
         read(&FIELDS.iter().filter_map(field).collect::<Map<_, _>>())
     }
@@ -86,7 +86,7 @@ impl HostChannel {
 
 /// Converts a string, number or boolean to JSON, and anything else to null. Strings are truncated to just over
 /// `LONGEST`.
-fn plain(value: &JsValue) -> Value {
+fn primitive_to_json(value: &JsValue) -> Value {
     if let Some(text) = value.dyn_ref::<JsString>() {
         return Value::from(String::from(text.slice(0, LONGEST as u32 + 1)));
     }

@@ -8,18 +8,18 @@ use serde_json::{Map, Value, json};
 use crate::routes::embed::options::{Keys, Theme, colour, named};
 
 pub const VERSION: u32 = 1;
-pub const FIELDS: [&str; 9] = [MARK, "type", "id", "step", "src", "use", "theme", "ground", "saved"];
+pub const FIELDS: [&str; 9] = [VERSION_FIELD, "type", "id", "step", "src", "use", "theme", "ground", "saved"];
 /// The longest text that a field may hold, in characters.
 pub const LONGEST: usize = 200_000;
 
 /// The field that identifies a Lightcone message. Its value is the version.
-const MARK: &str = "lightcone";
+const VERSION_FIELD: &str = "lightcone";
 /// The largest accepted step number.
-const STEPS: f64 = 1e9;
+const MAX_STEP_NUMBER: f64 = 1e9;
 /// The maximum length of a request id, in characters.
 const LONGEST_ID: usize = 100;
 /// The maximum number of characters of input that an error quotes.
-const QUOTED: usize = 40;
+const MAX_QUOTED_CHARS: usize = 40;
 
 /// A request from the embedding window.
 #[derive(Clone, Debug, PartialEq)]
@@ -51,8 +51,8 @@ pub struct HostMessage {
 
 /// Reads a message by its fields. Returns `None` for foreign messages.
 pub fn read(fields: &Map<String, Value>) -> Option<HostMessage> {
-    let version = fields.get(MARK)?;
-    let of = short(fields.get("type").and_then(Value::as_str).unwrap_or_default());
+    let version = fields.get(VERSION_FIELD)?;
+    let of = truncate_for_quote(fields.get("type").and_then(Value::as_str).unwrap_or_default());
     let id = fields.get("id").filter(|id| match id {
         Value::String(text) => text.chars().count() <= LONGEST_ID,
         other => other.is_number(),
@@ -60,7 +60,7 @@ pub fn read(fields: &Map<String, Value>) -> Option<HostMessage> {
     let request = if version.as_f64() == Some(f64::from(VERSION)) {
         request(fields)
     } else {
-        Err(format!("This frame uses message version {VERSION}: `{MARK}` must be {VERSION}."))
+        Err(format!("This frame uses message version {VERSION}: `{VERSION_FIELD}` must be {VERSION}."))
     };
     Some(HostMessage { id: id.cloned(), of, request })
 }
@@ -74,7 +74,7 @@ fn request(fields: &Map<String, Value>) -> Result<Request, String> {
     Ok(match text("type")? {
         "goto" => {
             let step = fields.get("step").and_then(Value::as_f64);
-            let step = step.filter(|step| (1.0..=STEPS).contains(step) && step.fract() == 0.0);
+            let step = step.filter(|step| (1.0..=MAX_STEP_NUMBER).contains(step) && step.fract() == 0.0);
             Request::GoTo(step.ok_or("`step` must be a whole number, 1 or greater.")? as usize)
         }
         "next" => Request::Next,
@@ -91,7 +91,7 @@ fn request(fields: &Map<String, Value>) -> Result<Request, String> {
             let ground = fields.get("ground").and_then(Value::as_str).and_then(colour);
             Request::Theme(one_of("theme", &Theme::ALL, text("theme")?)?, ground)
         }
-        other => return Err(format!("There is no message “{}”.", short(other))),
+        other => return Err(format!("There is no message “{}”.", truncate_for_quote(other))),
     })
 }
 
@@ -100,8 +100,8 @@ fn one_of<T: Copy>(name: &str, all: &[(&str, T)], given: &str) -> Result<T, Stri
     named(all, given).ok_or_else(|| format!("`{name}` has to be one of these: {}.", known()))
 }
 
-fn short(text: &str) -> String {
-    text.chars().take(QUOTED).collect()
+fn truncate_for_quote(text: &str) -> String {
+    text.chars().take(MAX_QUOTED_CHARS).collect()
 }
 
 /// A message to the embedding window.
@@ -140,7 +140,7 @@ pub enum Notice {
 impl Notice {
     pub fn message(&self, id: Option<&Value>) -> Value {
         let mut message = json!(self);
-        message[MARK] = Value::from(VERSION);
+        message[VERSION_FIELD] = Value::from(VERSION);
         if let Some(id) = id {
             message["id"] = id.clone();
         }
@@ -159,7 +159,7 @@ mod tests {
     }
 
     fn request_of(mut message: Value) -> Result<Request, String> {
-        message[MARK] = Value::from(VERSION);
+        message[VERSION_FIELD] = Value::from(VERSION);
         letter(message).unwrap().request
     }
 
@@ -268,17 +268,17 @@ mod tests {
             let mut fields = chance.fields(0);
             if chance.below(2) == 0 {
                 let of = ["goto", "next", "load", "keys", "theme"][chance.below(5)];
-                fields.insert(MARK.to_owned(), Value::from(1));
+                fields.insert(VERSION_FIELD.to_owned(), Value::from(1));
                 fields.insert("type".to_owned(), Value::from(of));
             }
             let Some(letter) = read(&fields) else {
-                assert!(!fields.contains_key(MARK));
+                assert!(!fields.contains_key(VERSION_FIELD));
                 continue;
             };
             ours += 1;
-            assert!(letter.of.chars().count() <= QUOTED);
+            assert!(letter.of.chars().count() <= MAX_QUOTED_CHARS);
             match letter.request {
-                Ok(Request::GoTo(step)) => assert!(step >= 1 && step as f64 <= STEPS),
+                Ok(Request::GoTo(step)) => assert!(step >= 1 && step as f64 <= MAX_STEP_NUMBER),
                 Ok(_) => {}
                 Err(why) => {
                     assert!(why.ends_with('.') && why.len() < 400, "{why}");

@@ -15,7 +15,7 @@ use crate::state::link;
 use crate::state::view_state::ViewState;
 
 /// Above this many steps, the total is not shown.
-const MANY: usize = 99;
+const MAX_SHOWN_TOTAL: usize = 99;
 
 pub struct Row<'a> {
     /// (current step from 1, number of steps)
@@ -60,7 +60,7 @@ pub fn row(shown: Row<'_>, execute: &Callback<Ask>, whole: Callback<(), String>)
         }
     });
     // Hide the total when it is large, as when every event is a step.
-    let place = if steps > MANY { step.to_string() } else { format!("{step} of {steps}") };
+    let place = if steps > MAX_SHOWN_TOTAL { step.to_string() } else { format!("{step} of {steps}") };
     html! {
         <footer class="embed-row" data-now={now.to_string()}>
             <div class="embed-keys" role="group" aria-label="Steps" hidden={!options.controls}>

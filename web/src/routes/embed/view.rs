@@ -65,7 +65,7 @@ pub struct Props {
 pub fn View(props: &Props) -> Html {
     let Props { opened, options, host, .. } = props;
     let content = &opened.content;
-    let player = use_memo((), |()| mount(opened, options));
+    let player = use_memo((), |()| create_player(opened, options));
     let actions = &player.actions;
     let (doc, pick, pop) = (use_store(&actions.doc), use_store(&actions.pick), use_store(&actions.pop));
     let view_state = use_store(&actions.view_state);
@@ -149,7 +149,7 @@ pub fn stores(first: (OpenDocument, ViewState)) -> Actions {
 }
 
 /// Creates the player of a run's events or a lab's steps.
-fn mount(opened: &Opened, options: &Options) -> Player<dyn Sequence> {
+fn create_player(opened: &Opened, options: &Options) -> Player<dyn Sequence> {
     let sequence: Rc<dyn Sequence> = match &opened.content {
         Content::Run(_) if options.story && opened.first.0.can_be_story() => Rc::new(EmbedSteps::of_story()),
         Content::Run(_) => Rc::new(EmbedSteps::starting_at(opened.first.0.now)),

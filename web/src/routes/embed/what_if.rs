@@ -19,7 +19,7 @@ const NO_FULL_SCREEN: &str =
 pub fn execute(ask: &Ask, actions: &Actions) {
     let dispatch = |action| actions.doc.dispatch(action);
     match *ask {
-        Ask::Next | Ask::Previous => follow(actions, *ask == Ask::Next),
+        Ask::Next | Ask::Previous => step_to_adjacent_beat(actions, *ask == Ask::Next),
         Ask::Play(wanted) if wanted != Some(actions.doc.get().playing) => {
             actions.command(PlayerCommand::Play)
         }
@@ -35,7 +35,7 @@ pub fn execute(ask: &Ask, actions: &Actions) {
     }
 }
 
-fn follow(actions: &Actions, is_forward: bool) {
+fn step_to_adjacent_beat(actions: &Actions, is_forward: bool) {
     close_menus(actions);
     // The author's focus covers only its own step, so switch to the sandbox's default view before moving.
     if actions.view_state.get().view.focus.is_some() {

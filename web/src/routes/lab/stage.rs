@@ -13,10 +13,10 @@ use serde_json::{Map, Value};
 use crate::state::code;
 use crate::state::view_state::HEADINGS;
 
-const PICK: &str = "pick";
+const PICK_OPTION: &str = "pick";
 /// The view option for autoplay: `true`, or the moment to stop at.
-const PLAYS: &str = "plays";
-const PANELS: &str = "panels";
+const AUTOPLAY_OPTION: &str = "plays";
+const PANELS_OPTION: &str = "panels";
 
 /// Builds a step's opening document. `kept` is the reader's document to continue with, if any. `hides` hides the
 /// future.
@@ -24,11 +24,12 @@ pub fn document(lab: &Lab, step: usize, kept: Option<&Document>, hides: bool) ->
     // Do not carry over the what-if run of a question's choice, since it is not the reader's work.
     let kept = kept.filter(|kept| !(0..lab.steps.len()).any(|step| is_what_if(lab, step, &kept.scenario)));
     let scenario = kept.map_or_else(|| lab.scenario_of(step), |kept| &kept.scenario);
-    let mut document = staged(lab, step, scenario, |scenes| scenes.opening(step, scenario, hides));
+    let mut document =
+        document_from_scene(lab, step, scenario, |scenes| scenes.opening(step, scenario, hides));
     let is_aim = |name: &str| {
         [
-            PICK,
-            PLAYS,
+            PICK_OPTION,
+            AUTOPLAY_OPTION,
             HEADINGS,
             "ask",
             "before",
@@ -61,7 +62,7 @@ pub fn leave_illustration(document: &mut Document) {
 
 /// Builds a document that plays to a pause in a step's text, or with `None` to the end of that text.
 pub fn until(lab: &Lab, step: usize, pause: Option<usize>) -> Document {
-    staged(lab, step, lab.scenario_of(step), |scenes| scenes.until(step, pause))
+    document_from_scene(lab, step, lab.scenario_of(step), |scenes| scenes.until(step, pause))
 }
 
 /// Builds a document that plays from a step's question to the event that decides it.
@@ -71,7 +72,7 @@ pub fn answered(lab: &Lab, step: usize) -> Document {
 
 /// Builds a document that plays the what-if run of a question's choice.
 pub fn what_if(lab: &Lab, step: usize, choice: &Choice) -> Document {
-    staged(lab, step, lab.scenario_of(step), |scenes| scenes.choice(step, choice))
+    document_from_scene(lab, step, lab.scenario_of(step), |scenes| scenes.choice(step, choice))
 }
 
 /// Builds a document that plays a step's solution up to its goal.
@@ -91,7 +92,7 @@ pub fn attempt(lab: &Lab, step: usize, made: &Scenario) -> Option<(Attempt, Docu
 /// Builds a document that shows the reader's run, `made`, in the step's opening view. The focus's time span is widened
 /// to include `playhead`.
 pub fn editing(lab: &Lab, step: usize, made: &Scenario, playhead: Key) -> Document {
-    let document = staged(lab, step, made, |scenes| {
+    let document = document_from_scene(lab, step, made, |scenes| {
         let mut scene = scenes.opening(step, made, false)?;
         if let Some(focus) = &mut scene.view.focus {
             focus.from = focus.from.map(|from| from.min(playhead.at));
@@ -114,12 +115,12 @@ pub fn in_frame(lab: &Lab, step: usize) -> Document {
 }
 
 fn at_beat(lab: &Lab, step: usize, beat: StepBeat) -> Document {
-    staged(lab, step, lab.scenario_of(step), |scenes| scenes.at(step, beat))
+    document_from_scene(lab, step, lab.scenario_of(step), |scenes| scenes.at(step, beat))
 }
 
 /// Converts a step's scene to a document. If the scene fails, returns the bare scenario, so that the sandbox reports
 /// the error.
-fn staged(
+fn document_from_scene(
     lab: &Lab,
     step: usize,
     scenario: &Scenario,
@@ -169,7 +170,7 @@ pub fn whole(scenario: Scenario) -> Document {
     let playhead = Some(Key::end_of(scenario.until));
     let view = Map::from_iter([
         ("fit".to_owned(), Value::from(true)),
-        (PANELS.to_owned(), Value::Array(Vec::new())),
+        (PANELS_OPTION.to_owned(), Value::Array(Vec::new())),
     ]);
     Document { scenario, playhead, view, sealed: None, quiz: false }
 }
@@ -177,9 +178,9 @@ pub fn whole(scenario: Scenario) -> Document {
 /// Returns a paused copy of the document at `playhead`, optionally selecting an event.
 pub fn at(document: &Document, playhead: Key, pick: Option<EventId>) -> Document {
     let mut document = Document { playhead: Some(playhead), sealed: None, ..document.clone() };
-    document.view.remove(PLAYS);
+    document.view.remove(AUTOPLAY_OPTION);
     if let Some(event) = pick {
-        document.view.insert(PICK.to_owned(), Value::from(Selection::Event(event).to_string()));
+        document.view.insert(PICK_OPTION.to_owned(), Value::from(Selection::Event(event).to_string()));
     }
     document
 }
@@ -188,7 +189,7 @@ pub fn at(document: &Document, playhead: Key, pick: Option<EventId>) -> Document
 pub fn searching(document: &Document, question: &str) -> Document {
     let mut document = revealed(document);
     document.view.insert("explore".to_owned(), Value::from(question));
-    if let Some(Value::Array(panels)) = document.view.get_mut(PANELS) {
+    if let Some(Value::Array(panels)) = document.view.get_mut(PANELS_OPTION) {
         panels.push(Value::from("explore"));
     }
     document
@@ -197,7 +198,7 @@ pub fn searching(document: &Document, question: &str) -> Document {
 pub fn revealed(document: &Document) -> Document {
     let mut document = Document { quiz: false, sealed: None, ..document.clone() };
     document.view.remove(HEADINGS);
-    document.view.remove(PLAYS);
+    document.view.remove(AUTOPLAY_OPTION);
     document
 }
 
@@ -236,7 +237,7 @@ mod tests {
         let lab = lab("raft/election");
         let opened = document(&lab, 0, None, true);
         assert_eq!(opened.playhead, moment(&lab, 0));
-        assert!(opened.quiz && opened.view.contains_key("focus") && opened.view.contains_key(PANELS));
+        assert!(opened.quiz && opened.view.contains_key("focus") && opened.view.contains_key(PANELS_OPTION));
         assert!(!revealed(&opened).quiz);
     }
 
@@ -253,10 +254,10 @@ mod tests {
         let election = lab("raft/election");
         let (asked, told) =
             (before_audience(&election, 0, StepBeat::Ask), before_audience(&election, 0, StepBeat::Answer));
-        assert!(!asked.view.contains_key(PLAYS));
+        assert!(!asked.view.contains_key(AUTOPLAY_OPTION));
         assert_eq!(told.playhead, asked.playhead);
-        let stop: Key = told.view[PLAYS].as_str().unwrap().parse().unwrap();
-        assert!(Some(stop) > asked.playhead && told.view.contains_key(PICK));
+        let stop: Key = told.view[AUTOPLAY_OPTION].as_str().unwrap().parse().unwrap();
+        assert!(Some(stop) > asked.playhead && told.view.contains_key(PICK_OPTION));
         assert_eq!(answers(&election, 0), Some(vec![false, true]));
     }
 

@@ -26,7 +26,7 @@ use crate::state::view_state::{ViewAction, ViewState};
 const TEXT_PX: f64 = 14.0;
 
 /// A run may end right after the change, so the comparison goes at least this far beyond the playhead.
-const AHEAD: Ns = Ns::s(2);
+const MIN_LOOKAHEAD: Ns = Ns::s(2);
 
 impl Actions {
     pub fn toggle_endings(&self) {
@@ -38,7 +38,7 @@ impl Actions {
         if let Some((_, patch)) = changes(&doc).into_iter().next() {
             self.doc.dispatch(DocumentAction::Pause);
             if self.scenes.get().detour.is_some() || !self.config.arranges_views {
-                self.doc.dispatch(DocumentAction::Reach(doc.now.at + AHEAD));
+                self.doc.dispatch(DocumentAction::Reach(doc.now.at + MIN_LOOKAHEAD));
             }
             self.pop.set(None);
             self.pick.set(None);

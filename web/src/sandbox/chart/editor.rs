@@ -12,7 +12,7 @@ const FORMS: [(&str, &str); 4] =
     [("time", "over time"), ("histogram", "histogram"), ("cdf", "CDF"), ("sweep", "sweep")];
 
 /// The initial number of seeds in a sweep.
-const SEEDS: u32 = 3;
+const DEFAULT_SWEEP_SEEDS: u32 = 3;
 
 pub struct Editor<'a> {
     /// The chart's full definition, not its short name.
@@ -52,14 +52,14 @@ impl Editor<'_> {
         choices.extend(name.is_empty().then(|| (AttrValue::default(), self.title().into())));
         let (sweep, seeds) = (self.chart["sweep"].clone(), self.chart["seeds"].clone());
         let onplot = self.onchange.reform(move |name: String| match sweep.is_object() {
-            true => swept(&name, &sweep, &seeds),
+            true => sweep_definition(&name, &sweep, &seeds),
             false => name.into(),
         });
         let first = knobs(self.scenario).first().map(|knob| knob.sweep()).unwrap_or_default();
         let plotted = if name.is_empty() { "latency".to_owned() } else { name.clone() };
         let onform = self.onchange.reform(move |form: String| match form.as_str() {
             "time" => plotted.as_str().into(),
-            "sweep" => swept(&plotted, &first, &SEEDS.into()),
+            "sweep" => sweep_definition(&plotted, &first, &DEFAULT_SWEEP_SEEDS.into()),
             kind => json!({ "kind": kind }),
         });
         let forms = FORMS.map(|(form, words)| (form.into(), words.into())).to_vec();
@@ -123,6 +123,6 @@ impl Editor<'_> {
     }
 }
 
-fn swept(name: &str, sweep: &Value, seeds: &Value) -> Value {
+fn sweep_definition(name: &str, sweep: &Value, seeds: &Value) -> Value {
     json!({ "plot": written_out(&name.into())["plot"], "sweep": sweep, "seeds": seeds.as_u64().unwrap_or(1) })
 }

@@ -24,7 +24,7 @@ use crate::state::doc::OpenDocument;
 use crate::state::view_state::ViewAction;
 use crate::state::warnings;
 
-const MOST: usize = 6;
+const MAX_CHARTS: usize = 6;
 
 #[derive(Clone, Properties, PartialEq)]
 pub struct StripProps {
@@ -69,9 +69,9 @@ pub fn Strip(props: &StripProps) -> Html {
                         { editor.sweep() }
                     </div>
                 };
-                Framed { head, title, chart: read(chart, scenario) }
+                Framed { head, title, chart: parse_untitled_chart(chart, scenario) }
             };
-            charts.iter().take(MOST).enumerate().map(frame).collect::<Vec<_>>()
+            charts.iter().take(MAX_CHARTS).enumerate().map(frame).collect::<Vec<_>>()
         },
     );
     let warnings =
@@ -106,7 +106,7 @@ pub fn Strip(props: &StripProps) -> Html {
                 <div class="chart-row">{ for framed.iter().enumerate().map(one) }</div>
             </div>
             <div class="chart-more chart-tools">
-                { Button::new(Sign::Plus, "Add a chart", actions.on_view_action(more)).class("quiet").disabled(props.charts.len() >= MOST).html() }
+                { Button::new(Sign::Plus, "Add a chart", actions.on_view_action(more)).class("quiet").disabled(props.charts.len() >= MAX_CHARTS).html() }
                 { Button::new(Sign::Down, "Hide the charts", actions.on_view_action(ViewAction::Charts(Vec::new()))).hint("More shows them again").class("quiet").html() }
             </div>
         </>
@@ -114,11 +114,11 @@ pub fn Strip(props: &StripProps) -> Html {
 }
 
 /// Parses a chart's definition. Drops the title, which is rendered above the picture instead.
-fn read(mut chart: Value, scenario: &Scenario) -> Result<Rc<Chart>, String> {
+fn parse_untitled_chart(mut chart: Value, scenario: &Scenario) -> Result<Rc<Chart>, String> {
     chart.as_object_mut().map(|chart| chart.remove("title"));
     let mut chart: Chart = serde_json::from_value(chart).map_err(|why| why.to_string())?;
     if chart.kind == Kind::Time && chart.sweep.is_none() && chart.from.or(chart.to).is_none() {
-        chart.window = chart.window.or_else(|| window(scenario));
+        chart.window = chart.window.or_else(|| measurement_window(scenario));
         // Measure a little past the end of the run. Otherwise the calls still in flight at the end would be left out,
         // which would look like a recovery.
         if !chart.scenario.contains_key("until") {
@@ -132,7 +132,7 @@ fn read(mut chart: Value, scenario: &Scenario) -> Result<Rc<Chart>, String> {
 
 /// Returns a measurement window wide enough for about ten Poisson arrivals, to reduce noise. `None` keeps the default
 /// window.
-fn window(scenario: &Scenario) -> Option<Ns> {
+fn measurement_window(scenario: &Scenario) -> Option<Ns> {
     let WorkloadMode::Poisson(rate) = scenario.workload.mode else { return None };
     let wanted = (Ns::s(10).0 / u64::from(rate.max(1))).min(scenario.until.0 / 10);
     let round = (0..19).flat_map(|power| [1, 2, 5].map(|factor| factor * 10_u64.pow(power)));

@@ -69,7 +69,7 @@ fn Beside(props: &BesideProps) -> Html {
     let found = use_memo((doc.run.clone(), other.run.clone(), *texts), {
         let (doc, other) = (doc.clone(), other.clone());
         move |&(.., texts)| {
-            let (differences, texts) = read(&doc, &other, "", |two| match texts {
+            let (differences, texts) = with_both_sessions(&doc, &other, "", |two| match texts {
                 Some(texts) => (Differences::of(two, texts), texts),
                 None => Differences::of_logs(two),
             });
@@ -79,7 +79,7 @@ fn Beside(props: &BesideProps) -> Html {
     let (differences, used) = (&found.0.0, found.1);
     let slower = use_memo((doc.run.clone(), other.run.clone()), {
         let (doc, other) = (doc.clone(), other.clone());
-        move |_| read(&doc, &other, "", slower)
+        move |_| with_both_sessions(&doc, &other, "", slower)
     });
     let together = use_together(doc, &other, Some(found.0.clone()));
     let names = [doc.branches.name().to_owned(), branch.name.clone()];
@@ -131,10 +131,10 @@ fn Beside(props: &BesideProps) -> Html {
     let summary = if doc.hides() {
         String::new()
     } else {
-        read(doc, &other, &branch.name, |two| {
+        with_both_sessions(doc, &other, &branch.name, |two| {
             let slower = slower.as_ref().as_ref().filter(|_| place.is_none());
             let slower = slower.map(|slower| slower.sentence(two.names) + " ").unwrap_or_default();
-            slower + &sentence(differences, two, *place)
+            slower + &describe_differences(differences, two, *place)
         })
     };
     html! {
@@ -155,7 +155,12 @@ fn Beside(props: &BesideProps) -> Html {
     }
 }
 
-fn read<T>(doc: &OpenDocument, other: &OpenDocument, name: &str, then: impl FnOnce(Two<'_>) -> T) -> T {
+fn with_both_sessions<T>(
+    doc: &OpenDocument,
+    other: &OpenDocument,
+    name: &str,
+    then: impl FnOnce(Two<'_>) -> T,
+) -> T {
     let (first, second) = (doc.run.session(), other.run.session());
     then(Two { first: &*first, second: &*second, names: [doc.branches.name(), name] })
 }
@@ -184,7 +189,7 @@ fn use_steps(onstep: &Callback<usize>, place: Option<usize>, count: usize) -> Ht
 }
 
 /// Describes the number of differences, and the one at `place` (by default the first).
-fn sentence(differences: &Differences, two: Two<'_>, place: Option<usize>) -> String {
+fn describe_differences(differences: &Differences, two: Two<'_>, place: Option<usize>) -> String {
     let list = differences.list();
     let place = place.filter(|&place| place < list.len());
     let Some(difference) = list.get(place.unwrap_or(0)) else { return "The same to the end.".to_owned() };

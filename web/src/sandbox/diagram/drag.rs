@@ -23,7 +23,7 @@ use crate::state::run::Run;
 use crate::state::shown::Plan;
 
 /// The pointer movement in px that still counts as a click.
-const SLACK: f64 = 4.0;
+const CLICK_TOLERANCE_PX: f64 = 4.0;
 
 #[derive(Clone)]
 pub struct Drag {
@@ -172,7 +172,7 @@ pub fn use_drag(node: &NodeRef, ground: DragContext) -> Drag {
         Callback::from(move |event: PointerEvent| {
             let (Some(held), Some(to)) = (*pull, ground.place(&node, &event)) else { return };
             let away = (to.along - held.from.along).hypot(to.across - held.from.across);
-            if !moved.get() && away > SLACK {
+            if !moved.get() && away > CLICK_TOLERANCE_PX {
                 moved.set(true);
                 // Keep receiving moves when the pointer leaves the diagram.
                 if let Some(element) = node.cast::<Element>() {

@@ -12,19 +12,23 @@ use crate::state::shown::Plan;
 use crate::state::view_state::{ViewAction, ViewState};
 
 /// The playhead's position after fitting, as a fraction of the viewport.
-const FITS: f64 = 0.86;
+const FITTED_PLAYHEAD_FRACTION: f64 = 0.86;
 /// The minimum zoom when fitting, relative to the natural zoom.
 const MIN_FIT: f64 = 1e-4;
 /// Thresholds for switching to the overview: (events per px, events in the run).
-const FAR: (f64, usize) = (2.0, 1_000);
+const OVERVIEW_THRESHOLDS: (f64, usize) = (2.0, 1_000);
 /// Above this many events, fitting goes straight to the overview.
-const HOPELESS: usize = 20_000;
+const MAX_DETAILED_EVENTS: usize = 20_000;
 
 /// Returns the zoom below which the overview is used, relative to the natural zoom. 0 for a short run.
 pub fn nearest_far(natural: f64, run: &Run) -> f64 {
     let session = run.session();
     let (count, seconds) = (session.trace().order().len(), session.trace().reached().as_secs_f64());
-    if count < FAR.1 { 0.0 } else { count as f64 / (seconds * natural * FAR.0) }
+    if count < OVERVIEW_THRESHOLDS.1 {
+        0.0
+    } else {
+        count as f64 / (seconds * natural * OVERVIEW_THRESHOLDS.0)
+    }
 }
 
 /// Whether marks would be too dense at this zoom, so that the overview should be shown.
@@ -62,13 +66,15 @@ pub fn use_fit(
                 let view = View { overview: true, ..view.clone() };
                 let layout = Layout::new(&*run.session(), &view, space(size, view.flow, natural));
                 let room = if view.flow == Flow::LeftToRight { size.0 } else { size.1 } - layout.pinned();
-                (room * FITS / goal.as_secs_f64().max(1e-9) / natural).min(1.0)
+                (room * FITTED_PLAYHEAD_FRACTION / goal.as_secs_f64().max(1e-9) / natural).min(1.0)
             };
-            let long = count >= FAR.1 && view.scale != TimeScale::Logical;
-            if long && (view.scale == TimeScale::True || count > HOPELESS) {
+            let long = count >= OVERVIEW_THRESHOLDS.1 && view.scale != TimeScale::Logical;
+            if long && (view.scale == TimeScale::True || count > MAX_DETAILED_EVENTS) {
                 let zoom = from_afar();
-                return view_state
-                    .dispatch(ViewAction::Fitted(zoom, view.scale == TimeScale::True || zoom >= FAR.0));
+                return view_state.dispatch(ViewAction::Fitted(
+                    zoom,
+                    view.scale == TimeScale::True || zoom >= OVERVIEW_THRESHOLDS.0,
+                ));
             }
             let known = Layout::new(&*run.session(), view, space(size, view.flow, natural));
             let at = |factor: f64| {
@@ -102,7 +108,7 @@ pub fn use_shown(
         move |(_, span)| {
             let (Some(((from, to), (flow, pinned))), Some(element)) = (*span, node.cast()) else { return };
             // A panel may have opened with this render, so the pane's last measured size can be too large.
-            let room = room(&element, flow, pinned).max(100.0) * SHOWN;
+            let room = room(&element, flow, pinned).max(100.0) * SPAN_VIEWPORT_FRACTION;
             let wanted = room / to.since(from).as_secs_f64().max(1e-9) / natural;
             view_state.dispatch(ViewAction::Shown(if is_true { wanted } else { zoom }));
         }
@@ -110,7 +116,7 @@ pub fn use_shown(
 }
 
 /// The fraction of the viewport that a requested time span fills.
-const SHOWN: f64 = 0.82;
+const SPAN_VIEWPORT_FRACTION: f64 = 0.82;
 
 /// Finds the largest zoom, up to 1, at which a target lies within the viewport. `at(zoom)` returns the target's
 /// position and the viewport's length. Returns the zoom and whether the target fits.
@@ -118,7 +124,7 @@ const SHOWN: f64 = 0.82;
 /// Marks keep a minimum spacing, so the target may not fit at any zoom. In that case, zooms out only as far as helps.
 pub fn fitting(at: impl Fn(f64) -> (f64, f64)) -> (f64, bool) {
     let (least, room) = at(MIN_FIT);
-    let goal = (room * FITS).max(least * 1.1);
+    let goal = (room * FITTED_PLAYHEAD_FRACTION).max(least * 1.1);
     let fits = goal <= room;
     if at(1.0).0 <= goal {
         return (1.0, fits);

@@ -9,7 +9,7 @@ use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Cause;
 
-use crate::sandbox::diagram::edges::{begin, end, find, moved};
+use crate::sandbox::diagram::edges::{find, moved, with_end, with_start};
 use crate::state::doc::Intervention;
 use crate::state::words;
 
@@ -20,7 +20,7 @@ const SKEW_PER_PX: i64 = 5_000_000;
 const DRIFT_PER_PX: i64 = 5_000;
 /// A partition dragged out at least this many px along the time axis gets an end time. A shorter drag makes it
 /// open-ended.
-const LONG: f64 = 24.0;
+const MIN_TIMED_PARTITION_PX: f64 = 24.0;
 
 /// A point in the diagram's body, in px along the time axis and across the lanes.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
@@ -141,13 +141,13 @@ pub fn propose(
             ghost: Ghost::Words,
             words: String::new(),
         },
-        Handle::Head(message) => arrival(message, there, layout, session, scenario)?,
-        Handle::Begin(id) => change(begin(find(scenario, id)?, there), pull.to.along),
-        Handle::End(id) => change(end(find(scenario, id)?, there), pull.to.along),
+        Handle::Head(message) => propose_arrival(message, there, layout, session, scenario)?,
+        Handle::Begin(id) => change(with_start(find(scenario, id)?, there), pull.to.along),
+        Handle::End(id) => change(with_end(find(scenario, id)?, there), pull.to.along),
         Handle::Intervention(id, _) => change(moved(find(scenario, id)?, there), pull.to.along),
         Handle::Lane(node) if layout.lane_at(pull.to.across) != Some(node) => {
             let edge = layout.lane_y(node)? - (pull.to.across - pull.from.across).signum();
-            return partition(
+            return propose_partition(
                 &Pull { from: Place { across: edge, ..pull.from }, ..*pull },
                 layout,
                 scenario,
@@ -172,12 +172,12 @@ pub fn propose(
             }
         }
         Handle::Clock(node) => clock(node, pull, session, scenario, now),
-        Handle::Field => partition(pull, layout, scenario, now)?,
+        Handle::Field => propose_partition(pull, layout, scenario, now)?,
     })
 }
 
 /// Proposes that a message arrives at `at`, but no earlier than just after it was sent.
-fn arrival(
+fn propose_arrival(
     message: MsgId,
     at: Ns,
     layout: &Layout,
@@ -231,9 +231,9 @@ fn clock(node: NodeId, pull: &Pull, session: &dyn Session, scenario: &Scenario, 
 
 /// Proposes a partition between the lanes that the drag covers and the rest. A drag along the gap between two lanes
 /// splits the nodes at that gap.
-fn partition(pull: &Pull, layout: &Layout, scenario: &Scenario, now: Key) -> Option<Proposal> {
+fn propose_partition(pull: &Pull, layout: &Layout, scenario: &Scenario, now: Key) -> Option<Proposal> {
     let (low, high) = ordered_px(pull.from.across, pull.to.across);
-    let is_long = (pull.to.along - pull.from.along).abs() >= LONG;
+    let is_long = (pull.to.along - pull.from.along).abs() >= MIN_TIMED_PARTITION_PX;
     let mut lanes = scenario.node_set().iter().filter_map(|node| layout.lane_y(node));
     let is_line = is_long && !lanes.any(|lane| low <= lane && lane <= high);
 

@@ -26,16 +26,16 @@ use crate::state::{gesture, words};
 /// The width of a button's text, the height of a line of it, and the button's padding plus margin, all in em. See
 /// `inbox.css`.
 const TEXT_WIDTH: f64 = 11.5;
-const LINE: f64 = 1.2;
-const PADDING: f64 = 0.75;
+const LINE_HEIGHT_EM: f64 = 1.2;
+const PADDING_EM: f64 = 0.75;
 /// The gap between the *Time out* button and the first stack, and the gap between two stacks, in em.
-const HEADER: f64 = 0.4;
-const GAP: f64 = 0.5;
+const TIME_OUT_GAP_EM: f64 = 0.4;
+const STACK_GAP_EM: f64 = 0.5;
 /// The least height of a button, for a mouse and for a finger.
 const TARGET_PX: f64 = 32.0;
 const FINGER_PX: f64 = 44.0;
 /// The most messages that one lane shows unfolded.
-const MOST: usize = 8;
+const MAX_UNFOLDED_MESSAGES: usize = 8;
 
 /// The context that tells a pane whether to show the waiting messages.
 #[derive(Clone, Copy, PartialEq)]
@@ -102,7 +102,7 @@ impl Message {
     /// The button's height, in em.
     fn height(&self) -> f64 {
         let length = width(&self.label, 1.14) + width(&self.route, 1.0) + 0.3;
-        (length / TEXT_WIDTH).ceil() * LINE + PADDING
+        (length / TEXT_WIDTH).ceil() * LINE_HEIGHT_EM + PADDING_EM
     }
 }
 
@@ -168,8 +168,8 @@ fn stacks<'a>(
 ) -> Vec<Stack<'a>> {
     let session = doc.run.session();
     let text = layout.view().text_px;
-    let row = ((target_px() + 4.0) / text).max(LINE + PADDING);
-    let most = if layout.view().flow == Flow::LeftToRight { MOST } else { 0 };
+    let row = ((target_px() + 4.0) / text).max(LINE_HEIGHT_EM + PADDING_EM);
+    let most = if layout.view().flow == Flow::LeftToRight { MAX_UNFOLDED_MESSAGES } else { 0 };
     let is_at_rest = messages.iter().all(|message| message.is_futile);
 
     let stack = |node: NodeId| {
@@ -194,7 +194,7 @@ fn stacks<'a>(
     // Centre each stack on its lane, as far as its neighbours allow.
     for stack in stacks.iter_mut().rev() {
         stack.top = (stack.lane - stack.height() / 2.0).min(end - stack.height()).max(stack.top);
-        end = stack.top - GAP;
+        end = stack.top - STACK_GAP_EM;
     }
     stacks
 }
@@ -205,15 +205,15 @@ fn stacks<'a>(
 fn pack(stacks: &mut [Stack<'_>], end: f64) -> Option<usize> {
     // `first` is the latest stack that was not pushed down by the one above it. Folding an earlier stack would not move
     // the current one up.
-    let (mut free, mut first) = (HEADER + stacks.first()?.row, 0);
+    let (mut free, mut first) = (TIME_OUT_GAP_EM + stacks.first()?.row, 0);
     for place in 0..stacks.len() {
         let stack = &mut stacks[place];
-        stack.top = free.max(stack.lane - stack.height() + GAP);
+        stack.top = free.max(stack.lane - stack.height() + STACK_GAP_EM);
         if stack.top > free {
             first = place;
         }
-        free = stack.top + stack.height() + GAP;
-        if free > end + GAP {
+        free = stack.top + stack.height() + STACK_GAP_EM;
+        if free > end + STACK_GAP_EM {
             let foldable = (first..=place).filter(|&it| stacks[it].folded.max(1) < stacks[it].messages.len());
             if let Some(fullest) = foldable.max_by_key(|&it| stacks[it].messages.len() - stacks[it].folded) {
                 return Some(fullest);
@@ -260,7 +260,7 @@ fn Inboxes(InboxesProps { doc, plan: Plan(layout) }: &InboxesProps) -> Html {
     let ways: Html = messages
         .iter()
         .filter(|message| pointed.contains(&message.id))
-        .filter_map(|message| way(layout, doc, message))
+        .filter_map(|message| waiting_message_line(layout, doc, message))
         .collect();
     // Keep clicks and presses on these buttons from reaching the diagram beneath.
     let onclick = Callback::from(|event: MouseEvent| event.stop_propagation());
@@ -278,9 +278,9 @@ fn Inboxes(InboxesProps { doc, plan: Plan(layout) }: &InboxesProps) -> Html {
                 <div>{ lanes }</div>
                 <div class="inbox-timers">
                     if futile > 0 {
-                        { opener(&actions, format!("{futile} no effect…"), |at| Pop::Inbox(None, at)) }
+                        { menu_button(&actions, format!("{futile} no effect…"), |at| Pop::Inbox(None, at)) }
                     }
-                    { opener(&actions, "Time out…".to_owned(), Pop::Timers) }
+                    { menu_button(&actions, "Time out…".to_owned(), Pop::Timers) }
                 </div>
             </div>
         </div>
@@ -296,10 +296,10 @@ fn buttons(
 ) -> Html {
     let node = stack.node;
     if stack.messages.is_empty() && !node.is_client() {
-        return starters(actions, doc, node, flow);
+        return call_and_timer_buttons(actions, doc, node, flow);
     }
     if stack.messages.is_empty() {
-        return html! { <li>{ opener(actions, "Call…".to_owned(), move |at| Pop::Lane(node, at, None)) }</li> };
+        return html! { <li>{ menu_button(actions, "Call…".to_owned(), move |at| Pop::Lane(node, at, None)) }</li> };
     }
     let (folded, shown) = stack.messages.split_at(stack.folded);
     let kinds = grouped(folded.iter().map(|message| (message.kind(), ())));
@@ -317,7 +317,7 @@ fn buttons(
             <li key="folded" title={kinds}
                 onpointerenter={pointing::<PointerEvent>(onpoint, ids())} onpointerleave={pointing::<PointerEvent>(onpoint, Vec::new())}
                 onfocusin={pointing::<FocusEvent>(onpoint, ids())} onfocusout={pointing::<FocusEvent>(onpoint, Vec::new())}>
-                { opener(actions, summary, move |at| Pop::Inbox(Some(node), at)) }
+                { menu_button(actions, summary, move |at| Pop::Inbox(Some(node), at)) }
             </li>
         }
     });
@@ -326,7 +326,7 @@ fn buttons(
 
 /// The buttons that start activity at a server: one makes the first offered call, and one fires the server's first
 /// timer.
-fn starters(actions: &Actions, doc: &OpenDocument, node: NodeId, flow: Flow) -> Html {
+fn call_and_timer_buttons(actions: &Actions, doc: &OpenDocument, node: NodeId, flow: Flow) -> Html {
     let session = doc.run.session();
     let name = words::name(&doc.scenario, node);
     let button = |text: String, onclick: Callback<MouseEvent>| {
@@ -340,9 +340,10 @@ fn starters(actions: &Actions, doc: &OpenDocument, node: NodeId, flow: Flow) -> 
         button(verb.name, Callback::from(move |_| actions.call(op.clone(), node)))
     });
     let timer = session.pending(doc.now).into_iter().find_map(|pending| match pending.what {
-        PendingItem::Timer(id) if id.node == node && flow == Flow::LeftToRight => {
-            Some(button(format!("Fire {}", pending.label), choosing(actions, Intervention::Fire(id))))
-        }
+        PendingItem::Timer(id) if id.node == node && flow == Flow::LeftToRight => Some(button(
+            format!("Fire {}", pending.label),
+            intervention_callback(actions, Intervention::Fire(id)),
+        )),
         _ => None,
     });
     html! { <li class="inbox-starters">{ call }{ timer }</li> }
@@ -354,7 +355,7 @@ fn pointing<E: 'static>(onpoint: &Callback<Vec<MsgId>>, ids: Vec<MsgId>) -> Call
 }
 
 /// A button that opens a menu below itself.
-fn opener(actions: &Actions, text: String, menu: impl Fn((f64, f64)) -> Pop + 'static) -> Html {
+fn menu_button(actions: &Actions, text: String, menu: impl Fn((f64, f64)) -> Pop + 'static) -> Html {
     let pop = actions.pop.clone();
     let onclick = Callback::from(move |event: MouseEvent| {
         let bounds = event.target_unchecked_into::<web_sys::Element>().get_bounding_client_rect();
@@ -363,7 +364,7 @@ fn opener(actions: &Actions, text: String, menu: impl Fn((f64, f64)) -> Pop + 's
     html! { <button type="button" class="inbox-choice inbox-more" aria-haspopup="dialog" {onclick}>{ text }</button> }
 }
 
-fn choosing(actions: &Actions, choice: Intervention) -> Callback<MouseEvent> {
+fn intervention_callback(actions: &Actions, choice: Intervention) -> Callback<MouseEvent> {
     let actions = actions.clone();
     Callback::from(move |_| {
         actions.pop.set(None);
@@ -376,12 +377,12 @@ fn card(actions: &Actions, doc: &OpenDocument, message: &Message, onpoint: &Call
     let [from, to] = [id.node, message.to].map(|node| words::name(&doc.scenario, node));
     let name = format!("{} from {from} to {to}", message.label);
     let title = if message.is_cut { "The link is cut, so this message cannot arrive" } else { "Deliver" };
-    let lose = choosing(actions, Intervention::Now(Action::Drop { message: id }));
+    let lose = intervention_callback(actions, Intervention::Now(Action::Drop { message: id }));
     html! {
         <li key={id.to_string()} class={classes!("inbox-card", epoch::class_in(&*doc.run.session(), message.epoch))}
             onpointerenter={pointing::<PointerEvent>(onpoint, vec![id])} onpointerleave={pointing::<PointerEvent>(onpoint, Vec::new())}
             onfocusin={pointing::<FocusEvent>(onpoint, vec![id])} onfocusout={pointing::<FocusEvent>(onpoint, Vec::new())}>
-            <button type="button" class="inbox-choice" aria-label={format!("Deliver {name}")} {title} disabled={message.is_cut} onclick={choosing(actions, Intervention::Deliver(id))}>
+            <button type="button" class="inbox-choice" aria-label={format!("Deliver {name}")} {title} disabled={message.is_cut} onclick={intervention_callback(actions, Intervention::Deliver(id))}>
                 <span>{ &message.route }</span>{ " " }<b>{ &message.label }</b>
             </button>
             { Button::new(Sign::Cross, format!("Drop {name}"), lose).class("quiet").html() }
@@ -390,7 +391,7 @@ fn card(actions: &Actions, doc: &OpenDocument, message: &Message, onpoint: &Call
 }
 
 /// The line from where a message was sent to where it waits.
-fn way(layout: &Layout, doc: &OpenDocument, message: &Message) -> Option<Html> {
+fn waiting_message_line(layout: &Layout, doc: &OpenDocument, message: &Message) -> Option<Html> {
     let (sender, sent) = (message.id.node, doc.run.session().trace().message(message.id)?.sent);
     let (x, y) = (layout.x_on(sender, sent), layout.lane_y(sender)?);
     let d = format!("M{x} {y}L{} {}", layout.x_of(doc.now.instant()) + 8.0, layout.lane_y(message.to)?);
@@ -415,7 +416,7 @@ fn timer_menu(actions: &Actions, doc: &OpenDocument, at: (f64, f64)) -> Html {
         let role = session.trace().status(id.node, doc.now).map(|status| session.role_words(status));
         let button = html! {
             <li class="inbox-card">
-                <button type="button" class="inbox-choice" aria-label={format!("Fire {} at {name}", pending.label)} onclick={choosing(actions, Intervention::Fire(id))}>
+                <button type="button" class="inbox-choice" aria-label={format!("Fire {} at {name}", pending.label)} onclick={intervention_callback(actions, Intervention::Fire(id))}>
                     <b translate="no">{ &name }</b>{ " " }<span>{ role }</span>
                 </button>
             </li>

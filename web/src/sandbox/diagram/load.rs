@@ -25,7 +25,7 @@ pub fn LoadMenu(props: &RunProps) -> Html {
             <label class="value-row"><span>{ name }</span><input type="text" value={(**text).clone()} {placeholder} {oninput} /></label>
         }
     };
-    let action = read(doc.now.at, &times, &long, &ramp);
+    let action = parse_load_action(doc.now.at, &times, &long, &ramp);
     let (sentence, onclick) = match &action {
         Ok(action) => {
             let sentence = words::action(action, &doc.scenario, &*doc.run.session());
@@ -50,7 +50,7 @@ pub fn LoadMenu(props: &RunProps) -> Html {
     }
 }
 
-fn read(now: Ns, times: &str, long: &str, ramp: &str) -> Result<Action, String> {
+fn parse_load_action(now: Ns, times: &str, long: &str, ramp: &str) -> Result<Action, String> {
     let span = |text: &str| Some(text.trim()).filter(|text| !text.is_empty()).map(words::time).transpose();
     let times = decimal::read(times.trim()).filter(|times| (0.0..=1_000.0).contains(times));
     let times = times.ok_or("Write the load as a factor from 0 to 1000, such as 3 or 0.5.")?;

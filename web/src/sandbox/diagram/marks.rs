@@ -26,7 +26,7 @@ pub enum KeyAction {
     Menu,
 }
 
-const ACTIVE: &str = "aria-activedescendant";
+const ACTIVE_DESCENDANT_ATTRIBUTE: &str = "aria-activedescendant";
 
 /// Maps a key to a navigation step. Arrow keys follow the diagram's orientation.
 fn step(key: &str, flow: Flow) -> Option<KeyAction> {
@@ -86,9 +86,9 @@ pub fn Spoken(props: &SpokenProps) -> Html {
     use_effect_with((props.node.clone(), props.id.clone(), props.words.is_empty()), |(node, id, nothing)| {
         let element = node.cast::<Element>();
         if let Some(element) = element.as_ref().filter(|_| !nothing) {
-            let _ = element.set_attribute(ACTIVE, id);
+            let _ = element.set_attribute(ACTIVE_DESCENDANT_ATTRIBUTE, id);
         }
-        move || drop(element.map(|element| element.remove_attribute(ACTIVE)))
+        move || drop(element.map(|element| element.remove_attribute(ACTIVE_DESCENDANT_ATTRIBUTE)))
     });
     let is_focused = props.node.cast::<Element>().is_some_and(|own| document().active_element() == Some(own));
     use_effect_with((props.words.clone(), props.at), {
@@ -96,7 +96,7 @@ pub fn Spoken(props: &SpokenProps) -> Html {
             (props.node.clone(), props.flow, props.gutter, props.holds_still);
         move |(_, at)| {
             if let (Some(element), Some(at)) = (node.cast::<Element>(), *at) {
-                bring(&element, flow, gutter, at, holds_still);
+                scroll_point_into_view(&element, flow, gutter, at, holds_still);
             }
         }
     });
@@ -115,7 +115,7 @@ pub fn Spoken(props: &SpokenProps) -> Html {
 }
 
 /// The margin in px around a mark that is scrolled into view.
-const AIR: f64 = 48.0;
+const SCROLL_MARGIN_PX: f64 = 48.0;
 
 /// The width and height of the body's visible part.
 fn visible_size(element: &Element, flow: Flow, gutter: f64) -> (f64, f64) {
@@ -125,14 +125,19 @@ fn visible_size(element: &Element, flow: Flow, gutter: f64) -> (f64, f64) {
 
 /// Scrolls a mark back into sight after a panel has shrunk the pane from the right or from below. If a message's arrow
 /// does not fit, its left or upper end stays visible.
-fn uncover(element: &Element, layout: &Layout, session: &dyn Session, pick: Pick) -> Option<()> {
+fn scroll_mark_into_view(
+    element: &Element,
+    layout: &Layout,
+    session: &dyn Session,
+    pick: Pick,
+) -> Option<()> {
     let start = layout.mark_at(session.trace(), selected(pick))?;
     let end = match pick {
         Pick::Message(id) => layout.message_at(session, id).map_or(start, |(_, end)| end),
         Pick::Event(_) => start,
     };
     let uncovered = |offset: i32, room: f64, one: f64, other: f64| {
-        let air = ((room - (one - other).abs()) / 2.0).clamp(0.0, AIR);
+        let air = ((room - (one - other).abs()) / 2.0).clamp(0.0, SCROLL_MARGIN_PX);
         let is_in_sight = (0.0..room).contains(&(one.max(other) - f64::from(offset)));
         if is_in_sight { offset } else { (one.max(other) + air - room).min(one.min(other)) as i32 }
     };
@@ -144,11 +149,15 @@ fn uncover(element: &Element, layout: &Layout, session: &dyn Session, pick: Pick
 }
 
 /// Scrolls the minimum distance that makes a point of the body visible.
-fn bring(element: &Element, flow: Flow, gutter: f64, (x, y): (f64, f64), holds_still: bool) {
+fn scroll_point_into_view(element: &Element, flow: Flow, gutter: f64, (x, y): (f64, f64), holds_still: bool) {
     let (wide, high) = visible_size(element, flow, gutter);
     let nearer = |from: i32, room: f64, place: f64| {
         let from = f64::from(from);
-        let air = if holds_still && (from..from + room).contains(&place) { 0.0 } else { AIR.min(room / 4.0) };
+        let air = if holds_still && (from..from + room).contains(&place) {
+            0.0
+        } else {
+            SCROLL_MARGIN_PX.min(room / 4.0)
+        };
         let to = if place < from + air { place - air } else { (place + air - room).max(from) };
         to.round() as i32
     };
@@ -210,7 +219,7 @@ fn Marks(props: &MarksProps) -> Html {
         let MarksProps { node, plan, doc, pick, .. } = props.clone();
         move |shrunk| {
             if let (Some(_), Some(element), Some(pick)) = (shrunk, node.cast(), pick) {
-                uncover(&element, &plan.0, &*doc.run.session(), pick);
+                scroll_mark_into_view(&element, &plan.0, &*doc.run.session(), pick);
             }
         }
     });

@@ -29,7 +29,7 @@ use crate::state::view_state::ViewAction;
 use crate::state::{gesture, words};
 
 /// The default duration in the "For a while…" menu.
-const WHILE: Ns = Ns::ms(500);
+const DEFAULT_FAULT_DURATION: Ns = Ns::ms(500);
 
 #[derive(Clone, Properties, PartialEq)]
 pub struct LaneMenuProps {
@@ -87,7 +87,7 @@ pub fn LaneMenu(props: &LaneMenuProps) -> Html {
         Callback::from(move |_| at_now.set(true))
     };
     let playhead = format!("At the playhead instead, {}", words::clock(props.now.at));
-    let while_to = now.at + WHILE;
+    let while_to = now.at + DEFAULT_FAULT_DURATION;
     let cut = gesture::cut_off(&props.scenario, node, None);
     let heal = actions.at_and_close(when, Action::Heal { from: None, to: None });
     html! {

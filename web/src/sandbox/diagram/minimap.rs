@@ -16,7 +16,7 @@ use crate::state::shown::Plan;
 use crate::state::words;
 
 /// Thresholds for showing the minimap: (diagram length in viewports, events). For fewer events the scrubber suffices.
-const WORTH: (f64, usize) = (1.25, 3_000);
+const MINIMAP_THRESHOLDS: (f64, usize) = (1.25, 3_000);
 /// The event threshold for an imported log, which is lower because the reader does not know its contents.
 const LOG_EVENTS: usize = 25;
 
@@ -34,9 +34,9 @@ pub struct MinimapProps {
 }
 
 pub fn is_of_use(plan: &Plan, run: &Run, (width, height): (f64, f64), is_single_log: bool) -> bool {
-    let least = if is_single_log { LOG_EVENTS } else { WORTH.1 };
+    let least = if is_single_log { LOG_EVENTS } else { MINIMAP_THRESHOLDS.1 };
     let along = if plan.0.view().flow == Flow::LeftToRight { width } else { height };
-    plan.0.length() > along * WORTH.0 && run.session().trace().order().len() >= least
+    plan.0.length() > along * MINIMAP_THRESHOLDS.0 && run.session().trace().order().len() >= least
 }
 
 lazy::chunk! {

@@ -33,7 +33,7 @@ fn row(actions: &Actions, when: Option<Ns>, name: &'static str, deeds: Vec<(&'st
     }
 }
 
-fn clock(node: NodeId, change: impl FnOnce(&mut Change)) -> Action {
+fn clock_action(node: NodeId, change: impl FnOnce(&mut Change)) -> Action {
     let mut with = Change::default();
     change(&mut with);
     let Change { offset, over, rate_ppm, uncertainty } = with;
@@ -56,7 +56,7 @@ pub fn models(actions: &Actions, node: NodeId, (run, now): (&Run, Key), when: Op
         segment.offset_at(now.at)
     });
     let wall = |offset: i64, over: Option<Ns>| {
-        clock(node, |change| (change.offset, change.over) = (Some(offset), over))
+        clock_action(node, |change| (change.offset, change.over) = (Some(offset), over))
     };
     let leap = shown.saturating_sub(1_000_000_000);
     let clocks = vec![
@@ -65,11 +65,11 @@ pub fn models(actions: &Actions, node: NodeId, (run, now): (&Run, Key), when: Op
         ("slewed true", wall(0, Some(Ns::s(1)))),
     ];
     let rates = vec![
-        ("stopped", clock(node, |change| change.rate_ppm = Some(-1_000_000))),
-        ("backward", clock(node, |change| change.rate_ppm = Some(-1_500_000))),
-        ("running", clock(node, |change| change.rate_ppm = Some(0))),
+        ("stopped", clock_action(node, |change| change.rate_ppm = Some(-1_000_000))),
+        ("backward", clock_action(node, |change| change.rate_ppm = Some(-1_500_000))),
+        ("running", clock_action(node, |change| change.rate_ppm = Some(0))),
     ];
-    let bound = |ms: u64| clock(node, |change| change.uncertainty = Some(Ns::ms(ms)));
+    let bound = |ms: u64| clock_action(node, |change| change.uncertainty = Some(Ns::ms(ms)));
     let bounds = vec![("0", bound(0)), ("10 ms", bound(10)), ("100 ms", bound(100))];
     // The section may expand past the bottom of the menu.
     let ontoggle = Callback::from(|event: Event| {
@@ -103,7 +103,7 @@ fn numbers(session: &dyn Session, node: NodeId) -> Vec<(&'static str, i64)> {
     found.iter().map(|(&name, &value)| (name, value)).collect()
 }
 
-fn number(label: String, value: i64, onwritten: impl Fn(i64) + 'static) -> Html {
+fn number_field(label: String, value: i64, onwritten: impl Fn(i64) + 'static) -> Html {
     let onchange = Callback::from(move |event: Event| {
         if let Ok(written) = dom::value(&event).trim().parse::<i64>() {
             onwritten(written);
@@ -138,7 +138,7 @@ fn Lies(props: &LiesProps) -> Html {
     let (node, when, to) = (props.node, props.when, recipient.parse::<NodeId>().ok());
     let lie = |&(field, value): &(&'static str, i64)| {
         let actions = props.actions.clone();
-        number(format!("says {field} is"), value, move |value| {
+        number_field(format!("says {field} is"), value, move |value| {
             let (field, value) = (Some(field.to_owned()), Some(value));
             let action = Action::Byzantine { node, how: How::Lie, to, field, value, until: None };
             actions.act(Intervention::at(when, action));
@@ -159,7 +159,7 @@ fn Lies(props: &LiesProps) -> Html {
 pub fn rewrite_rows(session: &dyn Session, id: MsgId, act: impl Fn(Action) + Clone + 'static) -> Vec<Html> {
     let field = |(name, value): (&'static str, i64)| {
         let act = act.clone();
-        number(format!("alter {name}"), value, move |value| {
+        number_field(format!("alter {name}"), value, move |value| {
             act(Action::Rewrite { message: id, field: name.to_owned(), value });
         })
     };

@@ -25,7 +25,7 @@ use crate::state::actions::Actions;
 const TRAVEL_MS: u32 = 320;
 
 /// An attribute that is set on the sandbox's root while dots travel. It hides the marks of the messages' arrival.
-const TRAVELLING: &str = "data-travelling";
+const TRAVELLING_ATTRIBUTE: &str = "data-travelling";
 
 /// Dropping it ends the motion.
 struct Motion {
@@ -45,7 +45,7 @@ impl Drop for Motion {
         for shape in &self.hidden {
             let _ = shape.remove_attribute("visibility");
         }
-        let _ = self.root.remove_attribute(TRAVELLING);
+        let _ = self.root.remove_attribute(TRAVELLING_ATTRIBUTE);
         hold_state(false);
     }
 }
@@ -86,7 +86,7 @@ fn track_steps(actions: &Actions, slot: Slot) -> Subscription {
         let messages =
             if doc.is_stepped && !matches(STILL) { doc.travellers(before.now) } else { Vec::new() };
         if let Some(root) = root.cast::<Element>().filter(|_| !messages.is_empty()) {
-            let _ = root.set_attribute(TRAVELLING, "");
+            let _ = root.set_attribute(TRAVELLING_ATTRIBUTE, "");
             hold_state(true);
             let replies = doc.replies_to(&messages);
             slot.replace(Some(Motion {

@@ -129,7 +129,7 @@ fn Over(props: &OverProps) -> Html {
         let (node, theirs, drag) = (node.clone(), theirs.store(), drag.clone());
         Callback::from(move |event: MouseEvent| {
             let Some(both) = both.as_ref().filter(|_| !drag.has_moved()) else { return };
-            let (side, click) = runs.read(|two| meaning(two, &both.0, &node, &event));
+            let (side, click) = runs.read(|two| interpret_click(two, &both.0, &node, &event));
             match (side, click) {
                 (Side::Second, Click::Pick(pick)) => {
                     actions.pick.set(None);
@@ -168,7 +168,7 @@ fn Over(props: &OverProps) -> Html {
                 let words = mark.map(|mark| both.0.describe(two, side, mark, until)).unwrap_or_default();
                 (words, mark.and_then(|mark| both.0.mark_at(two, side, mark)))
             });
-            let onstep = steps(&actions, (&runs, both), (side, pick), doc, theirs.store());
+            let onstep = key_navigation_callback(&actions, (&runs, both), (side, pick), doc, theirs.store());
             html! { <Spoken {node} id="mark-over" {flow} gutter={both.0.plan().gutter()} words={words} {at} {onstep} /> }
         }
         None => html! { <span /> },
@@ -189,7 +189,7 @@ fn Over(props: &OverProps) -> Html {
 }
 
 /// Returns the handler for keyboard navigation between the marks of both branches.
-fn steps(
+fn key_navigation_callback(
     actions: &Actions,
     (runs, both): (&Runs, &Both),
     (side, pick): (Side, Option<Pick>),
@@ -323,7 +323,7 @@ fn legend(two: Two<'_>, overlay: &Overlay, until: Key) -> Html {
 }
 
 /// Interprets a click, and returns the branch that it refers to.
-fn meaning(two: Two<'_>, overlay: &Overlay, node: &NodeRef, event: &MouseEvent) -> (Side, Click) {
+fn interpret_click(two: Two<'_>, overlay: &Overlay, node: &NodeRef, event: &MouseEvent) -> (Side, Click) {
     let element = event.target_dyn_into::<Element>();
     let is_other = element
         .is_some_and(|element| element.closest("[data-side=second]").is_ok_and(|other| other.is_some()));
@@ -347,7 +347,7 @@ fn meaning(two: Two<'_>, overlay: &Overlay, node: &NodeRef, event: &MouseEvent) 
         None => match near() {
             Some((side, Target::Event(id))) => (side, Click::Pick(Some(Pick::Event(id)))),
             Some((side, Target::Message(id))) => (side, Click::Pick(Some(Pick::Message(id)))),
-            _ => match place.and_then(|place| beyond(overlay, place)) {
+            _ => match place.and_then(|place| time_outside_lanes(overlay, place)) {
                 Some(now) => (Side::First, Click::Go(now)),
                 None => (Side::First, Click::Pick(None)),
             },
@@ -372,7 +372,7 @@ fn time(overlay: &Overlay, place: (f64, f64)) -> Option<Ns> {
 }
 
 /// Returns the time at a point outside all lanes, where a click moves the playhead.
-fn beyond(overlay: &Overlay, (x, y): (f64, f64)) -> Option<Key> {
+fn time_outside_lanes(overlay: &Overlay, (x, y): (f64, f64)) -> Option<Key> {
     let plan = overlay.plan();
     let across = if plan.view().flow == Flow::LeftToRight { y } else { x };
     let is_beyond = plan.lane_at(across).is_none();

@@ -50,9 +50,9 @@ use crate::state::view_state::{ViewAction, ViewKind, ViewState};
 /// The diagram's keyboard instructions, for screen readers.
 pub const HOW: &str = "Arrow keys move from mark to mark, along and across lanes. “>” and “<” follow messages, Enter opens the menu, and “?” lists all keys.";
 /// The lane spacing when space is tight, in text heights.
-const TIGHT: f64 = 2.8;
+const TIGHT_LANE_GAP: f64 = 2.8;
 /// The lane spacing when comparing two logs, in text heights.
-const TIGHTEST: f64 = 2.0;
+const COMPARED_LOGS_LANE_GAP: f64 = 2.0;
 /// The duration of the glow on an edit's light cone.
 const GLOW_MS: u32 = 3_000;
 
@@ -119,7 +119,8 @@ pub fn Pane(props: &PaneProps) -> Html {
     // Pack horizontal lanes more tightly, so that more fit without scrolling.
     let (is_log, compares) = (is_recorded(&doc.scenario), props.fixed || doc.branches.shown().is_some());
     let tight = flow == Flow::LeftToRight || compares || props.view_state.bare;
-    let gap = if is_log && compares && flow == Flow::LeftToRight { TIGHTEST } else { TIGHT };
+    let gap =
+        if is_log && compares && flow == Flow::LeftToRight { COMPARED_LOGS_LANE_GAP } else { TIGHT_LANE_GAP };
     let view = if tight { View { lane_gap_px: view.text_px * gap, ..view } } else { view };
     let stretch = use_stretch(doc, &view, size, *natural);
     let view = View { stretch, ..view };
@@ -197,7 +198,7 @@ pub fn Pane(props: &PaneProps) -> Html {
             {
                 // Release the borrow of the session before acting: a borrowed session cannot be computed further.
                 let click = meaning(&*run.session(), &plan.0, &node, &event);
-                match unfolds(&plan.0, &click) {
+                match unfold_action(&plan.0, &click) {
                     Some(action) => actions.view_state.dispatch(action),
                     None if actions.ask_order_at(&plan.0, &node, &click, &event) => {}
                     None if is_on_folded_count(&event) => {
@@ -350,7 +351,7 @@ pub fn Pane(props: &PaneProps) -> Html {
                 onpointerdown={drag.onpointerdown.clone()} onpointermove={drag.onpointermove.clone()} onpointerup={drag.onpointerup.clone()} onpointercancel={drag.oncancel.clone()}>
                 <div class="unseen">{ marks }</div>
                 { stage }
-                { extent(plan.as_ref().filter(|_| overview)) }
+                { overview_spacer(plan.as_ref().filter(|_| overview)) }
             </div>
             <button type="button" class="to-playhead" onclick={to_playhead}>{ "Back to the playhead" }</button>
             <div class="story-corner">{ has_switch.then(|| story::switch(&actions, picture, has_state)) }</div>
@@ -387,7 +388,7 @@ fn use_toolbar(props: &PaneProps, overview: bool) -> Html {
 }
 
 /// Renders a spacer as long as the overview, so that the pane can scroll before the overview's chunk has loaded.
-fn extent(plan: Option<&Plan>) -> Html {
+fn overview_spacer(plan: Option<&Plan>) -> Html {
     let style = plan.map(|Plan(layout)| {
         let side = if layout.view().flow == Flow::LeftToRight { "width" } else { "height" };
         format!("{side}: {}px", layout.gutter().ceil() + layout.length().ceil() + layout.tail())
@@ -396,7 +397,7 @@ fn extent(plan: Option<&Plan>) -> Html {
 }
 
 /// Returns the action that unfolds the clicked event group or lane group, if the click hit one.
-fn unfolds(layout: &Layout, click: &Click) -> Option<ViewAction> {
+fn unfold_action(layout: &Layout, click: &Click) -> Option<ViewAction> {
     match click {
         Click::Pick(Some(Pick::Event(id))) => layout.is_bunch(*id).then_some(ViewAction::Unfold(*id)),
         Click::Menu(node, _) => {

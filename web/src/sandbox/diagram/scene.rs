@@ -18,7 +18,7 @@ use crate::state::shown::Plan;
 use crate::state::view_state::ViewState;
 
 /// Below this zoom, the whole run is shown instead of the scene.
-const FARTHEST: f64 = 0.3;
+const MIN_SCENE_ZOOM: f64 = 0.3;
 /// The duration of the transition between two scenes.
 const MOTION_MS: f64 = 320.0;
 /// The maximum stretch or shrink factor at the start of a transition.
@@ -65,7 +65,7 @@ pub fn use_scene(doc: &OpenDocument, view_state: &ViewState) -> Staged {
     let last = view_state.opens.stop.map_or(*first, |stop| stop.at);
     let focus = focus.filter(|focus| {
         let span = focus.from.unwrap_or(Ns::ZERO).min(*first)..=focus.to.unwrap_or(Ns::NEVER).max(last);
-        span.contains(&doc.now.at) && view_state.fitted.is_none() && view_state.zoom >= FARTHEST
+        span.contains(&doc.now.at) && view_state.fitted.is_none() && view_state.zoom >= MIN_SCENE_ZOOM
     });
     let onclick = Callback::from(move |_: MouseEvent| left.set((!is_left).then(|| scene.clone())));
     let button = html! {

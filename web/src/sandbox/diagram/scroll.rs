@@ -22,25 +22,25 @@ use crate::state::shown::Plan;
 use crate::state::view_state::ViewState;
 
 /// The viewport is reported in steps of this many px, so that scrolling redraws only occasionally.
-const STEP: f64 = 256.0;
+const VIEWPORT_STEP_PX: f64 = 256.0;
 /// During playback, the diagram scrolls when the playhead passes this fraction of the viewport.
-const FAR: f64 = 0.72;
+const SCROLL_TRIGGER_FRACTION: f64 = 0.72;
 /// While paused, the diagram scrolls when the playhead passes this fraction of the viewport.
 const NEAR_END: f64 = 0.92;
 
 /// The fraction of the viewport given to the past while the future is hidden.
-const PAST: f64 = 0.6;
+const PAST_FRACTION: f64 = 0.6;
 /// In a live view, the minimum fraction of the viewport that lies before the playhead.
 const MIN_PAST: f64 = 0.25;
 /// The margin in px before a link's start time.
-const LEAD: f64 = 12.0;
+const START_MARGIN_PX: f64 = 12.0;
 /// The margin in px around a text that is scrolled into sight.
-const AIR: f64 = 6.0;
+const TEXT_MARGIN_PX: f64 = 6.0;
 /// Half the width of the playhead's time label, in text heights. This margin keeps the label clear of the lane heads.
-const CLOCK: f64 = 3.2;
+const TIME_LABEL_HALF_WIDTH: f64 = 3.2;
 
 /// The space after the playhead for the buttons of *Choose the next message*, in text heights.
-const WAITING: f64 = 15.4;
+const INBOX_WIDTH: f64 = 15.4;
 
 /// The position to keep fixed in the viewport when the layout changes.
 #[derive(Clone, Copy, Debug, Default)]
@@ -114,7 +114,7 @@ pub fn use_scroll(
     let ahead = plan.as_ref().and_then(|plan| {
         // A story is short enough to be drawn whole.
         if !plan.0.columns().is_empty() {
-            return Some(about(0.0, plan.0.length()));
+            return Some(padded_viewport(0.0, plan.0.length()));
         }
         let known = before.borrow();
         let first = known.is_none();
@@ -127,10 +127,11 @@ pub fn use_scroll(
         // Report the final viewport, after following the playhead.
         let x = plan.0.x_of(playing.now.instant());
         let room = room(&element, flow, plan.0.pinned());
-        let to = followed(least_past(plan, playing), x, (to, room), reach(plan, playing, room))
-            .filter(|_| !pointed)
-            .unwrap_or(to);
-        Some(about(to.clamp(0.0, last), room))
+        let to =
+            offset_to_follow(least_past(plan, playing), x, (to, room), scroll_fractions(plan, playing, room))
+                .filter(|_| !pointed)
+                .unwrap_or(to);
+        Some(padded_viewport(to.clamp(0.0, last), room))
     });
     use_layout_effect((plan.clone(), playing), {
         let (node, anchor) = (node.clone(), anchor.clone());
@@ -238,14 +239,15 @@ pub fn use_in_sight(
         // Showing the playhead and the waiting messages has priority. Skip a span that does not fit in the viewport
         // with them.
         let x = before.offset + before.now;
-        let clock = plan.0.view().text_px * if flow == Flow::LeftToRight { CLOCK } else { 1.0 };
+        let clock =
+            plan.0.view().text_px * if flow == Flow::LeftToRight { TIME_LABEL_HALF_WIDTH } else { 1.0 };
         let after = if playing.has_inboxes { waiting_room(plan, before.room) } else { clock };
         // Leave space for the playhead's time label, but not before the start of a scene's frame: within a frame, the
         // label already avoids the lane heads.
         let start = if x < frame.0 { x - clock } else { frame.0.max(x - clock) };
         let mut wanted = (start, x + after);
         for &(from, to) in spans() {
-            let wider = (wanted.0.min(from - AIR), wanted.1.max(to + AIR));
+            let wider = (wanted.0.min(from - TEXT_MARGIN_PX), wanted.1.max(to + TEXT_MARGIN_PX));
             if wider.1 - wider.0 <= before.room {
                 wanted = wider;
             }
@@ -277,7 +279,11 @@ fn scroll_for(
     let has_moved = anchor.is_panned || (offset(element, flow) - anchor.offset).abs() > 1.0;
     anchor.is_panned =
         plan.0.view().is_live() && (anchor.pointed.is_some() || has_moved && !resumes && !walks_out);
-    extend(element, &plan.0, if playing.has_inboxes { x + waiting_room(plan, whole) } else { 0.0 });
+    extend_scroll_range(
+        element,
+        &plan.0,
+        if playing.has_inboxes { x + waiting_room(plan, whole) } else { 0.0 },
+    );
     if let Some(to) = kept_at(*anchor, plan, playing, (is_new, before.is_none()), whole) {
         scroll_to(element, flow, to);
     }
@@ -307,7 +313,7 @@ fn sees_playhead(element: &Element, anchor: &Anchor, layout: &Layout) -> bool {
 
 /// The px that waiting messages take along the time axis.
 fn waiting_px(view: &View) -> f64 {
-    if view.flow == Flow::LeftToRight { WAITING * view.text_px } else { rows_px(view.text_px) }
+    if view.flow == Flow::LeftToRight { INBOX_WIDTH * view.text_px } else { rows_px(view.text_px) }
 }
 
 /// The px to keep free after the playhead for waiting messages, in a viewport of length `room`.
@@ -321,7 +327,7 @@ pub fn before_inboxes(space: Space, view: &View) -> Space {
 }
 
 /// Lets the diagram scroll until `end` is in sight, even if the run ends before it.
-fn extend(element: &Element, layout: &Layout, end: f64) -> Option<()> {
+fn extend_scroll_range(element: &Element, layout: &Layout, end: f64) -> Option<()> {
     let body: SvgElement = element.query_selector("svg.body").ok()??.dyn_into().ok()?;
     let missing = (end - layout.length()).ceil();
     let margin = match layout.view().flow {
@@ -360,10 +366,14 @@ fn kept_at(
         || anchor.gone.is_none_or(|(gone, now)| gone != playing.gone || (is_new && now == playing.now));
     if playing.steady && anchor.pointed.is_none() && is_sent() {
         let x = plan.0.x_of(playing.now.instant());
-        let from = playing.opens.0.map_or(0.0, |from| begin(plan, from, x, room)).max(0.0);
+        let from = playing.opens.0.map_or(0.0, |from| start_offset(plan, from, x, room)).max(0.0);
         let is_seen = (0.0..=room * NEAR_END).contains(&(x - from));
-        let before = if is_seen { from.min(x - plan.0.view().text_px * CLOCK) } else { x - room * 0.5 };
-        return Some(cleared(plan, before, x, room));
+        let before = if is_seen {
+            from.min(x - plan.0.view().text_px * TIME_LABEL_HALF_WIDTH)
+        } else {
+            x - room * 0.5
+        };
+        return Some(avoid_clipped_label(plan, before, x, room));
     }
     if let (Some(from), number) = playing.opens
         && anchor.pointed.is_none()
@@ -371,9 +381,9 @@ fn kept_at(
             || (is_new && anchor.opened == Some((number, playing.now))))
     {
         let x = plan.0.x_of(playing.now.instant());
-        let from = begin(plan, from, x, room);
-        let clock = plan.0.view().text_px * CLOCK;
-        return Some(cleared(
+        let from = start_offset(plan, from, x, room);
+        let clock = plan.0.view().text_px * TIME_LABEL_HALF_WIDTH;
+        return Some(avoid_clipped_label(
             plan,
             if (from..from + clock).contains(&x) { x - clock } else { from },
             x,
@@ -384,7 +394,7 @@ fn kept_at(
         Some((time, away)) => Some(plan.0.x_of((time, 0)) - away),
         None if is_new && playing.fits => Some(0.0),
         None if is_new && !first => {
-            let least = if playing.steady { plan.0.view().text_px * CLOCK } else { 0.0 };
+            let least = if playing.steady { plan.0.view().text_px * TIME_LABEL_HALF_WIDTH } else { 0.0 };
             Some(plan.0.x_of(playing.now.instant()) - anchor.now.max(least))
         }
         None => None,
@@ -393,13 +403,13 @@ fn kept_at(
 
 /// Returns the scroll offset for a viewport that starts at `from`. If the future is hidden, may start earlier to show
 /// more of the past.
-fn begin(plan: &Plan, from: Ns, now: f64, room: f64) -> f64 {
-    let from = plan.0.x_of((from, 0)) - LEAD;
-    if plan.0.view().hide_future { from.min(now - room * PAST) } else { from }
+fn start_offset(plan: &Plan, from: Ns, now: f64, room: f64) -> f64 {
+    let from = plan.0.x_of((from, 0)) - START_MARGIN_PX;
+    if plan.0.view().hide_future { from.min(now - room * PAST_FRACTION) } else { from }
 }
 
 /// Moves the viewport's start back to avoid clipping a label, unless that pushes the playhead out of view.
-fn cleared(plan: &Plan, from: f64, now: f64, room: f64) -> f64 {
+fn avoid_clipped_label(plan: &Plan, from: f64, now: f64, room: f64) -> f64 {
     let sooner = plan.0.clear_edge(from);
     if now - sooner > room * NEAR_END { from } else { sooner }
 }
@@ -431,17 +441,22 @@ pub fn span_in_sight(element: &Element, layout: &Layout) -> (Ns, Ns) {
 }
 
 fn in_sight(element: &Element, flow: Flow, plan: Option<&Plan>) -> (f64, f64) {
-    about(offset(element, flow), room(element, flow, plan.map_or(0.0, |plan| plan.0.pinned())))
+    padded_viewport(offset(element, flow), room(element, flow, plan.map_or(0.0, |plan| plan.0.pinned())))
 }
 
-fn about(from: f64, room: f64) -> (f64, f64) {
+fn padded_viewport(from: f64, room: f64) -> (f64, f64) {
     let to = from + room;
-    (((from / STEP).floor() - 1.0) * STEP, ((to / STEP).ceil() + 1.0) * STEP)
+    (
+        ((from / VIEWPORT_STEP_PX).floor() - 1.0) * VIEWPORT_STEP_PX,
+        ((to / VIEWPORT_STEP_PX).ceil() + 1.0) * VIEWPORT_STEP_PX,
+    )
 }
 
 fn follow(element: &Element, flow: Flow, plan: &Plan, x: f64, playing: Playing) {
     let sight = (offset(element, flow), room(element, flow, plan.0.pinned()));
-    if let Some(to) = followed(least_past(plan, playing), x, sight, reach(plan, playing, sight.1)) {
+    if let Some(to) =
+        offset_to_follow(least_past(plan, playing), x, sight, scroll_fractions(plan, playing, sight.1))
+    {
         scroll_to(element, flow, to);
     }
 }
@@ -457,7 +472,7 @@ fn least_past(plan: &Plan, playing: Playing) -> f64 {
 
 /// Returns two playhead positions as fractions of the viewport: the one that triggers scrolling, and the one after
 /// scrolling.
-fn reach(plan: &Plan, playing: Playing, room: f64) -> (f64, f64) {
+fn scroll_fractions(plan: &Plan, playing: Playing, room: f64) -> (f64, f64) {
     match (playing.playing, plan.0.view().hide_future) {
         // Keep a scene's framing for as long as the playhead is visible.
         _ if plan.0.window().is_some() && !playing.has_inboxes => (1.0, NEAR_END),
@@ -465,16 +480,21 @@ fn reach(plan: &Plan, playing: Playing, room: f64) -> (f64, f64) {
             let share = 1.0 - waiting_room(plan, room) / room.max(1.0);
             (share, share)
         }
-        (true, _) => (FAR, FAR),
+        (true, _) => (SCROLL_TRIGGER_FRACTION, SCROLL_TRIGGER_FRACTION),
         // The hidden future needs little room, so show more of the past.
-        (false, true) => (NEAR_END, FAR),
-        (false, false) if plan.0.view().is_live() => (NEAR_END, FAR),
+        (false, true) => (NEAR_END, SCROLL_TRIGGER_FRACTION),
+        (false, false) if plan.0.view().is_live() => (NEAR_END, SCROLL_TRIGGER_FRACTION),
         (false, false) => (NEAR_END, 0.5),
     }
 }
 
 /// Returns the scroll offset that brings `x` back into range, or `None` if it is in range.
-fn followed(least: f64, x: f64, (offset, room): (f64, f64), (farthest, then): (f64, f64)) -> Option<f64> {
+fn offset_to_follow(
+    least: f64,
+    x: f64,
+    (offset, room): (f64, f64),
+    (farthest, then): (f64, f64),
+) -> Option<f64> {
     let at = x - offset;
     // After a step back in a live view, scroll back early enough that the last message before the playhead stays in
     // sight.

@@ -29,7 +29,7 @@ pub struct SpanMenuProps {
 pub fn SpanMenu(props: &SpanMenuProps) -> Html {
     let actions = use_actions();
     let (from, to) = (use_state_eq(|| props.from.to_string()), use_state_eq(|| props.to.to_string()));
-    let span = read(&from, &to);
+    let span = parse_span(&from, &to);
     let field = |name: &'static str, text: &UseStateHandle<String>| {
         let set = text.setter();
         let oninput = Callback::from(move |event: InputEvent| set.set(dom::written(&event)));
@@ -45,7 +45,7 @@ pub fn SpanMenu(props: &SpanMenuProps) -> Html {
                 actions.act(Intervention::Span(node, fault, from, to));
             }
         });
-        html! { <key={word}>{ Button::new(sign, word, onclick).worded().disabled(read(&from, &to).is_err()).html() }</> }
+        html! { <key={word}>{ Button::new(sign, word, onclick).worded().disabled(parse_span(&from, &to).is_err()).html() }</> }
     };
     let name = words::name(&props.scenario, props.node);
     html! {
@@ -63,7 +63,7 @@ pub fn SpanMenu(props: &SpanMenuProps) -> Html {
     }
 }
 
-fn read(from: &str, to: &str) -> Result<(Ns, Ns), String> {
+fn parse_span(from: &str, to: &str) -> Result<(Ns, Ns), String> {
     let (from, to) = (words::time(from)?, words::time(to)?);
     if from < to { Ok((from, to)) } else { Err("It must end after it began.".to_owned()) }
 }

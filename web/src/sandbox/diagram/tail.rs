@@ -12,7 +12,7 @@ use crate::state::run::Run;
 use crate::state::shown::Plan;
 
 /// The visible lanes are tracked in steps of this many px, so that scrolling redraws only occasionally.
-const STEP: i32 = 256;
+const VIEWPORT_STEP_PX: i32 = 256;
 
 #[derive(Properties, PartialEq)]
 pub struct TailProps {
@@ -37,7 +37,10 @@ pub fn Tail(props: &TailProps) -> Html {
                 let element = scroll.clone();
                 let measure = move || {
                     let top = element.scroll_top();
-                    sight.set((top / STEP - 1, (top + element.client_height()) / STEP + 2));
+                    sight.set((
+                        top / VIEWPORT_STEP_PX - 1,
+                        (top + element.client_height()) / VIEWPORT_STEP_PX + 2,
+                    ));
                 };
                 measure();
                 EventListener::new(&scroll, "scroll", move |_| measure())
@@ -46,7 +49,7 @@ pub fn Tail(props: &TailProps) -> Html {
         }
     });
     let layout = &props.plan.0;
-    let across = (f64::from(sight.0 * STEP), f64::from(sight.1 * STEP));
+    let across = (f64::from(sight.0 * VIEWPORT_STEP_PX), f64::from(sight.1 * VIEWPORT_STEP_PX));
     let layer = props.drawn.clone().or_else(|| layout.state(&*props.run.session(), props.now, across));
     let Some(layer) = layer else { return Html::default() };
     let (x, y, width, height) = match layout.view().flow {

@@ -46,7 +46,7 @@ pub fn toolbar(actions: &Actions, shown: Toolbar) -> Html {
     html! {
         <div class="toolbar" role="toolbar" aria-label="Diagram">
             { shown.sights }
-            <PickList label="Time" choices={same(["true", "warped", "logical"])} value={scale} onpick={onscale} name="scale" />
+            <PickList label="Time" choices={choices_from_words(["true", "warped", "logical"])} value={scale} onpick={onscale} name="scale" />
             { labels(actions, shown.labels) }
             { more(actions, shown.options_open) }
             { shown.search }
@@ -71,7 +71,7 @@ fn far_words(shown: &Toolbar) -> &'static str {
     }
 }
 
-fn same(words: [&'static str; 3]) -> Vec<(AttrValue, AttrValue)> {
+fn choices_from_words(words: [&'static str; 3]) -> Vec<(AttrValue, AttrValue)> {
     words.map(|word| (AttrValue::from(word), AttrValue::from(word))).to_vec()
 }
 
@@ -91,7 +91,7 @@ pub fn labels(actions: &Actions, shown: Labels) -> Html {
             }));
         })
     };
-    html! { <PickList label="Labels" choices={same(["none", "kinds", "full"])} {value} {onpick} name="labels" /> }
+    html! { <PickList label="Labels" choices={choices_from_words(["none", "kinds", "full"])} {value} {onpick} name="labels" /> }
 }
 
 pub fn more(actions: &Actions, open: bool) -> Html {

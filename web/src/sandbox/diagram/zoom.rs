@@ -21,11 +21,11 @@ use crate::state::shown::Plan;
 use crate::state::view_state::{ViewAction, ViewState};
 
 /// A pinch is ignored until the distance between the fingers changes by this fraction.
-const FINEST: f64 = 0.02;
+const MIN_PINCH_FRACTION: f64 = 0.02;
 /// The delay from the last zoom input to the redraw.
 const REST_MS: u32 = 90;
 /// A picture stretched or shrunk by more than this is redrawn at once.
-const MOST: f64 = 3.0;
+const MAX_STRETCH_FACTOR: f64 = 3.0;
 
 struct Zoom {
     element: Element,
@@ -104,7 +104,7 @@ impl Zoom {
         let stretched = self.stretched.get() * factor;
         self.stretched.set(stretched);
         self.anchor.borrow_mut().held = true;
-        if !(MOST.recip()..MOST).contains(&stretched) {
+        if !(MAX_STRETCH_FACTOR.recip()..MAX_STRETCH_FACTOR).contains(&stretched) {
             return self.draw_anew();
         }
         // Scale around the position of `time`.
@@ -186,7 +186,7 @@ impl Zoom {
         let away = self.away(&plan, ((one.0 + other.0) / 2.0, (one.1 + other.1) / 2.0));
         match self.pinch.get() {
             Some((before, time)) if event.type_() == "touchmove" => {
-                if (apart / before - 1.0).abs() >= FINEST {
+                if (apart / before - 1.0).abs() >= MIN_PINCH_FRACTION {
                     self.pinch.set(Some((apart, time)));
                     self.by(&plan, apart / before, (time, away));
                 }

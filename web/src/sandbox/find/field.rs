@@ -16,7 +16,7 @@ use crate::state::pick::Pick;
 use crate::state::search::{Search, SearchAction};
 use crate::state::view_state::ViewAction;
 
-const HOW: &str = "Words, “some text”, host:, kind:, after:12s, before:, longer:200ms, is:error, pattern:a>b,b>a, -word. Enter goes to the next match, Shift+Enter to the previous one. Key: /";
+const SYNTAX_HELP: &str = "Words, “some text”, host:, kind:, after:12s, before:, longer:200ms, is:error, pattern:a>b,b>a, -word. Enter goes to the next match, Shift+Enter to the previous one. Key: /";
 
 pub fn field(actions: &Actions, doc: &Handle<OpenDocument>, search: &Search, pick: Option<Pick>) -> Html {
     let act = {
@@ -46,7 +46,7 @@ pub fn field(actions: &Actions, doc: &Handle<OpenDocument>, search: &Search, pic
     let results = Find::results(doc.clone(), search.clone(), pick);
     html! {
         <span key="search" class="search" role="search">
-            <input type="text" class="search-field" placeholder="Search" aria-label="Search the events" title={HOW} spellcheck="false" autocomplete="off" value={search.text.clone()} {oninput} {onkeydown} />
+            <input type="text" class="search-field" placeholder="Search" aria-label="Search the events" title={SYNTAX_HELP} spellcheck="false" autocomplete="off" value={search.text.clone()} {oninput} {onkeydown} />
             if !search.text.trim().is_empty() { <Lazy part={FIND.with(results)} /> }
             <span hidden={!is_log} data-pops="" class={classes!(is_log.then_some("draw-pattern"))}>{ Button::new(Sign::Pen, "Draw a pattern to search for", actions.popping(Some(Pop::Pattern))).class("quiet").html() }</span>
             <span hidden={!offers_slowest}>{ Button::new(Sign::Hourglass, "Find the slowest request, and what it waited for", slowest).text("Slowest").class(class).html() }</span>

@@ -14,8 +14,8 @@ use crate::state::view_state::ViewAction;
 const SHAPES: [(&str, &str); 3] =
     [("Request and response", "a>b,b>a"), ("Broadcast", "a>b,a>c"), ("Gather", "b>a,c>a")];
 /// The height of a lane in px, as in `find.css`.
-const ROW: usize = 44;
-const HOW: &str = "Click a lane to add an event. Drag from lane to lane to add a message, or press the sender's letter and then the receiver's. Lanes stand for any distinct hosts.";
+const LANE_HEIGHT_PX: usize = 44;
+const DRAWING_HELP: &str = "Click a lane to add an event. Drag from lane to lane to add a message, or press the sender's letter and then the receiver's. Lanes stand for any distinct hosts.";
 
 #[derive(Clone, Properties, PartialEq)]
 pub struct PadProps {
@@ -64,7 +64,7 @@ pub fn Pad(props: &PadProps) -> Html {
     };
     html! {
         <Sheet title="Draw a pattern" name="pattern">
-            <p class="small">{ HOW }</p>
+            <p class="small">{ DRAWING_HELP }</p>
             <div class="row">{ for SHAPES.iter().map(shape) }</div>
             <Lanes motif={motif.clone()} {lanes} {onadd} />
             <div class="row">
@@ -116,7 +116,11 @@ fn Lanes(props: &LanesProps) -> Html {
         let (node, drag, onadd) = (node.clone(), drag.clone(), props.onadd.clone());
         Callback::from(move |event: PointerEvent| {
             let top = node.cast::<Element>().map_or(0.0, |pad| pad.get_bounding_client_rect().top());
-            act(&drag, ((f64::from(event.client_y()) - top) as usize / ROW).min(lanes - 1), &onadd);
+            act(
+                &drag,
+                ((f64::from(event.client_y()) - top) as usize / LANE_HEIGHT_PX).min(lanes - 1),
+                &onadd,
+            );
         })
     };
     let onpointerdown = pointer(|drag, lane, _| drag.set(Some(Item { from: lane, to: lane })));
@@ -172,7 +176,8 @@ fn lane(
 
 fn mark(item: Item, place: usize, count: usize) -> Html {
     let left = format!("{}%", (place * 100 + 50) / count.max(5));
-    let (from, to) = (item.from * ROW + ROW / 2, item.to * ROW + ROW / 2);
+    let (from, to) =
+        (item.from * LANE_HEIGHT_PX + LANE_HEIGHT_PX / 2, item.to * LANE_HEIGHT_PX + LANE_HEIGHT_PX / 2);
     let back = if to > from { -10 } else { 10 };
     let arrow =
         if item.is_local() { String::new() } else { format!("M0 {from}V{to}m-5 {back}L0 {to}l5 {back}") };

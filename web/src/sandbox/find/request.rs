@@ -47,7 +47,7 @@ pub fn Request(props: &RequestProps) -> Html {
                 <span class="share-what"><b translate="no">{ whose }</b>{ " " }{ &share.what }if failed { <em class="violated">{ " failed" }</em> }</span>
                 <span class="share-took">{ brief(share.took) }</span>
                 <span class="share-part">{ percent(share.took, path) }</span>
-                <span class="share-times" aria-hidden="true">{ for share.times.iter().map(|&time| stretch(path, time)) }</span>
+                <span class="share-times" aria-hidden="true">{ for share.times.iter().map(|&time| span_bar(path, time)) }</span>
             </button></li>
         }
     };
@@ -90,7 +90,7 @@ fn percent(took: Ns, path: &CriticalPath) -> String {
 }
 
 /// Renders a bar that locates a time span within the request.
-fn stretch(path: &CriticalPath, (from, to): (Ns, Ns)) -> Html {
+fn span_bar(path: &CriticalPath, (from, to): (Ns, Ns)) -> Html {
     let part = |time: Ns| 100.0 * time.0 as f64 / path.lasted().0.max(1) as f64;
     let style = format!("left: {}%; width: {}%", part(from.since(path.from)), part(to.since(from)));
     html! { <i key={from.0.to_string()} ~style={style} /> }

@@ -172,7 +172,7 @@ pub fn command(pressed: Pressed<'_>) -> Option<Command> {
 }
 
 /// Whether the element takes typed input, and so needs every key except Escape.
-fn writes(element: &Element) -> bool {
+fn is_typing_target(element: &Element) -> bool {
     let tag = element.tag_name();
     match tag.as_str() {
         "INPUT" => !matches!(
@@ -189,7 +189,7 @@ fn writes(element: &Element) -> bool {
 pub const MOVES: &str = "data-moves";
 
 /// Whether the element handles this key itself, as a button does Space.
-fn answers(element: &Element, key: &str) -> bool {
+fn is_handled_by_element(element: &Element, key: &str) -> bool {
     let pressable = matches!(element.tag_name().as_str(), "BUTTON" | "A" | "SUMMARY" | "INPUT")
         || element.get_attribute("role").is_some_and(|role| role == "button" || role == "tab");
     let range = element.get_attribute("type").as_deref() == Some("range");
@@ -208,7 +208,9 @@ fn answers(element: &Element, key: &str) -> bool {
 
 /// Whether the focused element consumes this key.
 pub fn is_held(key: &str) -> bool {
-    let held = |element: Element| (writes(&element) && key != "Escape") || answers(&element, key);
+    let held = |element: Element| {
+        (is_typing_target(&element) && key != "Escape") || is_handled_by_element(&element, key)
+    };
     document().active_element().is_some_and(held)
 }
 

@@ -62,7 +62,7 @@ pub fn use_playback(doc: &Handle<OpenDocument>, speed: f64, shown: Shown) -> Rc<
                         return dispatcher.dispatch(DocumentAction::Tick(passed));
                     }
                     let read_ms = READ_MS.min(ALL_MS / beats.len() as f64);
-                    let most = readable(&beats, now, passed_ms / read_ms * speed / USUAL_SPEED);
+                    let most = share_of_beat_gap(&beats, now, passed_ms / read_ms * speed / USUAL_SPEED);
                     dispatcher.dispatch(DocumentAction::Tick(shown.pace(now, passed).min(most)));
                 };
                 next(slot.clone(), None, Rc::new(pass));
@@ -103,7 +103,7 @@ fn story_player(store: Store<OpenDocument>, beats: Rc<Vec<Key>>, speed: f64) -> 
 }
 
 /// Returns `share` of the time between the previous and the next beat, or `Ns::NEVER` if none follows.
-fn readable(beats: &[Key], now: Key, share: f64) -> Ns {
+fn share_of_beat_gap(beats: &[Key], now: Key, share: f64) -> Ns {
     let next = beats.partition_point(|&beat| beat <= now);
     let Some(to) = beats.get(next) else { return Ns::NEVER };
     let from = next.checked_sub(1).map_or(Ns::ZERO, |before| beats[before].at);
@@ -130,10 +130,10 @@ mod tests {
         let beats = [Ns::ms(100), Ns::ms(101), Ns::ms(101), Ns::s(5)].map(Key::end_of);
         let (mut now, mut frames) = (Key::end_of(Ns::ms(100)), 0);
         while now < beats[1] {
-            now = Key::end_of(now.at + readable(&beats, now, 0.01));
+            now = Key::end_of(now.at + share_of_beat_gap(&beats, now, 0.01));
             frames += 1;
         }
         assert!((99..=101).contains(&frames), "{frames}");
-        assert_eq!(readable(&beats, Key::end_of(Ns::s(5)), 0.01), Ns::NEVER);
+        assert_eq!(share_of_beat_gap(&beats, Key::end_of(Ns::s(5)), 0.01), Ns::NEVER);
     }
 }

@@ -14,9 +14,9 @@ use crate::base::memory::Watch;
 use crate::sandbox::import::pieces::Pieces;
 
 /// The time between yields to the browser, in ms.
-const SLICE: f64 = 16.0;
+const YIELD_INTERVAL_MS: f64 = 16.0;
 /// The number of bytes parsed between chances to yield.
-const PORTION: usize = 1 << 16;
+const PARSE_BATCH_BYTES: usize = 1 << 16;
 const PROGRESS_INTERVAL_MS: f64 = 150.0;
 
 /// A background task that is aborted on drop.
@@ -39,9 +39,9 @@ impl Drop for Job {
     }
 }
 
-/// Yields to the browser if `SLICE` ms have passed since `since`, and then resets `since`.
+/// Yields to the browser if `YIELD_INTERVAL_MS` ms have passed since `since`, and then resets `since`.
 pub async fn breathe(since: &Cell<f64>) {
-    if dom::ms() - since.get() > SLICE {
+    if dom::ms() - since.get() > YIELD_INTERVAL_MS {
         TimeoutFuture::new(0).await;
         since.set(dom::ms());
     }
@@ -115,7 +115,7 @@ async fn read(
     while let Some(piece) = pieces.next().await.map_err(|text| BadTrace { line: None, other: None, text })? {
         let mut rest = &piece[..];
         while !rest.is_empty() {
-            let end = (1..=rest.len().min(PORTION)).rev().find(|&end| rest.is_char_boundary(end));
+            let end = (1..=rest.len().min(PARSE_BATCH_BYTES)).rev().find(|&end| rest.is_char_boundary(end));
             let (portion, later) = rest.split_at(end.unwrap_or(rest.len()));
             reading.push(portion)?;
             if memory.is_full() {

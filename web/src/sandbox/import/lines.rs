@@ -4,7 +4,7 @@ use lightcone_formats::import::preview::{Line, LineKind};
 use yew::prelude::*;
 
 /// The maximum number of bytes shown of a line.
-const MOST: usize = 1_000;
+const MAX_LINE_BYTES: usize = 1_000;
 
 /// The CSS classes that colour and underline a capture group.
 fn class(group: &str) -> &'static str {
@@ -50,7 +50,10 @@ pub fn lines(lines: &[Line], sought: Option<u32>) -> Html {
 
 fn parts(line: &Line) -> Vec<Html> {
     let (mut parts, mut from) = (Vec::new(), 0);
-    let end = (0..=line.text.len().min(MOST)).rev().find(|&end| line.text.is_char_boundary(end)).unwrap_or(0);
+    let end = (0..=line.text.len().min(MAX_LINE_BYTES))
+        .rev()
+        .find(|&end| line.text.is_char_boundary(end))
+        .unwrap_or(0);
     for (name, range) in &line.groups {
         let (begin, until) = (range.start.min(end), range.end.min(end));
         parts.push(Html::from(line.text[from.min(begin)..begin].to_owned()));

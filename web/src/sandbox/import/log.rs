@@ -21,11 +21,11 @@ use crate::state::actions::{ImportTarget, use_actions};
 /// The number of lines in the preview.
 pub const SHOWN: usize = 200;
 /// The number of context lines before a line that the user jumps to.
-const BEFORE: u32 = 6;
+const CONTEXT_LINES_BEFORE: u32 = 6;
 /// The maximum number of skipped lines that are listed by number.
-const NAMED: usize = 12;
+const MAX_LISTED_SKIPPED_LINES: usize = 12;
 /// The debounce delay in ms before the whole log is parsed with a changed expression.
-const REST: u32 = 300;
+const PARSE_DEBOUNCE_MS: u32 = 300;
 
 #[derive(Clone, Properties, PartialEq)]
 pub struct LogProps {
@@ -55,7 +55,7 @@ pub fn Log(props: &LogProps) -> Html {
         }
     });
     let parting = Some((*delimiter).clone()).filter(|delimiter| !delimiter.is_empty());
-    let status = use_reading(&props.files, &How::Log((*event).clone(), parting.clone()), REST);
+    let status = use_reading(&props.files, &How::Log((*event).clone(), parting.clone()), PARSE_DEBOUNCE_MS);
     let read = use_memo((shown.0.clone(), (*event).clone(), parting), |(shown, event, parting)| {
         preview::preview(&shown.text, shown.first, event, parting.as_deref())
     });
@@ -64,7 +64,9 @@ pub fn Log(props: &LogProps) -> Html {
         Callback::from(move |line: u32| {
             let (files, set) = (files.clone(), set.clone());
             spawn_local(async move {
-                if let Ok(found) = excerpt(&files, line.saturating_sub(BEFORE).max(1), SHOWN).await {
+                if let Ok(found) =
+                    excerpt(&files, line.saturating_sub(CONTEXT_LINES_BEFORE).max(1), SHOWN).await
+                {
                     set.set((found, Some(line)));
                 }
             });
@@ -99,11 +101,11 @@ pub fn Log(props: &LogProps) -> Html {
             <div class="log-form">
                 <label class="log-field"><span>{ "Expression that finds events" }</span>
                     <input type="text" spellcheck="false" autocomplete="off" aria-invalid={is_wrong} value={(*event).clone()} oninput={written(event.setter())} /></label>
-                { forms(&event) }
+                { expression_picker(&event) }
                 <label class="log-field log-parting"><span>{ "What parts executions, if there are several" }</span>
                     <input type="text" spellcheck="false" autocomplete="off" value={(*delimiter).clone()} oninput={written(delimiter.setter())} /></label>
-                { choice(&executions, &chosen) }
-                if props.goes == ImportTarget::Here { { compared(&executions, *chosen, &second) } }
+                { execution_picker(&executions, &chosen) }
+                if props.goes == ImportTarget::Here { { comparison_picker(&executions, *chosen, &second) } }
             </div>
             <div class="log-told" role="status">{ if is_opening { on_command() } else { outcome(&status, *chosen, &onshow) } }</div>
             { match &*read {
@@ -114,7 +116,7 @@ pub fn Log(props: &LogProps) -> Html {
     }
 }
 
-fn forms(event: &UseStateHandle<String>) -> Html {
+fn expression_picker(event: &UseStateHandle<String>) -> Html {
     let own: (AttrValue, AttrValue) = ("".into(), "my own expression".into());
     let known = preview::KNOWN.into_iter().map(|(name, event)| (event.into(), name.into()));
     let choices: Vec<(AttrValue, AttrValue)> = std::iter::once(own).chain(known).collect();
@@ -138,7 +140,7 @@ fn choices(executions: &[Recorded]) -> impl Iterator<Item = (AttrValue, AttrValu
     })
 }
 
-fn compared(executions: &[Recorded], chosen: usize, second: &UseStateHandle<Option<usize>>) -> Html {
+fn comparison_picker(executions: &[Recorded], chosen: usize, second: &UseStateHandle<Option<usize>>) -> Html {
     if executions.len() < 2 {
         return html! { <span hidden=true /> };
     }
@@ -154,7 +156,7 @@ fn compared(executions: &[Recorded], chosen: usize, second: &UseStateHandle<Opti
     html! { <PickList label="Compare with" {choices} {value} {onpick} name="second" /> }
 }
 
-fn choice(executions: &[Recorded], chosen: &UseStateHandle<usize>) -> Html {
+fn execution_picker(executions: &[Recorded], chosen: &UseStateHandle<usize>) -> Html {
     if executions.len() < 2 {
         return html! { <span hidden=true /> };
     }
@@ -188,11 +190,11 @@ fn outcome(status: &ReadStatus, chosen: usize, onshow: &Callback<u32>) -> Html {
                 1 => format!("{events}. One line holds no event:"),
                 count => format!("{events}. {count} lines hold no event:"),
             };
-            let more = unread.len().saturating_sub(NAMED);
+            let more = unread.len().saturating_sub(MAX_LISTED_SKIPPED_LINES);
             html! {
                 <p key="read" class="row">
                     <strong>{ words }</strong>
-                    { for unread.iter().take(NAMED).map(|&line| to_line(line, onshow)) }
+                    { for unread.iter().take(MAX_LISTED_SKIPPED_LINES).map(|&line| to_line(line, onshow)) }
                     <span hidden={more == 0}>{ format!("and {more} more") }</span>
                 </p>
             }

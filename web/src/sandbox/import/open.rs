@@ -17,7 +17,7 @@ use crate::state::opening::Opening;
 use crate::state::words::grouped;
 
 /// A log with more events than this opens zoomed out.
-const SHORT: usize = 24;
+const MAX_ZOOMED_IN_EVENTS: usize = 24;
 /// The initial zoom of a long log: twice as many events are visible, and the start of each label is still legible.
 const OPENING_ZOOM: f64 = 0.5;
 
@@ -89,7 +89,7 @@ async fn open(actions: &Actions, wanted: &Wanted, file: &str, goes: ImportTarget
             document.view.extend(in_sight.map(|(name, at)| (name.to_owned(), format!("{}ns", at.0).into())));
         }
         // Zoom out on a long log, unless the import has chosen a scale, as it does for a trace that opens on a request.
-        if execution.trace.events().len() > SHORT && !document.view.contains_key("scale") {
+        if execution.trace.events().len() > MAX_ZOOMED_IN_EVENTS && !document.view.contains_key("scale") {
             document.view.insert("zoom".to_owned(), OPENING_ZOOM.into());
         }
         // Fold local events, so that the messages between hosts stand out.

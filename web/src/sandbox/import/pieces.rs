@@ -8,11 +8,11 @@ use gloo::file::futures::read_as_bytes;
 use lightcone_decode::Decoder;
 
 /// The number of bytes read from a file at a time.
-const PIECE: u64 = 256 << 10;
+const PIECE_BYTES: u64 = 256 << 10;
 /// The number of compressed bytes inflated at a time. They can expand a thousandfold.
 const PACKED_PIECE: usize = 4 << 10;
 /// The gzip magic number.
-const PACKED: [u8; 2] = [0x1f, 0x8b];
+const GZIP_MAGIC: [u8; 2] = [0x1f, 0x8b];
 
 /// The text of files, one after another.
 pub struct Pieces {
@@ -72,12 +72,13 @@ impl Pieces {
                 self.place = (self.place.0 + 1, 0);
                 return Ok(Some(rest));
             }
-            let blob = Blob::from(web_sys::Blob::from(file.clone())).slice(from, (from + PIECE).min(size));
+            let blob =
+                Blob::from(web_sys::Blob::from(file.clone())).slice(from, (from + PIECE_BYTES).min(size));
             self.bytes =
                 read_as_bytes(&blob).await.map_err(|_| format!("the browser cannot read {}", file.name()))?;
-            self.place.1 += PIECE;
+            self.place.1 += PIECE_BYTES;
             self.read += self.bytes.len() as f64;
-            if from == 0 && self.bytes.starts_with(&PACKED) {
+            if from == 0 && self.bytes.starts_with(&GZIP_MAGIC) {
                 self.unpacker = Some(MultiGzDecoder::new(Vec::new()));
             }
         }

@@ -12,7 +12,7 @@ use crate::state::pick::Pick;
 use crate::state::words;
 
 /// The maximum number of causes listed.
-const LONGEST: usize = 12;
+const MAX_LISTED_CAUSES: usize = 12;
 
 /// Returns an event's cause. For a span in an imported trace, that is its parent span: the preceding event on the same
 /// host may belong to another request.
@@ -27,7 +27,7 @@ pub fn cause(session: &dyn Session, id: EventId) -> Option<EventId> {
 /// reaches a timeout that fired because a fault kept a message from arriving.
 fn causes(session: &dyn Session, mut id: EventId) -> (Vec<(EventId, String)>, bool) {
     let mut causes = Vec::new();
-    while causes.len() <= LONGEST {
+    while causes.len() <= MAX_LISTED_CAUSES {
         if let Some(fault) = why::timeout(session, id) {
             causes.push((fault.event, fault.text));
             return (causes, true);
@@ -50,21 +50,21 @@ pub fn chain(actions: &Actions, session: &dyn Session, scenario: &Scenario, id: 
             <li key={id.to_string()}><button type="button" class="effect-row" onclick={actions.picking(Some(Pick::Event(id)))}><span>{ format!("because {text}") }</span><span class="fate">{ at }</span></button></li>
         }
     };
-    let root = if causes.len() > LONGEST {
+    let root = if causes.len() > MAX_LISTED_CAUSES {
         "… and so on.".to_owned()
     } else {
-        beginning(session, scenario, first, is_fault)
+        explain_root_cause(session, scenario, first, is_fault)
     };
     html! {
         <details class="chain" key={id.to_string()}>
             <summary>{ "Why did this happen?" }</summary>
-            <ol>{ for causes.iter().take(LONGEST).map(row) }<li class="chain-root">{ root }</li></ol>
+            <ol>{ for causes.iter().take(MAX_LISTED_CAUSES).map(row) }<li class="chain-root">{ root }</li></ol>
         </details>
     }
 }
 
 /// Explains the root of a chain: a fault, or an event that no other event caused.
-fn beginning(session: &dyn Session, scenario: &Scenario, id: EventId, is_fault: bool) -> String {
+fn explain_root_cause(session: &dyn Session, scenario: &Scenario, id: EventId, is_fault: bool) -> String {
     if session.lasted(id).is_some() {
         return "That is where the request begins.".to_owned();
     }

@@ -102,7 +102,7 @@ fn values(entry: &Entry) -> Vec<Value> {
     values
 }
 
-fn with(entry: &Entry, change: impl FnOnce(&mut Action)) -> Entry {
+fn with_changed_action(entry: &Entry, change: impl FnOnce(&mut Action)) -> Entry {
     let mut entry = entry.clone();
     change(&mut entry.action);
     entry
@@ -114,7 +114,7 @@ fn node_of(text: &str) -> Result<NodeId, String> {
 
 fn put_node(entry: &Entry, text: &str) -> Result<Entry, String> {
     let chosen = node_of(text)?;
-    Ok(with(entry, |action| match action {
+    Ok(with_changed_action(entry, |action| match action {
         Action::Crash { node }
         | Action::Amnesia { node }
         | Action::Recover { node }
@@ -126,7 +126,7 @@ fn put_node(entry: &Entry, text: &str) -> Result<Entry, String> {
 
 fn put_after(entry: &Entry, text: &str) -> Result<Entry, String> {
     let count = text.trim().parse().map_err(|_| "a number of effects, such as 1".to_owned())?;
-    Ok(with(entry, |action| {
+    Ok(with_changed_action(entry, |action| {
         if let Action::CrashInside { after, .. } = action {
             *after = count;
         }
@@ -138,7 +138,7 @@ fn put_until(entry: &Entry, text: &str) -> Result<Entry, String> {
         "" | "healed" => None,
         text => Some(words::time(text)?),
     };
-    Ok(with(entry, |action| {
+    Ok(with_changed_action(entry, |action| {
         if let Action::Cut { until, .. } | Action::Partition { until, .. } | Action::Load { until, .. } =
             action
         {
@@ -158,7 +158,7 @@ fn number(text: &str) -> Result<Option<f64>, String> {
 
 fn put_load(entry: &Entry, text: &str) -> Result<Entry, String> {
     let load = number(text)?.filter(|&load| load >= 0.0).ok_or("a share of the usual load, such as 300")?;
-    Ok(with(entry, |action| {
+    Ok(with_changed_action(entry, |action| {
         if let Action::Load { percent, .. } = action {
             *percent = load as u32;
         }
@@ -167,7 +167,7 @@ fn put_load(entry: &Entry, text: &str) -> Result<Entry, String> {
 
 fn put_offset(entry: &Entry, text: &str) -> Result<Entry, String> {
     let ns = number(text)?.map(|ms| (ms * 1e6) as i64);
-    Ok(with(entry, |action| {
+    Ok(with_changed_action(entry, |action| {
         if let Action::Clock { offset, .. } = action {
             *offset = ns;
         }
@@ -176,7 +176,7 @@ fn put_offset(entry: &Entry, text: &str) -> Result<Entry, String> {
 
 fn put_drift(entry: &Entry, text: &str) -> Result<Entry, String> {
     let ppm = number(text)?.map(|percent| (percent * 1e4) as i64);
-    Ok(with(entry, |action| {
+    Ok(with_changed_action(entry, |action| {
         if let Action::Clock { drift_ppm, .. } = action {
             *drift_ppm = ppm;
         }
@@ -185,7 +185,7 @@ fn put_drift(entry: &Entry, text: &str) -> Result<Entry, String> {
 
 fn put_client(entry: &Entry, text: &str) -> Result<Entry, String> {
     let chosen = node_of(text)?;
-    Ok(with(entry, |action| {
+    Ok(with_changed_action(entry, |action| {
         if let Action::Op { client, .. } = action {
             *client = chosen;
         }
@@ -194,7 +194,7 @@ fn put_client(entry: &Entry, text: &str) -> Result<Entry, String> {
 
 fn put_op(entry: &Entry, text: &str) -> Result<Entry, String> {
     let text = text.trim().to_owned();
-    Ok(with(entry, |action| {
+    Ok(with_changed_action(entry, |action| {
         if let Action::Op { op, .. } = action {
             *op = text;
         }
@@ -203,7 +203,7 @@ fn put_op(entry: &Entry, text: &str) -> Result<Entry, String> {
 
 fn put_server(entry: &Entry, text: &str) -> Result<Entry, String> {
     let chosen = if text.trim().is_empty() { None } else { Some(node_of(text)?) };
-    Ok(with(entry, |action| {
+    Ok(with_changed_action(entry, |action| {
         if let Action::Op { node, .. } = action {
             *node = chosen;
         }
@@ -212,7 +212,7 @@ fn put_server(entry: &Entry, text: &str) -> Result<Entry, String> {
 
 fn put_note(entry: &Entry, text: &str) -> Result<Entry, String> {
     let remark = text.to_owned();
-    Ok(with(entry, |action| {
+    Ok(with_changed_action(entry, |action| {
         if let Action::Note { text, .. } = action {
             *text = remark;
         }

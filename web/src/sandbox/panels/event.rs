@@ -33,10 +33,10 @@ pub struct LookProps {
 }
 
 lazy::chunk! {
-    pub static LOOK: look(LookProps) = |props| look(&props.actions, &props.doc, props.pick);
+    pub static LOOK: look(LookProps) = |props| selection_details(&props.actions, &props.doc, props.pick);
 }
 
-fn look(actions: &Actions, doc: &OpenDocument, pick: Pick) -> Html {
+fn selection_details(actions: &Actions, doc: &OpenDocument, pick: Pick) -> Html {
     style::adopt_file("event.css");
     let gone = html! { <p class="small">{ "It does not exist in this run any more." }</p> };
     if !pick.exists(doc.run.session().trace()) {
@@ -100,10 +100,12 @@ fn Event(props: &EventProps) -> Html {
 }
 
 /// The number of characters after which a title is truncated. Log lines can have thousands.
-const GLANCE: usize = 240;
+const MAX_TITLE_CHARS: usize = 240;
 
 fn title(title: &str) -> Html {
-    let Some((end, _)) = title.char_indices().nth(GLANCE) else { return html! { <h3>{ title }</h3> } };
+    let Some((end, _)) = title.char_indices().nth(MAX_TITLE_CHARS) else {
+        return html! { <h3>{ title }</h3> };
+    };
     html! {
         <>
             <h3>{ format!("{}…", &title[..end]) }</h3>

@@ -16,7 +16,7 @@ pub const CSS: &str = "explore.css";
 pub const SLICE_MS: f64 = 16.0;
 pub const PROGRESS_INTERVAL_MS: f64 = 150.0;
 /// A result is scrolled into view only if it starts within this many px below the window.
-const NEAR: f64 = 160.0;
+const MAX_SCROLL_DISTANCE_PX: f64 = 160.0;
 
 /// Controls the search of a panel. A panel runs one at a time.
 #[derive(Debug, Default)]
@@ -90,7 +90,7 @@ pub fn facts(facts: &[(&'static str, String)]) -> Html {
 pub fn bring_into_sight(answer: &Element) {
     let height = window().inner_height().ok().and_then(|height| height.as_f64()).unwrap_or_default();
     let top = answer.get_bounding_client_rect().top();
-    if (0.0..height + NEAR).contains(&top) {
+    if (0.0..height + MAX_SCROLL_DISTANCE_PX).contains(&top) {
         reveal(answer);
     }
 }

@@ -43,7 +43,7 @@ fn Jump(props: &JumpProps) -> Html {
             )
         });
         let actions = actions.clone();
-        let onclick = Callback::from(move |_| found.iter().for_each(|&found| land(&actions, found)));
+        let onclick = Callback::from(move |_| found.iter().for_each(|&found| jump_to_event(&actions, found)));
         html! {
             <li key={word.clone()}><button type="button" class="effect-row" disabled={found.is_none()} {onclick}><span>{ word }</span><span class="fate">{ text }</span></button></li>
         }
@@ -85,7 +85,7 @@ fn Jump(props: &JumpProps) -> Html {
     }
 }
 
-fn land(actions: &Actions, (event, key): (EventId, Key)) {
+fn jump_to_event(actions: &Actions, (event, key): (EventId, Key)) {
     actions.pop.set(None);
     actions.go(key);
     actions.pick.set(Some(Pick::Event(event)));
@@ -93,7 +93,7 @@ fn land(actions: &Actions, (event, key): (EventId, Key)) {
 
 pub fn jump(actions: &Actions, doc: &OpenDocument, what: Landmark) {
     match landmark(doc, what) {
-        Ok(found) => land(actions, found),
+        Ok(found) => jump_to_event(actions, found),
         Err(why) => actions.doc.dispatch(DocumentAction::Complain(why)),
     }
 }
@@ -135,7 +135,7 @@ fn Until(props: &JumpProps) -> Html {
             event.prevent_default();
             let found = node.map(|node| until(&*doc.run.session(), doc.now, (node, &field, value.trim())));
             match found {
-                Some(Ok(found)) => land(&actions, found),
+                Some(Ok(found)) => jump_to_event(&actions, found),
                 Some(Err(why)) => actions.doc.dispatch(DocumentAction::Complain(why)),
                 None => {}
             }

@@ -20,9 +20,9 @@ use crate::state::run::Run;
 use crate::state::{gesture, words};
 
 /// The maximum number of rows.
-const SHOWN: usize = 24;
+const MAX_ROWS: usize = 24;
 /// A timer further ahead than this is shown as waiting, since in practice it only fires by hand.
-const FAR: Ns = Ns::s(3_600);
+const MAX_SHOWN_TIMER_DELAY: Ns = Ns::s(3_600);
 /// The number of rows visible without scrolling.
 const IN_SIGHT: usize = 5;
 
@@ -89,13 +89,13 @@ pub fn Next(props: &NextProps) -> Html {
     let waits = gesture::holds_all(&*session, props.now);
     // Every row is re-rendered at every step, so a long list renders only its top rows until it is first scrolled.
     let is_whole = *is_scrolled || waits || props.narrow || count <= 3 * IN_SIGHT;
-    let rows = if is_whole { SHOWN } else { IN_SIGHT + 2 };
+    let rows = if is_whole { MAX_ROWS } else { IN_SIGHT + 2 };
     let counted = if count <= if waits { 2 * IN_SIGHT } else { IN_SIGHT } {
         String::new()
-    } else if count <= SHOWN {
+    } else if count <= MAX_ROWS {
         format!("{count} in all; scroll for the rest")
     } else {
-        format!("{count} in all; the first {SHOWN} are listed")
+        format!("{count} in all; the first {MAX_ROWS} are listed")
     };
     let nothing = if session.trace().last_event(props.now).is_none() {
         "The run begins with the first step."
@@ -133,7 +133,7 @@ impl Row<'_> {
         let pending = self.pending;
         let due = match pending.due {
             Some(_) if self.quiz => String::new(),
-            Some(due) if due.0.since(self.now) > FAR => "waits".to_owned(),
+            Some(due) if due.0.since(self.now) > MAX_SHOWN_TIMER_DELAY => "waits".to_owned(),
             Some(due) if due.0 >= self.now => format!("in {}", words::span(due.0.since(self.now))),
             // Held, or overdue because the node is paused or busy.
             Some(_) | None => "waits".to_owned(),

@@ -116,9 +116,9 @@ fn fields(view: &View, old: Option<&View>, programmed: Option<NodeId>) -> Html {
                 </dt>
                 <dd>
                     if let Some(was) = was {
-                        <><del>{ shown(&was) }</del>{ " → " }</>
+                        <><del>{ value_or_dash(&was) }</del>{ " → " }</>
                     }
-                    <span class="value">{ shown(&field.value) }</span>
+                    <span class="value">{ value_or_dash(&field.value) }</span>
                 </dd>
             </div>
         }
@@ -126,7 +126,7 @@ fn fields(view: &View, old: Option<&View>, programmed: Option<NodeId>) -> Html {
     html! { <dl class="fields" translate="no">{ for view.fields.iter().enumerate().map(field) }</dl> }
 }
 
-fn shown(value: &str) -> String {
+fn value_or_dash(value: &str) -> String {
     if value.is_empty() { "–".to_owned() } else { value.to_owned() }
 }
 

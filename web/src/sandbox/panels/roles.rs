@@ -18,13 +18,13 @@ use crate::state::run::Run;
 use crate::state::words;
 
 /// The chart is offered only above this many servers.
-const FEW: u16 = 12;
+const MAX_SERVERS_WITHOUT_CHART: u16 = 12;
 /// The number of samples along the time axis.
-const MOMENTS: usize = 160;
+const TIME_SAMPLES: usize = 160;
 const DOWN: &str = "down";
 
 pub fn is_large(scenario: &Scenario) -> bool {
-    scenario.nodes > FEW
+    scenario.nodes > MAX_SERVERS_WITHOUT_CHART
 }
 
 #[derive(Clone, Debug, Properties, PartialEq)]
@@ -64,20 +64,20 @@ fn colours(all: &[Held]) -> Vec<&'static str> {
 
 /// Counts the servers in each role at each sample. The most common initial role comes last.
 fn counts(trace: &Trace, until: Ns) -> Vec<Held> {
-    let moment = |place: usize| Ns((until.0 as u128 * (place as u128 + 1) / MOMENTS as u128) as u64);
+    let moment = |place: usize| Ns((until.0 as u128 * (place as u128 + 1) / TIME_SAMPLES as u128) as u64);
     let mut all: Vec<Held> = Vec::new();
     for (node, lane) in trace.lanes().filter(|(node, _)| !node.is_client()) {
         let time = |index: u32| trace.event(EventId { node, index }).map_or(Ns::ZERO, |event| event.at());
         let mut changes = lane.statuses.iter().peekable();
         let (mut role, mut is_thick) = (DOWN, false);
-        for place in 0..MOMENTS {
+        for place in 0..TIME_SAMPLES {
             while let Some((_, status)) = changes.next_if(|(index, _)| time(*index) <= moment(place)) {
                 (role, is_thick) =
                     status.map_or((DOWN, false), |status| (status.role, status.weight == Weight::Thick));
             }
             let known = all.iter().position(|held| held.role == role);
             let at = known.unwrap_or_else(|| {
-                all.push(Held { role, is_thick, counts: vec![0; MOMENTS] });
+                all.push(Held { role, is_thick, counts: vec![0; TIME_SAMPLES] });
                 all.len() - 1
             });
             all[at].counts[place] += 1;
@@ -94,7 +94,7 @@ fn Roles(props: &RolesProps) -> Html {
     let all = use_memo((props.run.clone(), until), |(run, until)| counts(run.session().trace(), *until));
     let servers = u32::from(props.scenario.nodes);
     let part = |at: Ns| at.0 as f64 / until.0.max(1) as f64;
-    let mut below = vec![0; MOMENTS];
+    let mut below = vec![0; TIME_SAMPLES];
     let colours = colours(&all);
     let areas = all.iter().zip(&colours).map(|(Held { role, counts, .. }, colour)| {
         let mut path = String::new();
@@ -106,7 +106,7 @@ fn Roles(props: &RolesProps) -> Html {
         html! { <path key={*role} class={classes!("role", *colour)} d={path} /> }
     });
     let areas: Html = areas.collect();
-    let now = ((part(props.now.at) * MOMENTS as f64).ceil() as usize).clamp(1, MOMENTS) - 1;
+    let now = ((part(props.now.at) * TIME_SAMPLES as f64).ceil() as usize).clamp(1, TIME_SAMPLES) - 1;
     let legend = all.iter().zip(&colours).map(|(Held { role, counts, .. }, colour)| {
         html! { <li key={*role}><i class={classes!("role", *colour)}></i>{ format!("{role}: {}", counts[now]) }</li> }
     });
@@ -119,11 +119,11 @@ fn Roles(props: &RolesProps) -> Html {
         let part = ((f64::from(event.client_x()) - room.left()) / room.width().max(1.0)).clamp(0.0, 1.0);
         actions.go(Key::end_of(Ns((until.0 as f64 * part) as u64)));
     });
-    let x = format!("{:.2}", part(props.now.at) * MOMENTS as f64);
+    let x = format!("{:.2}", part(props.now.at) * TIME_SAMPLES as f64);
     let counts: Vec<String> = all.iter().map(|held| format!("{}: {}", held.role, held.counts[now])).collect();
     html! {
         <figure class="roles">
-            <svg viewBox={format!("0 0 {MOMENTS} {servers}")} preserveAspectRatio="none" role="img" {onclick}
+            <svg viewBox={format!("0 0 {TIME_SAMPLES} {servers}")} preserveAspectRatio="none" role="img" {onclick}
                 aria-label={format!("Roles of {servers} servers up to {}. At the playhead: {}", words::span(until), counts.join(", "))}>
                 { areas }
                 <line x1={x.clone()} x2={x} y1="0" y2={servers.to_string()} vector-effect="non-scaling-stroke" />

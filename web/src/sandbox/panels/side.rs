@@ -69,7 +69,7 @@ const TABS: [(&str, &str); 12] = [
 ];
 
 /// The panels that apply to a recording, which has no protocol and cannot be changed.
-const RECORDED: [&str; 4] = ["nodes", "look", "script", "branches"];
+const RECORDING_PANELS: [&str; 4] = ["nodes", "look", "script", "branches"];
 
 lazy::chunk! {
     static SIDE: side(SideProps) = |props| html! { <Side ..props.clone() /> };
@@ -113,7 +113,7 @@ pub fn Side(props: &SideProps) -> Html {
         "write" => is_text,
         "saw" if is_sketch(&props.doc.scenario) => true,
         "roles" => is_large && !is_recorded,
-        _ => !is_recorded || RECORDED.contains(&name),
+        _ => !is_recorded || RECORDING_PANELS.contains(&name),
     };
     let offers = |name: &str| has(name) && props.only.as_ref().is_none_or(|only| only.contains(&name));
     let offered: Vec<_> = TABS.into_iter().filter(|(name, _)| offers(name)).collect();
@@ -202,19 +202,19 @@ fn look(actions: &Actions, props: &SideProps) -> Html {
         let name = format!(" in {}", elsewhere.name);
         return html! {
             <ContextProvider<Actions> key="elsewhere" context={elsewhere.actions.clone()}>
-                { picked(&elsewhere.actions, props, (&elsewhere.doc, elsewhere.pick), &name) }
+                { selection_panel(&elsewhere.actions, props, (&elsewhere.doc, elsewhere.pick), &name) }
             </ContextProvider<Actions>>
         };
     }
     match props.pick {
-        Some(pick) => picked(actions, props, (&props.doc, pick), ""),
+        Some(pick) => selection_panel(actions, props, (&props.doc, pick), ""),
         None => {
             html! { <p class="small nothing-picked" hidden={!props.narrow}>{ "Tap an arrow or a dot in the diagram to inspect it." }</p> }
         }
     }
 }
 
-fn picked(
+fn selection_panel(
     actions: &Actions,
     props: &SideProps,
     (doc, pick): (&Handle<OpenDocument>, Pick),

@@ -19,9 +19,9 @@ use crate::state::run::Run;
 use crate::state::{gesture, words};
 
 /// The simulated time that passes per edit, enough for the edit to reach its replica.
-const STROKE: Ns = Ns::ms(100);
+const TIME_PER_EDIT: Ns = Ns::ms(100);
 /// The simulated time that passes when a replica reconnects, enough for the replicas to sync.
-const MEETING: Ns = Ns::s(1);
+const RECONNECT_SYNC_TIME: Ns = Ns::s(1);
 
 pub fn is_text(scenario: &Scenario) -> bool {
     let kind = scenario.params.get("type").and_then(|kind| kind.as_str());
@@ -109,9 +109,9 @@ fn Editor(props: &EditorProps) -> Html {
         Callback::from(move |event: InputEvent| {
             onselect.emit(());
             let new = dom::written(&event);
-            let then = Key::end_of(typed.borrow().1.at + STROKE);
+            let then = Key::end_of(typed.borrow().1.at + TIME_PER_EDIT);
             let (old, _) = typed.replace((new.clone(), then));
-            for op in changes(&old, &new) {
+            for op in edit_operations(&old, &new) {
                 actions.act(Intervention::Now(Action::Op { client, op, node: Some(node) }));
             }
             actions.go(then);
@@ -124,7 +124,7 @@ fn Editor(props: &EditorProps) -> Html {
             vec![gesture::cut_off(&props.scenario, node, None)]
         };
         let (actions, then) =
-            (actions.clone(), props.is_offline.then_some(Key::end_of(props.now.at + MEETING)));
+            (actions.clone(), props.is_offline.then_some(Key::end_of(props.now.at + RECONNECT_SYNC_TIME)));
         Callback::from(move |_: Event| {
             action.iter().for_each(|action| actions.act(Intervention::Now(action.clone())));
             if let Some(then) = then {
@@ -165,7 +165,7 @@ impl Caret {
         if new == self.text {
             return;
         }
-        let (before, after) = common(&self.text, &new);
+        let (before, after) = common_prefix_and_suffix(&self.text, &new);
         let at = if self.at <= before {
             self.at
         } else if self.at + after >= self.text.len() {
@@ -182,7 +182,7 @@ impl Caret {
 }
 
 /// Returns the lengths of the common prefix and of the non-overlapping common suffix.
-fn common<T: PartialEq>(old: &[T], new: &[T]) -> (usize, usize) {
+fn common_prefix_and_suffix<T: PartialEq>(old: &[T], new: &[T]) -> (usize, usize) {
     let before = old.iter().zip(new).take_while(|(old, new)| old == new).count();
     let (old, new) = (&old[before..], &new[before..]);
     let after = old.iter().rev().zip(new.iter().rev()).take_while(|(old, new)| old == new).count();
@@ -190,9 +190,9 @@ fn common<T: PartialEq>(old: &[T], new: &[T]) -> (usize, usize) {
 }
 
 /// Returns the `erase` and `type` operations that turn `old` into `new`.
-fn changes(old: &str, new: &str) -> Vec<String> {
+fn edit_operations(old: &str, new: &str) -> Vec<String> {
     let (old, new): (Vec<char>, Vec<char>) = (old.chars().collect(), new.chars().collect());
-    let (before, after) = common(&old, &new);
+    let (before, after) = common_prefix_and_suffix(&old, &new);
     let (gone, typed) = (old.len() - before - after, &new[before..new.len() - after]);
     let typed: String = typed.iter().collect();
     let erase = (gone > 0).then(|| format!("erase {before} {gone}"));
@@ -209,11 +209,11 @@ mod tests {
 
     #[wasm_bindgen_test(unsupported = test)]
     fn a_change_is_as_small_as_it_can_be() {
-        assert_eq!(changes("milk", "milk, eggs"), ["type 4 \", eggs\""]);
-        assert_eq!(changes("milk, eggs", "eggs"), ["erase 0 6"]);
-        assert_eq!(changes("milk", "silk"), ["erase 0 1", "type 0 \"s\""]);
-        assert_eq!(changes("aa", "aaa"), ["type 2 \"a\""]);
-        assert_eq!(changes("ä€", "ä\n€"), ["type 1 \"\\n\""]);
-        assert!(changes("same", "same").is_empty());
+        assert_eq!(edit_operations("milk", "milk, eggs"), ["type 4 \", eggs\""]);
+        assert_eq!(edit_operations("milk, eggs", "eggs"), ["erase 0 6"]);
+        assert_eq!(edit_operations("milk", "silk"), ["erase 0 1", "type 0 \"s\""]);
+        assert_eq!(edit_operations("aa", "aaa"), ["type 2 \"a\""]);
+        assert_eq!(edit_operations("ä€", "ä\n€"), ["type 1 \"\\n\""]);
+        assert!(edit_operations("same", "same").is_empty());
     }
 }

@@ -8,7 +8,7 @@ use crate::state::actions::Actions;
 use crate::state::requests::{Request, Requests};
 
 /// The maximum number of polls, 50 ms apart.
-const PATIENCE: u32 = 200;
+const MAX_POLLS: u32 = 200;
 
 /// Opens the named panel, and then sends it a request.
 pub fn unfold(actions: &Actions, panel: &'static str, then: Option<Request>) {
@@ -27,7 +27,7 @@ pub fn unfold(actions: &Actions, panel: &'static str, then: Option<Request>) {
 
 /// Repeats a request until a component takes it, because that component's chunk may still be loading.
 async fn deliver(requests: &Requests, request: Request) {
-    for _ in 0..PATIENCE {
+    for _ in 0..MAX_POLLS {
         if requests.send(request) {
             return;
         }

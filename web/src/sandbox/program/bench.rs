@@ -49,7 +49,7 @@ pub fn Bench(&BenchProps { is_narrow }: &BenchProps) -> Html {
     let is_failure_open = failure.as_ref().is_some_and(|failure| failure.is_about(&doc.scenario));
     let tabs = use_tabs(&actions, &doc, problem.as_deref(), is_narrow, has_failing_run);
 
-    let oncheck = checking(&checker, &draft, &tabs);
+    let oncheck = run_checks_callback(&checker, &draft, &tabs);
     let onsave = files::saving(&doc, &draft, problem.clone());
     use_shortcuts(oncheck.clone(), onsave.clone());
 
@@ -95,7 +95,7 @@ pub fn Bench(&BenchProps { is_narrow }: &BenchProps) -> Html {
 }
 
 /// Tests the text as it was just typed. A text that does not run shows its error instead.
-fn checking(checker: &Checker, draft: &Draft, tabs: &Tabs) -> Callback<()> {
+fn run_checks_callback(checker: &Checker, draft: &Draft, tabs: &Tabs) -> Callback<()> {
     let checker = checker.clone();
     let run_now = draft.run_now.clone();
     let show = tabs.show.clone();

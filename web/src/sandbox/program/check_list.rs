@@ -36,7 +36,11 @@ pub fn CheckList(CheckListProps { report, open, onopen }: &CheckListProps) -> Ht
         let head = Row {
             state,
             name: named_case.map_or(part.name.clone(), |case| format!("{}: {}", part.name, case.name)),
-            result: if is_hunt { part.cases.iter().map(result).collect() } else { count(part, state) },
+            result: if is_hunt {
+                part.cases.iter().map(result).collect()
+            } else {
+                describe_case_counts(part, state)
+            },
             failure: open_case.or(first_failure(report, place)),
             is_open: open_case.is_some() && !has_cases,
         };
@@ -132,7 +136,7 @@ fn result(case: &CaseReport) -> String {
     }
 }
 
-fn count(part: &PartReport, state: State) -> String {
+fn describe_case_counts(part: &PartReport, state: State) -> String {
     let is_begun = state != State::Unchecked || part.passed() > 0;
     let passed = is_begun.then(|| format!("{} of {}", part.passed(), part.cases.len()));
     let hidden = (part.withheld > 0).then(|| format!("{} hidden", part.withheld));

@@ -10,10 +10,10 @@ use crate::state::{keep, texts};
 const STORAGE_KEY: &str = "lightcone.split";
 
 // The program's width, in percent of the sandbox.
-const USUAL: i32 = 45;
-const LEAST: i32 = 25;
-const MOST: i32 = 70;
-const STEP: i32 = 2;
+const DEFAULT_WIDTH_PERCENT: i32 = 45;
+const MIN_WIDTH_PERCENT: i32 = 25;
+const MAX_WIDTH_PERCENT: i32 = 70;
+const KEY_STEP_PERCENT: i32 = 2;
 
 fn percent_at(root: &NodeRef, x: f64) -> Option<i32> {
     let bounds = root.cast::<Element>()?.get_bounding_client_rect();
@@ -29,7 +29,7 @@ pub fn Splitter() -> Html {
     // `None` until the reader chooses a width. Until then the stylesheet sets the width, and leaves space for panels.
     let width = use_state_eq(|| {
         let stored: i32 = texts::get(STORAGE_KEY).filter(|_| has_storage)?.parse().ok()?;
-        Some(stored.clamp(LEAST, MOST))
+        Some(stored.clamp(MIN_WIDTH_PERCENT, MAX_WIDTH_PERCENT))
     });
     use_effect_with((actions.root.clone(), *width), |(root, width)| {
         if let Some(root) = root.cast::<HtmlElement>() {
@@ -40,7 +40,7 @@ pub fn Splitter() -> Html {
 
     let setter = width.setter();
     let resize = Callback::from(move |width: Option<i32>| {
-        let width = width.map(|width| width.clamp(LEAST, MOST));
+        let width = width.map(|width| width.clamp(MIN_WIDTH_PERCENT, MAX_WIDTH_PERCENT));
         if let Some(storage) = keep::browser().filter(|_| has_storage) {
             let _ = storage.set_item(STORAGE_KEY, &width.map(|width| width.to_string()).unwrap_or_default());
         }
@@ -71,19 +71,21 @@ pub fn Splitter() -> Html {
 
     let ondblclick = resize.reform(|_| None);
     let onkeydown = move |event: KeyboardEvent| {
-        let width = dom::middle(".splitter").and_then(|(x, _)| percent_at(&actions.root, x)).unwrap_or(USUAL);
+        let width = dom::middle(".splitter")
+            .and_then(|(x, _)| percent_at(&actions.root, x))
+            .unwrap_or(DEFAULT_WIDTH_PERCENT);
         resize.emit(Some(match event.key().as_str() {
-            "ArrowLeft" => width - STEP,
-            "ArrowRight" => width + STEP,
-            "Home" => LEAST,
-            "End" => MOST,
+            "ArrowLeft" => width - KEY_STEP_PERCENT,
+            "ArrowRight" => width + KEY_STEP_PERCENT,
+            "Home" => MIN_WIDTH_PERCENT,
+            "End" => MAX_WIDTH_PERCENT,
             _ => return,
         }));
         event.prevent_default();
     };
     html! {
         <div ref={handle} class="splitter" role="separator" tabindex="0" aria-label="Width of the editor" aria-orientation="vertical"
-            aria-valuemin={LEAST.to_string()} aria-valuemax={MOST.to_string()} aria-valuenow={width.unwrap_or(USUAL).to_string()}
+            aria-valuemin={MIN_WIDTH_PERCENT.to_string()} aria-valuemax={MAX_WIDTH_PERCENT.to_string()} aria-valuenow={width.unwrap_or(DEFAULT_WIDTH_PERCENT).to_string()}
             {onpointerdown} {onpointermove} {ondblclick} {onkeydown} />
     }
 }

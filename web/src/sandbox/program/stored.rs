@@ -18,7 +18,7 @@ pub const PROGRAMS: &str = "lightcone.program.";
 pub const PROBLEMS: &str = "lightcone.problem.";
 
 /// The prefix of the storage key of an exercise's [`LastCheck`].
-const CHECKS: &str = "lightcone.checked.";
+const LAST_CHECK_KEY_PREFIX: &str = "lightcone.checked.";
 
 /// The key of the assignment that is open under *Homework*.
 pub const ASSIGNMENT: &str = "lightcone.homework.assignment";
@@ -67,7 +67,7 @@ pub fn saved_exercise(name: &str) -> Option<String> {
 
 pub fn forget_exercises() {
     texts::all(PROGRAMS).iter().filter(|kept| kept.family() != PROGRAMS).for_each(Kept::remove);
-    texts::all(PROBLEMS).iter().chain(&texts::all(CHECKS)).for_each(Kept::remove);
+    texts::all(PROBLEMS).iter().chain(&texts::all(LAST_CHECK_KEY_PREFIX)).for_each(Kept::remove);
 }
 
 /// The result of the last *Check* that came to its end, for the page of the assignment.
@@ -79,12 +79,12 @@ pub struct LastCheck {
 
 impl LastCheck {
     pub fn recall(exercise: &str) -> Option<LastCheck> {
-        serde_json::from_str(&texts::get(&format!("{CHECKS}{exercise}"))?).ok()
+        serde_json::from_str(&texts::get(&format!("{LAST_CHECK_KEY_PREFIX}{exercise}"))?).ok()
     }
 
     pub(super) fn keep(&self, exercise: &str) {
         if let (Some(storage), Ok(json)) = (keep::browser(), serde_json::to_string(self)) {
-            let _ = storage.set_item(&format!("{CHECKS}{exercise}"), &json);
+            let _ = storage.set_item(&format!("{LAST_CHECK_KEY_PREFIX}{exercise}"), &json);
         }
     }
 }

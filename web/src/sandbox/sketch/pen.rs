@@ -21,10 +21,10 @@ use crate::sandbox::diagram::click::NEAR;
 use crate::state::run::Run;
 use crate::state::shown::Shown;
 
-const BODY: &str = ".pane svg.body";
+const BODY_SELECTOR: &str = ".pane svg.body";
 /// A pointer movement of fewer px than this is a tap.
-const TAP: f64 = 6.0;
-const KEYS: &str =
+const TAP_TOLERANCE_PX: f64 = 6.0;
+const KEYBOARD_HELP: &str =
     "Arrow keys move the pen. Enter puts it down, and Enter again ends the stroke. Escape cancels.";
 
 #[derive(Clone, Properties, PartialEq)]
@@ -55,7 +55,7 @@ impl DrawingArea<'_> {
         Some(DrawingArea {
             props,
             layout: props.shown.plan()?.0,
-            body: document().query_selector(BODY).ok()??,
+            body: document().query_selector(BODY_SELECTOR).ok()??,
         })
     }
 
@@ -112,7 +112,7 @@ impl DrawingArea<'_> {
         match (tool, self.mark(place)) {
             (Tool::Pen, Some((from, to))) if from == to => None,
             (Tool::Pen, arrow) => {
-                let reach = if arrow.is_some() { TAP } else { 2.0 * NEAR };
+                let reach = if arrow.is_some() { TAP_TOLERANCE_PX } else { 2.0 * NEAR };
                 point.filter(|&point| away(point).is_some_and(|away| away <= reach)).map(|at| (at, at))
             }
             (Tool::Loss | Tool::Erase, Some(mark)) => Some(mark),
@@ -173,7 +173,7 @@ pub fn Pen(props: &PenProps) -> Html {
     let onkeydown = {
         let (props, cursor) = (props.clone(), cursor.setter());
         Callback::from(move |event: KeyboardEvent| {
-            if let Some(next) = pressed(&props, own, &event.key()) {
+            if let Some(next) = tip_after_key(&props, own, &event.key()) {
                 event.prevent_default();
                 cursor.set(next);
             }
@@ -193,7 +193,7 @@ pub fn Pen(props: &PenProps) -> Html {
     };
     html! {
         <>
-            <div class="small sketch-keys" tabindex="0" role="application" aria-label="Draw with the keys" aria-description={KEYS} {onkeydown} {onfocus} {onblur}>
+            <div class="small sketch-keys" tabindex="0" role="application" aria-label="Draw with the keys" aria-description={KEYBOARD_HELP} {onkeydown} {onfocus} {onblur}>
                 <span aria-live="polite">{ words }</span>
             </div>
             <svg class="sketch-stroke" aria-hidden="true">{ tip.or(has_keys.then_some(own)).and_then(|tip| preview(props, tip)) }</svg>
@@ -210,7 +210,7 @@ fn preview(props: &PenProps, tip: Tip) -> Option<Html> {
 }
 
 /// Returns the pen's state after a key, or `None` if the pen does not handle it.
-fn pressed(props: &PenProps, Tip { at, down }: Tip, key: &str) -> Option<Tip> {
+fn tip_after_key(props: &PenProps, Tip { at, down }: Tip, key: &str) -> Option<Tip> {
     let way = match (key, down) {
         ("Escape", Some(_)) => return Some(Tip { at, down: None }),
         ("Enter" | " ", None) => return Some(Tip { at, down: Some(at) }),
@@ -250,7 +250,8 @@ impl Gesture {
             event.stop_propagation();
         }
         let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
-        let is_over = target.is_some_and(|target| target.closest(BODY).is_ok_and(|body| body.is_some()));
+        let is_over =
+            target.is_some_and(|target| target.closest(BODY_SELECTOR).is_ok_and(|body| body.is_some()));
         let (tool, paper) =
             (props.tool?, (is_over || self.down.get().is_some()).then(|| DrawingArea::of(props))??);
         let place = (f64::from(event.client_x()), f64::from(event.client_y()));
@@ -264,7 +265,7 @@ impl Gesture {
             }
             "pointerup" => {
                 let ((x, y), from) = self.down.take()?;
-                let is_tap = (place.0 - x).hypot(place.1 - y) < TAP;
+                let is_tap = (place.0 - x).hypot(place.1 - y) < TAP_TOLERANCE_PX;
                 let stroke = if is_tap { paper.tap(tool, (x, y)) } else { at.map(|to| (from, to)) };
                 self.has_drawn.set(stroke.is_some() || !is_tap);
                 stroke.into_iter().for_each(|(from, to)| props.onstroke.emit((tool, from, to)));

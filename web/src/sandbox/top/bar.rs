@@ -22,10 +22,10 @@ use crate::state::lecture::PlayerCommand;
 use crate::state::opening::Opening;
 
 /// The entry in the list of protocols that opens the search. No protocol has this name.
-const SEARCH: &str = "?";
+const SEARCH_OPTION: &str = "?";
 /// The entry that opens a sketch with logical clocks. It is listed with the protocols that are about clocks.
 const LOGICAL_CLOCKS: &str = "logical-clocks";
-const SPECIFICATIONS: &str = "Specifications, for comparing state counts";
+const SPECIFICATIONS_GROUP_LABEL: &str = "Specifications, for comparing state counts";
 
 #[derive(Properties, PartialEq)]
 pub struct BarProps {
@@ -70,7 +70,7 @@ pub fn Bar(props: &BarProps) -> Html {
             </div>
             <div class="bar-group" data-pops="">
                 { opens(Sign::Help, "Help", Pop::Help).hint("?").html() }
-                { more(&actions, &props.pop) }
+                { more_button(&actions, &props.pop) }
             </div>
         </header>
     }
@@ -83,7 +83,7 @@ pub fn slim_buttons(actions: &Actions, chrome: &Chrome, doc: &OpenDocument, pop:
             <span hidden={!chrome.has_verbs}>{ undo(actions, doc.can_undo()) }</span>
             { crate::sandbox::program::button(actions, chrome.has_editor) }
             { chrome.panels_button(actions) }
-            { more(actions, pop) }
+            { more_button(actions, pop) }
         </div>
     }
 }
@@ -93,7 +93,7 @@ fn undo(actions: &Actions, can_undo: bool) -> Html {
     button.hint("u, Ctrl+Z").class("quiet").disabled(!can_undo).html()
 }
 
-fn more(actions: &Actions, pop: &Option<Pop>) -> Html {
+fn more_button(actions: &Actions, pop: &Option<Pop>) -> Html {
     let button = Button::new(Sign::Dots, "More", actions.toggling(pop, &Pop::More));
     button.class("quiet more-key").expanded(*pop == Some(Pop::More)).html()
 }
@@ -102,7 +102,9 @@ fn chooser(actions: &Actions, scenario: &Rc<Scenario>, origin: &Rc<Scenario>) ->
     let recorded = is_recorded(scenario).then(|| title(scenario));
     // Order the chapters by their first registered protocol. The specifications are not for teaching, and come last.
     let is_specification = |entry: &ProtocolEntry| entry.chapter == reference::CHAPTER;
-    let group = |entry: &ProtocolEntry| if is_specification(entry) { SPECIFICATIONS } else { entry.chapter };
+    let group = |entry: &ProtocolEntry| {
+        if is_specification(entry) { SPECIFICATIONS_GROUP_LABEL } else { entry.chapter }
+    };
     let mut entries: Vec<&ProtocolEntry> = all().iter().collect();
     entries.sort_by_key(|entry| {
         (is_specification(entry), all().iter().position(|first| first.chapter == entry.chapter))
@@ -119,12 +121,12 @@ fn chooser(actions: &Actions, scenario: &Rc<Scenario>, origin: &Rc<Scenario>) ->
         groups.insert(0, if is_sketch(scenario) { "Drawn" } else { "Recorded" }.into());
     }
     // Search goes last, because a browser shows the first option while none is selected.
-    choices.push((SEARCH.into(), "Search by topic…".into()));
+    choices.push((SEARCH_OPTION.into(), "Search by topic…".into()));
     groups.push("Search".into());
     let onpick = {
         let actions = actions.clone();
         Callback::from(move |name: String| match name.as_str() {
-            SEARCH => actions.pop.set(Some(Pop::Topics)),
+            SEARCH_OPTION => actions.pop.set(Some(Pop::Topics)),
             LOGICAL_CLOCKS => actions.open.emit(crate::sandbox::sketch::logical_clocks()),
             _ => actions.open.emit(Opening::Protocol(name)),
         })

@@ -22,7 +22,7 @@ use crate::state::run::is_program;
 use crate::state::view_state::{ViewAction, ViewKind, ViewState};
 
 /// Maps the names in a link's `panels` option to internal panel ids.
-const NAMES: [(&str, &str); 12] = [
+const PANEL_IDS_BY_NAME: [(&str, &str); 12] = [
     ("event", "look"),
     ("roles", "roles"),
     ("write", "write"),
@@ -38,7 +38,7 @@ const NAMES: [(&str, &str); 12] = [
 ];
 
 /// The name in `panels` that shows the buttons for changing the run.
-const VERBS: &str = "verbs";
+const VERBS_PANEL_NAME: &str = "verbs";
 
 /// The visibility of the panels and toolbars around the diagram.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -73,7 +73,7 @@ impl Chrome {
         let is_slim = !is_free && config.is_hosted;
         // A lab without a `panels` option may refer to any panel, so show them all by default.
         let has_all = if follows_reader { !preferences.aside } else { is_free != view_state.other_panels };
-        let has_verbs = !is_log && (!is_slim || has_all || is_listed(VERBS) || doc.can_undo());
+        let has_verbs = !is_log && (!is_slim || has_all || is_listed(VERBS_PANEL_NAME) || doc.can_undo());
         let is_choosing = has_verbs && gesture::holds_all(&*doc.run.session(), doc.now);
         let picture = Picture::of(doc, view_state);
         let has_inboxes = is_choosing && matches!(picture, Picture::Story | Picture::AllMessages);
@@ -87,7 +87,7 @@ impl Chrome {
             "write" => is_free && is_text(&doc.scenario),
             _ => false,
         };
-        let shown = NAMES.into_iter().filter(|(name, panel)| is_listed(name) || is_needed(panel));
+        let shown = PANEL_IDS_BY_NAME.into_iter().filter(|(name, panel)| is_listed(name) || is_needed(panel));
         let needs_tools = !view_state.search.text.is_empty()
             || (!is_slim && ((is_log && !is_sketch(&doc.scenario)) || !picture.is_diagram()));
         Chrome {

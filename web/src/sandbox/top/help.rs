@@ -76,7 +76,7 @@ const LAB_KEYS: &[(&str, &str)] = &[
     ("Esc, v", "lecture mode: return to the lab and to your own run"),
 ];
 
-const FIRST: &[&str] = &[
+const FIRST_STEPS: &[&str] = &[
     "Time runs along the lanes; each lane is a node, each arrow a message. The colour is the term (or ballot, or transaction).",
     "Partition, Crash and Skew a clock act at the playhead. “Panels” shows each node's state, the invariants and the set-up; “View” has other views, search and zoom.",
     "Click a lane at any point to crash the node, pause it, skew its clock, or cut it off from others. Click an arrow or a dot to see what it is. Click a heading, a count or a call to ask why, or why not. Right-click an arrow to drop, copy or hold the message.",
@@ -106,7 +106,7 @@ fn help(is_hosted: bool) -> Html {
                 <a href={manual::href(GLOSSARY, "")}>{ "Glossary" }</a>
                 <a href={manual::href(CONTENTS, "")}>{ "The whole manual" }</a>
             </p>
-            <ul class="first-steps">{ for FIRST.iter().map(|step| html! { <li key={*step}>{ *step }</li> }) }</ul>
+            <ul class="first-steps">{ for FIRST_STEPS.iter().map(|step| html! { <li key={*step}>{ *step }</li> }) }</ul>
             <h3>{ "Signs" }</h3>
             { legend() }
             <div hidden={!is_hosted}>

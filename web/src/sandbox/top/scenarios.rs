@@ -19,9 +19,9 @@ use crate::state::doc::DocumentAction;
 use crate::state::run::{fitted, is_program, protocol};
 
 /// The value of the option *Start from…*.
-const START: &str = "start";
+const START_FROM_OPTION: &str = "start";
 /// The prefix of a lesson's name in its option's value.
-const LESSON: &str = "lesson:";
+const LESSON_PREFIX: &str = "lesson:";
 
 /// The lab's run that was opened from the list: the value of its `<option>`, and its scenario.
 type Opened = Option<(AttrValue, Scenario)>;
@@ -58,17 +58,18 @@ pub fn Scenarios(Props { origin }: &Props) -> Html {
     }
 
     if start::is_offered(origin) {
-        choices.push((START.into(), "Start from…".into()));
+        choices.push((START_FROM_OPTION.into(), "Start from…".into()));
     }
 
     let mut groups = vec![AttrValue::default(); choices.len()];
     for &(name, title) in OFFERED {
-        choices.push(([LESSON, name].concat().into(), title.into()));
+        choices.push(([LESSON_PREFIX, name].concat().into(), title.into()));
         groups.push("Lessons".into());
     }
 
     // A page from *Save as HTML* has no lab files beside it to fetch.
-    let labs = if entry.is_none() || dom::is_saved_file() { Vec::new() } else { offered(&origin.protocol) };
+    let labs =
+        if entry.is_none() || dom::is_saved_file() { Vec::new() } else { listed_labs(&origin.protocol) };
     for lab in &labs {
         for &(step, title) in &lab.steps {
             choices.push((format!("{} {step}", lab.id).into(), title.into()));
@@ -83,9 +84,9 @@ pub fn Scenarios(Props { origin }: &Props) -> Html {
         if let Some((_, scenario)) = value.parse().ok().and_then(|place: usize| examples.get(place)) {
             opened.set(None);
             actions.open_scenario(scenario.clone());
-        } else if value == START {
+        } else if value == START_FROM_OPTION {
             actions.pop.set(Some(Pop::Start));
-        } else if let Some(lesson) = value.strip_prefix(LESSON) {
+        } else if let Some(lesson) = value.strip_prefix(LESSON_PREFIX) {
             teach::open(&actions, lesson);
         } else if !value.is_empty() {
             open(actions.clone(), value.into(), opened.setter());
@@ -99,7 +100,7 @@ pub fn Scenarios(Props { origin }: &Props) -> Html {
 }
 
 /// A protocol's labs, without the steps that list differences from the paper or that share their title with an example.
-fn offered(name: &str) -> Vec<LabRuns> {
+fn listed_labs(name: &str) -> Vec<LabRuns> {
     let examples = protocol(name).map(|entry| (entry.examples)()).unwrap_or_default();
     let mut labs = labs_of(name);
     for lab in &mut labs {

@@ -15,7 +15,7 @@ use crate::sandbox::sketch;
 /// Search terms that match the sketch editor.
 const SKETCH_WORDS: [&str; 6] = ["sketches", "drawing", "diagrams", "whiteboard", "mermaid", "plantuml"];
 /// The rows that a group shows at first, so that a long group does not bury the others.
-const ROWS: usize = 4;
+const INITIAL_GROUP_ROWS: usize = 4;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -73,7 +73,7 @@ pub fn Results(Props { words }: &Props) -> Html {
 }
 
 fn group(title: &'static str, mut rows: Vec<Html>) -> Html {
-    let rest = rows.split_off(rows.len().min(ROWS));
+    let rest = rows.split_off(rows.len().min(INITIAL_GROUP_ROWS));
     html! {
         <section aria-label={title} hidden={rows.is_empty()}>
             <h3>{ title }</h3>

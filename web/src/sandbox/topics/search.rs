@@ -11,7 +11,7 @@ use crate::base::dom;
 use crate::base::lazy::{self, Lazy};
 
 const HINT: &str = "Search: quorum, split brain, RPC…";
-const FIRST: &str = ".topics li > *";
+const FIRST_RESULT_SELECTOR: &str = ".topics li > *";
 
 lazy::chunk! {
     static RESULTS: topics(String) = |words| html! { <Results words={words.clone()} /> };
@@ -28,7 +28,7 @@ pub fn Field() -> Html {
     html! {
         <div class="site-search" role="search">
             <input type="search" aria-label="Find a topic" placeholder={HINT} spellcheck="false" autocomplete="off"
-                value={(*words).clone()} oninput={typing(&words)} {onkeydown} />
+                value={(*words).clone()} oninput={input_callback(&words)} {onkeydown} />
             if !words.trim().is_empty() {
                 // Safari does not focus a clicked link. The list takes the focus instead, and so stays open.
                 <div class="topics" tabindex="-1" {onclick}><Lazy part={RESULTS.with((*words).clone())} /></div>
@@ -44,21 +44,24 @@ pub fn Topics() -> Html {
     use_effect_with((), |()| spawn_local(async { dom::focus(".topics input") }));
     html! {
         <div class="topics">
-            <input type="text" aria-label="Topic" placeholder={HINT} spellcheck="false" autocomplete="off" oninput={typing(&words)} onkeydown={go_to_results} />
+            <input type="text" aria-label="Topic" placeholder={HINT} spellcheck="false" autocomplete="off" oninput={input_callback(&words)} onkeydown={go_to_results} />
             <Lazy part={RESULTS.with((*words).clone())} />
         </div>
     }
 }
 
-fn typing(words: &UseStateHandle<String>) -> Callback<InputEvent> {
+fn input_callback(words: &UseStateHandle<String>) -> Callback<InputEvent> {
     let words = words.setter();
     Callback::from(move |event| words.set(dom::written(&event)))
 }
 
 /// ↓ focuses the first result, and Enter follows it.
 fn go_to_results(event: KeyboardEvent) {
-    let first =
-        document().query_selector(FIRST).ok().flatten().and_then(|row| row.dyn_into::<HtmlElement>().ok());
+    let first = document()
+        .query_selector(FIRST_RESULT_SELECTOR)
+        .ok()
+        .flatten()
+        .and_then(|row| row.dyn_into::<HtmlElement>().ok());
     match (event.key().as_str(), first) {
         ("Enter", Some(first)) => first.click(),
         ("ArrowDown", Some(first)) => drop(first.focus()),

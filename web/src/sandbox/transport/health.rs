@@ -41,7 +41,7 @@ impl Health {
             return Health::Ahead(Flaw { label, text: "Go there".to_owned(), ..*flaw });
         }
 
-        let label = match invariants(session) {
+        let label = match invariant_count(session) {
             0 => return Health::Unsure("no invariants to check".to_owned()),
             1 => "the invariant holds".to_owned(),
             count => format!("{count} invariants hold"),
@@ -71,7 +71,7 @@ impl Health {
 }
 
 /// The number of invariants. A program that declares no properties has 0: its only monitor watches for exceptions.
-fn invariants(session: &dyn Session) -> usize {
+fn invariant_count(session: &dyn Session) -> usize {
     match session.monitors().len() {
         1 if is_program(session.scenario()) => 0,
         count => count,
@@ -81,7 +81,7 @@ fn invariants(session: &dyn Session) -> usize {
 fn broken_invariant(session: &dyn Session, now: Key) -> Option<Flaw> {
     let first = session.trace().violations().first()?;
     let key = session.trace().event(first.event)?.key;
-    let label = match invariants(session) {
+    let label = match invariant_count(session) {
         0 if is_program(session.scenario()) => "an exception".to_owned(),
         0 | 1 => "the invariant is violated".to_owned(),
         count => format!("{} of {count} invariants violated", checks::broken(session, now).max(1)),

@@ -14,7 +14,7 @@ const GAP_PX: f64 = 2.0;
 /// section.
 const MAX_GAPS: usize = 40;
 
-fn share(doc: &OpenDocument, moment: Key) -> f64 {
+fn fraction_of_run(doc: &OpenDocument, moment: Key) -> f64 {
     moment.at.as_secs_f64() / doc.scenario.until.as_secs_f64().max(1e-9)
 }
 
@@ -25,7 +25,7 @@ pub(super) fn gaps(doc: &OpenDocument) -> String {
     }
 
     let mut ends: Vec<f64> =
-        doc.run.story().episodes(doc.now).iter().map(|episode| share(doc, episode.end())).collect();
+        doc.run.story().episodes(doc.now).iter().map(|episode| fraction_of_run(doc, episode.end())).collect();
     if ends.len() > MAX_GAPS {
         ends.dedup_by_key(|end| (*end * MAX_GAPS as f64) as usize);
     }
@@ -52,6 +52,7 @@ pub(super) fn naming(doc: Store<OpenDocument>) -> Callback<PointerEvent> {
 
 fn heading_at(doc: &OpenDocument, pointer: f64) -> Option<String> {
     let story = doc.is_story().then(|| doc.run.story())?;
-    let episode = story.episodes(doc.now).into_iter().find(|episode| share(doc, episode.end()) >= pointer)?;
+    let episode =
+        story.episodes(doc.now).into_iter().find(|episode| fraction_of_run(doc, episode.end()) >= pointer)?;
     Some(episode.heading(&*doc.run.session()).to_string())
 }

@@ -66,7 +66,7 @@ pub fn verbs(actions: &Actions, doc: &OpenDocument, pop: &Option<Pop>) -> Html {
     let Switches { is_holding, has_traffic, .. } = Switches::of(doc);
     let onhold = {
         let actions = actions.clone();
-        Callback::from(move |_| hold(&actions, !is_holding))
+        Callback::from(move |_| set_hold_all(&actions, !is_holding))
     };
 
     let switches = html! {
@@ -183,10 +183,10 @@ pub fn choose(actions: &Actions, doc: &OpenDocument) {
         return actions.doc.dispatch(DocumentAction::Complain(words::unchangeable(&doc.scenario).to_owned()));
     }
     let is_on = gesture::holds_all(&*doc.run.session(), doc.now);
-    hold(actions, !is_on);
+    set_hold_all(actions, !is_on);
 }
 
-fn hold(actions: &Actions, on: bool) {
+fn set_hold_all(actions: &Actions, on: bool) {
     actions.pop.set(None);
     actions.doc.dispatch(DocumentAction::Pause);
     actions.act(Intervention::Now(Action::HoldAll { on }));

@@ -90,7 +90,7 @@ pub fn Cluster(props: &ViewProps) -> Html {
             <svg class="cluster-picture lightcone" width={width.to_string()} height={height.to_string()} role="group" aria-label={format!("Cluster, {}", drawn.title)}>
                 <desc key="desc">{ drawn.desc }</desc>
                 { for drawn.layers.iter().map(|layer| html! { <Layer key={layer.name} layer={layer.clone()} /> }) }
-                <g key="chosen">{ chosen.and_then(|node| ring(&drawn.layers, node)).unwrap_or_default() }</g>
+                <g key="chosen">{ chosen.and_then(|node| selection_ring(&drawn.layers, node)).unwrap_or_default() }</g>
             </svg>
         }
     });
@@ -103,7 +103,7 @@ pub fn Cluster(props: &ViewProps) -> Html {
                     <>{ labels(&actions, props.view_state.view.labels) }{ more(&actions, props.options_open) }</>
                 }
             </div>
-            <div ref={node} class="cluster" translate="no" tabindex="0" role="application" aria-label="Nodes of the cluster" aria-description={HOW} aria-activedescendant={chosen.map(|_| "cluster-node")} {onclick} {onkeydown}>
+            <div ref={node} class="cluster" translate="no" tabindex="0" role="application" aria-label="Nodes of the cluster" aria-description={KEYBOARD_HELP} aria-activedescendant={chosen.map(|_| "cluster-node")} {onclick} {onkeydown}>
                 <div class="unseen">
                     if let Some(chosen) = chosen {
                         <span id="cluster-node" role="img" aria-roledescription="node" aria-label={description(&*session, now, chosen)} />
@@ -116,7 +116,7 @@ pub fn Cluster(props: &ViewProps) -> Html {
 }
 
 /// The keyboard instructions, for screen readers.
-const HOW: &str = "Arrow keys move from node to node around the ring. Enter opens the node's menu.";
+const KEYBOARD_HELP: &str = "Arrow keys move from node to node around the ring. Enter opens the node's menu.";
 
 /// Describes a node's role and incoming messages for screen readers.
 fn description(session: &dyn Session, now: Key, node: NodeId) -> String {
@@ -136,7 +136,7 @@ fn description(session: &dyn Session, now: Key, node: NodeId) -> String {
     }
 }
 
-fn ring(layers: &[LayerData], node: NodeId) -> Option<Html> {
+fn selection_ring(layers: &[LayerData], node: NodeId) -> Option<Html> {
     let key = node.to_string();
     let shape = layers.iter().flat_map(|layer| layer.shapes.iter()).find(|shape| shape.key == key)?;
     Some(match shape.geometry {

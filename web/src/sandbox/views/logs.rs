@@ -20,12 +20,12 @@ use crate::state::pick::Pick;
 use crate::state::words;
 
 /// The entry width in text heights: (replicated log, local log).
-const WIDTHS: (f64, f64) = (5.6, 8.6);
+const ENTRY_WIDTHS: (f64, f64) = (5.6, 8.6);
 /// The name column's width in text heights: (normal, phone).
-const NAMES: (f64, f64) = (15.0, 10.4);
+const NAME_COLUMN_WIDTHS: (f64, f64) = (15.0, 10.4);
 
 /// The minimum width of an entry that shows only its epoch, in text heights: (normal, phone).
-const NARROW: (f64, f64) = (2.2, 1.7);
+const MIN_ENTRY_WIDTHS: (f64, f64) = (2.2, 1.7);
 /// The longest log that `are_alike` scans.
 const LOOKED_THROUGH: u64 = 40;
 
@@ -62,12 +62,13 @@ pub fn Logs(props: &ViewProps) -> Html {
     let longest = longest_log(&*session, &servers, doc.now);
     let scrolled = use_scrolled(&node, longest);
     let is_shared = session.log(NodeId::server(0), Key::START, 0, 0).is_some_and(|log| log.shared.is_some());
-    let cell = (props.text_px * if is_shared { WIDTHS.0 } else { WIDTHS.1 }).round();
-    let name = (props.text_px * if props.narrow { NAMES.1 } else { NAMES.0 }).round();
+    let cell = (props.text_px * if is_shared { ENTRY_WIDTHS.0 } else { ENTRY_WIDTHS.1 }).round();
+    let name =
+        (props.text_px * if props.narrow { NAME_COLUMN_WIDTHS.1 } else { NAME_COLUMN_WIDTHS.0 }).round();
     let room = (size.map_or(0.0, |(width, _)| width) - name).max(cell);
     let alike = are_alike(&*session, &servers, doc.now, longest);
     // If all entries have the same text, show only their epochs so that more fit.
-    let least = props.text_px * if props.narrow { NARROW.1 } else { NARROW.0 };
+    let least = props.text_px * if props.narrow { MIN_ENTRY_WIDTHS.1 } else { MIN_ENTRY_WIDTHS.0 };
     let cell = if alike { cell.min((room / longest as f64).floor()).max(least) } else { cell };
     let count = (room / cell).ceil() as u64 + 1;
     let before = ((scrolled / cell) as u64).min(longest.saturating_sub(1));
@@ -97,7 +98,7 @@ pub fn Logs(props: &ViewProps) -> Html {
                     </tr></thead>
                     <tbody>{ for rows.iter().map(row) }</tbody>
                 </table>
-                { signs(is_shared, longest) }
+                { entry_legend(is_shared, longest) }
             </div>
         </section>
     }
@@ -242,7 +243,7 @@ fn cell(actions: &Actions, doc: &OpenDocument, row: &LogRow, entry: &LogEntry, i
     }
 }
 
-fn signs(is_shared: bool, longest: u64) -> Html {
+fn entry_legend(is_shared: bool, longest: u64) -> Html {
     let sign = |(class, means): (&'static str, &'static str)| {
         html! { <li key={means}><span class={classes!("log-entry", class)} aria-hidden="true" />{ means }</li> }
     };

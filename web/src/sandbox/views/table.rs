@@ -31,9 +31,9 @@ use crate::state::search::Search;
 use crate::state::words;
 
 /// The number of extra rows rendered on each side of the viewport.
-const MORE: usize = 8;
+const OVERSCAN_ROWS: usize = 8;
 /// The first rendered row is a multiple of this, so that scrolling redraws only occasionally.
-const STEP: usize = 4;
+const SCROLL_STEP_ROWS: usize = 4;
 
 /// The number of events sampled to decide whether to show the duration column.
 const LOOKED_AT: usize = 1_000;
@@ -89,7 +89,9 @@ pub fn Table(props: &ViewProps) -> Html {
     let picked = picked.and_then(|event| rows.of(&*session, event));
     let first = use_window(&node, &rows, height, here, picked);
     let size = use_size(&node);
-    let count = (size.map_or(0.0, |(_, height)| height) / height).ceil() as usize + 2 * MORE + STEP;
+    let count = (size.map_or(0.0, |(_, height)| height) / height).ceil() as usize
+        + 2 * OVERSCAN_ROWS
+        + SCROLL_STEP_ROWS;
     let last = (first + count).min(rows.0.len());
     let first = first.min(last);
     let onkeydown = use_keys_of_table(&actions, doc, &rows, picked.or(here));
@@ -107,7 +109,7 @@ pub fn Table(props: &ViewProps) -> Html {
                 { sights(&actions, props.sight, &*session) }
                 { field(&actions, doc, &props.view_state.search, props.pick) }
                 { filters(doc, &filter, &props.lanes) }
-                <span class="small row-count" role="status">{ counted(rows.0.len()) }</span>
+                <span class="small row-count" role="status">{ format_event_count(rows.0.len()) }</span>
             </div>
             <div ref={node} class="rows" ~style={format!("--row: {height}px")}>
                 <table class={classes!("row-table", (!doc.scenario.names.is_empty()).then_some("named"), (!session.trace().is_timed()).then_some("numbered"))} role="grid" tabindex="0" aria-label="Events of the run" aria-rowcount={(rows.0.len() + 1).to_string()}
@@ -142,7 +144,7 @@ fn length_column(actions: &Actions, doc: &OpenDocument, rows: &Rows, order: &Use
     }
 }
 
-fn counted(rows: usize) -> String {
+fn format_event_count(rows: usize) -> String {
     if rows == 1 { "1 event".to_owned() } else { format!("{rows} events") }
 }
 
@@ -197,7 +199,7 @@ fn use_window(node: &NodeRef, rows: &Rows, height: f64, here: Option<usize>, pic
         let set = first.setter();
         move |element: &Element| {
             let row = (f64::from(element.scroll_top()) / height) as usize;
-            set.set((row / STEP * STEP).saturating_sub(MORE));
+            set.set((row / SCROLL_STEP_ROWS * SCROLL_STEP_ROWS).saturating_sub(OVERSCAN_ROWS));
         }
     };
     use_effect_with((node.clone(), height as u32), {

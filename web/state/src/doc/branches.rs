@@ -8,7 +8,7 @@ use lightcone_sim::scenario::Scenario;
 use crate::doc::{History, Moment, OpenDocument};
 
 /// The longest name, in characters.
-const LONGEST: usize = 40;
+const MAX_NAME_CHARS: usize = 40;
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Branch {
@@ -87,7 +87,7 @@ impl OpenDocument {
         let known = self.branches.list.iter().find(|branch| *branch.scenario == scenario);
         let known = known.map(|branch| branch.id).filter(|&id| id != self.branches.current);
         let id = known.unwrap_or_else(|| {
-            let (id, name) = (self.next_branch(), names[1].chars().take(LONGEST).collect());
+            let (id, name) = (self.next_branch(), names[1].chars().take(MAX_NAME_CHARS).collect());
             let (scenario, now) = (Rc::new(scenario), self.now);
             let made = Branch { id, parent: None, name, scenario, now, history: History::default() };
             Rc::make_mut(&mut self.branches.list).push(made);
@@ -100,7 +100,7 @@ impl OpenDocument {
     /// Makes the current run the first branch, if there are no branches yet.
     fn begin_branches(&mut self, name: &str) {
         if self.branches.list.is_empty() {
-            let first = self.as_branch(1, None, name.chars().take(LONGEST).collect());
+            let first = self.as_branch(1, None, name.chars().take(MAX_NAME_CHARS).collect());
             self.branches = Branches { list: Rc::new(vec![first]), current: 1, beside: None };
         }
     }
@@ -143,7 +143,7 @@ impl OpenDocument {
     }
 
     pub(super) fn rename_branch(&mut self, id: u32, name: &str) {
-        let name: String = name.trim().chars().take(LONGEST).collect();
+        let name: String = name.trim().chars().take(MAX_NAME_CHARS).collect();
         if let Some(branch) = Rc::make_mut(&mut self.branches.list).iter_mut().find(|branch| branch.id == id)
             && !name.is_empty()
         {

@@ -16,11 +16,11 @@ use crate::servers::with_joining_server;
 use crate::{gesture, words};
 
 /// A run is extended to last this long after a call, or after its traffic begins.
-const AFTERWARDS: Ns = Ns::s(3);
+const RUN_TIME_AFTER_CALL: Ns = Ns::s(3);
 /// The maximum number of steps that `outcome_of` searches for the last message of a call without a result.
 const MAX_STEPS: usize = 500;
 /// The pause between a client's calls in a run that has no workload of its own.
-const PAUSE: Ns = Ns::ms(400);
+const DEFAULT_CALL_INTERVAL: Ns = Ns::ms(400);
 
 impl OpenDocument {
     /// Has the client that `spare_client` chooses call `op` at `server`. The story view pauses at the call's first
@@ -51,7 +51,7 @@ impl OpenDocument {
             return;
         }
 
-        self.reach(at.0 + AFTERWARDS);
+        self.reach(at.0 + RUN_TIME_AFTER_CALL);
         let from = std::mem::replace(&mut self.now, gesture::after(at));
         self.say(sentence + ".");
         let is_held = gesture::holds_all(&*self.run.session(), self.now);
@@ -119,7 +119,8 @@ impl OpenDocument {
 
         let old = self.run.session();
         let new = run.session();
-        let is_same = |node| past(old.trace(), node, self.now) == past(new.trace(), node, self.now);
+        let is_same =
+            |node| events_until(old.trace(), node, self.now) == events_until(new.trace(), node, self.now);
         let is_silent = new.trace().lane(added).is_some_and(|lane| lane.messages.is_empty());
         is_silent && old.trace().nodes().iter().all(is_same)
     }
@@ -214,11 +215,11 @@ impl OpenDocument {
                 .into_iter()
                 .map(|verb| WeightedOp { op: verb.template, weight: 1 })
                 .collect();
-            workload.every = PAUSE;
+            workload.every = DEFAULT_CALL_INTERVAL;
         }
 
         if self.edit(scenario) {
-            self.reach(self.now.at + AFTERWARDS);
+            self.reach(self.now.at + RUN_TIME_AFTER_CALL);
             self.say(if is_on {
                 "Clients call by themselves from here on."
             } else {
@@ -239,7 +240,7 @@ impl OpenDocument {
     }
 }
 
-fn past(trace: &Trace, node: NodeId, now: Key) -> Option<&[EventRecord]> {
+fn events_until(trace: &Trace, node: NodeId, now: Key) -> Option<&[EventRecord]> {
     trace.lane(node)?.events.get(..trace.node_count_until(node, now) as usize)
 }
 

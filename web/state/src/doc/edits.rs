@@ -125,7 +125,7 @@ impl OpenDocument {
                 None
             }
             Intervention::Span(node, fault, from, to) => {
-                for (at, action) in befalls(&scenario, node, fault, (from, to)) {
+                for (at, action) in fault_actions(&scenario, node, fault, (from, to)) {
                     self.add(&mut scenario, (at, 0), action);
                 }
                 None
@@ -205,7 +205,7 @@ impl OpenDocument {
 }
 
 /// Returns the timed script actions that implement a temporary fault.
-fn befalls(scenario: &Scenario, node: NodeId, fault: Fault, (from, to): (Ns, Ns)) -> Vec<(Ns, Action)> {
+fn fault_actions(scenario: &Scenario, node: NodeId, fault: Fault, (from, to): (Ns, Ns)) -> Vec<(Ns, Action)> {
     match fault {
         Fault::Crash => vec![(from, Action::Crash { node }), (to, Action::Recover { node })],
         Fault::Amnesia => vec![(from, Action::Amnesia { node }), (to, Action::Recover { node })],

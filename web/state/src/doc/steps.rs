@@ -16,12 +16,12 @@ use crate::run::Run;
 use crate::{gesture, words};
 
 /// The amount by which a run is extended at a time.
-const MORE: Ns = Ns::s(5);
+const RUN_EXTENSION: Ns = Ns::s(5);
 /// The maximum time that a step looks ahead for the next event.
-const FAR: Ns = Ns::s(60);
+const MAX_LOOKAHEAD: Ns = Ns::s(60);
 
 const ONLY_ROUTINE: &str = "Only routine messages follow. Change the run, or open All messages.";
-const ENDS: &str = "The run ends here. Press Play to extend it.";
+const RUN_END_NOTICE: &str = "The run ends here. Press Play to extend it.";
 
 impl OpenDocument {
     /// Extends the run to at least `until`. Returns `false` if it is a recording or a run of moves, or would become invalid.
@@ -63,14 +63,14 @@ impl OpenDocument {
             }
             return if self.let_time_pass() { self.step() } else { self.notify_of_end() };
         }
-        let far = self.now.at + FAR;
+        let far = self.now.at + MAX_LOOKAHEAD;
         while self.run.is_done() && self.run.wanted() < far {
             // The run has later events, but the story skips them as routine. Heartbeats never end, so give up before
-            // `FAR`.
-            if self.last_moment().is_some_and(|last| last > self.now.at + MORE) {
+            // `MAX_LOOKAHEAD`.
+            if self.last_moment().is_some_and(|last| last > self.now.at + RUN_EXTENSION) {
                 return self.notify(ONLY_ROUTINE);
             }
-            if !self.reach(self.run.wanted() + MORE) {
+            if !self.reach(self.run.wanted() + RUN_EXTENSION) {
                 break;
             }
             if let Some(next) = self.step_in(&self.run, self.now) {
@@ -85,7 +85,7 @@ impl OpenDocument {
         if is_recorded(&self.scenario) || self.scenario.has_moves() || !self.run.is_done() {
             return None;
         }
-        let until = self.scenario.until.max(self.now.at) + MORE;
+        let until = self.scenario.until.max(self.now.at) + RUN_EXTENSION;
         let longer = Run::start(&Scenario { until, ..(*self.scenario).clone() }, self.run.clock()).ok()?;
         find(&longer)
     }
@@ -199,7 +199,7 @@ impl OpenDocument {
         if self.scenario.has_moves() && self.let_time_pass() {
             self.playing = true;
         } else if self.beyond(|run| self.step_in(run, self.now)).is_some() {
-            self.reach(self.scenario.until.max(self.now.at) + MORE);
+            self.reach(self.scenario.until.max(self.now.at) + RUN_EXTENSION);
         } else {
             self.playing = false;
             match self.standstill() {
@@ -235,7 +235,7 @@ impl OpenDocument {
         if let Some(end) = self.last_moment().filter(|&end| at >= end) {
             at = end;
             self.playing = false;
-            self.say(self.standstill().unwrap_or(ENDS));
+            self.say(self.standstill().unwrap_or(RUN_END_NOTICE));
         }
         if !self.run.is_done() {
             let drawn_to = self.run.drawn_to();
@@ -265,7 +265,7 @@ impl OpenDocument {
             (None, _) if self.run.is_going_on() => {}
             (None, _) => {
                 self.playing = false;
-                self.say(self.standstill().unwrap_or(ENDS));
+                self.say(self.standstill().unwrap_or(RUN_END_NOTICE));
             }
         }
     }

@@ -9,7 +9,7 @@ use crate::doc::OpenDocument;
 use crate::words;
 
 /// The maximum number of a node's events searched for a value, to avoid freezing the page.
-const FARTHEST: usize = 20_000;
+const MAX_SEARCHED_EVENTS: usize = 20_000;
 
 /// Finds the first landmark of this kind after the playhead.
 pub fn landmark(doc: &OpenDocument, kind: Landmark) -> Result<(EventId, Key), String> {
@@ -17,10 +17,10 @@ pub fn landmark(doc: &OpenDocument, kind: Landmark) -> Result<(EventId, Key), St
         return Err("The rest of the run stays hidden in a quiz.".to_owned());
     }
     let found = doc.run.session().trace().next_landmark(doc.now, kind);
-    found.ok_or_else(|| format!("There is no {} ahead in this run.", wanted(kind)))
+    found.ok_or_else(|| format!("There is no {} ahead in this run.", landmark_name(kind)))
 }
 
-fn wanted(what: Landmark) -> &'static str {
+fn landmark_name(what: Landmark) -> &'static str {
     match what {
         Landmark::Leader => "new leader",
         Landmark::Violation => "violation",
@@ -49,13 +49,13 @@ pub fn until(
     let trace = session.trace();
     let from = trace.node_count_until(node, now);
     let events = trace.lane(node).map_or(&[][..], |lane| &lane.events[from as usize..]);
-    for (index, event) in (from + 1..).zip(events).take(FARTHEST) {
+    for (index, event) in (from + 1..).zip(events).take(MAX_SEARCHED_EVENTS) {
         if fields(session, node, event.key).iter().any(|(name, text)| *name == field && text == value) {
             return Ok((EventId { node, index }, event.key));
         }
     }
-    let far = if events.len() > FARTHEST {
-        format!("in its next {FARTHEST} events")
+    let far = if events.len() > MAX_SEARCHED_EVENTS {
+        format!("in its next {MAX_SEARCHED_EVENTS} events")
     } else {
         "in this run".to_owned()
     };

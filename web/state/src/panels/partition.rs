@@ -23,7 +23,7 @@ pub fn first_grouping(
     now: Key,
     first: Option<NodeId>,
 ) -> Grouping {
-    present(&cut_links(session, now), scenario)
+    current_grouping(&cut_links(session, now), scenario)
         .unwrap_or_else(|| proposal(scenario, first, leader(session, now)))
 }
 
@@ -88,13 +88,13 @@ fn links_between(groups: &[Vec<NodeId>], one_way: bool) -> Vec<Link> {
     links
 }
 
-fn holds(links: &[Link], some: &[Link]) -> bool {
+fn has_all_links(links: &[Link], some: &[Link]) -> bool {
     some.iter().all(|link| links.contains(link))
 }
 
 /// Reconstructs the groups from the cut links. Returns `None` unless the cuts are exactly the links between those
 /// groups, in both directions.
-fn parted(links: &[Link]) -> Option<Vec<Vec<NodeId>>> {
+fn groups_from_cuts(links: &[Link]) -> Option<Vec<Vec<NodeId>>> {
     let mut groups: Vec<Vec<NodeId>> = Vec::new();
     for &(node, _) in links {
         if groups.iter().any(|group| group.contains(&node)) {
@@ -106,12 +106,12 @@ fn parted(links: &[Link]) -> Option<Vec<Vec<NodeId>>> {
         }
     }
     let all = links_between(&groups, false);
-    (groups.len() > 1 && all.len() == links.len() && holds(links, &all)).then_some(groups)
+    (groups.len() > 1 && all.len() == links.len() && has_all_links(links, &all)).then_some(groups)
 }
 
 /// The groups of the current partition, smallest first, if the editor can represent it.
-fn present(links: &[Link], scenario: &Scenario) -> Option<Grouping> {
-    let mut groups = parted(links).filter(|groups| groups.len() <= NONE)?;
+fn current_grouping(links: &[Link], scenario: &Scenario) -> Option<Grouping> {
+    let mut groups = groups_from_cuts(links).filter(|groups| groups.len() <= NONE)?;
     groups.sort_by_key(Vec::len);
     let group = |node| groups.iter().position(|group| group.contains(&node)).unwrap_or(NONE);
     Some(scenario.node_set().iter().map(|node| (node, group(node))).collect())
@@ -121,7 +121,7 @@ pub fn in_force(links: &[Link], scenario: &Scenario) -> String {
     if links.is_empty() {
         return "Now every link works.".to_owned();
     }
-    if let Some(groups) = parted(links) {
+    if let Some(groups) = groups_from_cuts(links) {
         return format!("Cut now: {}. No group hears another.", words::groups(&groups, scenario));
     }
     let mut sentence = String::from("Messages are now lost on these links:");
@@ -144,7 +144,7 @@ pub fn outlook(groups: &[Vec<NodeId>], one_way: bool, links: &[Link], scenario: 
     if groups.len() < 2 {
         return ("Put nodes into at least two groups.".to_owned(), false);
     }
-    if holds(links, &links_between(groups, one_way)) {
+    if has_all_links(links, &links_between(groups, one_way)) {
         return ("That is cut already. Put nodes into other groups to cut more.".to_owned(), false);
     }
     let (apart, rest) = (words::list(&groups[0], scenario), words::list(&groups[1..].concat(), scenario));
@@ -205,7 +205,7 @@ mod tests {
         assert_eq!(describe(vec![]), "Now every link works.");
         let three = [vec![a, c], vec![b], vec![d]];
         assert_eq!(describe(links_between(&three, false)), "Cut now: A C | B | D. No group hears another.");
-        let shown = present(&links_between(&three, false), &scenario).expect("a partition");
+        let shown = current_grouping(&links_between(&three, false), &scenario).expect("a partition");
         assert_eq!(groups(&shown), [vec![b], vec![d], vec![a, c]]);
         assert_eq!(
             describe(links_between(&three, true)),

@@ -46,20 +46,20 @@ fn first_message(doc: &OpenDocument) -> lightcone_sim::ids::MsgId {
 
 #[test]
 fn the_address_keeps_its_checksum_while_the_playhead_moves_through_a_long_run() {
-    let seal = |doc: &OpenDocument| doc.run.seal(doc.now, doc.scenario.until);
+    let checksum = |doc: &OpenDocument| doc.run.link_checksum(doc.now, doc.scenario.until);
     let first = raft(Ns::ms(100));
-    assert_eq!(seal(&first).at, first.now);
+    assert_eq!(checksum(&first).at, first.now);
     let early = raft(Ns::s(1));
-    assert!((first.now..=early.now).contains(&seal(&early).at));
-    let strides = (1..=10).map(|steps| seal(&after(&early, (0..steps).map(|_| DocumentAction::Step))));
+    assert!((first.now..=early.now).contains(&checksum(&early).at));
+    let strides = (1..=10).map(|steps| checksum(&after(&early, (0..steps).map(|_| DocumentAction::Step))));
     assert!(strides.collect::<Vec<_>>().chunk_by(PartialEq::eq).count() <= 2);
 
     let late = after(&early, [20, 15].map(|s| DocumentAction::Go(Key::end_of(Ns::s(s)))));
-    assert_eq!(seal(&late), seal(&after(&late, [DocumentAction::Step])));
+    assert_eq!(checksum(&late), checksum(&after(&late, [DocumentAction::Step])));
     let opened =
         OpenDocument::open(2, (*late.scenario).clone(), Some(late.now), false, || 0.0).expect("it runs");
-    assert_eq!(seal(&late).compare(&*opened.run.session()), SealVerdict::Same);
-    assert_ne!(seal(&late), seal(&done(&late, Intervention::Now(Action::Crash { node: C }))));
+    assert_eq!(checksum(&late).compare(&*opened.run.session()), SealVerdict::Same);
+    assert_ne!(checksum(&late), checksum(&done(&late, Intervention::Now(Action::Crash { node: C }))));
 }
 
 #[test]

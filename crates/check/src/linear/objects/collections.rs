@@ -17,7 +17,7 @@ pub enum Move {
     Len(i128),
 }
 
-fn list(initial: Option<&Value>) -> Result<&[Value], String> {
+fn initial_list(initial: Option<&Value>) -> Result<&[Value], String> {
     match initial {
         None | Some(Value::Null) => Ok(&[]),
         Some(Value::Array(values)) => Ok(values),
@@ -41,7 +41,7 @@ impl Sequential for Queue {
     type Call = Move;
 
     fn begin(&self, initial: Option<&Value>) -> Result<VecDeque<Value>, String> {
-        Ok(list(initial)?.iter().cloned().collect())
+        Ok(initial_list(initial)?.iter().cloned().collect())
     }
 
     fn call(&self, f: &str, argument: &Value, answer: Answer<'_>) -> Result<Option<Move>, String> {
@@ -94,7 +94,7 @@ impl Sequential for Stack {
     type Call = Move;
 
     fn begin(&self, initial: Option<&Value>) -> Result<Vec<Value>, String> {
-        Ok(list(initial)?.to_vec())
+        Ok(initial_list(initial)?.to_vec())
     }
 
     fn call(&self, f: &str, argument: &Value, answer: Answer<'_>) -> Result<Option<Move>, String> {
@@ -158,7 +158,7 @@ impl Sequential for Set {
     type Call = SetCall;
 
     fn begin(&self, initial: Option<&Value>) -> Result<BTreeSet<EcoString>, String> {
-        Ok(list(initial)?.iter().map(identity).collect())
+        Ok(initial_list(initial)?.iter().map(identity).collect())
     }
 
     fn call(&self, f: &str, argument: &Value, answer: Answer<'_>) -> Result<Option<SetCall>, String> {

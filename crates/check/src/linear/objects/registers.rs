@@ -123,19 +123,19 @@ pub struct Texts {
 }
 
 /// The prefix that marks a stored value as JSON rather than a plain string.
-const OTHER: char = '\0';
+const JSON_PREFIX: char = '\0';
 
 fn content(value: &Value) -> EcoString {
     match value {
         Value::Null => EcoString::new(),
-        Value::String(text) if !text.starts_with(OTHER) => text.as_str().into(),
-        other => ecow::eco_format!("{OTHER}{other}"),
+        Value::String(text) if !text.starts_with(JSON_PREFIX) => text.as_str().into(),
+        other => ecow::eco_format!("{JSON_PREFIX}{other}"),
     }
 }
 
-/// Strips the `OTHER` prefix for concatenation, so that a number contributes only its digits.
+/// Strips the `JSON_PREFIX` prefix for concatenation, so that a number contributes only its digits.
 fn as_part(content: &str) -> &str {
-    content.strip_prefix(OTHER).unwrap_or(content)
+    content.strip_prefix(JSON_PREFIX).unwrap_or(content)
 }
 
 impl Sequential for Texts {

@@ -45,7 +45,7 @@ pub(super) fn electable(servers: &[Server<Raft>]) -> Part {
 /// An entry's index and term. By Log Matching, they identify it and all entries before it.
 type Place = (Index, Term);
 
-fn stores(server: &Server<Raft>, (index, term): Place) -> bool {
+fn has_entry(server: &Server<Raft>, (index, term): Place) -> bool {
     server.disk.log.term_at(index) == Some(term)
 }
 
@@ -61,7 +61,7 @@ fn is_anchor(servers: &[Server<Raft>], entry: Place) -> bool {
         Some(Role::Leader { .. } | Role::Candidate { .. }) => server.disk.current_term,
         _ => server.disk.log.last_term(),
     };
-    let mut others = servers.iter().filter(|server| !stores(server, entry));
+    let mut others = servers.iter().filter(|server| !has_entry(server, entry));
     others.clone().count() < majority(servers.len()) && others.all(|other| latest_term(other) <= entry.1)
 }
 
@@ -77,7 +77,7 @@ pub(super) fn safe_entries(servers: &[Server<Raft>]) -> Part {
     let anchor = all.iter().copied().rfind(|&entry| is_anchor(servers, entry));
     let is_safe = |entry: Place| {
         anchor.is_some_and(|anchor| {
-            entry.0 <= anchor.0 && servers.iter().any(|it| stores(it, anchor) && stores(it, entry))
+            entry.0 <= anchor.0 && servers.iter().any(|it| has_entry(it, anchor) && has_entry(it, entry))
         })
     };
     let choices = all.iter().map(|&entry| (format!("entry {}", name(entry)), is_safe(entry))).collect_vec();
@@ -89,7 +89,7 @@ pub(super) fn safe_entries(servers: &[Server<Raft>]) -> Part {
         )
     }));
 
-    let rival = |&entry: &Place| servers.iter().position(|it| !stores(it, entry) && can_win(servers, it));
+    let rival = |&entry: &Place| servers.iter().position(|it| !has_entry(it, entry) && can_win(servers, it));
     for (rival, entries) in
         &all.iter().copied().filter(|&it| !is_safe(it)).sorted_by_key(rival).chunk_by(rival)
     {

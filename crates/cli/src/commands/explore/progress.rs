@@ -8,7 +8,7 @@ use lightcone_explore::Report;
 
 use crate::memory::resident;
 
-const EVERY: Duration = Duration::from_secs(1);
+const REPORT_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Prints a line per update with `--progress`. Otherwise, on a terminal, rewrites one line in place.
 #[expect(clippy::disallowed_types, reason = "how long an exploration takes is no part of a run")]
@@ -30,12 +30,12 @@ impl Progress {
         self.begin.elapsed().as_secs_f64()
     }
 
-    /// Prints the progress, at most once per `EVERY`.
+    /// Prints the progress, at most once per `REPORT_INTERVAL`.
     pub fn show(&mut self, report: impl FnOnce() -> Report, err: &mut dyn Write) {
         // With `--progress`, print the first line at once. Otherwise wait a second, so that short searches print
         // nothing.
         let last = self.shown.or((!self.in_lines).then_some(self.begin));
-        let is_due = last.is_none_or(|last| last.elapsed() >= EVERY);
+        let is_due = last.is_none_or(|last| last.elapsed() >= REPORT_INTERVAL);
         if !is_due || !(self.in_lines || self.on_terminal) {
             return;
         }

@@ -14,9 +14,9 @@ use crate::failure::{Code, Failure};
 use super::{COVER, put};
 
 /// The relative path from a card to the site's root folder.
-const HOME: &str = "../../../";
+const PATH_TO_ROOT: &str = "../../../";
 /// The size of the oEmbed iframe in px, equal to that of a figure.
-const SIZE: (u32, u32) = (960, 540);
+const IFRAME_SIZE_PX: (u32, u32) = (960, 540);
 
 const ICON: &str = "data:image/svg+xml,%3Csvg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 32 32'%3E%3Crect width='32' height='32' rx='6' fill='%2310202e'/%3E%3Cpath d='M16 16 27 6v20zM16 16 5 6v20z' fill='%2356b4e9'/%3E%3Ccircle cx='16' cy='16' r='3.5' fill='%23e69f00'/%3E%3C/svg%3E";
 
@@ -63,7 +63,7 @@ pub(super) fn page(lab: &Summary, address: Option<&str>) -> String {
     let steps = (1..).zip(&lab.steps).fold(String::new(), |steps, (number, step)| {
         steps
             + &format!(
-                "\n      <li><a href=\"{HOME}labs/#{id}/{number}\">{}</a></li>",
+                "\n      <li><a href=\"{PATH_TO_ROOT}labs/#{id}/{number}\">{}</a></li>",
                 escape_markup(&step.title)
             )
     });
@@ -87,13 +87,13 @@ pub(super) fn page(lab: &Summary, address: Option<&str>) -> String {
       img {{ max-width: 100%; height: auto; }}
       .open {{ display: inline-block; margin: 1rem 0; font-weight: 600; }}
     </style>
-    <script src=\"{HOME}embed/lightcone.js\" defer></script>
+    <script src=\"{PATH_TO_ROOT}embed/lightcone.js\" defer></script>
   </head>
   <body>
     <h1>{title}</h1>
     <p>{lead}</p>
-    <lightcone-diagram lab=\"{id}\"><img src=\"{HOME}figures/{id}/cover.svg\" alt=\"A run of this lab, as a diagram\"></lightcone-diagram>
-    <p><a class=\"open\" href=\"{HOME}labs/#{id}\">Open the lab</a></p>
+    <lightcone-diagram lab=\"{id}\"><img src=\"{PATH_TO_ROOT}figures/{id}/cover.svg\" alt=\"A run of this lab, as a diagram\"></lightcone-diagram>
+    <p><a class=\"open\" href=\"{PATH_TO_ROOT}labs/#{id}\">Open the lab</a></p>
     <ol>{steps}
     </ol>
   </body>
@@ -104,7 +104,7 @@ pub(super) fn page(lab: &Summary, address: Option<&str>) -> String {
 
 /// oEmbed 1.0, §2.3.4.4: a rich resource.
 fn oembed(lab: &Summary, address: &str) -> serde_json::Value {
-    let (width, height) = SIZE;
+    let (width, height) = IFRAME_SIZE_PX;
     let [id, title] = [&lab.id, &lab.title].map(|text| escape_markup(text));
     json!({
         "version": "1.0",

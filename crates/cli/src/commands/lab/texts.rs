@@ -16,7 +16,7 @@ use crate::failure::{Code, Failure};
 use super::{bad, put};
 
 /// The number of seeds for shuffling a question's choices. `first.js` gives each reader one of them.
-const SEEDS: u32 = 24;
+const SHUFFLE_SEED_COUNT: u32 = 24;
 
 pub(super) fn write(registry: &[ProtocolEntry], folder: &Path) -> Result<Code, Failure> {
     put(&folder.join("course.html"), list())?;
@@ -68,7 +68,7 @@ fn step(id: &str, lab: &Lab, place: usize) -> String {
     let (number, count) = (place + 1, lab.steps.len());
     let protocol = escape_markup(&lab.scenario.protocol);
     let intro = match place {
-        0 => format!("<p class=\"claim\">{}</p>{}", marked(lab.lead()), blocks(&lab.intro)),
+        0 => format!("<p class=\"claim\">{}</p>{}", emphasis_to_html(lab.lead()), blocks(&lab.intro)),
         _ => String::new(),
     };
     // Omit the text that follows a question or task, because it would give away the answer.
@@ -80,7 +80,7 @@ fn step(id: &str, lab: &Lab, place: usize) -> String {
     let first_part = step.pauses().first().map_or(0, |pause| pause.blocks);
     let mut text = with_controls(step, false, first_part) + &task_html(step) + &after;
     if first_part > 0 {
-        text = blocks(&step.prose[..first_part]) + &folded("Show the whole step", &text);
+        text = blocks(&step.prose[..first_part]) + &folded_aside("Show the whole step", &text);
     }
     let to = |is_there: bool, number: usize, word: &str, class: &str| match is_there {
         true => format!("<a class=\"button{class}\" href=\"#{id}/{number}\">{word}</a>"),
@@ -108,7 +108,7 @@ fn task_html(step: &Step) -> String {
     if let Some(prediction) = &step.prediction {
         html += &format!(
             "<section class=\"ask\"><h3>What do you think?</h3><p class=\"question\">{}</p>{}</section>",
-            marked(&prediction.question),
+            emphasis_to_html(&prediction.question),
             choices(prediction)
         );
     }
@@ -116,7 +116,7 @@ fn task_html(step: &Step) -> String {
         let sort = if task.kind == TaskKind::Action { "Do it" } else { "Challenge" };
         html += &format!(
             "<section class=\"ask\"><h3>{sort}</h3><p class=\"question\">{}</p></section>",
-            marked(&task.goal)
+            emphasis_to_html(&task.goal)
         );
     }
     html
@@ -132,7 +132,7 @@ fn choices(question: &labs::Prediction) -> String {
     let item = |(number, (_, choice)): (usize, &(usize, &labs::Choice))| {
         format!(
             "<li><div class=\"choice\"><span class=\"choice-number\">{number}</span><span>{}</span></div></li>",
-            marked(&choice.text)
+            emphasis_to_html(&choice.text)
         )
     };
     let order = |seed| {
@@ -142,7 +142,7 @@ fn choices(question: &labs::Prediction) -> String {
             .filter_map(|(index, _)| shown.iter().position(|it| it.0 == index));
         places.map(|place| place.to_string()).collect::<Vec<_>>().join(",")
     };
-    let orders = (0..SEEDS).map(order).collect::<Vec<_>>().join(" ");
+    let orders = (0..SHUFFLE_SEED_COUNT).map(order).collect::<Vec<_>>().join(" ");
     let items: String = (1..).zip(&shown).map(item).collect();
     format!("<ol class=\"choices\" data-orders=\"{orders}\">{items}</ol>")
 }
@@ -165,7 +165,7 @@ fn with_controls(step: &Step, is_after: bool, skipped: usize) -> String {
     html + &with_asides(&prose[done..], Some(step))
 }
 
-fn folded(label: &str, html: &str) -> String {
+fn folded_aside(label: &str, html: &str) -> String {
     format!("<details class=\"aside\"><summary>{label}</summary>{html}</details>")
 }
 
@@ -186,7 +186,7 @@ fn with_asides(prose: &[Block], step: Option<&Step>) -> String {
         }
     };
     let block = |one: &Block| match step.and_then(|step| step.aside(one)) {
-        Some(label) => folded(label, &block(one)),
+        Some(label) => folded_aside(label, &block(one)),
         None => block(one),
     };
     if prose.is_empty() {
@@ -221,7 +221,7 @@ fn inlines(content: &[Inline]) -> String {
 }
 
 /// Escapes `text` and renders both Markdown emphasis and code spans as `<em>`.
-fn marked(text: &str) -> String {
+fn emphasis_to_html(text: &str) -> String {
     let parts = text.split(['*', '`']).enumerate();
     let part = |(place, part): (usize, &str)| match place % 2 {
         0 => escape_markup(part),

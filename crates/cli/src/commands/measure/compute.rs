@@ -13,9 +13,9 @@ use crate::failure::{Code, Failure};
 use crate::memory::MemoryLimits;
 
 /// The maximum number of events between a worker's progress reports.
-const SLICE: u64 = 200_000;
+const MAX_EVENTS_PER_REPORT: u64 = 200_000;
 /// The percentage of free memory that the runs may use. Below half, because their message lists double when they grow.
-const SHARE: u64 = 45;
+const FREE_MEMORY_PERCENT: u64 = 45;
 /// The most that one event allocates, in bytes: it may send a thousand messages.
 const EVENT_BYTES: u64 = 512 << 10;
 /// The address space needed per thread: the allocator's reservation plus working memory.
@@ -74,12 +74,12 @@ pub(super) fn compute(
 
 /// Computes runs until none are left. After a failure, no worker starts another run.
 fn work(plan: &Plan, threads: u64, next: &AtomicUsize, sender: &Sender<(usize, WorkerMessage)>) {
-    let memory_limits = MemoryLimits::new(SHARE);
+    let memory_limits = MemoryLimits::new(FREE_MEMORY_PERCENT);
     let runs = std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed));
     for run in runs.take_while(|&run| run < plan.runs()) {
         let readings = plan.start(run).map_err(Failure::BadInput).and_then(|mut recorder| {
-            let slice = || (memory_limits.left() / EVENT_BYTES / threads).clamp(64, SLICE);
-            while !recorder.advance(slice()).map_err(|why| stopped(why, recorder.has_run_away()))? {
+            let slice = || (memory_limits.left() / EVENT_BYTES / threads).clamp(64, MAX_EVENTS_PER_REPORT);
+            while !recorder.advance(slice()).map_err(|why| stop_failure(why, recorder.has_run_away()))? {
                 if memory_limits.is_full() {
                     return Err(out_of_memory(&recorder, plan.scenario(run).until));
                 }
@@ -102,7 +102,7 @@ fn out_of_memory(recorder: &Recorder, until: Ns) -> Failure {
     Failure::OutOfMemory(Code::Unfinished, sentence)
 }
 
-fn stopped(why: String, has_run_away: bool) -> Failure {
+fn stop_failure(why: String, has_run_away: bool) -> Failure {
     if has_run_away {
         Failure::OutOfMemory(Code::Unfinished, format!("not finished: {why}"))
     } else {

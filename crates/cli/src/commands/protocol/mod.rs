@@ -15,11 +15,12 @@ use crate::failure::{Code, Failure};
 /// The starting point for a new protocol. A test in `lightcone-models` compiles and explores it unchanged.
 const TEMPLATE: &str = include_str!("template.rs");
 /// The placeholder names in the template.
-const NAMES: Names<&str> = Names { module: "my_protocol", type_name: "MyProtocol", title: "My protocol" };
+const PLACEHOLDER_NAMES: Names<&str> =
+    Names { module: "my_protocol", type_name: "MyProtocol", title: "My protocol" };
 
-const CRATES: &str = "crates/chapters";
+const CHAPTERS_FOLDER: &str = "crates/chapters";
 /// The text that opens a chapter's list of protocols.
-const LIST: &str = "chapter! {\n";
+const PROTOCOL_LIST_START: &str = "chapter! {\n";
 
 /// For each chapter: its `--chapter` value, its crate's folder, and its index in `CHAPTERS`.
 const FOLDERS: [(&str, &str, usize); 6] = [
@@ -67,7 +68,7 @@ pub(super) fn run(
         let folders = FOLDERS.map(|(name, ..)| name).join(", ");
         return Failure::bad(format!("there is no chapter `{chapter}`. The chapters are {folders}"));
     };
-    let protocols = root.join(CRATES);
+    let protocols = root.join(CHAPTERS_FOLDER);
     if registry.iter().any(|entry| entry.name == name) {
         return Failure::bad(format!("there is a protocol `{name}` already (see `lightcone list`)"));
     }
@@ -83,7 +84,7 @@ pub(super) fn run(
     let (module, list) = (sources.join(format!("{name}.rs")), sources.join("lib.rs"));
     let line = format!("run_{name}: {name}::{} => explored", names.type_name);
     let Some(listed) = with_line(with_module(&read(&list)?, name), &line) else {
-        return Failure::bad(format!("{} has no list `{}`", list.display(), LIST.trim()));
+        return Failure::bad(format!("{} has no list `{}`", list.display(), PROTOCOL_LIST_START.trim()));
     };
     let files = [(module.clone(), module_text(&names, CHAPTERS[number], folder)), (list, listed)];
     for (file, text) in &files {
@@ -115,7 +116,8 @@ pub(super) fn run(
 }
 
 fn is_checkout(folder: &Path) -> bool {
-    fs::read_to_string(folder.join(CRATES).join("consensus/src/lib.rs")).is_ok_and(|text| text.contains(LIST))
+    fs::read_to_string(folder.join(CHAPTERS_FOLDER).join("consensus/src/lib.rs"))
+        .is_ok_and(|text| text.contains(PROTOCOL_LIST_START))
 }
 
 fn check_name(name: &str) -> Result<(), Failure> {
@@ -151,9 +153,9 @@ fn names(name: &str) -> Names<String> {
 fn module_text(names: &Names<String>, chapter: &str, folder: &str) -> String {
     TEMPLATE
         .replace("lightcone-consensus", &format!("lightcone-{folder}"))
-        .replace(NAMES.module, &names.module)
-        .replace(NAMES.type_name, &names.type_name)
-        .replace(NAMES.title, &names.title)
+        .replace(PLACEHOLDER_NAMES.module, &names.module)
+        .replace(PLACEHOLDER_NAMES.type_name, &names.type_name)
+        .replace(PLACEHOLDER_NAMES.title, &names.title)
         .replace("\"Consensus\"", &format!("{chapter:?}"))
 }
 
@@ -173,7 +175,7 @@ fn with_module(text: &str, name: &str) -> String {
 
 /// Appends `line` to the `chapter!` list. Returns `None` if there is no such list.
 fn with_line(mut text: String, line: &str) -> Option<String> {
-    let list = text.find(LIST)?;
+    let list = text.find(PROTOCOL_LIST_START)?;
     let end = list + text[list..].find("\n}")? + 1;
     text.insert_str(end, &format!("    {line},\n"));
     Some(text)

@@ -8,7 +8,7 @@ use lightcone_sim::trace::{Cause, OpRecord};
 use crate::content::focus::search::Search;
 
 /// The maximum number of hops over which messages are attributed to a call.
-const HOPS: usize = 8;
+const MAX_HOPS: usize = 8;
 
 impl Search<'_> {
     /// The causal chain of messages that led to `event`, latest first, back to `since`.
@@ -96,7 +96,7 @@ impl Search<'_> {
             .take_while(|&id| self.time(id) <= until);
         let mut front: Vec<EventId> = own.collect();
         let mut seen: Set<EventId> = front.iter().copied().collect();
-        for _ in 0..HOPS {
+        for _ in 0..MAX_HOPS {
             for event in std::mem::take(&mut front) {
                 for id in self.trace.sends(event).map(|seq| MsgId::new(event.node, seq)) {
                     let to = self.trace.message(id).map_or(called.node, |record| record.to);
@@ -108,7 +108,9 @@ impl Search<'_> {
                 }
             }
         }
-        path.extend(returned.iter().flat_map(|&id| self.chain(id, self.time(called)).into_iter().take(HOPS)));
+        path.extend(
+            returned.iter().flat_map(|&id| self.chain(id, self.time(called)).into_iter().take(MAX_HOPS)),
+        );
         path
     }
 

@@ -14,7 +14,7 @@ use crate::content::focus::phases::{Phase, phases};
 use crate::content::focus::search::Search;
 
 /// Earlier notable events are added until this many message groups are in focus.
-const ENOUGH: usize = 6;
+const ENOUGH_MESSAGE_GROUPS: usize = 6;
 
 struct Choice {
     phases: Vec<Phase>,
@@ -29,7 +29,7 @@ impl Search<'_> {
     }
 
     /// The notable events of the span, such as faults, role changes, calls, returns and violations.
-    fn turns(&self) -> Vec<EventId> {
+    fn notable_events(&self) -> Vec<EventId> {
         let mut told: Set<EventId> =
             self.trace.violations().iter().map(|violation| violation.event).collect();
         told.extend(
@@ -43,7 +43,7 @@ impl Search<'_> {
 
     pub fn add_all(&mut self) {
         self.news().into_iter().for_each(|id| self.add_message(id));
-        for id in self.turns() {
+        for id in self.notable_events() {
             self.add_event(id);
             // Include even a heartbeat if it caused a notable event, such as a role change.
             if self.time(id) > self.from {
@@ -81,8 +81,8 @@ impl Search<'_> {
                 self.add_causes(&mut choice, event, 3);
             }
         }
-        for event in self.highlights(&choice) {
-            if choice.chosen.len() >= ENOUGH {
+        for event in self.candidates(&choice) {
+            if choice.chosen.len() >= ENOUGH_MESSAGE_GROUPS {
                 break;
             }
             self.add_causes(&mut choice, event, MOST_GROUPS - 2);
@@ -92,17 +92,17 @@ impl Search<'_> {
 
     /// Candidates for the focus: the notable events during the last message groups, then the events that sent those
     /// groups. Both lists are latest first.
-    fn highlights(&self, choice: &Choice) -> Vec<EventId> {
+    fn candidates(&self, choice: &Choice) -> Vec<EventId> {
         let recent = &choice.phases[choice.phases.len().saturating_sub(MOST_GROUPS)..];
         let sender = |phase: &Phase| self.trace.sender(*phase.messages.first()?);
         let since = recent.first().and_then(sender).map_or(self.from, |id| self.time(id));
-        let turns = self.turns().into_iter().rev().take_while(|&id| self.time(id) >= since);
-        let mut highlights: Vec<EventId> = turns.take(MOST_GROUPS).collect();
-        highlights.extend(recent.iter().rev().filter_map(sender));
-        if highlights.is_empty() {
-            highlights.extend(self.trace.last_event(Key::end_of(self.to)));
+        let notable = self.notable_events().into_iter().rev().take_while(|&id| self.time(id) >= since);
+        let mut candidates: Vec<EventId> = notable.take(MOST_GROUPS).collect();
+        candidates.extend(recent.iter().rev().filter_map(sender));
+        if candidates.is_empty() {
+            candidates.extend(self.trace.last_event(Key::end_of(self.to)));
         }
-        highlights
+        candidates
     }
 
     /// Adds an event, the messages that it sends, and up to `most` messages that led to it. For each message, the rest

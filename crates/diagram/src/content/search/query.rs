@@ -99,7 +99,7 @@ pub struct BadQuery {
 }
 
 /// The maximum number of suggestions for an unknown name.
-const OFFERED: usize = 8;
+const MAX_SUGGESTIONS: usize = 8;
 
 impl Query {
     pub fn read(text: &str, session: &dyn Session) -> Result<Query, BadQuery> {
@@ -216,11 +216,11 @@ fn read_keyed(key: &str, value: &str, session: &dyn Session) -> Result<Criterion
     };
     Ok(match known.map_or("", |(name, _)| *name) {
         "host" => Criterion::Host(hosts(value, session)?),
-        "kind" => Criterion::Kind(each(value, |name| {
+        "kind" => Criterion::Kind(parse_comma_list(value, |name| {
             let place = SORTS.iter().position(|(sort, _)| *sort == name);
             place
                 .map(|place| vec![place])
-                .ok_or_else(|| unknown("kind", name, SORTS.iter().map(|(sort, _)| *sort)))
+                .ok_or_else(|| unknown_name_error("kind", name, SORTS.iter().map(|(sort, _)| *sort)))
         })?),
         "after" => Criterion::After(time()?),
         "before" => Criterion::Before(time()?),
@@ -228,8 +228,8 @@ fn read_keyed(key: &str, value: &str, session: &dyn Session) -> Result<Criterion
         "shorter" => Criterion::Shorter(length()?),
         "is" => {
             let found = TRAITS.iter().find(|(name, _)| *name == value.to_ascii_lowercase());
-            let (_, found) =
-                found.ok_or_else(|| unknown("`is:`", value, TRAITS.iter().map(|(name, _)| *name)))?;
+            let (_, found) = found
+                .ok_or_else(|| unknown_name_error("`is:`", value, TRAITS.iter().map(|(name, _)| *name)))?;
             Criterion::Is(*found)
         }
         _ => {
@@ -242,7 +242,10 @@ fn read_keyed(key: &str, value: &str, session: &dyn Session) -> Result<Criterion
     })
 }
 
-fn each<T>(list: &str, mut read: impl FnMut(&str) -> Result<Vec<T>, BadTerm>) -> Result<Vec<T>, BadTerm> {
+fn parse_comma_list<T>(
+    list: &str,
+    mut read: impl FnMut(&str) -> Result<Vec<T>, BadTerm>,
+) -> Result<Vec<T>, BadTerm> {
     let mut all = Vec::new();
     for name in list.to_lowercase().split(',') {
         all.append(&mut read(name.trim())?);
@@ -254,7 +257,7 @@ fn each<T>(list: &str, mut read: impl FnMut(&str) -> Result<Vec<T>, BadTerm>) ->
 fn hosts(value: &str, session: &dyn Session) -> Result<Vec<NodeId>, BadTerm> {
     let names: Vec<(NodeId, String)> =
         session.trace().nodes().iter().map(|node| (node, name_of(session.scenario(), node))).collect();
-    each(value, |given| {
+    parse_comma_list(value, |given| {
         let is_called = |(node, name): &&(NodeId, String)| {
             name.to_lowercase() == given || node.to_string().to_lowercase() == given
         };
@@ -265,19 +268,21 @@ fn hosts(value: &str, session: &dyn Session) -> Result<Vec<NodeId>, BadTerm> {
         match (exact.is_empty(), similar.is_empty()) {
             (false, _) => Ok(exact),
             (true, false) => Ok(similar),
-            (true, true) => Err(unknown("host", given, names.iter().map(|(_, name)| name.as_str()))),
+            (true, true) => {
+                Err(unknown_name_error("host", given, names.iter().map(|(_, name)| name.as_str())))
+            }
         }
     })
 }
 
-fn unknown<'a>(what: &str, given: &str, names: impl ExactSizeIterator<Item = &'a str>) -> BadTerm {
-    let more = names.len().saturating_sub(OFFERED);
+fn unknown_name_error<'a>(what: &str, given: &str, names: impl ExactSizeIterator<Item = &'a str>) -> BadTerm {
+    let more = names.len().saturating_sub(MAX_SUGGESTIONS);
     let mut text = match given {
         "" => format!("which {what}?"),
         _ => format!("no {what} is called `{}`:", given.chars().take(40).collect::<String>()),
     };
     text.push_str(" there are ");
-    text.push_str(&names.take(OFFERED).collect::<Vec<_>>().join(", "));
+    text.push_str(&names.take(MAX_SUGGESTIONS).collect::<Vec<_>>().join(", "));
     if more > 0 {
         let _ = write!(text, " and {more} more");
     }

@@ -17,7 +17,7 @@ use crate::content::state::after;
 pub(crate) const DELETED: &str = "deleted";
 
 /// Counts above this are shown as text instead of dots.
-const DOTS: u32 = 9;
+const MAX_DOTS: u32 = 9;
 
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Cell {
@@ -97,10 +97,10 @@ pub(crate) enum Sign {
     },
 }
 
-/// CSS classes for a picture's content (`SAID`), annotations (`ASIDE`) and a client's call (`CALL`).
+/// CSS classes for a picture's content (`SAID`), annotations (`ASIDE`) and a client's call (`CALL_CLASS`).
 pub(crate) const SAID: &str = "state-text";
 pub(crate) const ASIDE: &str = "state-aside";
-const CALL: &str = "state-call";
+const CALL_CLASS: &str = "state-call";
 
 impl Piece {
     fn new(sign: Sign, epoch: Option<u64>, changed: bool) -> Piece {
@@ -207,7 +207,7 @@ pub(crate) fn cell(
             (vec![figure.clone(), piece(verdict, false)], Order::Figure(vec![vec![figure], vec![fraction]]))
         }
         form => {
-            let mut signs = timed(session, (node, now), form);
+            let mut signs = clock_signs(session, (node, now), form);
             if picture.name == super::READING {
                 signs = signs.into_iter().skip(1).take(1).collect();
             }
@@ -251,7 +251,7 @@ fn count(have: u32, need: u32, of: u32, picture: &Picture) -> [Sign; 2] {
         _ if need == of / 2 + 1 && of != 4 => "a majority",
         _ => "a quorum",
     };
-    let figure = if of.max(have).max(need) <= DOTS {
+    let figure = if of.max(have).max(need) <= MAX_DOTS {
         Sign::Dots { have, need, of: of.max(have).max(need) }
     } else if of == 0 {
         Sign::Text(format!("{have}, needs {need}"), SAID)
@@ -265,7 +265,7 @@ fn count(have: u32, need: u32, of: u32, picture: &Picture) -> [Sign; 2] {
 }
 
 /// Renders a clock or countdown from the node's own clock. Empty for other forms.
-fn timed(session: &dyn Session, (node, now): (NodeId, Key), form: &Form) -> Vec<Sign> {
+fn clock_signs(session: &dyn Session, (node, now): (NodeId, Key), form: &Form) -> Vec<Sign> {
     let trace = session.trace();
     let Some(reading) = trace.lane(node).map(|lane| lane.clock.read(now.at, now.rank)) else {
         return Vec::new();
@@ -348,7 +348,7 @@ pub(crate) fn call(session: &dyn Session, node: NodeId, count: u32) -> Option<Ce
         None => (format!("{request} waits"), Order::Flow),
     };
     let title = format!("{}: {words}", name_of(session.scenario(), node));
-    Some(Cell { pieces: vec![Piece::new(Sign::Text(words, CALL), None, false)], order, title })
+    Some(Cell { pieces: vec![Piece::new(Sign::Text(words, CALL_CLASS), None, false)], order, title })
 }
 
 fn in_words(pieces: &[Piece], order: &Order) -> String {

@@ -13,22 +13,23 @@ use crate::content::rivals::is_of_election;
 use crate::content::state::after;
 
 /// The maximum number of events in focus for which counts are shown. Each event costs a replay.
-const EVENTS: usize = 400;
+const MAX_REPLAYED_EVENTS: usize = 400;
 
 /// The maximum number of counts to show. More would hide the arrows.
-const MOST: usize = 9;
+const MAX_SHOWN_COUNTS: usize = 9;
 
 /// Returns the counts that reach their quorum at an event in focus, then the latest value of each count that is still
 /// below its quorum at `end`.
 pub(crate) fn decisions(session: &dyn Session, focus: &Marks, end: Ns) -> Vec<(EventId, Picture)> {
     let (mut reached, mut open) = (Vec::new(), Vec::<(EventId, Picture)>::new());
-    for &event in focus.events.iter().filter(|_| focus.events.len() <= EVENTS) {
+    for &event in focus.events.iter().filter(|_| focus.events.len() <= MAX_REPLAYED_EVENTS) {
         let [before, own] = [event.index - 1, event.index]
             .map(|count| session.pictures(event.node, after(session.trace(), event.node, count)));
         // Forget counts that the node has stopped showing.
         open.retain(|(at, count)| at.node != event.node || own.iter().any(|own| own.name == count.name));
         let is_elected = |count: &Picture| {
-            let [before, own] = [event.index - 1, event.index].map(|count| leads(session, event.node, count));
+            let [before, own] =
+                [event.index - 1, event.index].map(|count| is_leader(session, event.node, count));
             !before
                 && own
                 && session.trace().event(event).is_some_and(|event| event.kind == EventKind::Message)
@@ -62,10 +63,10 @@ pub(crate) fn decisions(session: &dyn Session, focus: &Marks, end: Ns) -> Vec<(E
         }
     }
     open.retain(|(at, count)| session.pictures(at.node, Key::end_of(end)).contains(count));
-    reached.into_iter().chain(open).take(MOST).collect()
+    reached.into_iter().chain(open).take(MAX_SHOWN_COUNTS).collect()
 }
 
-fn leads(session: &dyn Session, node: NodeId, count: u32) -> bool {
+fn is_leader(session: &dyn Session, node: NodeId, count: u32) -> bool {
     let trace = session.trace();
     trace.status(node, after(trace, node, count)).is_some_and(|status| status.weight == Weight::Thick)
 }

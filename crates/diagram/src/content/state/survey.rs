@@ -13,7 +13,7 @@ use crate::content::state::cells::{Cell, call, cell};
 use crate::content::state::{LOG, READING, Ranking, USUAL, after, described, fields};
 
 /// The number of states sampled for a layout. Each costs a replay from a checkpoint.
-const QUICK: usize = 240;
+const QUICK_SURVEY_SAMPLES: usize = 240;
 
 /// The number of states sampled to find a short-lived picture.
 pub(crate) const THOROUGH: usize = 3_000;
@@ -82,7 +82,7 @@ pub(crate) fn has_own_logs(session: &dyn Session) -> bool {
 impl Survey {
     /// Samples the named pictures, or the default ones. Unknown names are ignored.
     pub fn new(session: &dyn Session, names: Option<&[String]>, span: (Ns, Ns)) -> Survey {
-        let quick = Survey::of(session, names, span, QUICK);
+        let quick = Survey::of(session, names, span, QUICK_SURVEY_SAMPLES);
         let found = quick.subjects.len() + quick.spans.len();
         if names.is_some_and(|names| found < names.len()) {
             return Survey::of(session, names, span, THOROUGH);
@@ -98,7 +98,7 @@ impl Survey {
             return Survey::new(session, None, span);
         }
         let names: Vec<String> = legend.shown().map(str::to_owned).collect();
-        let mut survey = Survey::of(session, Some(&names), span, QUICK);
+        let mut survey = Survey::of(session, Some(&names), span, QUICK_SURVEY_SAMPLES);
         let mut found = std::mem::take(&mut survey.subjects);
         let subject = |name| match found.iter().position(|found| found.name == name && !found.is_field) {
             Some(place) => found.swap_remove(place),

@@ -81,15 +81,18 @@ pub(crate) fn pieces(cuts: &[Cut]) -> impl Iterator<Item = [Place; 2]> + '_ {
         Form::Sides(lines) => Some(lines),
         Form::Links(_) => None,
     });
-    lines.flatten().flat_map(|line| (0..PIECES).map(move |piece| [on(line, piece), on(line, piece + 1)]))
+    lines.flatten().flat_map(|line| {
+        (0..SEGMENTS_PER_CURVE)
+            .map(move |piece| [point_on_curve(line, piece), point_on_curve(line, piece + 1)])
+    })
 }
 
 /// The number of straight segments per curve.
-const PIECES: u8 = 12;
+const SEGMENTS_PER_CURVE: u8 = 12;
 
 /// The point at `piece / PIECES` on a quadratic Bézier curve.
-fn on([from, by, to]: &[Place; 3], piece: u8) -> Place {
-    let t = f64::from(piece) / f64::from(PIECES);
+fn point_on_curve([from, by, to]: &[Place; 3], piece: u8) -> Place {
+    let t = f64::from(piece) / f64::from(SEGMENTS_PER_CURVE);
     let mix = |a: f64, b: f64, c: f64| (1.0 - t) * (1.0 - t) * a + 2.0 * t * (1.0 - t) * b + t * t * c;
     at(mix(from.along, by.along, to.along), mix(from.across, by.across, to.across))
 }

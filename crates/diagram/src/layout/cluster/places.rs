@@ -6,22 +6,22 @@ use crate::base::place::{Place, at};
 use crate::layout::geometry::turn;
 
 /// The maximum radius of a server, in em.
-const RADIUS: f64 = 3.5;
+const MAX_RADIUS_EM: f64 = 3.5;
 
 /// The minimum radius that fits a name, in em.
-const LEAST: f64 = 1.2;
+const MIN_NAMED_RADIUS_EM: f64 = 1.2;
 
 /// The radius of a server drawn as a dot, as a fraction of the distance between neighbours.
-const DOT: f64 = 0.4;
+const DOT_RADIUS_SHARE: f64 = 0.4;
 
 /// Half the width and half the height of a client, in em.
-const CLIENT: (f64, f64) = (2.4, 1.3);
+const CLIENT_HALF_SIZE_EM: (f64, f64) = (2.4, 1.3);
 
 /// The maximum aspect ratio of the ring.
-const WIDER: f64 = 1.9;
+const MAX_ASPECT_RATIO: f64 = 1.9;
 
 /// The maximum radius as a fraction of the distance between neighbours, which leaves room for messages.
-const BETWEEN: f64 = 0.34;
+const MAX_RADIUS_SHARE: f64 = 0.34;
 
 #[derive(Clone, Debug)]
 pub(crate) struct Places {
@@ -47,7 +47,8 @@ impl Places {
         let (mut wide, mut high) = (width, (height - top - bottom).max(text * 8.0));
         // Use spare width to set the clients apart, so that their messages are visible.
         let apart = text * 1.4 + ((width - high) * 0.2).clamp(0.0, text * 6.0);
-        let (across, down) = (text * CLIENT.0 * 2.0 + apart, text * (CLIENT.1 * 2.0 + 1.6));
+        let (across, down) =
+            (text * CLIENT_HALF_SIZE_EM.0 * 2.0 + apart, text * (CLIENT_HALF_SIZE_EM.1 * 2.0 + 1.6));
         let is_column = width > high;
         match (clients.is_empty(), is_column) {
             (true, _) => {}
@@ -59,21 +60,21 @@ impl Places {
             servers: servers.len(),
             centre: at(wide / 2.0, top + high / 2.0),
             reach: (0.0, 0.0),
-            radius: text * RADIUS,
+            radius: text * MAX_RADIUS_EM,
             are_dots: false,
-            client: (text * CLIENT.0, text * CLIENT.1),
+            client: (text * CLIENT_HALF_SIZE_EM.0, text * CLIENT_HALF_SIZE_EM.1),
         };
         // Binary search for the largest radius that keeps neighbours apart. Larger servers shrink the ring.
-        let (mut least, mut most) = (text * LEAST, text * RADIUS);
+        let (mut least, mut most) = (text * MIN_NAMED_RADIUS_EM, text * MAX_RADIUS_EM);
         for step in 0..10 {
             let radius = if step == 0 { most } else { (least + most) / 2.0 };
             places.size(radius, (wide, high), text);
-            if radius <= places.nearest() * BETWEEN { least = radius } else { most = radius }
+            if radius <= places.nearest() * MAX_RADIUS_SHARE { least = radius } else { most = radius }
         }
         places.size(least, (wide, high), text);
         if places.nearest() < places.radius * 2.0 {
             places.are_dots = true;
-            places.radius = (places.nearest() * DOT).max(1.0);
+            places.radius = (places.nearest() * DOT_RADIUS_SHARE).max(1.0);
         }
         let on_ring = |(place, node)| (node, places.on_ring(f64::from(place), 1.0));
         places.nodes = (0..).zip(servers).map(on_ring).collect();
@@ -102,7 +103,7 @@ impl Places {
     fn size(&mut self, radius: f64, (width, height): (f64, f64), text: f64) {
         let down = (height / 2.0 - radius - text * 1.4).max(text);
         let across = (width / 2.0 - radius - text * 1.2).max(text);
-        self.reach = (across.min(down * WIDER), down.min(across * WIDER));
+        self.reach = (across.min(down * MAX_ASPECT_RATIO), down.min(across * MAX_ASPECT_RATIO));
         self.radius = radius;
     }
 

@@ -18,7 +18,7 @@ pub(crate) struct Fork {
 }
 
 /// The maximum length of a fork, in px at a 12 px font.
-const FORK: f64 = 14.0;
+const MAX_FORK_PX: f64 = 14.0;
 
 impl Rails {
     pub fn new(traces: [&Trace; 2], common: &Common, first: &Layout, second: &Layout) -> Rails {
@@ -35,7 +35,7 @@ impl Rails {
             };
             let to = place(count + 1)?;
             let from = place(count).unwrap_or(LEAD).min(to);
-            Some((node, Fork { from: from.max(to - FORK * unit), to }))
+            Some((node, Fork { from: from.max(to - MAX_FORK_PX * unit), to }))
         };
         Rails(all.chain(more).filter_map(fork).collect())
     }

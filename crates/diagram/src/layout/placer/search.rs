@@ -18,7 +18,7 @@ use crate::layout::texts::{About, Owner, Text, Topic};
 
 const MAX_LINES: usize = 10;
 /// A sentence is wrapped rather than get wider than this, in em. It must be in sight together with its mark.
-const COLUMN: f64 = 20.0;
+const MAX_SENTENCE_WIDTH_EM: f64 = 20.0;
 /// The maximum distance by which a quorum count may begin before its event, in em. That fits five dots, but no words.
 const COUNT_LEAD: f64 = 6.5;
 /// The number of a group's arrows at which its label is tried.
@@ -26,9 +26,9 @@ const MAX_ARROWS: usize = 24;
 /// The maximum number of *feet* to try. A foot is the point on the text's mark at which a leader line begins.
 const MAX_FEET: usize = 12;
 /// The amount by which any other mark must be farther from a text than its own, in px.
-const MARGIN: f64 = 0.8;
+const RIVAL_MARK_MARGIN_PX: f64 = 0.8;
 /// The clearance between the ends of a text and anything else, in px.
-const CLEAR: f64 = 1.5;
+const END_CLEARANCE_PX: f64 = 1.5;
 
 /// A wording, wrapped in one way.
 struct Form {
@@ -115,7 +115,8 @@ impl Search<'_> {
             Some(widest(&lines)).filter(|&wide| wide < LONGEST_LINE || self.text.topic != Topic::Sentence)?;
         let high = (lines.len() as f64 - 1.0) * LEADING + 1.04;
         let weight = if self.text.is_bold { BOLD } else { 1.0 };
-        let excess = if self.text.topic == Topic::Sentence { (wide - COLUMN) as usize } else { 0 };
+        let excess =
+            if self.text.topic == Topic::Sentence { (wide - MAX_SENTENCE_WIDTH_EM) as usize } else { 0 };
         // A column of single words is slow to read.
         let thinness = if lines.len() > 2 { (3.0 * (1.5 * high - wide)) as usize } else { 0 };
         let size = Area::upright(0.0, 0.0, wide * weight * half, high * half);
@@ -263,7 +264,13 @@ impl Search<'_> {
             Kind::OptionalText if self.sight.is_some() => HIDES_TEXT * usize::from(!self.is_own(obstacle)),
             Kind::OptionalText | Kind::Text => usize::MAX,
         };
-        Some(cost + self.occupancy.cost(&spot.area.padded(CLEAR, 0.0), self.limit - cost, &cost_of)?)
+        Some(
+            cost + self.occupancy.cost(
+                &spot.area.padded(END_CLEARANCE_PX, 0.0),
+                self.limit - cost,
+                &cost_of,
+            )?,
+        )
     }
 
     /// Whether the spot would put a quorum count into another story column than its event, or make it begin more than
@@ -284,7 +291,7 @@ impl Search<'_> {
     fn is_mistimed(&self, spot: &Spot) -> bool {
         let (from, to) = self.text.during;
         self.layout.window().is_some()
-            && !(from - CLEAR..=to + CLEAR)
+            && !(from - END_CLEARANCE_PX..=to + END_CLEARANCE_PX)
                 .contains(&self.layout.view.flow.place(spot.area.x, spot.area.y).along)
     }
 
@@ -309,11 +316,13 @@ impl Search<'_> {
             self.has_rival(area, own + margin)
         };
         // Readers match a timestamp to a dot by its middle.
-        if self.text.topic == Topic::Stamp && is_rivalled(&Area::point((area.x, area.y)), MARGIN) {
+        if self.text.topic == Topic::Stamp
+            && is_rivalled(&Area::point((area.x, area.y)), RIVAL_MARK_MARGIN_PX)
+        {
             FLAW
         } else if !is_rivalled(area, self.em() * if self.text.topic == Topic::Message { 1.1 } else { 0.6 }) {
             0
-        } else if is_rivalled(area, MARGIN) {
+        } else if is_rivalled(area, RIVAL_MARK_MARGIN_PX) {
             FLAW
         } else {
             CLOSE_RIVAL

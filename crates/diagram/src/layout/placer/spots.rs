@@ -18,7 +18,8 @@ pub(super) struct Spot {
 }
 
 /// The points of an arrow at which to try its label, as fractions of its length.
-const PARTS: [f64; 13] = [0.5, 0.57, 0.43, 0.64, 0.36, 0.71, 0.29, 0.78, 0.22, 0.85, 0.15, 0.91, 0.09];
+const LABEL_FRACTIONS: [f64; 13] =
+    [0.5, 0.57, 0.43, 0.64, 0.36, 0.71, 0.29, 0.78, 0.22, 0.85, 0.15, 0.91, 0.09];
 
 /// Collects the spots for a text of one shape.
 pub(super) struct Spots<'a> {
@@ -146,8 +147,10 @@ impl Spots<'_> {
         let middles =
             lanes.shown().iter().filter_map(|&node| lanes.across(node)).map(|lane| lane + lanes.gap / 2.0);
         let middles = middles.map(|middle| (middle - from.across) / (to.across - from.across));
-        let parts: Vec<f64> =
-            PARTS.into_iter().chain(middles.filter(|part| (0.0..1.0).contains(part)).take(8)).collect();
+        let parts: Vec<f64> = LABEL_FRACTIONS
+            .into_iter()
+            .chain(middles.filter(|part| (0.0..1.0).contains(part)).take(8))
+            .collect();
         if self.may_turn {
             self.along_line(line, &parts);
         }

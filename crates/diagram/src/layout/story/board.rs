@@ -28,7 +28,7 @@ const IN_SIGHT: usize = 14;
 
 /// The number of episodes before and after its own in which a column looks for marks. Episodes can overlap in time, so
 /// a message of the next episode may be sent within this column's time span.
-const NEIGHBOURS: usize = 2;
+const NEIGHBOUR_EPISODES: usize = 2;
 
 /// A column is planned at most this many faults beyond the playhead. The board expires at the next fault.
 const FAULTS_AHEAD: usize = 12;
@@ -401,8 +401,8 @@ impl<'a> Writer<'a> {
         let mut cast = self.kept(begun.map_or(part.after, |(_, drawn)| drawn), end);
         let evidence = telling.failure.map(|_| cast.strong.clone());
 
-        let near = self.episodes.iter().enumerate().take(part.episodes.end + NEIGHBOURS);
-        for (place, &episode) in near.skip(part.episodes.start.saturating_sub(NEIGHBOURS)) {
+        let near = self.episodes.iter().enumerate().take(part.episodes.end + NEIGHBOUR_EPISODES);
+        for (place, &episode) in near.skip(part.episodes.start.saturating_sub(NEIGHBOUR_EPISODES)) {
             let mut thread = Thread::of(session, episode);
             // A figure's reader cannot click a timeout to ask for its cause, so show the requests that went unanswered.
             if telling.fills && !self.stage.is_board() {

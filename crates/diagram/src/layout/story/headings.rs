@@ -32,7 +32,7 @@ pub(super) const WIDEST: f64 = 22.0;
 
 /// If time runs to the right, an open column's title up to this width stays on one line, even if wrapping would shorten
 /// the column.
-const SHORT: f64 = 8.0;
+const SHORT_TITLE_WIDTH: f64 = 8.0;
 
 /// A column's heading, with its measurements.
 #[derive(Clone, Debug, Default)]
@@ -57,8 +57,12 @@ impl Head {
                 .map(|(width, more)| row(lines(&heading, width, flow, 0.0).len() + more)),
             Flow::LeftToRight => {
                 let [one, two] = [1, 2].map(whole);
-                [one.min(two.max(SHORT)), one.min(two), title(LINES).max(title(2).min(SHORT * 0.6))]
-                    .map(|wide| wide.min(WIDEST) + 2.0 * INSET + 0.1)
+                [
+                    one.min(two.max(SHORT_TITLE_WIDTH)),
+                    one.min(two),
+                    title(LINES).max(title(2).min(SHORT_TITLE_WIDTH * 0.6)),
+                ]
+                .map(|wide| wide.min(WIDEST) + 2.0 * INSET + 0.1)
             }
         };
         Head { heading, lengths }

@@ -23,7 +23,7 @@ use crate::layout::story::board::{Board, Writer};
 use crate::layout::story::spacing::{NUDGE, Width, clearance, nudged};
 
 /// The distance, in em, that other arrows should keep from the centre of the cross that marks a lost message.
-const CROSS: f64 = 0.7;
+const CROSS_CLEARANCE_EM: f64 = 0.7;
 
 impl Writer<'_> {
     /// Decides what is drawn: hides (folds) every event and message that does not belong to one of the board's marks.
@@ -243,7 +243,7 @@ impl Layout {
                 let cross = self.view.flow.xy(shaft.after(shaft.end_of(arrow, &self.lanes)));
                 let struck = others.iter().filter(|_| is_free_cross);
                 // A cross on another arrow lowers the score by at most 0.1, because running through a dot is worse.
-                let gaps = struck.map(|other| 0.9 + 0.1 * other.distance(cross) / (CROSS * em));
+                let gaps = struck.map(|other| 0.9 + 0.1 * other.distance(cross) / (CROSS_CLEARANCE_EM * em));
                 gaps.fold(clearance(Line { from, to }, &dots), f64::min)
             });
             arrow.x1 = x1.min(last);

@@ -29,20 +29,20 @@ use crate::layout::{Layout, sane};
 const WANTED_GAP: f64 = 2.3;
 
 /// The minimum width of the gutter, in em, so that a board's name, such as "If C crashes", fits above the node names.
-const NAME: f64 = 11.0;
+const MIN_GUTTER_EM: f64 = 11.0;
 
 /// The minimum length available to a board when time runs down, in em.
 const MIN_DOWN: f64 = 40.0;
 
 /// Aligning two boards makes them longer. If they then do not fit, they are planned again for each of these fractions
 /// of the available length in turn, until they do.
-const SHARES: [f64; 4] = [1.0, 0.9, 0.8, 0.65];
+const LENGTH_SHARES: [f64; 4] = [1.0, 0.9, 0.8, 0.65];
 
 /// If the edit changes a setting, the boards begin this many episodes before the one in which the endings differ.
 const LEAD_IN: usize = 2;
 
 /// The maximum number of rounds of alignment. Moving one mark may push later ones out of line, so one is not enough.
-const ROUNDS: usize = 200;
+const MAX_ALIGNMENT_ROUNDS: usize = 200;
 
 /// Returns the layouts before and after the edit, each with the moment at which to draw it. `space` is the space for
 /// one board.
@@ -120,7 +120,7 @@ fn stages(sessions: [&dyn Session; 2], ends: [Key; 2], wanted: &View, space: Spa
     let lanes = [old, new].map(|nodes| lanes.only(nodes));
     let mut heads = (0..2).map(|run| gutter(sessions[run], &lanes[run], &view)).fold(0.0, f64::max);
     match flow {
-        Flow::LeftToRight => heads = heads.max(NAME * view.text_px),
+        Flow::LeftToRight => heads = heads.max(MIN_GUTTER_EM * view.text_px),
         Flow::TopToBottom => space.along_px = space.along_px.max(MIN_DOWN * view.text_px),
     }
 
@@ -173,7 +173,7 @@ fn boards(mut writers: [Writer<'_>; 2]) -> [Board; 2] {
     let length = |boards: &[Board; 2]| boards[0].length().max(boards[1].length());
 
     let mut boards = aligned(&writers);
-    for share in SHARES {
+    for share in LENGTH_SHARES {
         if length(&boards) <= room {
             break;
         }
@@ -198,7 +198,7 @@ fn boards(mut writers: [Writer<'_>; 2]) -> [Board; 2] {
 
 fn aligned(writers: &[Writer<'_>; 2]) -> [Board; 2] {
     let [mut old, mut new] = writers.each_ref().map(|writer| writer.board(None));
-    for _ in 0..ROUNDS {
+    for _ in 0..MAX_ALIGNMENT_ROUNDS {
         if [old.keep_up_with(&new), new.keep_up_with(&old)] == [false; 2] {
             break;
         }

@@ -25,13 +25,13 @@ use crate::layout::texts::About;
 
 /// Right after an event, the playhead is drawn at this fraction of the distance to the next mark. Arrows grow only up
 /// to the playhead, so this makes the messages that the event has just sent visible.
-const REST: f64 = 0.68;
+const PLAYHEAD_REST_FRACTION: f64 = 0.68;
 
 /// The maximum number of headings in the line "Earlier: …" below the board.
-const RECAP: usize = 6;
+const MAX_RECAP_HEADINGS: usize = 6;
 
 impl Part {
-    /// The playhead's position in this column, in em. Between two marks it starts at `REST` and covers the remaining
+    /// The playhead's position in this column, in em. Between two marks it starts at `PLAYHEAD_REST_FRACTION` and covers the remaining
     /// distance as time passes. Where time is drawn to scale, it starts at most 2 em after the mark.
     pub fn playhead(&self, now: Key) -> f64 {
         let (past, future) = self.marks.split_at(self.marks.partition_point(|mark| mark.at <= now));
@@ -39,9 +39,9 @@ impl Part {
         let (since, x) = past.last().map_or((self.after, self.from), |last| (last.at, last.x));
         let passed = now.at.since(since.at).0 as f64 / next.at.at.since(since.at).0.max(1) as f64;
         if next.share > 0.0 {
-            return x + ((next.x - x) * passed).max((REST * (next.x - x)).min(2.0));
+            return x + ((next.x - x) * passed).max((PLAYHEAD_REST_FRACTION * (next.x - x)).min(2.0));
         }
-        x + (next.x - x) * (REST + (1.0 - REST) * passed)
+        x + (next.x - x) * (PLAYHEAD_REST_FRACTION + (1.0 - PLAYHEAD_REST_FRACTION) * passed)
     }
 }
 
@@ -235,11 +235,14 @@ impl Layout {
     }
 }
 
-/// The headings of the latest `episodes`, at most `RECAP`. Elections are left out if at least two other episodes
+/// The headings of the latest `episodes`, at most `MAX_RECAP_HEADINGS`. Elections are left out if at least two other episodes
 /// remain.
 fn recap(session: &dyn Session, episodes: &[Episode<'_>]) -> Vec<Heading> {
     let mut recalled = episodes.to_vec();
     recalled.retain(|it| !is_of_election(session.trace(), it.event()));
     let recalled = if recalled.len() > 1 { &recalled } else { episodes };
-    recalled[recalled.len().saturating_sub(RECAP)..].iter().map(|it| it.heading(session)).collect()
+    recalled[recalled.len().saturating_sub(MAX_RECAP_HEADINGS)..]
+        .iter()
+        .map(|it| it.heading(session))
+        .collect()
 }

@@ -14,7 +14,7 @@ use crate::layout::story::board::{Board, Part, Subject, Writer};
 use crate::layout::story::spacing::Width;
 
 /// The minimum space between a mark of the current column and the viewport's edge. A mark with less does not fit.
-const AHEAD: f64 = 3.0;
+const MIN_ROOM_AHEAD: f64 = 3.0;
 
 /// If the playhead is further than this from the viewport's edge, prefer cutting the current column off at the edge to
 /// sliding an older one off. Older columns of `Rank::Setup` slide off anyway.
@@ -128,7 +128,8 @@ impl Writer<'_> {
             return open.to <= self.room;
         }
 
-        let fitting = open.marks.iter().take_while(|mark| mark.x + mark.room.max(AHEAD) <= self.room).count();
+        let fitting =
+            open.marks.iter().take_while(|mark| mark.x + mark.room.max(MIN_ROOM_AHEAD) <= self.room).count();
         let Some(beyond) = open.marks.get(fitting).filter(|mark| mark.at > self.telling.now) else {
             return false;
         };

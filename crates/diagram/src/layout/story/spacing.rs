@@ -18,17 +18,17 @@ use crate::layout::story::{Fold, SMALL};
 
 /// The minimum distance between an arrow and the centre of a dot that it passes. Any closer, and the message would seem
 /// to arrive at that event.
-const CLEAR: f64 = 0.68;
+const DOT_CLEARANCE: f64 = 0.68;
 
-/// To keep arrows out of dots, a mark is moved later in steps of `NUDGE`. At most `NUDGES` positions are tried.
+/// To keep arrows out of dots, a mark is moved later in steps of `NUDGE`. At most `MAX_NUDGES` positions are tried.
 pub(super) const NUDGE: f64 = 0.15;
-const NUDGES: u32 = 120;
+const MAX_NUDGES: u32 = 120;
 
-/// The space to reserve after a mark: for the text of a violation or a note (`SENTENCE`), for a fault's label
-/// (`FAULT`), and for the arrow of a message that is never handled (`LOSS`).
-const SENTENCE: f64 = 8.0;
-const FAULT: f64 = 5.5;
-const LOSS: f64 = 3.1;
+/// The space to reserve after a mark: for the text of a violation or a note (`SENTENCE_ROOM`), for a fault's label
+/// (`FAULT_LABEL_ROOM`), and for the arrow of a message that is never handled (`LOST_ARROW_ROOM`).
+const SENTENCE_ROOM: f64 = 8.0;
+const FAULT_LABEL_ROOM: f64 = 5.5;
+const LOST_ARROW_ROOM: f64 = 3.1;
 
 /// The spacing of a column's marks, from loosest to densest. A greater value means a *shorter* column.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -126,7 +126,11 @@ pub(super) struct Dot {
 impl Layout {
     fn dot(&self, mark: &PlacedEvent, width: Width) -> Option<Dot> {
         let y = self.lanes.across(mark.event.node).filter(|_| mark.has_dot())? / self.view.text_px;
-        Some(Dot { x: mark.x, y, reach: if width >= Width::Narrow { CLEAR * SMALL } else { CLEAR } })
+        Some(Dot {
+            x: mark.x,
+            y,
+            reach: if width >= Width::Narrow { DOT_CLEARANCE * SMALL } else { DOT_CLEARANCE },
+        })
     }
 
     pub(super) fn dots(&self, parts: &[Part]) -> Vec<Dot> {
@@ -145,8 +149,8 @@ impl Board {
         let part = &self.parts[place];
         match part.marks[..part.marks.partition_point(|mark| mark.at <= at)].last() {
             Some(mark) if mark.at == at => mark.x,
-            Some(mark) => mark.x + CLEAR,
-            None if part.fold() == Fold::Strip => part.to - CLEAR,
+            Some(mark) => mark.x + DOT_CLEARANCE,
+            None if part.fold() == Fold::Strip => part.to - DOT_CLEARANCE,
             None => part.from,
         }
     }
@@ -173,15 +177,15 @@ impl Writer<'_> {
                 Some(Arrival { sender: id.node, sent, is_strong: strong.contains(&id) })
             });
             let room = match kind {
-                _ if has_sentence(self.session, event) => SENTENCE,
-                _ if !kind.is_activation() => FAULT,
-                _ if sent(trace, event).any(|id| handler(trace, id, NEVER).is_none()) => LOSS,
+                _ if has_sentence(self.session, event) => SENTENCE_ROOM,
+                _ if !kind.is_activation() => FAULT_LABEL_ROOM,
+                _ if sent(trace, event).any(|id| handler(trace, id, NEVER).is_none()) => LOST_ARROW_ROOM,
                 _ => 0.0,
             };
             let stamp =
                 self.stage.stamp(self.session, event).map_or(0.0, |stamp| match self.stage.view.flow {
-                    Flow::LeftToRight => text::width(&stamp, 1.0) + CLEAR,
-                    Flow::TopToBottom => LEADING + CLEAR,
+                    Flow::LeftToRight => text::width(&stamp, 1.0) + DOT_CLEARANCE,
+                    Flow::TopToBottom => LEADING + DOT_CLEARANCE,
                 });
             Some(PlacedEvent {
                 at,
@@ -241,7 +245,9 @@ impl Writer<'_> {
             mark.x = match before.last() {
                 None => from + gap * 0.8,
                 // Leave room for the arrow of a message to the crashed node, so that it ends before the recovery.
-                Some(last) if mark.kind == EventKind::Recover && last.room == LOSS => last.x + width.slant(),
+                Some(last) if mark.kind == EventKind::Recover && last.room == LOST_ARROW_ROOM => {
+                    last.x + width.slant()
+                }
                 // Let the partition's wall begin well before the next mark, so that it is seen before a message hits
                 // it.
                 Some(last) if last.kind == EventKind::Cut && width < Width::Narrow => last.x + width.slant(),
@@ -288,7 +294,7 @@ impl Writer<'_> {
 /// through no other dot. If no such position is near, takes the best one.
 fn clear_place(dot: Dot, start: Option<(f64, f64)>, dots: &[Dot], arrows: &[Line]) -> Dot {
     let x = nudged(dot.x, NUDGE, &|x| {
-        let near = arrows.iter().rev().take_while(|arrow| arrow.to.0 > x - CLEAR);
+        let near = arrows.iter().rev().take_while(|arrow| arrow.to.0 > x - DOT_CLEARANCE);
         let own = start.map_or(1.0, |from| clearance(Line { from, to: (x, dot.y) }, dots));
         near.map(|&arrow| clearance(arrow, &[Dot { x, ..dot }])).fold(own, f64::min)
     });
@@ -296,10 +302,10 @@ fn clear_place(dot: Dot, start: Option<(f64, f64)>, dots: &[Dot], arrows: &[Line
 }
 
 /// Tries the positions `x`, `x + step`, and so on. Returns the first whose `clearance` is at least 1, or the best one
-/// if none of the `NUDGES` positions has that much.
+/// if none of the `MAX_NUDGES` positions has that much.
 pub(super) fn nudged(x: f64, step: f64, clearance: &dyn Fn(f64) -> f64) -> f64 {
     let mut best = (x, 0.0);
-    for x in (0..NUDGES).map(|nudge| x + f64::from(nudge) * step) {
+    for x in (0..MAX_NUDGES).map(|nudge| x + f64::from(nudge) * step) {
         match clearance(x) {
             1.0.. => return x,
             own if own > best.1 => best = (x, own),
@@ -313,7 +319,7 @@ pub(super) fn nudged(x: f64, step: f64, clearance: &dyn Fn(f64) -> f64) -> f64 {
 /// of them, down to 0 if it runs through a dot's centre. `dots` must be in the order of time.
 pub(super) fn clearance(arrow: Line, dots: &[Dot]) -> f64 {
     let shaft = Area::along(arrow);
-    let later = dots.iter().rev().take_while(|dot| dot.x > arrow.from.0 - CLEAR);
+    let later = dots.iter().rev().take_while(|dot| dot.x > arrow.from.0 - DOT_CLEARANCE);
     let passed = later.filter(|dot| (dot.y - arrow.from.1) * (dot.y - arrow.to.1) < 0.0);
     passed.map(|dot| shaft.distance((dot.x, dot.y)) / dot.reach).fold(1.0, f64::min)
 }

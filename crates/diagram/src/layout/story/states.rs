@@ -28,20 +28,20 @@ use crate::layout::tail::{EDGE, Row};
 use crate::layout::{Layout, names};
 
 /// The maximum width for each picture. There is no limit if one of the pictures is a table, or the view names them.
-const WIDEST: f64 = 12.5;
+const MAX_PICTURE_WIDTH: f64 = 12.5;
 /// The length reserved for the strip "‹ 3 earlier".
-const STUB: f64 = 6.0;
+const EARLIER_STRIP_LENGTH: f64 = 6.0;
 /// The height of the header above the rows, which has the pictures' names and the logs' indices.
-const NAMES: f64 = 2.7;
+const HEADER_HEIGHT: f64 = 2.7;
 /// The space between two rows. The edge of the box around a leader's row is drawn in it.
-const BETWEEN: f64 = 0.5;
+const ROW_GAP: f64 = 0.5;
 
 /// With more moves than this, a view that names its pictures shows only the logs among them, if there are any.
 const FEW_MOVES: usize = 3;
 
 /// The geometry that a column of states needs in addition to the rows and pictures in `Tail`.
 #[derive(Clone, Debug)]
-pub(crate) struct States {
+pub(crate) struct StateColumnLayout {
     /// The minimum length of a column along the time axis.
     length: f64,
     /// Where the rows begin, across the time axis: just past the space for the headings.
@@ -119,11 +119,11 @@ impl Layout {
         self
     }
 
-    fn rows_on_lanes(&mut self, session: &dyn Session) -> States {
+    fn rows_on_lanes(&mut self, session: &dyn Session) -> StateColumnLayout {
         let em = self.view.text_px;
         let across = row(LINES + if session.trace().has_moves() { MOVE_LINES } else { 0 });
-        let lanes = |raised: f64| self.even_lanes(across + NAMES - raised, 2.2 + raised);
-        let height = lanes(0.0).gap / em - BETWEEN;
+        let lanes = |raised: f64| self.even_lanes(across + HEADER_HEIGHT - raised, 2.2 + raised);
+        let height = lanes(0.0).gap / em - ROW_GAP;
         let is_below = height >= 2.0 * LINE.0;
         let below = if is_below { LINE.0 } else { 0.0 };
         self.lanes = lanes(below / 2.0);
@@ -131,7 +131,9 @@ impl Layout {
 
         let role = self.role_width(session);
         // Limit the pictures' width so that two columns fit side by side, and the reader can compare them.
-        let room = (self.room() / em - STUB) / 2.0 - 2.0 * EDGE - if is_below { 0.0 } else { role + EDGE };
+        let room = (self.room() / em - EARLIER_STRIP_LENGTH) / 2.0
+            - 2.0 * EDGE
+            - if is_below { 0.0 } else { role + EDGE };
         let (wide, high) = self.divide_row(room, height - below);
 
         let row = |&node: &NodeId| Some(Row { node, x: EDGE, y: self.lanes.across(node)? / em - across });
@@ -140,12 +142,12 @@ impl Layout {
 
         let offset = if is_below { (0.0, (high + below) / 2.0) } else { (wide + EDGE, 0.0) };
         let size = (wide.max(offset.0 + role), high + below);
-        States { length: size.0 + 2.0 * EDGE, across, role: offset, size, drawn: Rc::default() }
+        StateColumnLayout { length: size.0 + 2.0 * EDGE, across, role: offset, size, drawn: Rc::default() }
     }
 
     /// Lays out the rows when time runs down. Vertical lanes are too close together for pictures, so each column lists
     /// its rows one below the other, beside its heading.
-    fn rows_as_list(&mut self, session: &dyn Session) -> States {
+    fn rows_as_list(&mut self, session: &dyn Session) -> StateColumnLayout {
         let em = self.view.text_px;
         self.lanes = self.even_lanes(MARGIN, 0.0);
         // The rows carry the node names, so the gutter needs room only for the web page's buttons.
@@ -162,21 +164,25 @@ impl Layout {
         let offset = if is_below { (0.0, (high + LINE.0) / 2.0) } else { (wide + EDGE, 0.0) };
         let size = (wide.max(offset.0 + role), if is_below { high + LINE.0 } else { high });
 
-        let pitch = size.1 + BETWEEN;
-        let row = |(place, &node)| Row { node, x, y: NAMES + (high + BETWEEN) / 2.0 + pitch * place as f64 };
+        let pitch = size.1 + ROW_GAP;
+        let row = |(place, &node)| Row {
+            node,
+            x,
+            y: HEADER_HEIGHT + (high + ROW_GAP) / 2.0 + pitch * place as f64,
+        };
         self.tail.rows = self.lanes.shown().iter().enumerate().map(row).collect();
         self.tail.blocks = vec![x];
         self.lanes.size = self.space.across_px.max(((MARGIN + x + size.0 + EDGE) * em).floor());
         self.lanes.to = self.lanes.size;
 
-        let length = NAMES + pitch * self.tail.rows.len() as f64 + BETWEEN;
-        States { length, across: MARGIN, role: offset, size, drawn: Rc::default() }
+        let length = HEADER_HEIGHT + pitch * self.tail.rows.len() as f64 + ROW_GAP;
+        StateColumnLayout { length, across: MARGIN, role: offset, size, drawn: Rc::default() }
     }
 
     /// Evenly spaced lanes between the margins `before` and `after`. Partitions do not reorder them.
     fn even_lanes(&self, before: f64, after: f64) -> Lanes {
         let em = self.view.text_px;
-        let view = View { lane_gap_px: (LINE.0 + BETWEEN) * em, ..self.view.clone() };
+        let view = View { lane_gap_px: (LINE.0 + ROW_GAP) * em, ..self.view.clone() };
         Lanes::new(self.nodes, &[], &view, &self.space, (before * em, after * em), false)
     }
 
@@ -186,8 +192,8 @@ impl Layout {
         let subjects = &tail.survey.subjects;
         let has_table =
             subjects.iter().flat_map(|it| &it.within).any(|cell| matches!(cell.order, Order::Table(_)));
-        let is_limited = !has_table && named(&self.view).is_none();
-        let width = if is_limited { width.min(WIDEST * subjects.len() as f64) } else { width };
+        let is_limited = !has_table && chosen_state_names(&self.view).is_none();
+        let width = if is_limited { width.min(MAX_PICTURE_WIDTH * subjects.len() as f64) } else { width };
 
         // For named pictures beside horizontal lanes, `divide` may exceed the given width. Claim that time runs down,
         // to make the width a strict limit.
@@ -212,12 +218,13 @@ impl Layout {
 
         let cells = self.tail.survey.subjects.iter().flat_map(|subject| &subject.within);
         let logs = cells.filter(|cell| matches!(cell.order, Order::Log(..)) && !self.tail.survey.own_logs);
-        let entries = logs.flat_map(|log| &log.pieces).map(|entry| (wide(entry) + 2.0).min(WIDEST / 2.0));
+        let entries =
+            logs.flat_map(|log| &log.pieces).map(|entry| (wide(entry) + 2.0).min(MAX_PICTURE_WIDTH / 2.0));
         roles.chain(entries).fold(bold_width(Condition::Byzantine.words(), 1.0), f64::max)
     }
 }
 
-fn named(view: &View) -> Option<&[String]> {
+fn chosen_state_names(view: &View) -> Option<&[String]> {
     view.named_state().filter(|names| !names.is_empty())
 }
 
@@ -226,7 +233,7 @@ fn named(view: &View) -> Option<&[String]> {
 /// countdown is kept only if it is the protocol's main picture, as a lease is.
 fn survey(session: &dyn Session, view: &View) -> Survey {
     let whole = (Ns::ZERO, Ns::NEVER);
-    if let Some(names) = named(view) {
+    if let Some(names) = chosen_state_names(view) {
         let mut survey = Survey::new(session, Some(names), whole);
         // With many moves, the columns fit side by side only if they show just the logs, as Raft's Figure 8 does.
         let has_entries = |subject: &Subject| subject.within.iter().any(|cell| cell.log_length() > 0);

@@ -15,19 +15,19 @@ pub(crate) const PAD: f64 = 0.4;
 pub(crate) const DOT: f64 = 1.0;
 pub(crate) const GAP: f64 = 0.45;
 /// The gap between table columns.
-const APART: f64 = 0.9;
+const COLUMN_GAP: f64 = 0.9;
 /// The line height for boxes, and for plain text.
 pub(crate) const LINE: (f64, f64) = (1.85, 1.35);
 /// Room for a count such as `+12`.
-const MORE: f64 = 2.6;
+const OVERFLOW_COUNT_WIDTH: f64 = 2.6;
 /// The preferred maximum width of a row of pieces. Longer rows wrap.
-const LONG: f64 = 15.0;
+const MAX_ROW_WIDTH: f64 = 15.0;
 /// The preferred maximum width of a log. Longer logs fold.
-const LOG: f64 = 19.0;
+const MAX_LOG_WIDTH: f64 = 19.0;
 /// A log of single digits may be wider, so that the twelve terms of Figure 7 in the Raft paper fit.
 const DIGITS_LOG: f64 = 27.0;
 /// The maximum number of items in a cell.
-const MOST: usize = 48;
+const MAX_CELL_ITEMS: usize = 48;
 
 /// A piece with its offset from the cell's left edge (`x`) and vertical centre (`y`).
 #[derive(Clone, Debug)]
@@ -78,22 +78,22 @@ fn lines_in(height: f64, pitch: f64) -> usize {
 /// The minimum useful width of a subject's pictures, and the width that shows them in full.
 pub(crate) fn needs(subject: &Subject, height: f64) -> (f64, f64) {
     let least = |cell: &Cell| {
-        let piece = widest(cell.pieces.iter().map(wide)).min(LONG * 0.7);
+        let piece = widest(cell.pieces.iter().map(wide)).min(MAX_ROW_WIDTH * 0.7);
         match &cell.order {
-            Order::Figure(shorter) => length(&shorter[0]).min(LONG),
+            Order::Figure(shorter) => length(&shorter[0]).min(MAX_ROW_WIDTH),
             // A single entry may need a count of folded entries on each side.
             &Order::Log(_, entries @ 3..) => piece + 2.0 * fold_width(entries),
-            _ if cell.pieces.len() > 1 => piece + MORE,
+            _ if cell.pieces.len() > 1 => piece + OVERFLOW_COUNT_WIDTH,
             _ => piece,
         }
     };
     let entry = widest(subject.within.iter().flat_map(|cell| &cell.pieces).map(wide)) + GAP;
-    let longest = if entry <= BOX + GAP { DIGITS_LOG } else { LOG };
+    let longest = if entry <= BOX + GAP { DIGITS_LOG } else { MAX_LOG_WIDTH };
     let whole = |cell: &Cell| match cell.order {
         Order::Log(_, entries) => {
             let read = cell.pieces.len() as u64;
             let all = entry * read as f64 + fold_width(entries - read);
-            all.min(longest.max(entry * 2.0 + MORE))
+            all.min(longest.max(entry * 2.0 + OVERFLOW_COUNT_WIDTH))
         }
         Order::Table(_) => 0.0,
         // Reserve a fixed width, since a countdown's text can be longer between the sampled events.
@@ -101,7 +101,8 @@ pub(crate) fn needs(subject: &Subject, height: f64) -> (f64, f64) {
         _ => wanted(&cell.pieces, height),
     };
     let within: Vec<&Cell> = subject.within.iter().collect();
-    let table = table_columns(&within).map_or(0.0, |(_, edges)| edges[edges.len() - 1] + MORE);
+    let table =
+        table_columns(&within).map_or(0.0, |(_, edges)| edges[edges.len() - 1] + OVERFLOW_COUNT_WIDTH);
     let least = widest(subject.within.iter().chain(&subject.beyond).map(least));
     (least, widest(subject.within.iter().map(whole)).max(table).max(least))
 }
@@ -109,8 +110,8 @@ pub(crate) fn needs(subject: &Subject, height: f64) -> (f64, f64) {
 /// The width needed to show all pieces within `height`.
 pub(crate) fn wanted(pieces: &[Piece], height: f64) -> f64 {
     let (all, lines) = (length(pieces), lines_in(height, pitch(pieces)));
-    let broken = all / lines as f64 + widest(pieces.iter().map(wide)).min(LONG / 2.0);
-    all.min(broken.max(LONG))
+    let broken = all / lines as f64 + widest(pieces.iter().map(wide)).min(MAX_ROW_WIDTH / 2.0);
+    all.min(broken.max(MAX_ROW_WIDTH))
 }
 
 /// The height needed to show a whole cell within the width `room`.
@@ -126,7 +127,7 @@ pub(crate) fn arrange(cells: &[&Cell], (room, height): (f64, f64), aligned: bool
         cells.iter().zip(&narrowed).map(|(&cell, narrowed)| narrowed.as_ref().unwrap_or(cell)).collect();
     let cells = &cells[..];
 
-    let table = table_columns(cells).filter(|(_, edges)| edges[edges.len() - 1] <= room + APART);
+    let table = table_columns(cells).filter(|(_, edges)| edges[edges.len() - 1] <= room + COLUMN_GAP);
     let shared = slots(cells, room);
     let place = |cell: &&Cell| match (&cell.order, &table) {
         (Order::Log(..), _) if aligned => log(cell, &shared),
@@ -158,14 +159,14 @@ fn table_columns(cells: &[&Cell]) -> Option<(&'static [&'static str], Vec<f64>)>
     for (place, name) in names.iter().enumerate() {
         let tables = cells.iter().filter(|cell| cell.order == Order::Table(names));
         let column = tables.flat_map(|cell| cell.pieces.iter().skip(place).step_by(names.len()));
-        edges.push(edges[place] + widest(column.map(wide)).max(width(name, 1.0)) + APART);
+        edges.push(edges[place] + widest(column.map(wide)).max(width(name, 1.0)) + COLUMN_GAP);
     }
     Some((names, edges))
 }
 
 /// Returns the `most` items of highest rank in their original order, and a piece such as `+3` for the rest. Among items
 /// of equal rank, keeps the earlier ones.
-fn keep(cell: &Cell, most: usize) -> (Vec<&[Piece]>, Option<Piece>) {
+fn keep_top_items(cell: &Cell, most: usize) -> (Vec<&[Piece]>, Option<Piece>) {
     let items: Vec<&[Piece]> = cell.items().collect();
     let folded = items.len().saturating_sub(most);
     if folded == 0 {
@@ -189,7 +190,7 @@ fn rows(cell: &Cell, edges: &[f64], (room, height): (f64, f64)) -> Vec<PlacedPie
     if own_line && lines == 1 {
         return flow(cell, (room, height));
     }
-    let (rows, count) = keep(cell, lines - usize::from(own_line));
+    let (rows, count) = keep_top_items(cell, lines - usize::from(own_line));
 
     let last = (rows.len() + usize::from(own_line)).saturating_sub(1) as f64;
     let y = |line: f64| (line - last / 2.0) * LINE.1;
@@ -217,19 +218,19 @@ pub(crate) fn flow(cell: &Cell, (room, height): (f64, f64)) -> Vec<PlacedPiece> 
     }
 
     let whole = |most: usize| {
-        let (items, count) = keep(cell, most);
+        let (items, count) = keep_top_items(cell, most);
         let mut pieces = items.concat();
         pieces.extend(count);
         wrapped(&pieces, (room, height))
     };
-    let most = cell.items().len().min(MOST);
+    let most = cell.items().len().min(MAX_CELL_ITEMS);
     let placed = (1..=most).rev().find_map(whole).or_else(|| shortened(cell, (room, height)));
-    placed.unwrap_or_else(|| unwrapped(keep(cell, 0).1.as_slice()))
+    placed.unwrap_or_else(|| unwrapped(keep_top_items(cell, 0).1.as_slice()))
 }
 
 /// Lays out a cell that has no room for one whole item. Shortens the most important one.
 fn shortened(cell: &Cell, (room, height): (f64, f64)) -> Option<Vec<PlacedPiece>> {
-    let (items, count) = keep(cell, 1);
+    let (items, count) = keep_top_items(cell, 1);
     let item = *items.first()?;
     let changed = item.iter().any(|piece| piece.changed);
     let with_count = |sign: Sign| {

@@ -7,7 +7,7 @@ use crate::layout::tail::APART;
 use crate::layout::tail::cells::{GAP, LINE, needs};
 
 /// The width that is enough to show a useful part of a wide picture.
-const USEFUL: f64 = 11.0;
+const USEFUL_PICTURE_WIDTH: f64 = 11.0;
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Column {
@@ -33,7 +33,7 @@ pub(crate) fn divide(survey: &Survey, view: &View, (room, height): (f64, f64)) -
     let sum =
         |all: &[Column], of: fn(&Column) -> f64| all.iter().map(|it| of(it) + APART).sum::<f64>() - APART;
     let is_too_wide = |all: &[Column]| match (view.named_state(), view.flow) {
-        (None, _) => sum(all, |it| it.wanted.min(USEFUL).max(it.width)) > room,
+        (None, _) => sum(all, |it| it.wanted.min(USEFUL_PICTURE_WIDTH).max(it.width)) > room,
         (_, Flow::LeftToRight) => sum(all, |it| it.width) > room * 1.4,
         (_, Flow::TopToBottom) => sum(all, |it| it.width) > room,
     };
@@ -49,7 +49,7 @@ pub(crate) fn divide(survey: &Survey, view: &View, (room, height): (f64, f64)) -
     // Hand out spare width in rounds, most important picture first, so that all reach a useful width before any
     // gets more.
     let mut spare = room - sum(&all, |it| it.width);
-    for most in [USEFUL / 2.0, USEFUL, f64::INFINITY] {
+    for most in [USEFUL_PICTURE_WIDTH / 2.0, USEFUL_PICTURE_WIDTH, f64::INFINITY] {
         for column in &mut all {
             let more = (column.wanted.min(most) - column.width).min(spare).max(0.0);
             column.width += more;

@@ -46,7 +46,7 @@ pub(super) fn slots(cells: &[&Cell], room: f64) -> Slots {
         (rank, if rank.contrast >= Contrast::Conflicts { u64::MAX - index } else { index }, index)
     };
     loop {
-        let (slots, used) = spread(cells, &shown);
+        let (slots, used) = assign_slots(cells, &shown);
         match shown.iter().map(importance).min() {
             Some((.., index)) if used > room + 0.01 => shown.remove(&index),
             _ => return slots,
@@ -56,7 +56,7 @@ pub(super) fn slots(cells: &[&Cell], room: f64) -> Slots {
 
 /// Gives each shown index the leftmost slot that leaves room, in every log, for the counts before it. Also returns the
 /// total width.
-fn spread(cells: &[&Cell], shown: &Map<u64, (Rank, f64)>) -> (Slots, f64) {
+fn assign_slots(cells: &[&Cell], shown: &Map<u64, (Rank, f64)>) -> (Slots, f64) {
     // For each log: the number of entries that are drawn or counted, and the x after them.
     let mut ends = vec![(0, 0.0); cells.len()];
     let mut slots = Slots::new();

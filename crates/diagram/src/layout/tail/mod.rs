@@ -27,7 +27,7 @@ use crate::content::state::decisions::decisions;
 use crate::content::state::survey::Survey;
 use crate::layout::Layout;
 use crate::layout::story::clocks::Clocks;
-use crate::layout::story::states::States;
+use crate::layout::story::states::StateColumnLayout;
 use crate::layout::tail::cells::{LINE, height_of, length, wanted};
 use crate::layout::tail::columns::{Column, divide, inset, progress_widths};
 
@@ -97,7 +97,7 @@ pub(crate) struct Tail {
     /// A story's ticks and timers.
     pub clocks: Rc<Clocks>,
     /// Set if the story draws the rows of state pictures inside each of its columns. The tail itself then has no size.
-    pub states: Option<States>,
+    pub states: Option<StateColumnLayout>,
 }
 
 /// An event count, and the node's picture for each subject after that many events.

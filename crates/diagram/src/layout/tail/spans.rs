@@ -13,10 +13,10 @@ use crate::layout::Layout;
 
 /// The maximum number of events in a window for which spans are shown. Each event costs a replay, and with more events
 /// the bars would be too short to see.
-const EVENTS: usize = 6_000;
+const MAX_WINDOW_EVENTS: usize = 6_000;
 
 /// The number of events before the window to search for a span's start.
-const EARLIER: u32 = 200;
+const MAX_LOOKBACK_EVENTS: u32 = 200;
 
 #[derive(Debug)]
 pub(crate) struct Span {
@@ -46,7 +46,7 @@ impl Layout {
             Some((node, first.max(1)..=(last + 1).min(xs.len() as u32).min(known)))
         };
         let lanes: Vec<_> = self.lanes.shown().iter().filter_map(in_sight).collect();
-        if lanes.iter().map(|(_, events)| events.clone().count()).sum::<usize>() > EVENTS {
+        if lanes.iter().map(|(_, events)| events.clone().count()).sum::<usize>() > MAX_WINDOW_EVENTS {
             return Vec::new();
         }
         let mut all = Vec::new();
@@ -90,7 +90,7 @@ impl Layout {
                 }
                 let level = (0..spans.len()).find(|&level| open().all(|span| span.level != level));
                 let level = level.unwrap_or(spans.len());
-                let earlier = (index.saturating_sub(EARLIER).max(1)..index).rev();
+                let earlier = (index.saturating_sub(MAX_LOOKBACK_EVENTS).max(1)..index).rev();
                 let first =
                     earlier.take_while(|&index| self.lasting(session, node, index).contains(picture)).last();
                 let begin = EventId { node, index: first.unwrap_or(index) };

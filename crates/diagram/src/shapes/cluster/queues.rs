@@ -13,12 +13,12 @@ use crate::shapes::cluster::Painter;
 use crate::shapes::pen::Pen;
 
 /// The maximum number of queue slots and of workers drawn. The label has the exact counts.
-const PLACES: usize = 10;
-const WORKERS: usize = 4;
+const MAX_DRAWN_SLOTS: usize = 10;
+const MAX_DRAWN_WORKERS: usize = 4;
 
 /// The width of a queue slot and of a worker, in em.
-const PLACE: f64 = 0.6;
-const WORKER: f64 = 0.85;
+const SLOT_WIDTH_EM: f64 = 0.6;
+const WORKER_WIDTH_EM: f64 = 0.85;
 
 impl Painter<'_> {
     /// A node's (queue depth, busy workers). `None` if it is down or has no queue.
@@ -35,7 +35,7 @@ impl Painter<'_> {
     /// Draws each queue, with a label if there is room. The size is fixed, so that a queue does not move as it fills.
     pub(super) fn queues(&mut self, pen: &mut Pen) {
         let text = self.view.text_px;
-        let wide = PLACES as f64 * PLACE + WORKERS as f64 * WORKER + 0.3;
+        let wide = MAX_DRAWN_SLOTS as f64 * SLOT_WIDTH_EM + MAX_DRAWN_WORKERS as f64 * WORKER_WIDTH_EM + 0.3;
         for (node, place) in self.places.nodes.clone() {
             let Some(queue) = (!self.places.are_dots).then(|| self.queue(node)).flatten() else { continue };
             let found =
@@ -61,19 +61,19 @@ impl Painter<'_> {
     fn boxes(&self, pen: &mut Pen, node: NodeId, area: Area, (depth, busy): (usize, usize)) {
         let text = self.view.text_px;
         let (left, top) = (area.x - area.half.0, area.y - area.half.1);
-        let head = left + PLACES as f64 * PLACE * text;
+        let head = left + MAX_DRAWN_SLOTS as f64 * SLOT_WIDTH_EM * text;
         pen.rect(format!("{node}-queue"), Class::Queue, at(left, top), at(head, top + text * 1.1), 2.0)
             .target(Target::Lane(node))
             .title(self.queue_words(node, (depth, busy)));
-        let class = if depth > PLACES { "queued long" } else { "queued" };
-        for place in 0..depth.min(PLACES) {
-            let right = head - place as f64 * PLACE * text;
+        let class = if depth > MAX_DRAWN_SLOTS { "queued long" } else { "queued" };
+        for place in 0..depth.min(MAX_DRAWN_SLOTS) {
+            let right = head - place as f64 * SLOT_WIDTH_EM * text;
             let (one, other) =
-                (at(right - PLACE * text + 1.0, top + 2.0), at(right - 1.0, top + text * 1.1 - 2.0));
+                (at(right - SLOT_WIDTH_EM * text + 1.0, top + 2.0), at(right - 1.0, top + text * 1.1 - 2.0));
             pen.rect(format!("{node}-queued-{place}"), class, one, other, 1.0);
         }
-        for worker in 0..busy.min(WORKERS) {
-            let centre = at(head + (worker as f64 + 0.8) * WORKER * text, top + text * 0.55);
+        for worker in 0..busy.min(MAX_DRAWN_WORKERS) {
+            let centre = at(head + (worker as f64 + 0.8) * WORKER_WIDTH_EM * text, top + text * 0.55);
             pen.circle(format!("{node}-worker-{worker}"), "stay-works", centre, text * 0.35);
         }
     }

@@ -76,7 +76,7 @@ impl Painter<'_> {
                 cells.retain(|(name, _)| !matches!(*name, "queue" | "workers"));
             }
             let found = FORMS.iter().filter(|_| !cells.is_empty()).find_map(|&form| {
-                let (lines, size) = block(&cells, form);
+                let (lines, size) = stack_pictures(&cells, form);
                 Some((lines, self.occupancy_for((node, place), size)?))
             });
             for (name, _) in &cells[found.as_ref().map_or(0, |(lines, _)| lines.len())..] {
@@ -133,7 +133,7 @@ impl Painter<'_> {
 }
 
 /// Stacks pictures vertically. Also returns the total (width, height) in em.
-fn block<'a>(
+fn stack_pictures<'a>(
     cells: &'a [(&'static str, Cell)],
     (room, named, most): (f64, bool, usize),
 ) -> (Vec<Line<'a>>, (f64, f64)) {

@@ -18,7 +18,7 @@ use crate::shapes::pen::Pen;
 /// Up to this many nodes, texts keep off all links where they can, so that they stay in place while messages fly.
 const FEW_NODES: usize = 12;
 /// The width of the top right corner, which is kept for the note about texts without room. In em.
-const NOTE: f64 = 11.0;
+const NOTE_WIDTH_EM: f64 = 11.0;
 
 impl Painter<'_> {
     pub(super) fn take_marks(&mut self, cuts: &[Cut], flights: &[Flight]) {
@@ -42,7 +42,7 @@ impl Painter<'_> {
         }
 
         let (right, bottom) = self.room;
-        self.occupancy.take(Area::upright(right, 0.0, (NOTE + 0.5) * text, 1.5 * text));
+        self.occupancy.take(Area::upright(right, 0.0, (NOTE_WIDTH_EM + 0.5) * text, 1.5 * text));
         self.occupancy.take(Area::upright(right / 2.0, bottom, right / 2.0, 1.9 * text));
     }
 
@@ -134,7 +134,7 @@ impl Painter<'_> {
         let named = format!("no room for {}", self.left_out.join(", "));
         let content = match self.left_out.len() {
             0 => return,
-            _ if width(&named, 1.0) <= NOTE => named,
+            _ if width(&named, 1.0) <= NOTE_WIDTH_EM => named,
             1 => "1 detail left out".to_owned(),
             count => format!("{count} details left out"),
         };

@@ -17,7 +17,7 @@ use crate::layout::placer::occupancy::{Kind, Occupancy};
 use crate::shapes::pen::Pen;
 
 /// The height of a line of text, in em.
-const LINE: f64 = 1.3;
+const LINE_HEIGHT_EM: f64 = 1.3;
 
 pub(super) struct Canvas<'a> {
     pub session: &'a dyn Session,
@@ -153,7 +153,12 @@ impl<'a> Canvas<'a> {
     pub fn lines(&mut self, class: &str, first: Place, anchor: Anchor, lines: &[String]) {
         let start = self.pen.shapes.len();
         for (row, line) in lines.iter().enumerate() {
-            self.text(class, at(first.along, first.across + row as f64 * LINE * self.em), anchor, line);
+            self.text(
+                class,
+                at(first.along, first.across + row as f64 * LINE_HEIGHT_EM * self.em),
+                anchor,
+                line,
+            );
         }
         for (row, shape) in self.pen.shapes[start..].iter_mut().enumerate() {
             shape.key = format!("{start}~{row}");

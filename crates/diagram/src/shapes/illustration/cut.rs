@@ -18,7 +18,7 @@ use crate::layout::tail::not_shown;
 
 const MAX_EVENTS: usize = 48;
 /// The number of events that are drawn after the playhead, unless a focus sets the end.
-const AHEAD: usize = 6;
+const EVENTS_AFTER_PLAYHEAD: usize = 6;
 
 fn event_name(session: &dyn Session, event: EventId) -> String {
     let name = session.scenario().names.get(&event.node);
@@ -71,7 +71,7 @@ fn candidates(trace: &Trace, lanes: &[(NodeId, u32)], view: &View, now: Key) -> 
     let end = match view.focus.as_ref().and_then(|focus| focus.to) {
         _ if view.hide_future => past,
         Some(to) => trace.count_until(Key::end_of(to)).max(past),
-        None => trace.order().len().min(past + AHEAD),
+        None => trace.order().len().min(past + EVENTS_AFTER_PLAYHEAD),
     };
     let events = trace.order()[end.saturating_sub(MAX_EVENTS)..end].iter().copied();
     events.filter(|event| lanes.iter().any(|lane| lane.0 == event.node)).collect()

@@ -12,10 +12,10 @@ use crate::base::scene::{Anchor, Target};
 use crate::base::text::{brief, grouped, width};
 
 /// Heights and distances in em.
-const STATION: f64 = 3.7;
-const LINE: f64 = 1.25;
-const DOT: f64 = 0.85;
-const LEGEND: f64 = 2.0;
+const STATION_HEIGHT_EM: f64 = 3.7;
+const LINE_HEIGHT_EM: f64 = 1.25;
+const DOT_SPACING_EM: f64 = 0.85;
+const LEGEND_HEIGHT_EM: f64 = 2.0;
 
 /// A box with its queue. It stands for one server, or for a whole tier whose servers do not fit.
 struct Station<'a> {
@@ -78,7 +78,9 @@ pub(super) fn height_em(tiers: &[Tier], room_em: f64) -> f64 {
     let stacked = depths.iter().map(|depth| depths.iter().filter(|&other| other == depth).count()).max();
     let servers =
         tiers.iter().map(|tier| tier.members.iter().filter(|it| !it.node.is_client()).count()).max();
-    let height = |boxes: usize| stacked.unwrap_or(1) as f64 * (boxes as f64 * STATION + 5.0 * LINE) + 5.5;
+    let height = |boxes: usize| {
+        stacked.unwrap_or(1) as f64 * (boxes as f64 * STATION_HEIGHT_EM + 5.0 * LINE_HEIGHT_EM) + 5.5
+    };
     Some(height(servers.unwrap_or(1))).filter(|&split| split <= room_em).unwrap_or(height(1))
 }
 
@@ -115,9 +117,9 @@ fn in_columns<'a>(canvas: &mut Canvas<'_>, tiers: &'a [Tier], depths: &[usize]) 
     let (count, queues) = (columns.len() as f64, columns.iter().filter(|it| has_queue(it)).count() as f64);
     let spare = canvas.width - boxes.iter().sum::<f64>();
     let queue_width = ((spare - 3.0 * em * count) / queues.max(1.0)).min(14.0 * em);
-    let (height, facts_height) = (canvas.height - (LEGEND + 0.3) * em, 5.0 * LINE * em);
+    let (height, facts_height) = (canvas.height - (LEGEND_HEIGHT_EM + 0.3) * em, 5.0 * LINE_HEIGHT_EM * em);
     let tallest = columns.iter().map(Vec::len).max()? as f64;
-    if queue_width < 6.0 * em || height / tallest < STATION * em + facts_height {
+    if queue_width < 6.0 * em || height / tallest < STATION_HEIGHT_EM * em + facts_height {
         return None;
     }
     let gap = (spare - queues * queue_width) / count;
@@ -127,7 +129,7 @@ fn in_columns<'a>(canvas: &mut Canvas<'_>, tiers: &'a [Tier], depths: &[usize]) 
         let right = if has_queue(column) { right + queue_width } else { right };
         for (place, &tier) in column.iter().enumerate() {
             let Tier { members, facts, has_queue, .. } = &tiers[tier];
-            let fits = members.len() as f64 * STATION * em <= slot - facts_height;
+            let fits = members.len() as f64 * STATION_HEIGHT_EM * em <= slot - facts_height;
             let is_split = fits && !members.iter().any(|member| member.node.is_client());
             let groups = members.chunks(if is_split { 1 } else { members.len().max(1) });
             let pitch = ((slot - facts_height) / groups.len() as f64).min(5.5 * em);
@@ -155,7 +157,7 @@ fn in_rows<'a>(canvas: &mut Canvas<'_>, tiers: &'a [Tier], depths: &[usize]) -> 
     let em = canvas.em;
     let mut order: Vec<usize> = (0..tiers.len()).collect();
     order.sort_by_key(|&tier| depths[tier]);
-    let (top, row) = canvas.rows(tiers.len(), (STATION + 0.3, 6.0), (0.3, LEGEND));
+    let (top, row) = canvas.rows(tiers.len(), (STATION_HEIGHT_EM + 0.3, 6.0), (0.3, LEGEND_HEIGHT_EM));
     let margin = ((canvas.width - 44.0 * em) / 2.0).max(0.3 * em);
     let right = canvas.width - margin - 15.5 * em;
     let place = |(rank, tier): (usize, usize)| {
@@ -164,8 +166,10 @@ fn in_rows<'a>(canvas: &mut Canvas<'_>, tiers: &'a [Tier], depths: &[usize]) -> 
         let box_width = box_width(canvas, of);
         let queue_width = if of.has_queue { (right - entry.along - box_width).max(2.0 * em) } else { 0.0 };
         for (facts, x) in of.facts.chunks(3).zip([0.5, 8.6]) {
-            let first =
-                at(right + x * em, entry.across - (of.facts.len().min(3) - 1) as f64 * LINE * em / 2.0);
+            let first = at(
+                right + x * em,
+                entry.across - (of.facts.len().min(3) - 1) as f64 * LINE_HEIGHT_EM * em / 2.0,
+            );
             write_facts(canvas, facts, first, Anchor::Start);
         }
         Station { tier, members: &of.members, entry, queue_width, box_width }
@@ -177,7 +181,12 @@ fn write_facts(canvas: &mut Canvas<'_>, facts: &[(String, Tone)], first: Place, 
     for (line, (text, tone)) in facts.iter().enumerate() {
         let class =
             if *tone == Tone::Plain { "muted".to_owned() } else { format!("name {}", tone_class(*tone)) };
-        canvas.text(&class, at(first.along, first.across + line as f64 * LINE * canvas.em), anchor, text);
+        canvas.text(
+            &class,
+            at(first.along, first.across + line as f64 * LINE_HEIGHT_EM * canvas.em),
+            anchor,
+            text,
+        );
     }
 }
 
@@ -202,9 +211,12 @@ fn station(canvas: &mut Canvas<'_>, station: &Station<'_>, tier: &Tier) {
     canvas.tile(centre, box_width, &name, if tier.is_wasted { Tone::Alarm } else { Tone::Plain }, node);
     canvas.text("name halo alarm", at(centre.along, centre.across - 1.55 * em), Anchor::Middle, &note);
     let working: Vec<Patience> = members.iter().flat_map(|member| &member.working).copied().collect();
-    let room = (box_width / em / DOT) as usize;
+    let room = (box_width / em / DOT_SPACING_EM) as usize;
     for (place, &patience) in working.iter().take(room).enumerate() {
-        let dot = at(entry.along + queue_width + (place as f64 + 0.7) * DOT * em, centre.across + 1.45 * em);
+        let dot = at(
+            entry.along + queue_width + (place as f64 + 0.7) * DOT_SPACING_EM * em,
+            centre.across + 1.45 * em,
+        );
         request(canvas, dot, patience);
         if place + 1 == room && working.len() > room {
             canvas.text("muted", at(dot.along + 0.5 * em, dot.across + 0.1 * em), Anchor::Start, "+");
@@ -222,10 +234,10 @@ fn queue(canvas: &mut Canvas<'_>, members: &[Member], entry: Place, width: f64) 
     let by_rank =
         (0..longest).flat_map(|rank| members.iter().filter_map(move |member| member.queue.get(rank)));
     let requests: Vec<Patience> = by_rank.copied().collect();
-    let shown = requests.len().min(((width / em - 0.3) / DOT) as usize);
+    let shown = requests.len().min(((width / em - 0.3) / DOT_SPACING_EM) as usize);
     for place in 0..shown {
         let patience = requests[place * (requests.len() - 1) / (shown - 1).max(1)];
-        request(canvas, at(entry.along + width - (place as f64 + 0.7) * DOT * em, y), patience);
+        request(canvas, at(entry.along + width - (place as f64 + 0.7) * DOT_SPACING_EM * em, y), patience);
     }
     let waiting: usize = members.iter().map(|member| member.waiting).sum();
     if waiting == 0 {

@@ -17,13 +17,13 @@ use crate::shapes::overview::viewport::{Viewport, span};
 use crate::shapes::pen::Pen;
 
 /// The height of a full bar of events and of lost messages, in lane gaps.
-const HIGH: (f64, f64) = (0.46, 0.3);
+const FULL_BAR_HEIGHTS: (f64, f64) = (0.46, 0.3);
 
 /// The minimum height of a non-empty bar, in px.
-const LEAST: f64 = 1.5;
+const MIN_BAR_HEIGHT_PX: f64 = 1.5;
 
 /// Individual messages are drawn only if the window has at least this many px per message.
-const ROOM: f64 = 1.5;
+const MIN_MESSAGE_ROOM_PX: f64 = 1.5;
 
 #[derive(Clone, Debug)]
 pub(super) struct Counts {
@@ -55,11 +55,11 @@ pub(super) fn count(viewport: &Viewport<'_>) -> Counts {
         let most = &mut most[usize::from(node.is_client())];
         let lost = lost.get(lane).map_or(&[][..], |lost| lost);
         let host = host_hue(viewport.moment.session, node);
-        let mut events = before(line, edges[0], 0);
+        let mut events = count_events_before(line, edges[0], 0);
         let mut missing = lost.partition_point(|&at| at < edges[0]);
         let mut bars = Vec::with_capacity(edges.len());
         for &edge in &edges[1..] {
-            let next = before(line, edge, events);
+            let next = count_events_before(line, edge, events);
             let next_missing = missing + lost[missing..].partition_point(|&at| at < edge);
             let bar = Bar {
                 events: (next - events) as u32,
@@ -77,7 +77,7 @@ pub(super) fn count(viewport: &Viewport<'_>) -> Counts {
 }
 
 /// The number of a lane's events before `at`. `known` is a lower bound from which to search.
-fn before(line: &Lane, at: Instant, known: usize) -> usize {
+fn count_events_before(line: &Lane, at: Instant, known: usize) -> usize {
     known + line.events[known..].partition_point(|event| event.key.instant() < at)
 }
 
@@ -120,17 +120,17 @@ pub(super) fn draw(pen: &mut Pen, viewport: &Viewport<'_>, counts: &Counts) {
     for (lane, across, bars) in &counts.lanes {
         let node = viewport.layout.nodes.at(*lane);
         let full = f64::from(counts.full[usize::from(node.is_client())]);
-        let high = |count: u32, most: f64| (f64::from(count) / full * most * gap).max(LEAST);
+        let high = |count: u32, most: f64| (f64::from(count) / full * most * gap).max(MIN_BAR_HEIGHT_PX);
         let mut events: Map<Option<u8>, Vec<(Place, Place)>> = Map::new();
         let mut lost = Vec::new();
         for (place, bar) in bars.iter().enumerate() {
             let (from, to) = (viewport.edge(place), viewport.edge(place + 1) - air);
             if bar.events > 0 {
-                let top = across - clear - high(bar.events, HIGH.0);
+                let top = across - clear - high(bar.events, FULL_BAR_HEIGHTS.0);
                 events.or_default(bar.hue).push(span(from, to, (top, across - clear)));
             }
             if bar.lost > 0 {
-                let bottom = across + clear + high(bar.lost, HIGH.1);
+                let bottom = across + clear + high(bar.lost, FULL_BAR_HEIGHTS.1);
                 lost.push(span(from, to, (across + clear, bottom)));
             }
         }
@@ -157,7 +157,7 @@ pub(super) fn arrows(pen: &mut Pen, viewport: &Viewport<'_>) {
     });
     let ranges: Vec<_> = ranges.collect();
     let count: usize = ranges.iter().map(|(.., range)| range.len()).sum();
-    if count as f64 * ROOM > viewport.window.1 - viewport.window.0 {
+    if count as f64 * MIN_MESSAGE_ROOM_PX > viewport.window.1 - viewport.window.0 {
         return;
     }
     let mut arrows: Map<Option<u8>, Vec<(Place, Place)>> = Map::new();
@@ -204,7 +204,7 @@ pub(super) fn sums(pen: &mut Pen, viewport: &Viewport<'_>) {
         let count: usize = viewport
             .lanes()
             .filter_map(|(lane, _)| viewport.moment.trace.lane(layout.nodes.at(lane)))
-            .map(|line| before(line, last, 0) - before(line, first, 0))
+            .map(|line| count_events_before(line, last, 0) - count_events_before(line, first, 0))
             .sum();
         let long = format!("{} events", grouped(count));
         let content = if width(&long, text) < (to - from) - text { long } else { grouped(count) };

@@ -19,7 +19,7 @@ use crate::shapes::worldlines;
 pub(super) const APART: f64 = 14.0;
 
 /// With more visible status changes than this, a lane's status is sampled once per bar.
-const CHANGES: usize = 400;
+const MAX_STATUS_CHANGES: usize = 400;
 
 type Lines = Vec<(Place, Place)>;
 
@@ -42,7 +42,7 @@ pub(super) fn lanes(pen: &mut Pen, viewport: &Viewport<'_>) {
             pen.lines(format!("{node} {class} {hue:?}"), class, lines)
                 .hue(hue.or(host_hue(viewport.moment.session, node)));
         }
-        paused(pen, viewport, lane, across);
+        draw_pauses(pen, viewport, lane, across);
     }
 }
 
@@ -69,7 +69,7 @@ pub(super) fn changes(line: &Lane, viewport: &Viewport<'_>) -> Vec<(usize, f64, 
     };
     let first = place(viewport.window.0).saturating_sub(1).max(start);
     let last = place(viewport.window.1).max(first + 1).min(line.statuses.len());
-    if last - first <= CHANGES {
+    if last - first <= MAX_STATUS_CHANGES {
         return (first..last).map(|status| (status, x_of(status), x_of(status + 1))).collect();
     }
     let at_bar = |bar: usize| {
@@ -79,7 +79,7 @@ pub(super) fn changes(line: &Lane, viewport: &Viewport<'_>) -> Vec<(usize, f64, 
 }
 
 /// Draws a double line where a node is paused.
-fn paused(pen: &mut Pen, viewport: &Viewport<'_>, lane: usize, across: f64) {
+fn draw_pauses(pen: &mut Pen, viewport: &Viewport<'_>, lane: usize, across: f64) {
     let mut open: Option<f64> = None;
     let mut spans = Vec::new();
     for fault in faults_of(viewport, lane) {

@@ -17,10 +17,10 @@ use crate::base::view::Flow;
 use crate::shapes::pen::Pen;
 
 /// Width of a bar in px.
-const BAR: f64 = 3.0;
+const BAR_WIDTH_PX: f64 = 3.0;
 
 /// The fraction of the height reserved for cuts, at the bottom.
-const RIM: f64 = 0.14;
+const CUTS_HEIGHT_FRACTION: f64 = 0.14;
 
 /// The whole run in a strip, left to right in true time.
 #[derive(Clone, Debug, PartialEq)]
@@ -35,24 +35,24 @@ pub fn strip(session: &dyn Session, (until, whole): (Ns, Ns), (width, height): (
     let trace = session.trace();
     let rate = width / (whole.0 as f64).max(1.0);
     let x_of = |at: Instant| (at.0.0.min(whole.0) as f64 * rate).min(width);
-    let bars = (width / BAR).ceil().max(0.0) as usize;
+    let bars = (width / BAR_WIDTH_PX).ceil().max(0.0) as usize;
     let reigns = reigns(session);
     let mut counts = Vec::with_capacity(bars);
     let mut before = 0;
     for bar in 0..bars {
-        let end = Ns(((bar + 1) as f64 * BAR / rate) as u64).min(until);
+        let end = Ns(((bar + 1) as f64 * BAR_WIDTH_PX / rate) as u64).min(until);
         let next = trace.count_until(Key::end_of(end));
         let reign = reigns.partition_point(|&(from, _)| from.0 <= end);
         counts.push((next - before.min(next), reign.checked_sub(1).and_then(|place| reigns[place].1)));
         before = next;
     }
     let full = counts.iter().map(|&(count, _)| count).max().unwrap_or(0).max(1);
-    let floor = height * (1.0 - RIM);
+    let floor = height * (1.0 - CUTS_HEIGHT_FRACTION);
     let mut rects: Map<Option<u8>, Vec<(Place, Place)>> = Map::new();
     for (bar, &(count, hue)) in counts.iter().enumerate().filter(|(_, bar)| bar.0 > 0) {
         let high = (count as f64 / full as f64 * (floor - 2.0)).max(1.0);
-        let from = bar as f64 * BAR;
-        rects.or_default(hue).push((at(from, floor - high), at(from + BAR - 0.6, floor)));
+        let from = bar as f64 * BAR_WIDTH_PX;
+        rects.or_default(hue).push((at(from, floor - high), at(from + BAR_WIDTH_PX - 0.6, floor)));
     }
     let mut pen = Pen::new(Flow::LeftToRight);
     for (hue, rects) in rects.iter() {

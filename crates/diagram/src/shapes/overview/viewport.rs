@@ -11,7 +11,7 @@ use crate::layout::measures::{CHUNK, LEAD};
 use crate::shapes::moment::Moment;
 
 /// The distance between bars, in px at a 12 px font.
-const BAR: f64 = 5.0;
+const BAR_SPACING_PX: f64 = 5.0;
 
 pub(crate) struct Viewport<'a> {
     pub layout: &'a Layout,
@@ -26,7 +26,7 @@ pub(crate) struct Viewport<'a> {
 
 impl<'a> Viewport<'a> {
     pub fn new(layout: &'a Layout, moment: &'a Moment<'a>, window: (f64, f64)) -> Viewport<'a> {
-        let bar = BAR * layout.view.text_px / 12.0;
+        let bar = BAR_SPACING_PX * layout.view.text_px / 12.0;
         let end = layout.event_layout.end;
         let known = match moment.hides_future {
             true => layout.event_layout.axis.x_of(moment.now.instant()).min(end),

@@ -136,10 +136,10 @@ impl Signs {
                 self.text(class, (x, y), Anchor::Start, text).hue(piece.hue.filter(|_| class != ASIDE));
             }
             Sign::Ring(left) => self.ring(centre, left, hue),
-            Sign::Face(seconds) => {
+            Sign::Face(long_turns) => {
                 self.circle("state-face", centre, BOX / 2.0).hue(hue);
                 // The value is in turns of the long hand. The short hand is twelve times slower.
-                for (turns, long) in [(seconds, 0.62), (seconds / 12.0, 0.38)] {
+                for (turns, long) in [(long_turns, 0.62), (long_turns / 12.0, 0.38)] {
                     let (sin, cos) = around(turns);
                     self.line("state-hand", centre, (centre.0 + sin * long, y - cos * long));
                 }

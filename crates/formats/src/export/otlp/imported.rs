@@ -21,7 +21,7 @@ const KINDS: [&str; 5] = ["internal", "server", "client", "producer", "consumer"
 pub(super) struct Imported(BTreeMap<EventId, (String, String)>);
 
 /// Returns the id in the attribute `key`, zero-padded to `digits`. `None` if it is missing, too long or not hex.
-fn noted(span: &SpanView<'_>, key: &str, digits: usize) -> Option<String> {
+fn hex_id_attribute(span: &SpanView<'_>, key: &str, digits: usize) -> Option<String> {
     let (_, id) = pairs(span).rfind(|&(known, _)| known == key)?;
     (id.len() <= digits && id.bytes().all(|byte| byte.is_ascii_hexdigit())).then(|| format!("{id:0>digits$}"))
 }
@@ -37,7 +37,8 @@ impl Imported {
             let trace = inherited.or_else(|| root_trace(session, id, ids)).unwrap_or_else(|| ids.trace(id));
             // In Zipkin, a client span and its server spans share an id. OTLP needs unique ids, so only the first span
             // keeps it.
-            let own = noted(&span, "span_id", 16).filter(|own| taken.insert((trace.clone(), own.clone())));
+            let own = hex_id_attribute(&span, "span_id", 16)
+                .filter(|own| taken.insert((trace.clone(), own.clone())));
             all.insert(id, (trace, own.unwrap_or_else(|| ids.span(id))));
         }
         Some(Imported(all))
@@ -54,7 +55,7 @@ impl Imported {
             "endTimeUnixNano": unix(Ns(event.at().0.saturating_add(view.lasted.map_or(0, |lasted| lasted.0)))),
         });
         let parent = view.parent.and_then(|parent| Some(self.0.get(&parent)?.1.clone()));
-        let parent = parent.or_else(|| noted(&view, "parent_span_id", 16));
+        let parent = parent.or_else(|| hex_id_attribute(&view, "parent_span_id", 16));
         let senders = session
             .trace()
             .received_at(id)
@@ -66,7 +67,7 @@ impl Imported {
             span["links"] = Value::Array(links);
         }
         parent.into_iter().for_each(|parent| span["parentSpanId"] = parent.into());
-        describe(&mut span, &view);
+        add_span_attributes(&mut span, &view);
         span
     }
 }
@@ -80,7 +81,7 @@ fn root_trace(session: &dyn Session, mut id: EventId, ids: &Ids) -> Option<Strin
         let span = session.span(id)?;
         match span.parent {
             Some(parent) => id = parent,
-            None => return Some(noted(&span, "trace_id", 32).unwrap_or_else(|| ids.trace(id))),
+            None => return Some(hex_id_attribute(&span, "trace_id", 32).unwrap_or_else(|| ids.trace(id))),
         }
     }
     None
@@ -88,7 +89,7 @@ fn root_trace(session: &dyn Session, mut id: EventId, ids: &Ids) -> Option<Strin
 
 /// Moves the attributes in `view` into the OTLP `span`: as its kind, status and events where they apply, and otherwise
 /// as plain attributes.
-fn describe(span: &mut Value, view: &SpanView<'_>) {
+fn add_span_attributes(span: &mut Value, view: &SpanView<'_>) {
     let (mut kind, mut message, mut events, mut rest) = (None, None, Vec::<Value>::new(), Vec::new());
     for (key, value) in pairs(view) {
         match (key, events.last_mut().and_then(|event| event["attributes"].as_array_mut())) {

@@ -20,7 +20,7 @@ const SIGNS: &str = r"→\rightarrow ←\leftarrow ↔\leftrightarrow ↑\uparro
 /// Characters that the default encoding OT1 lacks.
 const ONLY_IN_T1: &str = "«»ÐÞðþĄąĐđĘęĮįŊŋŲųǪǫ˛‚„‹›";
 /// The characters after `ž` that LaTeX's `utf8enc.dfu` knows.
-const KNOWN: &str = "ƒǄǅǆǇǈǉǊǋǌǍǎǏǐǑǒǓǔǢǣǦǧǨǩǰǴǵȘșȚțȲȳȷˆˇ˘˙˜˝฿ḂḃḍḞḟḠḡḥḰḱḷṃṅṇṛṣṭẎẏẐẑẞ‐‑‒–—―‘’“”†‡•‰‱※‽⁄⁎⁒₡₤₦₩₫€₱℃№℗℞℠™℧℮␢␣◦◯♪ﬀﬁﬂﬃﬄﬅﬆ";
+const UTF8ENC_CHARACTERS: &str = "ƒǄǅǆǇǈǉǊǋǌǍǎǏǐǑǒǓǔǢǣǦǧǨǩǰǴǵȘșȚțȲȳȷˆˇ˘˙˜˝฿ḂḃḍḞḟḠḡḥḰḱḷṃṅṇṛṣṭẎẏẐẑẞ‐‑‒–—―‘’“”†‡•‰‱※‽⁄⁎⁒₡₤₦₩₫€₱℃№℗℞℠™℧℮␢␣◦◯♪ﬀﬁﬂﬃﬄﬅﬆ";
 
 /// Whether a character needs lualatex or xelatex, and a font that has it.
 pub(super) fn needs_font(letter: char) -> bool {
@@ -47,7 +47,7 @@ fn latex(letter: char) -> Option<String> {
     command(letter).or_else(|| match letter {
         '"' => Some(in_t1(r"\textquotedbl")),
         _ if ONLY_IN_T1.contains(letter) => Some(in_t1(&letter.to_string())),
-        _ if (letter <= 'ž' && !"ħĦŧŦĸŀĿŉ".contains(letter)) || KNOWN.contains(letter) => {
+        _ if (letter <= 'ž' && !"ħĦŧŦĸŀĿŉ".contains(letter)) || UTF8ENC_CHARACTERS.contains(letter) => {
             Some(letter.to_string())
         }
         _ => vietnamese::composed(letter).map(|code| in_t1(&code)),

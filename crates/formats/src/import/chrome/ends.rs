@@ -24,7 +24,7 @@ pub(super) fn pair(mut bounds: Vec<Bound>) -> Vec<Slice> {
             slices.push(Slice { to: i64::MAX, ..slice });
             continue;
         }
-        let Some(place) = ended(&slices, open, &slice) else {
+        let Some(place) = slice_closed_by(&slices, open, &slice) else {
             // An operation may have begun before the recording did.
             slices.extend(slice.is_point.then(|| Slice { name: format!("{} ends", slice.name), ..slice }));
             continue;
@@ -41,7 +41,7 @@ pub(super) fn pair(mut bounds: Vec<Bound>) -> Vec<Slice> {
 
 /// Returns the index in `open` of the slice that `end` closes: the latest one. For asynchronous operations, prefers the
 /// same name, then the same thread.
-fn ended(slices: &[Slice], open: &[usize], end: &Slice) -> Option<usize> {
+fn slice_closed_by(slices: &[Slice], open: &[usize], end: &Slice) -> Option<usize> {
     /// Limits the search among open operations with the same id.
     const DEPTH: usize = 64;
     let depth = if end.is_point { DEPTH } else { 1 };

@@ -116,19 +116,22 @@ fn tie(slices: &[Slice], points: &mut [Point]) {
             slice.lane != point.lane || slice.to < point.at
         };
         while open.pop_if(is_over).is_some() {}
-        point.slice =
-            if point.tie == BindingPoint::Next { next(slices, &proper, point) } else { open.last().copied() };
-        point.slice = point.slice.or_else(|| instant(slices, point));
+        point.slice = if point.tie == BindingPoint::Next {
+            next_slice_on_lane(slices, &proper, point)
+        } else {
+            open.last().copied()
+        };
+        point.slice = point.slice.or_else(|| slice_starting_at(slices, point));
     }
 }
 
-fn next(slices: &[Slice], proper: &[u32], point: &Point) -> Option<u32> {
+fn next_slice_on_lane(slices: &[Slice], proper: &[u32], point: &Point) -> Option<u32> {
     let start = |place: u32| (slices[place as usize].lane, slices[place as usize].from);
     let later = proper.partition_point(|&place| start(place) < (point.lane, point.at));
     proper.get(later).copied().filter(|&place| start(place).0 == point.lane)
 }
 
-fn instant(slices: &[Slice], point: &Point) -> Option<u32> {
+fn slice_starting_at(slices: &[Slice], point: &Point) -> Option<u32> {
     let place = slices.partition_point(|slice| (slice.lane, slice.from) < (point.lane, point.at));
     let slice = slices.get(place)?;
     ((slice.lane, slice.from) == (point.lane, point.at)).then_some(place as u32)

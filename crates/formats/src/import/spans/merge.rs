@@ -6,7 +6,7 @@ use super::{Id, Processes, Span, UNKNOWN};
 use crate::import::counted;
 
 /// The maximum number of spans with the same id that a fragment is compared with.
-const CANDIDATES: usize = 64;
+const MAX_MERGE_CANDIDATES: usize = 64;
 
 /// Merges duplicates and fragments. `Span::lane` must still be the process index.
 pub(super) fn merge(spans: &mut Vec<Span>, processes: &Processes, notes: &mut Vec<String>) {
@@ -55,7 +55,7 @@ fn pair(spans: &[Span], group: &[usize], processes: &Processes, pairs: &mut Vec<
             let fits = |whole: &usize| service == UNKNOWN || service == processes.service(spans[*whole].lane);
             let distance =
                 |whole: &usize| (spans[*whole].lane != span.lane, spans[*whole].is_shared != span.is_shared);
-            wholes.iter().copied().take(CANDIDATES).filter(fits).min_by_key(distance)
+            wholes.iter().copied().take(MAX_MERGE_CANDIDATES).filter(fits).min_by_key(distance)
         } else {
             let first = *by_start.entry((span.lane, span.at, span.is_shared)).or_insert(place);
             let name = &spans[first].name;

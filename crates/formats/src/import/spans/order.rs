@@ -15,7 +15,7 @@ pub(super) struct Order {
 }
 
 /// The rank of a span that is not placed yet.
-const WAITING: u32 = u32::MAX;
+const UNPLACED_RANK: u32 = u32::MAX;
 
 /// Orders spans that are sorted by lane and time. If the causes themselves form a cycle, one of them ends up after its effect.
 pub(super) async fn order(spans: &[Span], causes: &[(u32, u32)], pause: &impl AsyncFn()) -> Order {
@@ -28,7 +28,7 @@ pub(super) async fn order(spans: &[Span], causes: &[(u32, u32)], pause: &impl As
                 pauses::after(sorter.placed as usize, pause).await;
             }
         }
-        while sorter.order.ranks.get(first).is_some_and(|&rank| rank != WAITING) {
+        while sorter.order.ranks.get(first).is_some_and(|&rank| rank != UNPLACED_RANK) {
             first += 1;
         }
         let Some(span) = spans.get(first) else { return sorter.order };
@@ -60,7 +60,7 @@ impl<'a> Sorter<'a> {
         }
         let lanes = 0..spans.last().map_or(0, |span| span.lane + 1);
         let heads = lanes.clone().map(|lane| spans.partition_point(|span| span.lane < lane) as u32).collect();
-        let order = Order { ranks: vec![WAITING; spans.len()], moved: 0 };
+        let order = Order { ranks: vec![UNPLACED_RANK; spans.len()], moved: 0 };
         let is_visited = vec![false; spans.len()];
         Sorter { spans, causes, effects, heads, unblocked: lanes.collect(), is_visited, placed: 0, order }
     }
@@ -69,7 +69,7 @@ impl<'a> Sorter<'a> {
     fn head(&mut self, lane: u32) -> Option<u32> {
         let head = &mut self.heads[lane as usize];
         while self.spans.get(*head as usize)?.lane == lane {
-            if self.order.ranks[*head as usize] == WAITING {
+            if self.order.ranks[*head as usize] == UNPLACED_RANK {
                 return Some(*head);
             }
             *head += 1;
@@ -79,7 +79,7 @@ impl<'a> Sorter<'a> {
 
     fn waits_for(&mut self, span: u32) -> Option<u32> {
         let causes = &mut self.causes[span as usize];
-        while causes.pop_if(|cause| self.order.ranks[*cause as usize] != WAITING).is_some() {}
+        while causes.pop_if(|cause| self.order.ranks[*cause as usize] != UNPLACED_RANK).is_some() {}
         causes.last().copied()
     }
 

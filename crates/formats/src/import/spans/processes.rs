@@ -10,7 +10,7 @@ use crate::text::one_line;
 
 /// The attributes that distinguish a service's processes, coarsest first, each with its prefix in lane names.
 /// `hostname`, `ip` and `client-uuid` come from Jaeger clients, the rest from OpenTelemetry.
-const KEYS: [(&str, &str); 12] = [
+const PROCESS_ATTRIBUTES: [(&str, &str); 12] = [
     ("service.namespace", ""),
     ("service.instance.id", ""),
     ("k8s.namespace.name", ""),
@@ -51,7 +51,7 @@ impl Processes {
     pub fn of_resource(&mut self, service: &str, attribute: impl Fn(&str) -> Option<String>) -> u32 {
         let part =
             |(key, word): &(&str, &str)| attribute(key).map(|value| format!("{word}{}", one_line(&value)));
-        let parts = KEYS.iter().map(|key| part(key).unwrap_or_default());
+        let parts = PROCESS_ATTRIBUTES.iter().map(|key| part(key).unwrap_or_default());
         self.place(std::iter::once(service.to_owned()).chain(parts).collect())
     }
 

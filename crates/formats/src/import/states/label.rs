@@ -6,8 +6,8 @@ use crate::import::tla::Value;
 use crate::text::excerpt;
 
 /// Values longer than this many characters are shown as a diff.
-const SHOWN: usize = 60;
-const NAMED: usize = 5;
+const MAX_WHOLE_VALUE_CHARS: usize = 60;
+const MAX_LISTED_CHANGES: usize = 5;
 
 /// Builds a label such as `Timeout(n1): state = candidate, term = 2`. `changes` yields each changed variable as `(name,
 /// old, new)`.
@@ -16,9 +16,11 @@ pub(super) fn label<'a>(
     changes: impl Iterator<Item = (&'a str, Option<&'a Value>, &'a Value)>,
 ) -> String {
     let mut parts = Vec::new();
-    changes.take(NAMED + 1).for_each(|(name, old, new)| describe(&excerpt(name), old, new, &mut parts));
-    if parts.len() > NAMED {
-        parts.truncate(NAMED);
+    changes
+        .take(MAX_LISTED_CHANGES + 1)
+        .for_each(|(name, old, new)| describe(&excerpt(name), old, new, &mut parts));
+    if parts.len() > MAX_LISTED_CHANGES {
+        parts.truncate(MAX_LISTED_CHANGES);
         parts.push("…".to_owned());
     }
     let action = crate::text::one_line(action);
@@ -27,11 +29,11 @@ pub(super) fn label<'a>(
 
 /// Describes one change. For a long value, lists only the parts that differ.
 fn describe(name: &str, old: Option<&Value>, new: &Value, parts: &mut Vec<String>) {
-    if parts.len() > NAMED {
+    if parts.len() > MAX_LISTED_CHANGES {
         return;
     }
     let text = new.to_string();
-    let Some(old) = old.filter(|_| text.chars().count() > SHOWN) else {
+    let Some(old) = old.filter(|_| text.chars().count() > MAX_WHOLE_VALUE_CHARS) else {
         return parts.push(format!("{name} = {}", excerpt(&text)));
     };
     match (old, new, old.pairs().zip(new.pairs())) {
@@ -54,7 +56,7 @@ fn describe(name: &str, old: Option<&Value>, new: &Value, parts: &mut Vec<String
         }
         _ => {
             let same = old.to_string().chars().zip(text.chars()).take_while(|(old, new)| old == new).count();
-            let skipped = if same < SHOWN / 2 { 0 } else { same - SHOWN / 6 };
+            let skipped = if same < MAX_WHOLE_VALUE_CHARS / 2 { 0 } else { same - MAX_WHOLE_VALUE_CHARS / 6 };
             let rest: String = text.chars().skip(skipped).collect();
             parts.push(format!("{name} = {}{}", if skipped > 0 { "…" } else { "" }, excerpt(&rest)));
         }
@@ -64,6 +66,6 @@ fn describe(name: &str, old: Option<&Value>, new: &Value, parts: &mut Vec<String
 /// Appends the elements added to or removed from a set, as `votes + n3` or `votes − n1`.
 fn difference(name: &str, [old, new]: [BTreeSet<String>; 2], parts: &mut Vec<String>) {
     let added = new.difference(&old).map(|element| ('+', element));
-    let all = added.chain(old.difference(&new).map(|element| ('−', element))).take(NAMED + 1);
+    let all = added.chain(old.difference(&new).map(|element| ('−', element))).take(MAX_LISTED_CHANGES + 1);
     parts.extend(all.map(|(sign, element)| format!("{name} {sign} {}", excerpt(element))));
 }

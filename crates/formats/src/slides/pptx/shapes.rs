@@ -10,9 +10,9 @@ use crate::slides::{LEADING, Role, TextBox};
 
 const RECTANGLE: &str = r#"<a:prstGeom prst="rect"><a:avLst/></a:prstGeom>"#;
 const TEXT_BOX: &str = r#"<p:cNvSpPr txBox="1"/><p:nvPr/>"#;
-const BODY: &str = r#"type="body" idx="1""#;
+const BODY_PLACEHOLDER_ATTRIBUTES: &str = r#"type="body" idx="1""#;
 /// The height of the middle of a line of Arial above its baseline, in em.
-const MIDDLE: f64 = 0.36;
+const MIDDLE_ABOVE_BASELINE_EM: f64 = 0.36;
 
 /// Converts px to English Metric Units.
 pub(super) fn emu(px: f64) -> i64 {
@@ -20,7 +20,7 @@ pub(super) fn emu(px: f64) -> i64 {
 }
 
 /// Converts a ratio to thousandths of a percent.
-fn percent(ratio: f64) -> i64 {
+fn thousandths_of_percent(ratio: f64) -> i64 {
     (ratio * 100_000.0).round() as i64
 }
 
@@ -50,7 +50,7 @@ impl ShapeTree {
         let [image, text] =
             [[72.0, 72.0, 648.0, 396.0], [72.0, 420.0, 648.0, 900.0]].map(|room| frame(room, "") + RECTANGLE);
         tree.shape("Slide", &placeholder(r#"type="sldImg" idx="2""#), &image, "");
-        tree.shape("Notes", &placeholder(BODY), &text, &text_body("t", "", "", notes));
+        tree.shape("Notes", &placeholder(BODY_PLACEHOLDER_ATTRIBUTES), &text, &text_body("t", "", "", notes));
         tree.finish()
     }
 
@@ -72,7 +72,7 @@ impl ShapeTree {
         let link = format!(r#"<a:hlinkClick r:id="{LINK_RELATION}"/>"#);
         let (name, kind, anchor, align, look) = match text.role {
             Role::Title => ("Title", placeholder(r#"type="title""#), "ctr", "l", ""),
-            Role::Body | Role::List => ("Text", placeholder(BODY), "t", "l", ""),
+            Role::Body | Role::List => ("Text", placeholder(BODY_PLACEHOLDER_ATTRIBUTES), "t", "l", ""),
             Role::Sign => ("Sign", TEXT_BOX.to_owned(), "t", "l", alarm),
             Role::Footer => ("Footer", TEXT_BOX.to_owned(), "t", "l", muted),
             Role::Link => ("Link", TEXT_BOX.to_owned(), "t", "r", link.as_str()),
@@ -134,7 +134,7 @@ impl ShapeTree {
             Form::Text(text) => return self.label(text, room, style),
             Form::Circle(..) => frame(room, "") + &preset("ellipse", ""),
             Form::Rect([left, top, right, bottom], radius) if *radius > 0.0 => {
-                let share = percent((radius / (right - left).min(bottom - top)).min(0.5));
+                let share = thousandths_of_percent((radius / (right - left).min(bottom - top)).min(0.5));
                 frame(room, "") + &preset("roundRect", &format!(r#"<a:gd name="adj" fmla="val {share}"/>"#))
             }
             Form::Rect(..) => frame(room, "") + RECTANGLE,
@@ -202,7 +202,7 @@ impl ShapeTree {
 fn room(form: &Form) -> Bounds {
     let Form::Text(text) = form else { return form.bounds() };
     let (width, height) = (bold_width(&text.content, text.size) * 1.1 + text.size / 2.0, text.size * LEADING);
-    let (x, y) = text.point(width, width / 2.0, -text.size * MIDDLE);
+    let (x, y) = text.point(width, width / 2.0, -text.size * MIDDLE_ABOVE_BASELINE_EM);
     [x - width / 2.0, y - height / 2.0, x + width / 2.0, y + height / 2.0]
 }
 
@@ -254,8 +254,11 @@ fn freeform(segments: &[Segment], room: Bounds) -> String {
 }
 
 fn colour(Paint { colour, opacity }: Paint) -> String {
-    let alpha =
-        if opacity < 1.0 { format!(r#"<a:alpha val="{}"/>"#, percent(opacity)) } else { String::new() };
+    let alpha = if opacity < 1.0 {
+        format!(r#"<a:alpha val="{}"/>"#, thousandths_of_percent(opacity))
+    } else {
+        String::new()
+    };
     format!(r#"<a:srgbClr val="{colour}">{alpha}</a:srgbClr>"#)
 }
 

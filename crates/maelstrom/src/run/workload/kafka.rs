@@ -28,7 +28,7 @@ const MESSAGES: Field = Field {
     },
 };
 
-const OFFSETS: Field = Field {
+const OFFSETS_FIELD: Field = Field {
     name: "offsets",
     shape: "an object with an integer for each key",
     fits: |offsets| offsets.as_object().is_some_and(|offsets| offsets.values().all(is_integer)),
@@ -95,7 +95,11 @@ impl Kafka {
     fn polled(&mut self, worker: usize, logs: Value) -> NextAction {
         let (last, consumer) = (last_offsets(&logs), &mut self.consumers[worker]);
         for key in logs.as_object().into_iter().flat_map(|logs| logs.keys()) {
-            raise(&mut consumer.positions, key, last.get(key).map_or(0, |offset| offset.saturating_add(1)));
+            raise_offset(
+                &mut consumer.positions,
+                key,
+                last.get(key).map_or(0, |offset| offset.saturating_add(1)),
+            );
         }
         consumer.uncommitted = logs;
         if last.is_empty() {
@@ -109,8 +113,8 @@ impl Kafka {
         let consumer = &mut self.consumers[worker];
         let logs = consumer.uncommitted.take();
         for (key, offset) in last_offsets(&logs) {
-            raise(&mut self.highest, &key, offset);
-            raise(&mut self.highest_polled, &key, offset);
+            raise_offset(&mut self.highest, &key, offset);
+            raise_offset(&mut self.highest_polled, &key, offset);
             if consumer.missing.get(&key).is_some_and(|&wanted| wanted <= offset) {
                 consumer.missing.remove(&key);
             }
@@ -119,7 +123,7 @@ impl Kafka {
     }
 }
 
-fn raise(offsets: &mut Offsets, key: &str, offset: i64) {
+fn raise_offset(offsets: &mut Offsets, key: &str, offset: i64) {
     offsets.entry(key.to_owned()).and_modify(|highest| *highest = offset.max(*highest)).or_insert(offset);
 }
 
@@ -158,7 +162,9 @@ impl Script for Kafka {
                 NextAction::send("poll", json!({"offsets": self.consumers[worker].positions}), Some(MESSAGES))
             }
             "assign" if operation.is_final => self.assign(worker, operation),
-            "assign" => NextAction::send("list_committed_offsets", json!({"keys": value}), Some(OFFSETS)),
+            "assign" => {
+                NextAction::send("list_committed_offsets", json!({"keys": value}), Some(OFFSETS_FIELD))
+            }
             _ => NextAction::Crash,
         }
     }
@@ -168,7 +174,7 @@ impl Script for Kafka {
             "send" => {
                 let (key, message, offset) =
                     (&operation.value[0][1], &operation.value[0][2], take(reply, "offset"));
-                raise(
+                raise_offset(
                     &mut self.highest,
                     key.as_str().unwrap_or_default(),
                     offset.as_i64().unwrap_or(i64::MAX),

@@ -23,7 +23,7 @@ use crate::trace::OpRecord;
 /// being explained. In a very long wait, the events in between are skipped.
 const SEARCHED_EVENTS: usize = 3_000;
 /// The number of a call's latest messages to follow, and of the run's latest events to search for lost messages.
-const FOLLOWED: usize = 200;
+const MAX_LOOKBACK: usize = 200;
 
 impl Inquiry<'_> {
     pub(super) fn record_of(self, call: OpId) -> Option<OpRecord> {
@@ -46,14 +46,16 @@ impl Inquiry<'_> {
                 let known = self.trace.node_count_until(node, self.now);
                 lane.ops[..lane.ops.partition_point(|call| call.invoked <= known)].last().copied()
             });
-        latest.filter(|&call| self.return_of(call).is_none()).max_by_key(|&call| self.key(beginning(call)))
+        latest
+            .filter(|&call| self.return_of(call).is_none())
+            .max_by_key(|&call| self.key(invocation_event(call)))
     }
 
     pub(super) fn call(self, call: OpRecord) -> Option<Answer> {
         let (request, result) = self.session.op(call.id)?;
         let Some(end) = self.return_of(call) else {
             let steps = self.steps_of(call)?;
-            if self.has_crashed_since(beginning(call)) {
+            if self.has_crashed_since(invocation_event(call)) {
                 return Some(self.ends(
                     &format!("{} crashed before “{request}” had an answer", self.name(call.id.client)),
                     &steps,
@@ -71,7 +73,7 @@ impl Inquiry<'_> {
             // The call ended without a reply: the client gave up, for example. Leave out that last step, because it may
             // already send the request of the client's next call.
             let mut steps = then.steps_of(call)?;
-            steps.retain(|&step| step != end || step == beginning(call));
+            steps.retain(|&step| step != end || step == invocation_event(call));
             return Some(then.ends(&returns, &steps));
         };
 
@@ -90,7 +92,7 @@ impl Inquiry<'_> {
     /// retries that a server's timer started, and any other step that sent the result.
     pub(super) fn steps_of(self, call: OpRecord) -> Option<Vec<EventId>> {
         let since = &self.trace.order()
-            [self.trace.count_until(self.key(beginning(call))?) - 1..self.trace.count_until(self.now)];
+            [self.trace.count_until(self.key(invocation_event(call))?) - 1..self.trace.count_until(self.now)];
         let (early, rest) = since.split_at(since.len().min(SEARCHED_EVENTS));
         let late = &rest[rest.len().saturating_sub(SEARCHED_EVENTS)..];
 
@@ -129,7 +131,7 @@ impl Inquiry<'_> {
         let is_only_call = || {
             let calls = self.trace.lane(client).map_or(&[][..], |lane| &lane.ops);
             let mut others =
-                calls.iter().filter(|it| it.id != call.id && self.key(beginning(**it)).is_some());
+                calls.iter().filter(|it| it.id != call.id && self.key(invocation_event(**it)).is_some());
             others.all(|it| it.returned.is_some_and(|index| index <= call.invoked))
         };
         let is_result = |id| {
@@ -138,7 +140,7 @@ impl Inquiry<'_> {
         };
         self.concludes(step)
             && self.sent_at(step).any(is_result)
-            && self.trace.happens_before(beginning(call), step)
+            && self.trace.happens_before(invocation_event(call), step)
     }
 
     /// Explains a call by a count or wait that one of its steps reported and that is still open. Prefers the client and
@@ -180,7 +182,8 @@ impl Inquiry<'_> {
     pub(super) fn wait_of(self, node: NodeId, opening: &str, steps: &[EventId]) -> Answer {
         let since =
             steps.first().and_then(|&first| self.key(first)).map_or(0, |at| self.trace.count_until(at));
-        let latest = self.trace.order()[since..self.trace.count_until(self.now)].iter().rev().take(FOLLOWED);
+        let latest =
+            self.trace.order()[since..self.trace.count_until(self.now)].iter().rev().take(MAX_LOOKBACK);
         let legs = latest
             .flat_map(|&step| self.sent_at(step).rev())
             .filter_map(|id| Leg::of(self.trace, id, self.now));
@@ -301,7 +304,7 @@ impl Inquiry<'_> {
         let sent: Vec<MsgId> = steps.iter().flat_map(|&step| self.sent_at(step)).collect();
         let mut replies = Set::new();
         let mut by_peer: Map<NodeId, Vec<Exchange>> = Map::new();
-        for &id in &sent[sent.len().saturating_sub(FOLLOWED)..] {
+        for &id in &sent[sent.len().saturating_sub(MAX_LOOKBACK)..] {
             if !replies.contains(&id)
                 && let Some(exchange) = Exchange::follow(self.trace, id, id.node, self.now)
             {
@@ -357,6 +360,6 @@ impl Inquiry<'_> {
     }
 }
 
-fn beginning(call: OpRecord) -> EventId {
+fn invocation_event(call: OpRecord) -> EventId {
     EventId { node: call.id.client, index: call.invoked }
 }

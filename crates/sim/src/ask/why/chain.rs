@@ -19,7 +19,7 @@ use crate::words;
 
 /// The number of latest events to search for a node's reading of its clock, and of latest episodes to search for its
 /// timer. Each one needs a replay.
-const SEARCHED: usize = 40;
+const MAX_LOOKBACK: usize = 40;
 
 impl Inquiry<'_> {
     pub(super) fn add_chain(self, answer: &mut Answer, episode: Episode<'_>) {
@@ -107,7 +107,7 @@ impl Inquiry<'_> {
         };
         let direct = episode.timeout(self.session).filter(|id| id.node == node || waits_for_node(id));
         direct.or_else(|| {
-            let latest = self.story.each_episode(episode.end()).rev().take(SEARCHED);
+            let latest = self.story.each_episode(episode.end()).rev().take(MAX_LOOKBACK);
             let changed = latest
                 .filter(|it| it.blame(self.session).is_some())
                 .filter_map(|it| it.timeout(self.session));
@@ -130,7 +130,7 @@ impl Inquiry<'_> {
     /// earlier timestamp to pass, as in Spanner's commit wait, and then the earlier reading is the one that matters.
     fn wrong_reading(self, node: NodeId, effect: EventId) -> Option<(EventId, String)> {
         let count = self.trace.node_count_until(node, self.key(effect)?);
-        let steps = (1..=count).rev().take(SEARCHED).map(|index| EventId { node, index });
+        let steps = (1..=count).rev().take(MAX_LOOKBACK).map(|index| EventId { node, index });
         let is_wrong = |&id: &EventId| self.key(id).and_then(|at| Skew::of(self.trace, node, at)).is_some();
         let readings =
             steps.filter(|&id| (id == effect || self.concludes(id)) && self.session.reads_clock(id));

@@ -11,7 +11,7 @@ use crate::story::round::{Round, is_of_kind, latest_headlines, progress};
 use crate::story::{Heading, headlines_at, input};
 
 /// The number of a node's latest messages to search for retries, or for similar requests to other peers.
-const SEARCHED: usize = 200;
+const MAX_SEARCHED_MESSAGES: usize = 200;
 
 impl<'a> Inquiry<'a> {
     /// Explains why the count reported at `event` falls short: as of `self.now` if its node is still waiting, and
@@ -193,7 +193,9 @@ impl<'a> Inquiry<'a> {
                         .message(id)
                         .is_some_and(|it| is_of_kind(&it, &model) && it.label == model.label)
             };
-            let later = sent_since(self.trace, self.trace.sender(request.id)?, self.now).rev().take(SEARCHED);
+            let later = sent_since(self.trace, self.trace.sender(request.id)?, self.now)
+                .rev()
+                .take(MAX_SEARCHED_MESSAGES);
             Some(
                 later
                     .filter(is_retry)
@@ -212,7 +214,8 @@ impl<'a> Inquiry<'a> {
     pub(super) fn similar_exchanges(self, model: MsgId, step: EventId) -> Option<Vec<Exchange>> {
         let model = self.session.message(model).filter(|it| it.epoch.is_some())?;
         let before = self.key(EventId { index: step.index - 1, ..step })?;
-        let sent = sent_since(self.trace, EventId { index: 1, ..step }, before).rev().take(SEARCHED);
+        let sent =
+            sent_since(self.trace, EventId { index: 1, ..step }, before).rev().take(MAX_SEARCHED_MESSAGES);
         let of_peer = |peer| {
             let mut on_link = sent.clone().filter(|&id| receiver(self.trace, id) == Some(peer));
             let request =

@@ -17,12 +17,12 @@ pub fn sort_by<T>(items: &mut [T], less: impl Fn(&T, &T) -> bool) {
     if items.len() < 2 {
         return;
     }
-    let places = order(items.len(), &|one, other| less(&items[one], &items[other]));
-    settle(places, &mut |one, other| items.swap(one, other));
+    let places = sorted_indices(items.len(), &|one, other| less(&items[one], &items[other]));
+    apply_permutation(places, &mut |one, other| items.swap(one, other));
 }
 
 /// Returns the indices `0..count` in sorted order. Not generic, so the standard sort is compiled once.
-fn order(count: usize, less: &dyn Fn(usize, usize) -> bool) -> Vec<usize> {
+fn sorted_indices(count: usize, less: &dyn Fn(usize, usize) -> bool) -> Vec<usize> {
     let mut places: Vec<usize> = (0..count).collect();
     places
         .sort_by(|&one, &other| if less(one, other) { Ordering::Less } else { less(other, one).cmp(&false) });
@@ -37,7 +37,7 @@ pub(super) trait Sortable {
 /// Sorts the items, moves duplicates to the end, and returns the number of unique items. Of equal items, the last is
 /// kept.
 pub(super) fn sort_unique(items: &mut dyn Sortable, count: usize) -> usize {
-    let mut places = order(count, &|one, other| items.less(one, other));
+    let mut places = sorted_indices(count, &|one, other| items.less(one, other));
     let mut unique = 0;
     for next in 0..count {
         if next + 1 == count || items.less(places[next], places[next + 1]) {
@@ -45,12 +45,12 @@ pub(super) fn sort_unique(items: &mut dyn Sortable, count: usize) -> usize {
             unique += 1;
         }
     }
-    settle(places, &mut |one, other| items.swap(one, other));
+    apply_permutation(places, &mut |one, other| items.swap(one, other));
     unique
 }
 
 /// Applies a permutation: the item at `places[i]` moves to index `i`.
-fn settle(mut places: Vec<usize>, swap: &mut dyn FnMut(usize, usize)) {
+fn apply_permutation(mut places: Vec<usize>, swap: &mut dyn FnMut(usize, usize)) {
     for start in 0..places.len() {
         let mut here = start;
         loop {

@@ -4,7 +4,7 @@ use std::hash::Hasher;
 use super::*;
 use crate::hash::PortableHasher;
 
-fn numbers(seed: u64, count: usize, below: u64) -> Vec<u64> {
+fn random_numbers(seed: u64, count: usize, below: u64) -> Vec<u64> {
     let mut state = seed;
     let mut next = || {
         state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
@@ -18,7 +18,7 @@ fn it_sorts_as_the_standard_library_does() {
     for seed in 0..300 {
         let count = (seed % 60) as usize;
         let mut items: Vec<(u64, usize)> =
-            numbers(seed, count, 1 + seed % 20).into_iter().zip(0..count).collect();
+            random_numbers(seed, count, 1 + seed % 20).into_iter().zip(0..count).collect();
         let mut expected = items.clone();
         expected.sort_by_key(|item| item.0);
         sort_by_key(&mut items, |item| item.0);
@@ -40,7 +40,7 @@ fn map_and_set_are_what_trees_are() {
     for seed in 0..100 {
         let (mut map, mut set) = (Map::new(), Set::new());
         let (mut tree_map, mut tree_set) = (BTreeMap::new(), BTreeSet::new());
-        for (turn, key) in numbers(seed, 60, 25).into_iter().enumerate() {
+        for (turn, key) in random_numbers(seed, 60, 25).into_iter().enumerate() {
             if turn % 4 == 3 {
                 assert_eq!(map.remove(&key), tree_map.remove(&key));
                 assert_eq!(set.remove(&key), tree_set.remove(&key));
@@ -68,7 +68,7 @@ fn of_two_with_the_same_key_the_later_counts() {
 #[test]
 fn a_map_iterates_as_a_tree_does() {
     let tree: BTreeMap<u64, String> =
-        numbers(1, 20, 25).into_iter().map(|key| (key, key.to_string())).collect();
+        random_numbers(1, 20, 25).into_iter().map(|key| (key, key.to_string())).collect();
     let map: Map<u64, String> = tree.clone().into_iter().collect();
     assert!(map.clone().iter().rev().eq(tree.iter().rev()));
     assert!(map.keys().eq(tree.keys()) && map.values().eq(tree.values()));

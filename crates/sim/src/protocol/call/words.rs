@@ -8,7 +8,7 @@ use super::{Access, Answer, CallStatus, Request, TxnStep, TypedCall};
 use crate::scenario::{Action, Scenario};
 
 /// The verbs whose answer can be a value that a client has chosen.
-const READS: [&str; 6] = ["get", "read", "propose", "echo", "pop", "dequeue"];
+const READ_VERBS: [&str; 6] = ["get", "read", "propose", "echo", "pop", "dequeue"];
 
 impl TypedCall {
     /// Parses a request and its answer. `is_stored` says whether some client stores a given text as a value. If a read
@@ -63,7 +63,7 @@ impl Answer {
         let verb = request.split(' ').next().unwrap_or_default();
         let status = CallStatus::of_words(text);
         if status != CallStatus::Ok || text == "ok" {
-            return if READS.contains(&verb) && is_stored(text) {
+            return if READ_VERBS.contains(&verb) && is_stored(text) {
                 Answer::value(text)
             } else {
                 status.into()
@@ -121,7 +121,7 @@ fn steps(text: &str, value_of: impl Fn(&str) -> Value) -> Vec<TxnStep> {
         let rest = rest.join(" ");
         let value = match rest.as_str() {
             "" if !key.ends_with('*') => Value::Null,
-            items if key.ends_with('*') => matching(items, &value_of),
+            items if key.ends_with('*') => parse_predicate_result(items, &value_of),
             list if list.starts_with('[') => elements(list),
             value => value_of(value),
         };
@@ -135,7 +135,7 @@ fn elements(text: &str) -> Value {
 }
 
 /// Parses the result of a predicate read, such as `[t1=4 t2=[1 2]]`, into a map.
-fn matching(text: &str, value_of: impl Fn(&str) -> Value) -> Value {
+fn parse_predicate_result(text: &str, value_of: impl Fn(&str) -> Value) -> Value {
     let mut rest = text.strip_prefix('[').and_then(|text| text.strip_suffix(']')).unwrap_or_default();
     let mut items = serde_json::Map::new();
     while let Some((key, after)) = rest.split_once('=') {

@@ -45,7 +45,7 @@ pub enum Hazard {
     ManyLiars,
 }
 
-const WORDS: [(Hazard, &str); 19] = [
+const HAZARD_NAMES: [(Hazard, &str); 19] = [
     (Hazard::Loss, "lost messages"),
     (Hazard::Duplicate, "duplicates"),
     (Hazard::Delay, "late messages"),
@@ -70,7 +70,7 @@ const WORDS: [(Hazard, &str); 19] = [
 impl Hazard {
     /// The name used in sentences: `lost disks`.
     pub const fn name(self) -> &'static str {
-        WORDS[self as usize].1
+        HAZARD_NAMES[self as usize].1
     }
 }
 
@@ -79,7 +79,7 @@ pub struct Hazards(u32);
 
 impl Hazards {
     pub const NONE: Hazards = Hazards(0);
-    pub const ALL: Hazards = Hazards((1 << WORDS.len()) - 1);
+    pub const ALL: Hazards = Hazards((1 << HAZARD_NAMES.len()) - 1);
     /// An asynchronous system with crash-recovery: every kind but lost disks, corruption and lies.
     pub const ASYNCHRONOUS: Hazards =
         Hazards::ALL.without(&[Hazard::Amnesia, Hazard::Corruption, Hazard::Lie, Hazard::ManyLiars]);
@@ -114,7 +114,7 @@ impl Hazards {
     }
 
     pub fn iter(self) -> impl Iterator<Item = Hazard> {
-        WORDS.into_iter().map(|(hazard, _)| hazard).filter(move |&hazard| self.has(hazard))
+        HAZARD_NAMES.into_iter().map(|(hazard, _)| hazard).filter(move |&hazard| self.has(hazard))
     }
 
     fn add_if(&mut self, is_there: bool, hazard: Hazard) {

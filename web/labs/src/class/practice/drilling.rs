@@ -22,7 +22,7 @@ use crate::reader::mastery::Level;
 use crate::route::{PRACTICE, QUESTION};
 
 /// The number of random seeds to choose from for each case. The limit keeps the seed in a question's URL short.
-const SEEDS: u64 = 10_000;
+const SEEDS_PER_CASE: u64 = 10_000;
 
 #[derive(Properties, PartialEq)]
 pub struct WithCodeProps {
@@ -114,7 +114,7 @@ pub fn Drilling(Props { topic, step }: &Props) -> Html {
 /// A random seed of one of the wanted cases.
 fn seed_among(topic: Topic, is_wanted: impl Fn(&str) -> bool) -> Option<u32> {
     let count = cases(topic).len() as u64;
-    let first = (1 + dom::chance() % SEEDS) * count + 1;
+    let first = (1 + dom::chance() % SEEDS_PER_CASE) * count + 1;
     (first..first + count).find(|&seed| case_of(topic, seed).is_some_and(&is_wanted)).map(|seed| seed as u32)
 }
 

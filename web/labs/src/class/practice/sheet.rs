@@ -36,7 +36,7 @@ pub struct Props {
 #[component]
 pub fn QuestionSheet(props: &Props) -> Html {
     let Props { question, answers, is_marked, .. } = props;
-    let lacking = question.parts.iter().enumerate().find(|(place, _)| given(answers, *place).is_empty());
+    let lacking = question.parts.iter().enumerate().find(|(place, _)| answer_at(answers, *place).is_empty());
     let refused = use_state_eq(|| None::<Vec<String>>);
     let hint = lacking.filter(|_| refused.as_ref() == Some(answers));
 
@@ -87,7 +87,7 @@ pub fn QuestionSheet(props: &Props) -> Html {
     }
 }
 
-fn given(answers: &[String], place: usize) -> &str {
+fn answer_at(answers: &[String], place: usize) -> &str {
     answers.get(place).map_or("", String::as_str)
 }
 
@@ -119,7 +119,7 @@ fn entry(LogItem { index, epoch, text, .. }: &LogItem) -> Html {
 
 fn part(props: &Props, place: usize) -> Html {
     let part = &props.question.parts[place];
-    let own = given(&props.answers, place);
+    let own = answer_at(&props.answers, place);
 
     let choice = |choice: &String| {
         let mut answers = props.answers.clone();

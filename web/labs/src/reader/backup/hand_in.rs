@@ -13,10 +13,10 @@ use crate::reader::progress::{Progress, today};
 lazy::chunk! {
     /// Takes the hand-in's file, and the reader's present progress.
     pub(super) static READ_HAND_IN: hand_in((Vec<u8>, Progress)) -> Result<Fetching<Backup>, String> =
-        |(bytes, present)| Ok(Box::pin(read(HandIn::read(bytes)?, present.clone())));
+        |(bytes, present)| Ok(Box::pin(backup_from_hand_in(HandIn::read(bytes)?, present.clone())));
 }
 
-async fn read(work: HandIn, present: Progress) -> Result<Backup, NotFetched> {
+async fn backup_from_hand_in(work: HandIn, present: Progress) -> Result<Backup, NotFetched> {
     let mut backup = Backup::default();
     backup.homework.name.clone_from(&work.name);
 

@@ -41,7 +41,7 @@ pub fn Question(Props { beat }: &Props) -> Html {
         <>
             { if question.instruction().is_some() { field(question, &marks, answer.setter()) } else { choices(question, &answer) } }
             <div class="deck-feedback" role="status">
-                <p hidden={answer.is_none()}><strong>{ verdict }</strong>{ unmarked(reason) }</p>
+                <p hidden={answer.is_none()}><strong>{ verdict }</strong>{ strip_markup(reason) }</p>
             </div>
         </>
     }
@@ -52,7 +52,7 @@ fn release_keys(event: &Event) {
     let _ = event.target_unchecked_into::<HtmlElement>().blur();
 }
 
-fn unmarked(text: &str) -> String {
+fn strip_markup(text: &str) -> String {
     text.replace(['*', '`'], "")
 }
 
@@ -69,7 +69,7 @@ fn choices(question: &Prediction, answer: &UseStateHandle<Option<Answer>>) -> Ht
             }
         };
         html! {
-            <button type="button" class="deck-choice" aria-pressed={is_chosen.to_string()} {onclick}>{ format!("{number}. {}", unmarked(&choice.text)) }</button>
+            <button type="button" class="deck-choice" aria-pressed={is_chosen.to_string()} {onclick}>{ format!("{number}. {}", strip_markup(&choice.text)) }</button>
         }
     });
     buttons.collect()
@@ -82,7 +82,7 @@ fn field(question: &Prediction, marks: &[(String, String)], set: UseStateSetter<
         Callback::from(move |event: Event| {
             let typed = event.target_dyn_into::<HtmlInputElement>().map(|it| it.value());
             let input = typed.or_else(|| Some(event.target_dyn_into::<HtmlSelectElement>()?.value()));
-            set.set(input.filter(|it| !it.trim().is_empty()).map(|input| read(&question, &input)));
+            set.set(input.filter(|it| !it.trim().is_empty()).map(|input| parse_answer(&question, &input)));
         })
     };
     let onkeydown = |event: KeyboardEvent| {
@@ -111,7 +111,7 @@ fn field(question: &Prediction, marks: &[(String, String)], set: UseStateSetter<
     }
 }
 
-fn read(question: &Prediction, input: &str) -> Answer {
+fn parse_answer(question: &Prediction, input: &str) -> Answer {
     match (question.check_form(input), question.respelled(input)) {
         (Err(form), _) => Answer::Slip(format!("Type {form}.")),
         (Ok(()), Some(meant)) => Answer::Slip(format!("Did you mean “{meant}”?")),

@@ -16,9 +16,9 @@ pub const FIRST_STEPS: u64 = 100_000;
 /// The factor by which the budget grows when the user asks for more.
 pub const MORE: u64 = 16;
 /// The memory limit of one search.
-const BYTES: u64 = 400_000_000;
+const MAX_SEARCH_BYTES: u64 = 400_000_000;
 /// The time between yields to the browser, in ms.
-const SLICE: f64 = 16.0;
+const YIELD_INTERVAL_MS: f64 = 16.0;
 
 #[derive(Clone, Debug, Default)]
 pub struct Judgement {
@@ -62,7 +62,7 @@ pub fn use_judging(observed: &SharedHistory, data: Option<Data>, steps: u64) -> 
                         *latest.borrow_mut() = judgement.clone();
                         set.set(judgement);
                     };
-                    all(about, steps, known, &is_wanted, &publish).await;
+                    judge_all_models(about, steps, known, &is_wanted, &publish).await;
                 });
             }
             move || is_wanted.set(false)
@@ -71,7 +71,7 @@ pub fn use_judging(observed: &SharedHistory, data: Option<Data>, steps: u64) -> 
     (*judgement).clone()
 }
 
-async fn all(
+async fn judge_all_models(
     about: (SharedHistory, Data),
     steps: u64,
     known: Vec<(Model, Rc<Verdict>)>,
@@ -89,7 +89,7 @@ async fn all(
     let together = if matches!(data, Data::ListAppend | Data::RwRegister) { open.len().max(1) } else { 1 };
     let mut since = dom::ms();
     for models in open.chunks(together) {
-        if dom::ms() - since > SLICE {
+        if dom::ms() - since > YIELD_INTERVAL_MS {
             publish(judgement.clone());
             TimeoutFuture::new(0).await;
             since = dom::ms();
@@ -97,7 +97,7 @@ async fn all(
         if !is_wanted.get() {
             return;
         }
-        let budget = Budget { steps, bytes: BYTES };
+        let budget = Budget { steps, bytes: MAX_SEARCH_BYTES };
         let question = Question { data, models: models.to_vec(), initial: None, budget };
         match judge(&about.0.0.history, &question) {
             Ok(mut report) => {

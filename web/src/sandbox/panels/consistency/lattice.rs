@@ -44,7 +44,7 @@ pub struct LatticeProps {
 #[component]
 pub fn Lattice(props: &LatticeProps) -> Html {
     let pointed = use_state_eq(|| None::<Model>);
-    let known = use_memo(props.verdicts.clone(), |verdicts| colours(&outline(verdicts)));
+    let known = use_memo(props.verdicts.clone(), |verdicts| colours(&without_evidence(verdicts)));
     let node = |known: &Coloured| {
         let (model, name) = (known.node.model, known.node.name);
         let is_judged = props.verdicts.iter().any(|(judged, _)| *judged == model);
@@ -103,7 +103,7 @@ pub fn Lattice(props: &LatticeProps) -> Html {
 }
 
 /// Copies the verdicts without their evidence, which the map does not need.
-fn outline(verdicts: &[(Model, Rc<Verdict>)]) -> Report {
+fn without_evidence(verdicts: &[(Model, Rc<Verdict>)]) -> Report {
     let bare = |verdict: &Verdict| match verdict {
         Verdict::Holds(_) => Verdict::Holds(Vec::new()),
         Verdict::Violated(_) => Verdict::Violated(Evidence::default()),

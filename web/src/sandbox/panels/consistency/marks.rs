@@ -101,16 +101,16 @@ pub fn layer(shapes: Vec<Shape>) -> Html {
 }
 
 /// Scrolls a range of the diagram into view, or its start if it is too long.
-fn bring((from, to): (f64, f64), flow: Flow, gutter: f64) {
+fn scroll_range_into_view((from, to): (f64, f64), flow: Flow, gutter: f64) {
     let Some(diagram) = document().query_selector(".pane > .scroll").ok().flatten() else { return };
     let (offset, room) = (offset(&diagram, flow), room(&diagram, flow, gutter));
     if from < offset || to > offset + room {
-        scroll_to(&diagram, flow, from - ((room - (to - from)) / 2.0).max(AIR));
+        scroll_to(&diagram, flow, from - ((room - (to - from)) / 2.0).max(SCROLL_MARGIN_PX));
     }
 }
 
 /// The minimum margin in px before a range that is scrolled into view.
-const AIR: f64 = 48.0;
+const SCROLL_MARGIN_PX: f64 = 48.0;
 
 #[derive(Clone, Properties, PartialEq)]
 pub struct MarksProps {
@@ -158,7 +158,8 @@ pub fn Marks(props: &MarksProps) -> Html {
     let (reached, gutter) = (reach(marks, &bar), layout.gutter());
     use_effect_with((props.chosen.clone(), text_px, flow), move |_| {
         // Deferred, so that it runs after the diagram has scrolled to the playhead.
-        let timer = reached.map(|reached| Timeout::new(0, move || bring(reached, flow, gutter)));
+        let timer =
+            reached.map(|reached| Timeout::new(0, move || scroll_range_into_view(reached, flow, gutter)));
         move || drop(timer)
     });
     let ground = Ground {

@@ -15,7 +15,7 @@ use crate::state::run::Run;
 use crate::state::verdict::{Chosen, SharedHistory};
 
 /// A history with more operations is not rechecked during playback.
-const MANY: usize = 300;
+const MAX_RECHECKED_OPERATIONS: usize = 300;
 
 #[derive(Clone, Properties, PartialEq)]
 pub struct PanelProps {
@@ -47,8 +47,9 @@ fn use_history(props: &PanelProps) -> SharedHistory {
     let before = use_mut_ref(|| None::<SharedHistory>);
     let observed = use_memo(props.clone(), |props| {
         let mut before = before.borrow_mut();
-        if let Some(observed) =
-            before.as_ref().filter(|observed| props.playing && observed.0.ids.len() > MANY)
+        if let Some(observed) = before
+            .as_ref()
+            .filter(|observed| props.playing && observed.0.ids.len() > MAX_RECHECKED_OPERATIONS)
         {
             return observed.clone();
         }

@@ -14,7 +14,8 @@ use crate::sandbox::panels::consistency::panel::PanelProps;
 const WINDOWS: [(u64, &str); 4] =
     [(0, "all so far"), (1, "the last second"), (3, "the last 3 s"), (10, "the last 10 s")];
 /// The choices of response deadline, in ms.
-const PATIENCE: [(u64, &str); 4] = [(50, "50 ms"), (100, "100 ms"), (500, "500 ms"), (2_000, "2 s")];
+const DEADLINE_CHOICES_MS: [(u64, &str); 4] =
+    [(50, "50 ms"), (100, "100 ms"), (500, "500 ms"), (2_000, "2 s")];
 
 /// Shows the run's availability. Measures only while expanded and paused.
 #[component]
@@ -53,7 +54,7 @@ pub fn Served(props: &PanelProps) -> Html {
         <details class="saw-served" open={*open}>
             <summary onclick={ontoggle}>{ "How available was it?" }</summary>
             { pick("window", WINDOWS, &window) }
-            { pick("in time", PATIENCE, &patience) }
+            { pick("in time", DEADLINE_CHOICES_MS, &patience) }
             <div aria-live="polite">
                 { match &*found {
                     Some((tallies, level, (served, whole, apdex))) if !tallies.is_empty() => html! {

@@ -11,14 +11,14 @@ use crate::sandbox::panels::consistency::verdicts::sign;
 use crate::state::verdict::Chosen;
 
 /// The maximum number of operations listed when showing the order that satisfies a model.
-const LONG: usize = 100;
+const MAX_LISTED_OPERATIONS: usize = 100;
 
 /// Explains a verdict. `onmore` retries an inconclusive check with a larger budget.
 pub fn why(chosen: &Chosen, onmore: Callback<MouseEvent>) -> Html {
     let (_, word, class) = sign(chosen.verdict.holds());
     let body = match &*chosen.verdict {
-        Verdict::Violated(evidence) => violated(chosen, evidence),
-        Verdict::Holds(points) => holds(chosen, points),
+        Verdict::Violated(evidence) => explain_violation(chosen, evidence),
+        Verdict::Holds(points) => explain_why_model_holds(chosen, points),
         Verdict::Unknown(why) => html! {
             <>
                 <p>{ format!("No verdict yet: {why}.") }</p>
@@ -34,7 +34,7 @@ pub fn why(chosen: &Chosen, onmore: Callback<MouseEvent>) -> Html {
     }
 }
 
-fn violated(chosen: &Chosen, evidence: &Evidence) -> Html {
+fn explain_violation(chosen: &Chosen, evidence: &Evidence) -> Html {
     let name = evidence
         .anomaly
         .map(|name| html! { <p class="small">{ format!("The literature calls it {name}.") }</p> });
@@ -55,7 +55,7 @@ fn violated(chosen: &Chosen, evidence: &Evidence) -> Html {
     }
 }
 
-fn holds(chosen: &Chosen, points: &[Point]) -> Html {
+fn explain_why_model_holds(chosen: &Chosen, points: &[Point]) -> Html {
     if points.is_empty() {
         return html! { <p>{ "No answer to a client contradicts it." }</p> };
     }
@@ -64,13 +64,13 @@ fn holds(chosen: &Chosen, points: &[Point]) -> Html {
     } else {
         "There is an order that explains every answer to a client. The numbers at the diamonds show this order, but not when each operation took effect."
     };
-    let rest = points.len().saturating_sub(LONG);
+    let rest = points.len().saturating_sub(MAX_LISTED_OPERATIONS);
     html! {
         <>
             <p>{ words }</p>
             <details>
                 <summary>{ "The order" }</summary>
-                <ol class="saw-order">{ for points.iter().take(LONG).map(|point| html! { <li>{ labels::whose(&chosen.observed.0.history, point.operation) }</li> }) }</ol>
+                <ol class="saw-order">{ for points.iter().take(MAX_LISTED_OPERATIONS).map(|point| html! { <li>{ labels::whose(&chosen.observed.0.history, point.operation) }</li> }) }</ol>
                 <p class="small" hidden={rest == 0}>{ format!("… and {rest} more") }</p>
             </details>
         </>

@@ -65,14 +65,14 @@ pub fn Answer(props: &AnswerProps) -> Html {
         <div ref={whole} class={classes!("explore-answer", class)} data-answer={class}>
             <p class="explore-head">{ head }</p>
             { match &outcome.story {
-                Some(story) => found(story, outcome, &props.actions),
+                Some(story) => found_run_report(story, outcome, &props.actions),
                 None => html! { <p>{ outcome.summary() }</p> },
             } }
             { growth(outcome) }
-            { for props.offers.iter().map(|offers| offered(outcome, offers)) }
-            { unreached(outcome) }
+            { for props.offers.iter().map(|offers| suggested_search_row(outcome, offers)) }
+            { unreached_properties(outcome) }
             { progress(&outcome.under) }
-            { sometimes(outcome) }
+            { reached_properties(outcome) }
             <details class="small">
                 <summary>{ "What was assumed" }</summary>
                 <ul>{ for outcome.assumed.iter().map(|line| html! { <li>{ line }</li> }) }</ul>
@@ -105,7 +105,7 @@ pub fn Refusal(props: &RefusalProps) -> Html {
     }
 }
 
-fn offered(outcome: &Outcome, offers: &Suggestions) -> Html {
+fn suggested_search_row(outcome: &Outcome, offers: &Suggestions) -> Html {
     let suggestion = match outcome.over {
         _ if outcome.story.is_some() => None,
         Over::Ended => Some(&offers.busier).filter(|_| outcome.is_idle()),
@@ -131,7 +131,7 @@ fn growth(outcome: &Outcome) -> Html {
     }
 }
 
-fn unreached(outcome: &Outcome) -> Html {
+fn unreached_properties(outcome: &Outcome) -> Html {
     let names: Vec<&str> = outcome.under.report.never().collect();
     let lead = if outcome.is_given {
         "From the given state, none of these schedules gets here:"
@@ -146,13 +146,13 @@ fn unreached(outcome: &Outcome) -> Html {
     }
 }
 
-fn sometimes(outcome: &Outcome) -> Html {
+fn reached_properties(outcome: &Outcome) -> Html {
     let all = outcome.under.report.sometimes.iter();
     let is_so: Vec<&str> = all.filter(|(_, is_so)| *is_so).map(|(name, _)| *name).collect();
     html! { <p class="small" hidden={is_so.is_empty()}>{ format!("Sometimes {}.", is_so.join(", ")) }</p> }
 }
 
-fn found(story: &FoundRun, outcome: &Outcome, actions: &Actions) -> Html {
+fn found_run_report(story: &FoundRun, outcome: &Outcome, actions: &Actions) -> Html {
     let at = outcome.at;
     let steps = match story.steps.len() {
         0 => "This is already true at the start.".to_owned(),

@@ -20,7 +20,7 @@ use crate::state::requests::{Request, use_request};
 use crate::state::words::{grouped, list};
 
 /// The memory limit in bytes, which is divided equally among the servers' searches.
-const BYTES: u64 = 600_000_000;
+const MAX_TOTAL_SEARCH_BYTES: u64 = 600_000_000;
 
 #[derive(Properties, PartialEq)]
 pub struct ElectedProps {
@@ -74,7 +74,8 @@ fn Candidate(props: &CandidateProps) -> Html {
     let status = use_state_eq(|| JobStatus::Idle);
     let (server, set_status) = (props.server, status.setter());
     use_effect_with(props.scenario.clone(), move |scenario| {
-        let limits = Limits { bytes: BYTES / u64::from(scenario.nodes), ..Limits::default() };
+        let limits =
+            Limits { bytes: MAX_TOTAL_SEARCH_BYTES / u64::from(scenario.nodes), ..Limits::default() };
         job::begin(&job, scenario.clone(), election_question(limits), set_status, move |scenario, _| {
             ask_election(scenario, server, limits)
         });
@@ -87,7 +88,7 @@ fn Candidate(props: &CandidateProps) -> Html {
         JobStatus::Answer(outcome) => match (&outcome.story, outcome.over) {
             (Some(story), _) if story.steps.is_empty() => ("Leads already.".to_owned(), None),
             (Some(story), _) => {
-                (format!("Yes, in {} steps.", story.steps.len()), show(&actions, &name, story))
+                (format!("Yes, in {} steps.", story.steps.len()), show_win_button(&actions, &name, story))
             }
             (None, Over::Ended) => {
                 (format!("No, in none of {} states.", grouped(outcome.under.report.distinct)), None)
@@ -108,7 +109,7 @@ fn refusal(scenario: &Scenario, candidate: NodeId) -> String {
     }
 }
 
-fn show(actions: &Actions, name: &str, story: &FoundRun) -> Option<Html> {
+fn show_win_button(actions: &Actions, name: &str, story: &FoundRun) -> Option<Html> {
     let (actions, scenario) = (actions.clone(), story.scenario.clone().ok()?);
     let onclick = Callback::from(move |_| {
         actions.apply(scenario.clone());

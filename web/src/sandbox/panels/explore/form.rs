@@ -57,23 +57,23 @@ pub fn fields(
             <PickList label="from" choices={from} value={form.from.name()} onpick={put(|form, text| form.from = Origin::ALL.iter().find(|(_, name)| *name == text).map_or(Origin::Here, |(from, _)| *from))} name="explore from" />
             <PickList label="asked" choices={what} value={form.what.clone()} onpick={put(|form, text| form.what = text)} name="explore what" />
             if form.what == SHOWN {
-                { shown(form, seen, &put) }
+                { field_value_inputs(form, seen, &put) }
                 { number(0) }
             }
             { number(1) }
-            { tick(form, "messages arrive before time-outs (synchronous network)", "synchronous", form.is_synchronous, |form, is_on| form.is_synchronous = is_on) }
+            { checkbox_row(form, "messages arrive before time-outs (synchronous network)", "synchronous", form.is_synchronous, |form, is_on| form.is_synchronous = is_on) }
             <details>
                 <summary>{ "What may go wrong, and limits" }</summary>
                 { for (2..NUMBERS.len()).map(number) }
                 <PickList label="network" choices={networks} value={form.network.name()} onpick={put(|form, text| form.network = text.parse().unwrap_or_default())} name="explore network" />
-                { tick(form, "merge states that differ only in node names (symmetry)", "symmetry", form.symmetry, |form, is_on| form.symmetry = is_on) }
-                { tick(form, "try independent steps in one order only (partial-order reduction)", "por", form.por, |form, is_on| form.por = is_on) }
+                { checkbox_row(form, "merge states that differ only in node names (symmetry)", "symmetry", form.symmetry, |form, is_on| form.symmetry = is_on) }
+                { checkbox_row(form, "try independent steps in one order only (partial-order reduction)", "por", form.por, |form, is_on| form.por = is_on) }
             </details>
         </>
     }
 }
 
-fn tick(
+fn checkbox_row(
     form: &UseStateHandle<Form>,
     words: &'static str,
     name: &'static str,
@@ -99,7 +99,7 @@ const fn network_words(network: Network) -> &'static str {
     }
 }
 
-fn shown(
+fn field_value_inputs(
     form: &UseStateHandle<Form>,
     seen: &Situation,
     put: &impl Fn(fn(&mut Form, String)) -> Callback<String>,

@@ -15,7 +15,7 @@ use crate::state::panels::explore::outcome::{Outcome, Over, SearchProgress};
 use crate::state::run::is_program;
 
 /// The number of states expanded between checks of the clock.
-const STEP: u64 = 64;
+const STATES_PER_CLOCK_CHECK: u64 = 64;
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum JobStatus {
@@ -58,7 +58,7 @@ async fn search(
     let (begin, mut last_report) = (dom::ms(), dom::ms());
     // A step of a JavaScript protocol can take a thousand times as long as a compiled one, so check the clock after
     // every state.
-    let step = if is_program(scenario) { 1 } else { STEP };
+    let step = if is_program(scenario) { 1 } else { STATES_PER_CLOCK_CHECK };
     let over = loop {
         let slice = dom::ms();
         let progress = loop {

@@ -18,10 +18,10 @@ use crate::state::actions::use_actions;
 use crate::state::doc::DocumentAction;
 
 /// The search's memory limit in bytes.
-const MEMORY: u64 = 600_000_000;
+const MAX_SEARCH_BYTES: u64 = 600_000_000;
 
 /// A placeholder question that only controls how the result is described: all properties, from the start.
-fn asking() -> RunQuestion {
+fn placeholder_question() -> RunQuestion {
     RunQuestion {
         at: None,
         calls: 0,
@@ -47,8 +47,8 @@ pub fn Written(props: &ExploreProps) -> Html {
         let (doc, words) = (actions.doc.clone(), words.clone());
         Callback::from(move |()| {
             doc.dispatch(DocumentAction::Pause);
-            let (words, limits) = (words.clone(), Limits { bytes: MEMORY, ..Limits::default() });
-            job::begin(&job, scenario.clone(), asking(), set.clone(), move |_, _| {
+            let (words, limits) = (words.clone(), Limits { bytes: MAX_SEARCH_BYTES, ..Limits::default() });
+            job::begin(&job, scenario.clone(), placeholder_question(), set.clone(), move |_, _| {
                 ask_written(&words, limits)
             });
         })

@@ -40,7 +40,7 @@ pub fn Answer(props: &AnswerProps) -> Html {
     let more = hunted.map(|hunted| match &hunted.status.stage {
         Stage::Searching => progress(&hunted.status.tally, None),
         Stage::Shrinking(faults) => progress(&hunted.status.tally, Some(*faults)),
-        Stage::Nothing { .. } => nothing(hunted, actions.clone()),
+        Stage::Nothing { .. } => nothing_found_report(hunted, actions.clone()),
         Stage::Found(found) => failing_run(found, hunted, &props.scenario, &actions),
     });
     // Always render the live region, so that it exists before its first announcement.
@@ -57,7 +57,7 @@ pub fn Answer(props: &AnswerProps) -> Html {
 
 /// Returns the result's CSS class, heading and first sentences.
 fn summary(hunted: &Hunted) -> (&'static str, String, Vec<String>) {
-    let runs = count(hunted.status.tally.runs, "run");
+    let runs = count_with_noun(hunted.status.tally.runs, "run");
     let no_proof = || vec!["That is no proof: a run that was not tried may still fail.".to_owned()];
     match &hunted.status.stage {
         Stage::Searching => ("searching", "Trying hostile runs…".to_owned(), Vec::new()),
@@ -79,7 +79,7 @@ fn summary(hunted: &Hunted) -> (&'static str, String, Vec<String>) {
     }
 }
 
-fn count(number: u64, noun: &str) -> String {
+fn count_with_noun(number: u64, noun: &str) -> String {
     format!("{} {noun}{}", grouped(number), if number == 1 { "" } else { "s" })
 }
 
@@ -87,7 +87,7 @@ fn progress(tally: &Tally, faults: Option<usize>) -> Html {
     let mut numbers = vec![("runs", grouped(tally.runs)), ("events", grouped(tally.events))];
     numbers.extend(faults.map(|faults| ("faults left", faults.to_string())));
     let unjudged = |(reason, &runs): (&String, &u64)| {
-        html! { <li key={reason.as_str()}>{ format!("Not judged in {}: {reason}.", count(runs, "run")) }</li> }
+        html! { <li key={reason.as_str()}>{ format!("Not judged in {}: {reason}.", count_with_noun(runs, "run")) }</li> }
     };
     html! {
         <>
@@ -97,7 +97,7 @@ fn progress(tally: &Tally, faults: Option<usize>) -> Html {
     }
 }
 
-fn nothing(hunted: &Hunted, actions: Actions) -> Html {
+fn nothing_found_report(hunted: &Hunted, actions: Actions) -> Html {
     let scenario = &hunted.own.scenario;
     let usual = protocol(&scenario.protocol).and_then(|entry| (entry.default_params)().get(VARIANT).cloned());
     let has_all_rules =
@@ -136,7 +136,7 @@ fn failing_run(found: &Found, hunted: &Hunted, present: &Rc<Scenario>, actions: 
         unfold(&stores, "saw", None);
         event
     });
-    let faults = count(found.faults as u64, "fault");
+    let faults = count_with_noun(found.faults as u64, "fault");
     let size = match (found.is_shrunk, found.faults) {
         (true, 0) => "It needs no fault.".to_owned(),
         (true, _) => format!("Shrunk to {faults}:"),

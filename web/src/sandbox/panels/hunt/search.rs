@@ -16,7 +16,7 @@ use crate::sandbox::panels::job::JobToken;
 use crate::state::words;
 
 /// A hunt stops at each multiple of this many runs.
-const RUNS: u64 = 5_000;
+const RUNS_PER_BATCH: u64 = 5_000;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Stage {
@@ -63,7 +63,7 @@ pub struct Search {
 
 impl Search {
     pub fn new(setup: HuntSetup) -> Search {
-        Search { setup, limit: RUNS, blocks: Map::new(), token: None }
+        Search { setup, limit: RUNS_PER_BATCH, blocks: Map::new(), token: None }
     }
 
     /// The guarantees that the hunt tries to break, as a list in words.
@@ -82,12 +82,12 @@ impl Search {
         Status { stage, tally }
     }
 
-    /// Runs until it has shrunk a failure, reaches the next multiple of `RUNS`, or is cancelled, reporting progress
+    /// Runs until it has shrunk a failure, reaches the next multiple of `RUNS_PER_BATCH`, or is cancelled, reporting progress
     /// along the way. Returns `None` if the hunt was abandoned.
     pub async fn run(&mut self, token: &JobToken, report: &Callback<Status>) -> Option<Stage> {
         self.token = Some(token.clone());
         if self.unfinished().is_empty() {
-            self.limit += RUNS;
+            self.limit += RUNS_PER_BATCH;
         }
 
         workers::run(self, || token.is_wanted(), |search| report.emit(search.status(search.stage()))).await?;

@@ -192,7 +192,7 @@ pub fn places(form: &Form<'_>) -> Html {
     pairs.map(row).collect()
 }
 
-fn percent(
+fn percent_row(
     form: &Form<'_>,
     (name, hint): (&'static str, &'static str),
     present: u32,
@@ -205,7 +205,7 @@ fn percent(
 }
 
 /// Parses an optional limit. Empty or "any" gives `None`, and an overflow gives `most`.
-fn bound<T: TryFrom<u64>>(text: &str, most: T) -> Result<Option<T>, String> {
+fn parse_optional_limit<T: TryFrom<u64>>(text: &str, most: T) -> Result<Option<T>, String> {
     match text.trim() {
         "" | "any" => Ok(None),
         number => whole(number).map(|number| Some(T::try_from(number).unwrap_or(most))),
@@ -218,9 +218,9 @@ pub fn mishaps(form: &Form<'_>) -> Html {
     let any = |number: Option<String>| number.unwrap_or_else(|| "any".to_owned());
     let shares = html! {
         <>
-            { percent(form, ("lost, %", "the percentage of messages that are lost"), network.loss_ppm, |new, ppm| new.network.loss_ppm = ppm) }
-            { percent(form, ("twice, %", "the percentage of messages that arrive twice"), network.duplicate_ppm, |new, ppm| new.network.duplicate_ppm = ppm) }
-            { percent(form, ("altered, %", "the percentage of messages that are altered on their way"), network.corrupt_ppm, |new, ppm| new.network.corrupt_ppm = ppm) }
+            { percent_row(form, ("lost, %", "the percentage of messages that are lost"), network.loss_ppm, |new, ppm| new.network.loss_ppm = ppm) }
+            { percent_row(form, ("twice, %", "the percentage of messages that arrive twice"), network.duplicate_ppm, |new, ppm| new.network.duplicate_ppm = ppm) }
+            { percent_row(form, ("altered, %", "the percentage of messages that are altered on their way"), network.corrupt_ppm, |new, ppm| new.network.corrupt_ppm = ppm) }
         </>
     };
     if network.timing != Timing::Asynchronous {
@@ -229,7 +229,7 @@ pub fn mishaps(form: &Form<'_>) -> Html {
     html! {
         <>
             { shares }
-            { percent(form, ("held back, %", "the percentage of messages that are held back, so that others overtake them"), reorder.ppm, |new, ppm| {
+            { percent_row(form, ("held back, %", "the percentage of messages that are held back, so that others overtake them"), reorder.ppm, |new, ppm| {
                 let by = new.network.reorder.map_or(Ns::ms(50), |reorder| reorder.by);
                 new.network.reorder = (ppm > 0).then_some(Reorder { ppm, by });
             }) }
@@ -241,12 +241,12 @@ pub fn mishaps(form: &Form<'_>) -> Html {
                 }) }
             }
             { form.row("bytes a second", "what each direction of a link carries; “any”: no bound", any(network.bandwidth.map(|bytes| bytes.to_string())), |new, text| {
-                new.network.bandwidth = bound(text, u64::MAX)?;
+                new.network.bandwidth = parse_optional_limit(text, u64::MAX)?;
                 Ok(())
             }) }
             if network.bandwidth.is_some() {
                 { form.row("waiting at most", "when the sender's queue is full, further messages are lost; “any”: no bound", any(network.queue.map(|most| most.to_string())), |new, text| {
-                    new.network.queue = bound(text, u32::MAX)?;
+                    new.network.queue = parse_optional_limit(text, u32::MAX)?;
                     Ok(())
                 }) }
             }

@@ -11,7 +11,7 @@ use yew::prelude::*;
 use crate::state::words;
 
 /// The number of samples: enough to show the shape, and quick to compute.
-const DRAWS: u32 = 4_000;
+const LATENCY_SAMPLES: u32 = 4_000;
 /// (number of bars, height of the tallest)
 const BARS: (usize, f64) = (48, 40.0);
 
@@ -27,7 +27,8 @@ struct Spread {
 impl Spread {
     fn of(latency: &Latency) -> Spread {
         let (from, to) = (NodeId::server(0), NodeId::server(1));
-        let mut all: Vec<Ns> = (1..=DRAWS).map(|n| latency.of_message(Chance::new(1), from, to, n)).collect();
+        let mut all: Vec<Ns> =
+            (1..=LATENCY_SAMPLES).map(|n| latency.of_message(Chance::new(1), from, to, n)).collect();
         all.sort();
         let quantile = |percent: usize| all[all.len() * percent / 100];
         let (median, p99) = (quantile(50), quantile(99));
@@ -54,7 +55,7 @@ pub fn picture(latency: &Latency) -> Html {
         let high = (f64::from(count) / most * BARS.1).max(0.8);
         let _ = write!(bars, "M{place} {:.1}v-{high:.1}h.9v{high:.1}z", BARS.1);
     }
-    let (median, p99) = (about(spread.median), about(spread.p99));
+    let (median, p99) = (format_rounded_time(spread.median), format_rounded_time(spread.p99));
     let summary = if median == p99 {
         format!("all took {median}")
     } else {
@@ -66,16 +67,16 @@ pub fn picture(latency: &Latency) -> Html {
     };
     html! {
         <figure ~style="margin: 4px 0">
-            <svg class="spread" viewBox={format!("0 0 {} {}", BARS.0, BARS.1)} preserveAspectRatio="none" role="img" aria-label={format!("How long {DRAWS} messages took: {summary}")}>
+            <svg class="spread" viewBox={format!("0 0 {} {}", BARS.0, BARS.1)} preserveAspectRatio="none" role="img" aria-label={format!("How long {LATENCY_SAMPLES} messages took: {summary}")}>
                 <path d={bars} />{ line(spread.median) }{ line(spread.p99) }
             </svg>
-            <figcaption class="small">{ format!("Of {DRAWS} messages {summary}; the picture ends at {}", about(spread.end)) }</figcaption>
+            <figcaption class="small">{ format!("Of {LATENCY_SAMPLES} messages {summary}; the picture ends at {}", format_rounded_time(spread.end)) }</figcaption>
         </figure>
     }
 }
 
 /// Formats a time with three significant digits.
-fn about(span: Ns) -> String {
+fn format_rounded_time(span: Ns) -> String {
     let mut step = 1;
     while span.0 / step >= 1_000 {
         step *= 10;
@@ -115,12 +116,12 @@ mod tests {
         let even = Spread::of(&Latency::Uniform { min: Ns::ms(10), max: Ns::ms(30) });
         assert!((19..=21).contains(&(even.median.0 / 1_000_000)), "{even:?}");
         assert!(even.end <= Ns::ms(32) && even.p99 > Ns::ms(29), "{even:?}");
-        assert_eq!(even.counts.iter().sum::<u32>(), DRAWS);
+        assert_eq!(even.counts.iter().sum::<u32>(), LATENCY_SAMPLES);
         assert!(even.counts[..14].iter().all(|&count| count == 0), "none takes less than 10 ms: {even:?}");
         let tail = Spread::of(&Latency::Pareto { min: Ns::ms(10), shape: 1_500 });
-        assert!(tail.counts.iter().sum::<u32>() < DRAWS, "a heavy tail goes on beyond");
+        assert!(tail.counts.iter().sum::<u32>() < LATENCY_SAMPLES, "a heavy tail goes on beyond");
         let measured = Spread::of(&Latency::Empirical(vec![Ns::ms(5), Ns::ms(50)]));
         assert_eq!(measured.counts.iter().filter(|&&count| count > 0).count(), 2, "{measured:?}");
-        assert_eq!(about(Ns(12_345_678)), "12.3 ms");
+        assert_eq!(format_rounded_time(Ns(12_345_678)), "12.3 ms");
     }
 }

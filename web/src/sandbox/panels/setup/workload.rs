@@ -15,7 +15,7 @@ const MODES: [(&str, &str); 4] = [
     ("poisson", "open loop: at random (Poisson)"),
 ];
 
-const KEYS: [(&str, &str); 4] = [
+const KEY_DISTRIBUTIONS: [(&str, &str); 4] = [
     ("", "as written"),
     ("uniform", "uniform: all alike"),
     ("zipf", "Zipf: a few are popular"),
@@ -39,8 +39,8 @@ pub fn workload(form: &Form<'_>, entry: &'static ProtocolEntry) -> Html {
             { form.pick("calls", &MODES, mode, move |new, mode| set_mode(&mut new.workload, mode, entry)) }
             if mode != "asked" {
                 { pace(form) }
-                { form.row("operations", "what is called, such as: 9 * get x; put x {n}", written(&workload.ops), |new, text| {
-                    new.workload.ops = read(text);
+                { form.row("operations", "what is called, such as: 9 * get x; put x {n}", format_operations(&workload.ops), |new, text| {
+                    new.workload.ops = parse_operations(text);
                     Ok(())
                 }) }
                 { keys(form) }
@@ -54,7 +54,7 @@ fn set_mode(workload: &mut Workload, mode: &str, entry: &ProtocolEntry) {
         return workload.ops.clear();
     }
     if workload.ops.is_empty() {
-        workload.ops = read(entry.ops.first().unwrap_or(&""));
+        workload.ops = parse_operations(entry.ops.first().unwrap_or(&""));
     }
     if workload.every == Ns::ZERO && mode != "poisson" {
         workload.every = Ns::ms(100);
@@ -91,13 +91,13 @@ fn number(text: &str) -> Result<u32, String> {
 }
 
 /// Operations in one line: `9 * get x; put x {n}`.
-fn written(ops: &[WeightedOp]) -> String {
+fn format_operations(ops: &[WeightedOp]) -> String {
     let one =
         |op: &WeightedOp| if op.weight == 1 { op.op.clone() } else { format!("{} * {}", op.weight, op.op) };
     ops.iter().map(one).collect::<Vec<_>>().join("; ")
 }
 
-fn read(text: &str) -> Vec<WeightedOp> {
+fn parse_operations(text: &str) -> Vec<WeightedOp> {
     let one = |text: &str| {
         let weighted = text.split_once('*').and_then(|(weight, op)| Some((weight.trim().parse().ok()?, op)));
         let (weight, op) = weighted.unwrap_or((1, text));
@@ -108,14 +108,14 @@ fn read(text: &str) -> Vec<WeightedOp> {
 
 fn keys(form: &Form<'_>) -> Html {
     let ops = &form.scenario.workload.ops;
-    let present = ops.iter().find_map(|op| split(&op.op)).map_or("", |(_, key, _)| key);
+    let present = ops.iter().find_map(|op| split_around_random_key(&op.op)).map_or("", |(_, key, _)| key);
     let mut parts = present.split(':').map(str::to_owned);
     let [kind, count, hot] = ["", "100", "90"].map(|usual| parts.next().unwrap_or_else(|| usual.to_owned()));
-    let kind = KEYS.iter().find(|known| known.0 == kind).map_or("", |known| known.0);
+    let kind = KEY_DISTRIBUTIONS.iter().find(|known| known.0 == kind).map_or("", |known| known.0);
     let [(count_1, hot_1), (count_2, hot_2)] = [(), ()].map(|()| (count.clone(), hot.clone()));
     html! {
         <>
-            { form.pick("keys", &KEYS, kind, move |new, kind| set_keys(new, kind, &count_1, &hot_1)) }
+            { form.pick("keys", &KEY_DISTRIBUTIONS, kind, move |new, kind| set_keys(new, kind, &count_1, &hot_1)) }
             if !kind.is_empty() {
                 { form.row("how many keys", "keys are numbered from 1", count, move |new, text| {
                     number(text).map(|count| set_keys(new, kind, &count.to_string(), &hot_2))
@@ -134,8 +134,8 @@ fn keys(form: &Form<'_>) -> Html {
 }
 
 /// Splits an operation around its random key: (prefix, key without braces, suffix).
-fn split(op: &str) -> Option<(&str, &str, &str)> {
-    let at = KEYS[1..].iter().find_map(|(kind, _)| op.find(&format!("{{{kind}:")))?;
+fn split_around_random_key(op: &str) -> Option<(&str, &str, &str)> {
+    let at = KEY_DISTRIBUTIONS[1..].iter().find_map(|(kind, _)| op.find(&format!("{{{kind}:")))?;
     let (key, after) = op[at + 1..].split_once('}')?;
     Some((&op[..at], key, after))
 }
@@ -150,7 +150,7 @@ fn set_keys(scenario: &mut Scenario, kind: &str, count: &str, hot: &str) {
     };
     for WeightedOp { op, .. } in &mut scenario.workload.ops {
         let second = op.match_indices(' ').nth(1).map_or(op.len(), |(at, _)| at);
-        let keyed = match split(op) {
+        let keyed = match split_around_random_key(op) {
             Some((before, _, after)) => format!("{before}{key}{after}"),
             None if op.contains(' ') => format!("{}{key}{}", &op[..second], &op[second..]),
             None => format!("{op} {key}"),

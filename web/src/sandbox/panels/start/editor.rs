@@ -61,7 +61,7 @@ pub fn Editor(props: &EditorProps) -> Html {
     };
     html! {
         <div class="given">
-            { prepared(&draft, is_resumed && !is_unchanged) }
+            { prepared_state_buttons(&draft, is_resumed && !is_unchanged) }
             { table.html() }
             <div class="row">
                 { edit(Sign::Plus, "Add a server", |draft| draft.base.nodes += 1).disabled(draft.base.nodes >= SERVERS_MAX).html() }
@@ -70,7 +70,7 @@ pub fn Editor(props: &EditorProps) -> Html {
                 { Button::new(Sign::Undo, "Discard changes", discard).worded().class("quiet").disabled(is_unchanged).html() }
             </div>
             <p class="small">{ help(&draft.base.protocol) }</p>
-            <div class="given-judged">{ preview.as_ref().ok().and_then(|run| judged(&draft, run)) }</div>
+            <div class="given-judged">{ preview.as_ref().ok().and_then(|run| state_questions(&draft, run)) }</div>
             <div class="given-foot">
                 <div class="given-verdict" role="status">{ verdict(&preview) }</div>
                 <div class="row">
@@ -98,7 +98,7 @@ fn start(actions: &Actions, draft: &Draft) {
     }
 }
 
-fn prepared(draft: &UseStateHandle<Draft>, is_resumed: bool) -> Html {
+fn prepared_state_buttons(draft: &UseStateHandle<Draft>, is_resumed: bool) -> Html {
     let scenario = draft.scenario();
     let states = || PREPARED_STATES.iter().filter(|state| state.protocol == scenario.protocol);
     let chosen = states().find(|state| state.scenario() == scenario);
@@ -121,7 +121,7 @@ fn prepared(draft: &UseStateHandle<Draft>, is_resumed: bool) -> Html {
 }
 
 /// Renders questions about the state, each with its solution collapsed so that a student can answer first.
-fn judged(draft: &Draft, run: &Run) -> Option<Html> {
+fn state_questions(draft: &Draft, run: &Run) -> Option<Html> {
     let down: Vec<_> = draft.servers().filter(|&server| draft.is_down(server)).collect();
     let (assumptions, parts) = judgements(&*run.session(), &down)?;
     let part = |part: &Part| {

@@ -26,7 +26,7 @@ pub fn use_draft(actions: &Actions, original: &Draft) -> UseStateHandle<Draft> {
     let key = key(actions, original);
     let document = (original.given != Given::default()).then_some(actions.doc.get().number);
     let draft = use_state(|| {
-        let stored = key.as_ref().and_then(|key| recall(key, document, &original.scenario()));
+        let stored = key.as_ref().and_then(|key| load_draft(key, document, &original.scenario()));
         stored.unwrap_or_else(|| original.clone())
     });
 
@@ -50,7 +50,7 @@ fn key(actions: &Actions, draft: &Draft) -> Option<String> {
     actions.config.has_storage.then(|| format!("lightcone.start.{}", draft.base.protocol))
 }
 
-fn recall(key: &str, document: Option<u32>, original: &Scenario) -> Option<Draft> {
+fn load_draft(key: &str, document: Option<u32>, original: &Scenario) -> Option<Draft> {
     let stored: StoredDraft = serde_json::from_str(&keep::get(key)?).ok()?;
     let is_for_this_run = stored.document == document && is_same_run(&stored.original, original);
 

@@ -36,7 +36,7 @@ pub(super) fn Plain(props: &PlainProps) -> Html {
             let is_typing = field.cast::<web_sys::HtmlElement>().is_some_and(|field| dom::has_focus(&field));
             if let Some(lines) = lines.cast::<Element>().filter(|_| !is_typing) {
                 for &number in wanted {
-                    reveal(&lines, number);
+                    scroll_to_line(&lines, number);
                 }
             }
         }
@@ -62,7 +62,7 @@ pub(super) fn Plain(props: &PlainProps) -> Html {
 }
 
 /// Scrolls the field to a line. The page around it stays where it is, for example at a failure's report.
-fn reveal(lines: &Element, number: usize) {
+fn scroll_to_line(lines: &Element, number: usize) {
     let Ok(Some(line)) = lines.query_selector(&format!(":scope > :nth-child({number})")) else { return };
     let Ok(Some(scroller)) = lines.closest(".code-plain") else { return };
 

@@ -79,13 +79,13 @@ pub(super) fn use_editor(host: &NodeRef, props: &CodeProps, review: &Review) -> 
 
 /// The global function that CodeMirror's script defines. It is undefined until the script has loaded, and null in a
 /// page that was built without the editor.
-fn entry() -> JsValue {
+fn editor_entry_point() -> JsValue {
     Reflect::get(&global(), &"LIGHTCONE_EDITOR".into()).unwrap_or(JsValue::UNDEFINED)
 }
 
 /// Calls `done` once the script has loaded or failed, unless the returned listeners are dropped before.
 fn load(done: Callback<()>) -> Vec<EventListener> {
-    let Some(script) = entry().is_undefined().then(add_script).flatten() else {
+    let Some(script) = editor_entry_point().is_undefined().then(add_script).flatten() else {
         done.emit(());
         return Vec::new();
     };
@@ -108,7 +108,7 @@ fn add_script() -> Option<Element> {
 }
 
 fn mount(host: &Element) -> Result<Editor, Status> {
-    if entry().is_null() {
+    if editor_entry_point().is_null() {
         return Err(Status::Absent);
     }
     let help: Value =

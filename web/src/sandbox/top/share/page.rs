@@ -53,15 +53,15 @@ pub const MISSING: &str = "A download failed. Saving the page needs the network 
 
 /// The HTML of the whole page, which opens the run in `fragment`.
 pub async fn single_file(title: &str, fragment: &str) -> Result<String, String> {
-    let script = match own() {
+    let script = match inline_bundled_script() {
         Some(script) => script,
-        None => fetched().await.ok_or(MISSING)?,
+        None => fetch_bundled_script().await.ok_or(MISSING)?,
     };
     html(&script, title, fragment).map_err(|bad| format!("It could not be saved: {bad}."))
 }
 
 /// Returns the bundled script, if this page is itself a single-file export.
-fn own() -> Option<String> {
+fn inline_bundled_script() -> Option<String> {
     let find = |selector: &str| document().query_selector(selector).ok().flatten();
     let script = find("html[data-run] script")?.text_content()?;
     let policy = find("meta[http-equiv]")?.get_attribute("content")?;
@@ -70,7 +70,7 @@ fn own() -> Option<String> {
 }
 
 /// Downloads the bundled script, which is named after the page's script with the suffix `-one.js`.
-async fn fetched() -> Option<String> {
+async fn fetch_bundled_script() -> Option<String> {
     let address = document().get_element_by_id("page-script")?.get_attribute("href")?;
     // Add the build's id to the URL to bypass the cache: the script also holds the labs, which may change while its
     // name stays the same.

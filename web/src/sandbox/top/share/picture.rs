@@ -34,9 +34,9 @@ use crate::state::run::Run;
 use crate::state::shown::Plan;
 
 /// Above this many events, the picture is an overview.
-const MANY: usize = 3_000;
+const MAX_DETAILED_EVENTS: usize = 3_000;
 /// PNG pixels per CSS px, for sharpness on projectors and in print.
-const DENSITY: f64 = 2.0;
+const PNG_PIXEL_RATIO: f64 = 2.0;
 /// The number of GIF frames drawn between yields to the browser.
 const AT_ONCE: usize = 4;
 /// Warn about a picture longer than this, which fits no screen or page.
@@ -56,7 +56,7 @@ enum Shown {
     Film,
 }
 
-const SHOWN: [(Shown, &str, &str); 4] = [
+const CONTENT_CHOICES: [(Shown, &str, &str); 4] = [
     (Shown::Moment, "moment", "This moment"),
     (Shown::End, "end", "The whole run"),
     (Shown::Steps, "steps", "A picture for each step"),
@@ -127,7 +127,7 @@ impl Choice {
         let drawing = &mut screen.picture;
         (drawing.size, drawing.theme) = (self.size, self.theme);
         (drawing.from, drawing.to) = self.span();
-        drawing.view.overview = !is_story && events(run, self.span()) > MANY;
+        drawing.view.overview = !is_story && count_events_in_span(run, self.span()) > MAX_DETAILED_EVENTS;
         let laid = match self.shown {
             Shown::Moment | Shown::End => screen.still(&*run.session(), now),
             Shown::Steps | Shown::Film => screen.lay(&*run.session()),
@@ -136,7 +136,7 @@ impl Choice {
     }
 }
 
-fn events(run: &Run, (from, to): (Option<Ns>, Option<Ns>)) -> usize {
+fn count_events_in_span(run: &Run, (from, to): (Option<Ns>, Option<Ns>)) -> usize {
     let session = run.session();
     let until =
         |at: Option<Ns>, none: usize| at.map_or(none, |at| session.trace().count_until(Key::end_of(at)));
@@ -235,8 +235,8 @@ fn options(choice: &UseStateHandle<Choice>, status: &UseStateHandle<String>) -> 
     };
     html! {
         <div class="share-options">
-            { list("Show", &SHOWN, choice.shown, set(|choice, word| {
-                choice.shown = chosen(&SHOWN, &word);
+            { list("Show", &CONTENT_CHOICES, choice.shown, set(|choice, word| {
+                choice.shown = chosen(&CONTENT_CHOICES, &word);
                 if choice.shown == Shown::End {
                     choice.span = Default::default();
                 }
@@ -294,7 +294,7 @@ fn buttons(shown: Shown, svg: String, saving: &Saving) -> Html {
             <>
                 { button(Sign::Save, "Save SVG", |saving, svg| saving.hand_over("svg", file(&with_attributes(&svg), "image/svg+xml"))).class("strong").html() }
                 { button(Sign::Save, "Save PNG", |saving, svg| saving.go(move |saving| async move {
-                    saving.hand_over("png", browser::png(&svg, DENSITY).await?);
+                    saving.hand_over("png", browser::png(&svg, PNG_PIXEL_RATIO).await?);
                     Ok(())
                 })).html() }
                 { button(Sign::Copy, "Copy picture", Saving::copy).html() }
@@ -342,7 +342,7 @@ impl Saving {
     }
 
     fn copy(self, svg: String) {
-        let png = future_to_promise(async move { Ok(browser::png(&svg, DENSITY).await?.into()) });
+        let png = future_to_promise(async move { Ok(browser::png(&svg, PNG_PIXEL_RATIO).await?.into()) });
         spawn_local(async move {
             let refused = "Your browser did not copy the picture. Save it as PNG instead.";
             self.status.set(copy_png(&png).await.map_or(refused, |()| "Copied.").to_owned());

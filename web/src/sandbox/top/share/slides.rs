@@ -35,7 +35,8 @@ pub const MAX_EVENTS: usize = 50_000;
 const NOT_LOADED: &str = "The writer could not be loaded: a download failed. Try again.";
 const PACES: [(Pace, &str, &str); 2] =
     [(Pace::Highlights, "highlights", "Each outcome"), (Pace::Steps, "steps", "Each step")];
-const ENDS: [(bool, &str, &str); 2] = [(false, "moment", "This moment"), (true, "end", "The end of the run")];
+const END_CHOICES: [(bool, &str, &str); 2] =
+    [(false, "moment", "This moment"), (true, "end", "The end of the run")];
 
 pub type Pending<T> = LocalBoxFuture<'static, Result<T, String>>;
 /// The downloads for an item of a lecture: its lab, if it names one, and the protocols whose code is loaded.
@@ -116,7 +117,7 @@ pub fn Slides(props: &ShareProps) -> Html {
             <p>{ format!("{count} in 16:9, with the future hidden. Paging through them plays the run.") }</p>
             <div class="share-options" hidden={trace.is_sketch()}>
                 { list("A slide for", &PACES, *pace, Callback::from(move |name: String| set_pace.set(chosen(&PACES, &name)))) }
-                { list("Up to", &ENDS, *is_whole, Callback::from(move |name: String| set_whole.set(chosen(&ENDS, &name)))) }
+                { list("Up to", &END_CHOICES, *is_whole, Callback::from(move |name: String| set_whole.set(chosen(&END_CHOICES, &name)))) }
             </div>
             <label class="tick" hidden={session.pseudocode().is_none()}>
                 <input type="checkbox" checked={*has_rule} onchange={move |event: Event| set_rule.set(dom::ticked(&event))} />

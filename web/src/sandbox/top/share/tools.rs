@@ -18,9 +18,9 @@ use crate::base::parts::pick_list::PickList;
 use crate::state::run::Run;
 
 /// The number of lines in the preview.
-const LINES: usize = 8;
+const PREVIEW_LINES: usize = 8;
 /// Above this many events, the export has no preview and is generated on demand.
-const MANY: usize = 20_000;
+const MAX_PREVIEWED_EVENTS: usize = 20_000;
 
 #[component]
 pub fn Tools(props: &ShareProps) -> Html {
@@ -31,9 +31,9 @@ pub fn Tools(props: &ShareProps) -> Html {
     let scene = Screen::of(&props.on_screen(), props.doc.quiz).ok().filter(|_| format == Format::Tikz);
     let scene = scene.map(|screen| (screen, props.doc.now));
     let text = use_memo((run.clone(), format, scene.clone()), |(run, format, scene)| {
-        (run.events() <= MANY).then(|| written(run, *format, scene.as_ref()))
+        (run.events() <= MAX_PREVIEWED_EVENTS).then(|| export_text(run, *format, scene.as_ref()))
     });
-    let text = move || (*text).clone().unwrap_or_else(|| written(&run, format, scene.as_ref()));
+    let text = move || (*text).clone().unwrap_or_else(|| export_text(&run, format, scene.as_ref()));
     let text = Rc::new(text);
     let onpick = {
         let (chosen, status) = (chosen.setter(), status.setter());
@@ -65,7 +65,7 @@ pub fn Tools(props: &ShareProps) -> Html {
     };
     let choices: Vec<(AttrValue, AttrValue)> =
         Format::ALL.map(|format| (format.name().into(), format.title().into())).to_vec();
-    let is_short = props.doc.run.events() <= MANY;
+    let is_short = props.doc.run.events() <= MAX_PREVIEWED_EVENTS;
     let whole = if is_short { text() } else { String::new() };
     let (beginning, warning) = (beginning(&whole), format.warning(&whole));
     // A run too long to preview is also far beyond Mermaid's size limit, so warn without generating the export.
@@ -86,7 +86,7 @@ pub fn Tools(props: &ShareProps) -> Html {
 }
 
 /// The whole run, as `lightcone export` writes it. TikZ draws the scene on the screen.
-fn written(run: &Run, format: Format, scene: Option<&(Screen, Key)>) -> String {
+fn export_text(run: &Run, format: Format, scene: Option<&(Screen, Key)>) -> String {
     let session = run.session();
     match scene {
         Some((screen, now)) => screen.tikz(&*session, *now),
@@ -96,8 +96,8 @@ fn written(run: &Run, format: Format, scene: Option<&(Screen, Key)>) -> String {
 
 fn beginning(text: &str) -> String {
     let mut lines: Vec<String> =
-        text.lines().take(LINES).map(|line| line.chars().take(200).collect()).collect();
-    if text.lines().nth(LINES).is_some() {
+        text.lines().take(PREVIEW_LINES).map(|line| line.chars().take(200).collect()).collect();
+    if text.lines().nth(PREVIEW_LINES).is_some() {
         lines.push("…".to_owned());
     }
     lines.join("\n")

@@ -48,8 +48,8 @@ impl Origin {
 }
 
 /// Indices into `NUMBERS`.
-const TIMERS: usize = 1;
-const CALLS: usize = 2;
+const TIMERS_INDEX: usize = 1;
+const CALLS_INDEX: usize = 2;
 
 /// The numeric fields: (label, tooltip, maximum).
 pub const NUMBERS: [(&str, &str, u64); 12] = [
@@ -82,8 +82,8 @@ impl Form {
         let calls = askable.map_or(0, |askable| askable.calls).to_string();
         let of = |place: usize| match place {
             0 => "2".to_owned(),
-            TIMERS => timers.clone().unwrap_or_default(),
-            CALLS => calls.clone(),
+            TIMERS_INDEX => timers.clone().unwrap_or_default(),
+            CALLS_INDEX => calls.clone(),
             10 => "600".to_owned(),
             11 => String::new(),
             _ => "0".to_owned(),
@@ -141,7 +141,7 @@ impl Form {
             property => Watched::Only(property.to_owned()),
         };
         let budgets = Budgets {
-            timers: self.number(TIMERS)?.map(|most| most as u8),
+            timers: self.number(TIMERS_INDEX)?.map(|most| most as u8),
             drops: self.small(3)?,
             duplicates: self.small(4)?,
             crashes: self.small(5)?,
@@ -156,7 +156,7 @@ impl Form {
             depth: self.number(11)?.map_or(usual.depth, |steps| steps as u32 + 1),
             ..usual
         };
-        let calls = self.number(CALLS)?.unwrap_or(0) as u16;
+        let calls = self.number(CALLS_INDEX)?.unwrap_or(0) as u16;
         let strategy = Strategy { symmetry: self.symmetry, por: self.por, ..Strategy::default() };
         let (at, network) = ((self.from == Origin::Here).then_some(now.at), self.network);
         Ok(RunQuestion { at, calls, network, budgets, watched, limits, strategy })
@@ -194,15 +194,15 @@ impl Form {
             form.numbers[place] = number.to_owned();
             form
         };
-        match (number(TIMERS), number(CALLS)) {
-            (None | Some(2..), _) => Some((with(TIMERS, "1"), "1 time-out in all")),
-            (_, Some(2..)) => Some((with(CALLS, "1"), "1 call of each client")),
+        match (number(TIMERS_INDEX), number(CALLS_INDEX)) {
+            (None | Some(2..), _) => Some((with(TIMERS_INDEX, "1"), "1 time-out in all")),
+            (_, Some(2..)) => Some((with(CALLS_INDEX, "1"), "1 call of each client")),
             _ if self.from != Origin::Few => Some((
                 Form { from: Origin::Few, ..self.clone() },
                 "few servers and one client, from their start",
             )),
-            (_, Some(1)) => Some((with(CALLS, "0"), "no more calls of clients")),
-            (Some(1), _) => Some((with(TIMERS, "0"), "no time-outs")),
+            (_, Some(1)) => Some((with(CALLS_INDEX, "0"), "no more calls of clients")),
+            (Some(1), _) => Some((with(TIMERS_INDEX, "0"), "no time-outs")),
             _ => None,
         }
     }
@@ -216,8 +216,8 @@ impl Form {
     /// Returns this search with one call per client and one timeout, so that something can happen.
     pub fn busier(&self) -> Form {
         let mut form = self.clone();
-        form.numbers[CALLS] = "1".to_owned();
-        form.numbers[TIMERS] = "1".to_owned();
+        form.numbers[CALLS_INDEX] = "1".to_owned();
+        form.numbers[TIMERS_INDEX] = "1".to_owned();
         form
     }
 

@@ -82,7 +82,7 @@ impl Outcome {
         Outcome {
             under: SearchProgress { report, ms },
             over,
-            growing: growing.iter().map(|part| scenario.named(growth(part))).collect(),
+            growing: growing.iter().map(|part| scenario.named(describe_growth(part))).collect(),
             watched: asking.watched_among(&query.search.properties()),
             assumed: query.assumed,
             at: asking.at,
@@ -139,7 +139,7 @@ impl Outcome {
     }
 }
 
-fn growth(part: &Growing) -> String {
+fn describe_growth(part: &Growing) -> String {
     match part {
         Growing::Messages { before, now, most } => {
             format!(

@@ -7,7 +7,7 @@ use serde_json::Value;
 const ARCHIVES: [&str; 6] = ["zip", "zipx", "7z", "rar", "tar", "tgz"];
 const SCRIPTS: [&str; 3] = ["js", "mjs", "cjs"];
 /// The first bytes of 7z, RAR, gzip, bzip2 and xz.
-const PACKED: [&[u8]; 5] = [b"7z\xbc\xaf", b"Rar!", b"\x1f\x8b", b"BZh", b"\xfd7zXZ"];
+const ARCHIVE_MAGIC_NUMBERS: [&[u8]; 5] = [b"7z\xbc\xaf", b"Rar!", b"\x1f\x8b", b"BZh", b"\xfd7zXZ"];
 
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum Doubt {
@@ -23,7 +23,8 @@ impl Doubt {
         let name = name.to_lowercase();
         let ending = name.rsplit_once('.').map_or("", |(_, ending)| ending);
         let text = content.and_then(|bytes| lightcone_decode::text(bytes).ok());
-        let is_packed = content.is_some_and(|bytes| PACKED.iter().any(|magic| bytes.starts_with(magic)));
+        let is_packed =
+            content.is_some_and(|bytes| ARCHIVE_MAGIC_NUMBERS.iter().any(|magic| bytes.starts_with(magic)));
         let names_exercise =
             grader.items.iter().filter_map(Item::program).any(|it| name.contains(&format!("{it}.")));
 

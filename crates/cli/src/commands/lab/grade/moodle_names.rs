@@ -48,7 +48,7 @@ fn group_named(students: &[Student], name: &str) -> Result<Option<(String, Vec<u
     let name = tidy(name);
     let fits = |group: &&String| {
         let escaped = group.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
-        !group.is_empty() && (cleaned(&escaped) == name || cleaned(group) == name)
+        !group.is_empty() && (clean_moodle_name(&escaped) == name || clean_moodle_name(group) == name)
     };
     let (groups, members): (Vec<&String>, Vec<u64>) =
         students.iter().filter_map(|student| Some((student.groups.iter().find(fits)?, student.id))).unzip();
@@ -66,7 +66,7 @@ fn group_named(students: &[Student], name: &str) -> Result<Option<(String, Vec<u
 }
 
 /// A name as Moodle's `clean_filename` leaves it, with spaces for underscores.
-fn cleaned(name: &str) -> String {
+fn clean_moodle_name(name: &str) -> String {
     tidy(&name.replace('_', " ").replace(|c| "&<>\"`|':\\/".contains(c), ""))
 }
 
@@ -92,7 +92,7 @@ fn goes_by(student: &Student, folder: &str) -> bool {
 }
 
 fn words(name: &str) -> Vec<Vec<char>> {
-    let name = cleaned(name).to_lowercase();
+    let name = clean_moodle_name(name).to_lowercase();
     let words = name.split(|c: char| !c.is_alphanumeric() && c != '?');
     words.filter(|word| !word.is_empty()).map(|word| word.chars().collect()).collect()
 }

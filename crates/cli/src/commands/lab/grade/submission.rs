@@ -48,7 +48,7 @@ impl Submission {
                 Err(why) => unread.push(format!("{} {why}", file.name())),
             }
         }
-        let work = join(grader, files, name, &mut unread);
+        let work = merge_into_hand_in(grader, files, name, &mut unread);
 
         Submission {
             name: name.to_owned(),
@@ -76,7 +76,7 @@ pub(super) fn few(mut sentences: impl Iterator<Item = String>) -> Vec<String> {
     first
 }
 
-fn join(
+fn merge_into_hand_in(
     grader: &Grader,
     files: &[&StudentFile],
     name: &str,

@@ -22,7 +22,7 @@ use crate::sandbox::panels::consistency::marks::{layer, proof};
 use crate::state::verdict::{Chosen, SharedHistory};
 
 /// The viewport is reported in steps of this many px.
-const STEP: f64 = 256.0;
+const VIEWPORT_STEP_PX: f64 = 256.0;
 
 #[derive(Clone, Properties, PartialEq)]
 pub struct BarsProps {
@@ -50,8 +50,8 @@ pub fn Bars(props: &BarsProps) -> Html {
     let at = use_scrolled(&node);
     let part = Part {
         zoom,
-        along: (at.0 - STEP, at.0 + wide + STEP * 2.0),
-        across: (at.1 - STEP, at.1 + high + STEP * 2.0),
+        along: (at.0 - VIEWPORT_STEP_PX, at.0 + wide + VIEWPORT_STEP_PX * 2.0),
+        across: (at.1 - VIEWPORT_STEP_PX, at.1 + high + VIEWPORT_STEP_PX * 2.0),
     };
     let bar = |place: u32| calls.bar(place, zoom);
     let marks = use_memo((props.chosen.clone(), zoom, props.text_px), |&(ref chosen, zoom, _)| {
@@ -140,7 +140,7 @@ pub fn Bars(props: &BarsProps) -> Html {
     }
 }
 
-/// Tracks the (left, top) scroll offsets, rounded down to `STEP`.
+/// Tracks the (left, top) scroll offsets, rounded down to `VIEWPORT_STEP_PX`.
 #[hook]
 fn use_scrolled(node: &NodeRef) -> (f64, f64) {
     let at = use_state_eq(|| (0.0, 0.0));
@@ -150,7 +150,7 @@ fn use_scrolled(node: &NodeRef) -> (f64, f64) {
             let listener = node.cast::<Element>().map(|element| {
                 let scrolled = element.clone();
                 EventListener::new(&element, "scroll", move |_| {
-                    let step = |px: i32| (f64::from(px) / STEP).floor() * STEP;
+                    let step = |px: i32| (f64::from(px) / VIEWPORT_STEP_PX).floor() * VIEWPORT_STEP_PX;
                     set.set((step(scrolled.scroll_left()), step(scrolled.scroll_top())));
                 })
             });

@@ -60,7 +60,7 @@ impl Editor<'_> {
             }
             kind => {
                 let read = Rc::new(move |text: &str| read(kind, text));
-                self.text((path, field), (id(path, field.name), label), shown(kind, &value), read)
+                self.text((path, field), (id(path, field.name), label), format_value(kind, &value), read)
             }
         }
     }
@@ -124,7 +124,7 @@ impl Editor<'_> {
             });
             let unit = if part == "shape" { " (‰)" } else { "" };
             let names = (format!("{}.{part}", id(path, field.name)), format!("{label}, {part}{unit}"));
-            self.text((path, field), names, shown(kind, number), read)
+            self.text((path, field), names, format_value(kind, number), read)
         };
         let rows: Vec<Html> = match numbers {
             Value::Object(parts) => {
@@ -136,7 +136,7 @@ impl Editor<'_> {
                 vec![self.text(
                     (path, field),
                     names,
-                    shown(Kind::Time, time),
+                    format_value(Kind::Time, time),
                     Rc::new(|text| read(Kind::Time, text)),
                 )]
             }
@@ -148,14 +148,15 @@ impl Editor<'_> {
         let usual = usual.filter(|&usual| usual > Ns::ZERO).unwrap_or(Ns::ms(10)).0;
         let mut choices = SHAPES.to_vec();
         choices.extend(numbers.is_array().then_some((shape, "as measured")));
-        let pick = self
-            .pick((path, field), format!("{label} is"), (choices, shape), move |shape| shaped(&shape, usual));
+        let pick = self.pick((path, field), format!("{label} is"), (choices, shape), move |shape| {
+            distribution_around(&shape, usual)
+        });
         html! { <div><div>{ for rows }</div>{ pick }</div> }
     }
 }
 
 /// Builds a distribution of the given shape around a typical value in ns.
-fn shaped(shape: &str, usual: u64) -> Value {
+fn distribution_around(shape: &str, usual: u64) -> Value {
     match shape {
         "exponential" => json!({ shape: { "min": 0, "mean": usual } }),
         "uniform" => json!({ shape: { "min": usual / 2, "max": usual + usual / 2 } }),
@@ -188,7 +189,7 @@ fn set(system: &mut Value, path: &str, field: &Field, value: Value) {
     }
 }
 
-fn shown(kind: Kind, value: &Value) -> String {
+fn format_value(kind: Kind, value: &Value) -> String {
     match (kind, value) {
         (_, Value::Null) => String::new(),
         (_, Value::String(text)) => text.clone(),
