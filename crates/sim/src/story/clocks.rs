@@ -14,7 +14,7 @@ use super::{Episode, Kind, Outcome, Story};
 use crate::engine::Engine;
 use crate::ids::{EventId, NodeId};
 use crate::order::Key;
-use crate::scenario::{Action, ClockSpec, Entry, Scenario, Target};
+use crate::scenario::{Action, ClockSpec, Entry, Network, Scenario, Target};
 use crate::session::Session;
 use crate::skew::Skew;
 use crate::time::Ns;
@@ -157,6 +157,10 @@ fn has_same_target(entry: &Entry, runs: [&dyn Session; 2]) -> bool {
     }
 }
 
+fn has_random_loss(network: &Network) -> bool {
+    network.loss_ppm > 0 || network.links.iter().any(|link| link.loss_ppm > Some(0))
+}
+
 impl Episode<'_> {
     /// The timeout that started the wave of the lead outcome. `None` if something else started it, or if a fault fired
     /// the timer early.
@@ -189,7 +193,7 @@ impl Episode<'_> {
                             && at.0.abs_diff(now.0) >= MIN_SHIFT.0
                             && !matches!(lead.kind, Kind::Stall { .. })
                     }
-                    None => has_own_timer || !skew.drifts() || session.scenario().network.loss_ppm == 0,
+                    None => has_own_timer || !skew.drifts() || !has_random_loss(&session.scenario().network),
                 };
                 is_cause.then_some(Blame { skew, otherwise })
             },

@@ -3,8 +3,10 @@
 use lightcone_diagram::{Frame, Geometry, Layout, Selected, Shape, Space, Stamps, Telling, View, by_clocks};
 use lightcone_sim::ask::{Answer, Question, Subject};
 use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::scenario::{ClockSpec, LinkSpec, Scenario};
 use lightcone_sim::session::Session;
 use lightcone_sim::story::Story;
+use lightcone_sim::time::Ns;
 use lightcone_test_data::input_text;
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
@@ -166,6 +168,33 @@ fn why_follows_the_chain_to_the_fault_that_made_the_difference() {
             sentence.contains(right) && sentence.contains("'s clock") == names_clock,
             "{moves}: {sentence}"
         );
+    }
+}
+
+#[test]
+fn random_loss_is_not_blamed_on_a_drifting_clock_if_the_links_set_it() {
+    const LOSS_PPM: u32 = 200_000;
+    let headings = |scenario: &Scenario| -> Vec<String> {
+        let session = &*lightcone_tests::run::run(scenario);
+        let story = Story::of(session.trace());
+        story.episodes(end(session)).iter().map(|it| it.heading(session).to_string()).collect()
+    };
+
+    for seed in 1..=3 {
+        let mut on_network = (lightcone_protocols::find("raft").unwrap().scenario)(Some(3));
+        on_network.seed = seed;
+        on_network.until = Ns::ms(2_500);
+        on_network.clocks.insert(NodeId::server(2), ClockSpec { drift_ppm: 100_000, ..ClockSpec::default() });
+        let mut on_links = on_network.clone();
+
+        on_network.network.loss_ppm = LOSS_PPM;
+        let nodes = on_links.node_set();
+        for from in nodes.iter() {
+            let lossy = |to| LinkSpec { loss_ppm: Some(LOSS_PPM), ..LinkSpec::usual(from, to) };
+            on_links.network.links.extend(nodes.iter().filter(|&to| to != from).map(lossy));
+        }
+
+        assert_eq!(headings(&on_links), headings(&on_network), "seed {seed}");
     }
 }
 
