@@ -186,6 +186,10 @@ pub(crate) fn pin_chance(session: &dyn Session, scenario: &Scenario, until: Ns) 
     let mut pinned = scenario.clone();
     let network = &mut pinned.network;
     (network.loss_ppm, network.duplicate_ppm, network.reorder) = (0, 0, None);
+    for link in &mut network.links {
+        (link.loss_ppm, link.duplicate_ppm, link.reorder) = (None, None, None);
+    }
+
     let mut writer = Writer::new(&mut pinned);
     let mut counts: BTreeMap<(NodeId, NodeId), u32> = BTreeMap::new();
     for (id, message) in session.trace().messages() {
@@ -199,7 +203,10 @@ pub(crate) fn pin_chance(session: &dyn Session, scenario: &Scenario, until: Ns) 
         let is_late = || {
             let latency =
                 scenario.network.latency.of_message(Chance::new(scenario.seed), id.node, message.to, *count);
-            scenario.network.reorder.is_some() && sent + latency != arrives
+            let link =
+                scenario.network.links.iter().find(|link| (link.from, link.to) == (id.node, message.to));
+            let reorder = link.and_then(|link| link.reorder).or(scenario.network.reorder);
+            reorder.is_some() && sent + latency != arrives
         };
         match id.copy {
             CHANCE_COPY if !is_lost => writer.repeat(id.original(), sent, arrives),

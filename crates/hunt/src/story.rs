@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use lightcone_sim::ids::{EventId, MsgId, NodeId, TimerId};
 use lightcone_sim::program;
 use lightcone_sim::protocol::Weight;
-use lightcone_sim::scenario::{Action, Scenario, Words};
+use lightcone_sim::scenario::{Action, LinkSpec, Scenario, Words};
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::EventKind;
@@ -20,6 +20,7 @@ use crate::trial::Failure;
 const LOST_FIELDS: usize = 3;
 /// The most events that a story quotes from a violation's evidence.
 const MAX_QUOTED_EVENTS: usize = 6;
+const RANDOM_FATES: [&str; 4] = ["lost", "copied", "corrupted", "late"];
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
@@ -51,20 +52,36 @@ pub fn system(scenario: &Scenario) -> String {
     text += &format!(". Messages take {}.", scenario.network.latency);
     let network = &scenario.network;
     let late = network.reorder.map_or(0, |reorder| reorder.ppm);
-    let rates = [
-        (network.loss_ppm, "lost"),
-        (network.duplicate_ppm, "copied"),
-        (network.corrupt_ppm, "corrupted"),
-        (late, "late"),
-    ];
-    for (ppm, fate) in rates.into_iter().filter(|&(ppm, _)| ppm > 0) {
-        text += &format!(" {} % of them are {fate}.", f64::from(ppm) / 1e4);
+    let rates = [network.loss_ppm, network.duplicate_ppm, network.corrupt_ppm, late];
+    for (ppm, fate) in rates.into_iter().zip(RANDOM_FATES).filter(|&(ppm, _)| ppm > 0) {
+        text += &format!(" {} % of them are {fate}.", percent(ppm));
     }
+    text.extend(network.links.iter().map(link_settings));
     for (node, clock) in scenario.clocks.iter().filter(|(_, clock)| clock.offset != 0) {
         let way = if clock.offset < 0 { "behind" } else { "ahead" };
         text += &format!(" {node}'s clock is {} {way}.", Ns(clock.offset.unsigned_abs()));
     }
     scenario.named_of_all(text)
+}
+
+/// A sentence for the link's own latency, and for each of its own rates of random faults.
+fn link_settings(link: &LinkSpec) -> String {
+    let latency = link.latency.as_ref().map(|latency| format!("messages take {latency}"));
+    let rates =
+        [link.loss_ppm, link.duplicate_ppm, link.corrupt_ppm, link.reorder.map(|reorder| reorder.ppm)];
+    let faults = rates
+        .into_iter()
+        .zip(RANDOM_FATES)
+        .filter_map(|(ppm, fate)| Some(format!("{} % are {fate}", percent(ppm?))));
+    latency
+        .into_iter()
+        .chain(faults)
+        .map(|setting| format!(" From {} to {}, {setting}.", link.from, link.to))
+        .collect()
+}
+
+fn percent(ppm: u32) -> f64 {
+    f64::from(ppm) / 1e4
 }
 
 /// Describes a computed run up to its failure, in time order.

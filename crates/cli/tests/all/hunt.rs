@@ -195,6 +195,29 @@ fn a_client_that_restarts_begins_another_session() {
     assert_eq!(lightcone_reading(&restarted, &["hunt", "--replay", "-"]).code, 0);
 }
 
+/// A two-phase commit whose participants decide alone, with these settings on the link from A to B.
+fn with_link(name: &str, mut link: Value) -> TempFile {
+    let usual = printed(&["scenario", "2pc", "--set", "variant=decide-alone", "--seed", "1"]);
+    let mut scenario: Value = serde_json::from_str(&usual).unwrap();
+    (link["from"], link["to"]) = (json!("A"), json!("B"));
+    scenario["network"]["links"] = json!([link]);
+    TempFile::new(name, &scenario.to_string())
+}
+
+#[test]
+fn a_story_names_the_settings_and_the_random_losses_of_a_single_link() {
+    let lossy = with_link("lossy-link.json", json!({ "loss_ppm": 500_000 }));
+    let out = lightcone(&["hunt", lossy.path()]).out;
+    assert!(out.contains("after 1 run") && out.contains("to B is lost") && !out.contains('%'), "{out}");
+
+    let out = lightcone(&["hunt", "--replay", lossy.path()]).out;
+    assert!(out.contains("From A to B, 50 % are lost."), "{out}");
+
+    let slow = with_link("slow-link.json", json!({ "loss_ppm": 500_000, "latency": { "constant": "40ms" } }));
+    let out = lightcone(&["hunt", "--replay", slow.path()]).out;
+    assert!(out.contains("From A to B, messages take 40 ms."), "{out}");
+}
+
 #[test]
 fn a_setting_that_the_hunt_would_overwrite_is_refused() {
     let output = lightcone(&["hunt", "raft", "--runs", "1", "--set", "network.loss_ppm=1000"]);

@@ -1,6 +1,6 @@
 //! Compares failing runs.
 
-use lightcone_sim::scenario::{Action, CutRule, Entry, Latency, Network, Timing};
+use lightcone_sim::scenario::{Action, CutRule, Entry, Latency, LinkSpec, Network, Timing};
 use lightcone_sim::time::Ns;
 
 use crate::script;
@@ -41,7 +41,12 @@ pub(super) struct Weight {
 }
 
 pub(super) fn has_chance(network: &Network) -> bool {
-    network.loss_ppm > 0 || network.duplicate_ppm > 0 || network.reorder.is_some()
+    let is_random =
+        |link: &LinkSpec| link.loss_ppm > Some(0) || link.duplicate_ppm > Some(0) || link.reorder.is_some();
+    network.loss_ppm > 0
+        || network.duplicate_ppm > 0
+        || network.reorder.is_some()
+        || network.links.iter().any(is_random)
 }
 
 impl Size {
