@@ -47,6 +47,7 @@ pub(super) fn draw(
     let (maker, name) =
         (SlideMaker::new(registry, picture.theme, picture.address.as_deref()), &source.scenario);
     if is_lab(name) {
+        warn_if_run_is_meant(registry, source, streams.err)?;
         refuse_scene_flags(picture)?;
         let lab = Rc::new(super::lab::open(registry, name, streams)?);
         let slides = maker.lab(name, &lab).or_else(|why| Failure::bad(format!("{name}: {why}")))?;
@@ -84,8 +85,34 @@ pub(super) fn draw(
     Ok(simulation.conclude(streams.err)?)
 }
 
+/// Warns if the arguments of a lab's deck look as if the user wanted a run. Released versions accept them, so they are
+/// not refused.
+fn warn_if_run_is_meant(
+    registry: &[ProtocolEntry],
+    source: &SourceArgs,
+    err: &mut dyn Write,
+) -> Result<(), Failure> {
+    let name = &source.scenario;
+    if registry.iter().any(|entry| entry.name == name) {
+        writeln!(err, "lightcone: {name} means the lab here. For a run of the protocol, write \"#{name}\"")?;
+    }
+
+    let ignored = given(&[
+        ("--moves", source.moves.is_some()),
+        ("--nodes", source.nodes.is_some()),
+        ("--seed", source.seed.is_some()),
+        ("--until", source.until.is_some()),
+        ("--transport", source.transport.is_some()),
+        ("--set", !source.settings.is_empty()),
+    ]);
+    if !ignored.is_empty() {
+        writeln!(err, "lightcone: a lab sets up its own runs, and ignores {ignored}")?;
+    }
+    Ok(())
+}
+
 fn refuse_scene_flags(picture: &Picture) -> Result<(), Failure> {
-    let flags = [
+    let refused = given(&[
         ("--from", picture.from.is_some()),
         ("--to", picture.to.is_some()),
         ("--at", picture.at.is_some()),
@@ -98,12 +125,17 @@ fn refuse_scene_flags(picture: &Picture) -> Result<(), Failure> {
         ("--labels", picture.labels.is_some()),
         ("--ask", picture.ask.is_some()),
         ("--stamps", picture.stamps.is_some()),
-    ];
-    let given: Vec<&str> = flags.iter().filter(|(_, is_given)| *is_given).map(|(flag, _)| *flag).collect();
-    if given.is_empty() {
+    ]);
+    if refused.is_empty() {
         return Ok(());
     }
-    Failure::bad(format!("a lab chooses the scenes of its own slides. Leave out {}", given.join(", ")))
+    Failure::bad(format!("a lab chooses the scenes of its own slides. Leave out {refused}"))
+}
+
+/// Lists the flags that are given, with commas between them.
+fn given(flags: &[(&str, bool)]) -> String {
+    let names: Vec<&str> = flags.iter().filter(|(_, is_given)| *is_given).map(|(flag, _)| *flag).collect();
+    names.join(", ")
 }
 
 /// Whether `name` is a lab of the course, or a Markdown file without a sequence diagram, which cannot be meant as a

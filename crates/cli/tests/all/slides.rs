@@ -181,6 +181,23 @@ fn a_lab_refuses_flags_that_choose_a_scene() {
 }
 
 #[test]
+fn a_lab_warns_of_flags_that_set_up_a_run() {
+    let file = TempFile::new("ignored.pptx", "");
+    let said = lightcone(&["draw", "crdt/counters", "--seed", "4", "--until", "1s", "-o", file.path()]);
+    assert!(said.code == 0 && said.err.contains("ignores --seed, --until"), "{said:?}");
+}
+
+#[test]
+fn a_name_of_both_a_lab_and_a_protocol_says_how_to_get_the_run() {
+    let file = TempFile::new("ambiguous.pptx", "");
+    let said = lightcone(&["draw", "chain", "--to", "300ms", "-o", file.path()]);
+    assert!(said.code == 2 && said.err.contains(r##"write "#chain""##), "{said:?}");
+
+    let said = lightcone(&["draw", "#chain", "--to", "300ms", "-o", file.path()]);
+    assert!(said.code == 0 && !said.err.contains("lab"), "{said:?}");
+}
+
+#[test]
 fn a_file_name_that_latex_misreads_gets_a_warning() {
     let file = TempFile::new("100%.pdf", "");
     let said = lightcone_reading(SKETCH, &["draw", "-", "--pages", "-o", file.path()]);
