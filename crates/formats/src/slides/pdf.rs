@@ -234,7 +234,8 @@ impl Font<'_> {
             .system_info(IDENTITY_SYSTEM_INFO)
             .font_descriptor(descriptor);
         font.cid_to_gid_map_stream(numbers);
-        let (mut widths, mut map) = (font.widths(), UnicodeCmap::new(Name(b"Letters"), IDENTITY_SYSTEM_INFO));
+        let mut widths = font.widths();
+        let mut map = UnicodeCmap::new(Name(b"Letters"), IDENTITY_SYSTEM_INFO);
         for (&glyph, &letter) in &self.used {
             widths.consecutive(glyph, [self.advance(glyph)]);
             map.pair(glyph, letter);

@@ -115,7 +115,8 @@ fn below_text(diagram: &str, (wide, high): (f64, f64), paragraphs: &[(&String, f
             );
         }
     }
-    let (top, high) = (y + TEXT_MARGIN_PX, y + TEXT_MARGIN_PX + high);
+    let top = y + TEXT_MARGIN_PX;
+    let high = top + high;
     format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{wide:.0}\" height=\"{high:.0}\" viewBox=\"0 0 {wide:.0} {high:.0}\" \
          class=\"lightcone\">\n<rect class=\"ground\" width=\"100%\" height=\"100%\"/>\n{text}\

@@ -169,7 +169,8 @@ fn use_pointer(sandbox: &Actions, kind: Option<AnswerKind>, input: &UseStateHand
         let Some(select) = list.cast::<HtmlSelectElement>() else { return };
         select.set_value(id);
         // Highlight the mark as a focus link does. Selecting it would show its causes, which may be the answer.
-        let (mut subjects, mut in_text) = (focus_links.get().subjects.to_vec(), None);
+        let mut subjects = focus_links.get().subjects.to_vec();
+        let mut in_text = None;
         if !id.is_empty() {
             in_text = Some(subjects.len());
             subjects.push(vec![id.clone()]);

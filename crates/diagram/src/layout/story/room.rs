@@ -32,7 +32,7 @@ enum Change {
     To(Width),
     /// Merge the column into the previous one, which it repeats.
     Merge,
-    /// Remove a column of states that shows only an election. The columns after it still show who won.
+    /// Remove a column of states that has no outcome, or only an election. The columns after it still show who won.
     Skip,
     /// Replace the column, and all before it, by the strip "‹ 3 earlier".
     Slide,
