@@ -194,7 +194,9 @@ fn random_loss_is_not_blamed_on_a_drifting_clock_if_the_links_set_it() {
             on_links.network.links.extend(nodes.iter().filter(|&to| to != from).map(lossy));
         }
 
-        assert_eq!(headings(&on_links), headings(&on_network), "seed {seed}");
+        let told = headings(&on_links);
+        assert_eq!(told, headings(&on_network), "seed {seed}");
+        assert!(!told.iter().any(|it| it.contains("lost") && it.contains("clock")), "seed {seed}: {told:?}");
     }
 }
 
