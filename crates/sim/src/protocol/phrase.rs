@@ -19,6 +19,8 @@ pub struct Phrase {
     /// The form of `detail` for a plural subject; `None` if it has none.
     pub(crate) plural_detail: Option<String>,
     pub(crate) joint: Joint,
+    /// If `detail` is a clause followed by a reason: the clause alone.
+    pub(crate) bare_clause: Option<String>,
     pub(crate) count: Option<Count>,
     pub(crate) settled: Option<Box<Phrase>>,
     /// The sentence that explains the outcome, for the caption and for *Why?*.
@@ -115,6 +117,16 @@ impl Phrase {
         self.with_detail(Joint::Comma, clause.into())
     }
 
+    /// Adds a clause after a comma, and its reason after a colon. A heading that lacks space drops only the reason.
+    pub fn clause_because(self, clause: impl Into<String>, reason: &str) -> Phrase {
+        let clause = clause.into();
+        if reason.is_empty() {
+            return self.clause(clause);
+        }
+        let whole = self.clause(format!("{clause}: {reason}"));
+        Phrase { bare_clause: Some(clause), ..whole }
+    }
+
     /// Sets the plural form of the text just added by `because`, `continued` or `clause`: `they have promised 1.C`.
     pub fn or_they(self, plural: impl Into<String>) -> Phrase {
         Phrase { plural_detail: Some(plural.into()), ..self }
@@ -138,7 +150,13 @@ impl Phrase {
     }
 
     pub(crate) fn with_detail(self, joint: Joint, detail: String) -> Phrase {
-        Phrase { joint, plural_detail: Some(detail.clone()), detail, ..self }
+        Phrase { joint, plural_detail: Some(detail.clone()), detail, bare_clause: None, ..self }
+    }
+
+    /// Replaces the detail with its plural form, or drops it if it has none.
+    pub(crate) fn with_plural_detail(self) -> Phrase {
+        let detail = self.plural_detail.clone().unwrap_or_default();
+        if detail == self.detail { self } else { Phrase { detail, bare_clause: None, ..self } }
     }
 
     pub(crate) fn with_count(self, count: Count) -> Phrase {

@@ -27,6 +27,8 @@ pub struct Heading {
     /// The reason or continuation, such as `A counts 3 of 5`. May be empty.
     pub detail: String,
     joint: Joint,
+    /// The start of `detail` that belongs to the statement. Empty unless `detail` follows a comma.
+    clause: String,
 }
 
 impl Heading {
@@ -38,14 +40,17 @@ impl Heading {
     /// The heading without its reason. A clause after a comma is part of the statement, and stays:
     /// `x=1 is on a majority, but A may not commit it`.
     pub fn statement(&self) -> Heading {
-        let rest = self.detail.split(": ").next().filter(|_| self.joint == Joint::Comma);
-        Heading { detail: rest.unwrap_or_default().to_owned(), ..self.clone() }
+        Heading { detail: self.clause.clone(), ..self.clone() }
     }
 }
 
 impl From<Phrase> for Heading {
     fn from(phrase: Phrase) -> Heading {
-        Heading { title: phrase.title(), detail: phrase.detail, joint: phrase.joint }
+        let clause = match phrase.joint {
+            Joint::Comma => phrase.bare_clause.as_ref().unwrap_or(&phrase.detail).clone(),
+            Joint::Colon | Joint::Space => String::new(),
+        };
+        Heading { title: phrase.title(), detail: phrase.detail, joint: phrase.joint, clause }
     }
 }
 
@@ -158,14 +163,15 @@ impl<'a> Episode<'a> {
     }
 
     fn named(self, session: &dyn Session, phrase: Phrase) -> Heading {
-        let Heading { title, detail, joint } = phrase.into();
+        let Heading { title, detail, joint, clause } = phrase.into();
         let named = |text| session.scenario().named_of_all(text);
 
         // Do not put the scenario's node names into a title that quotes a call. The user wrote that text, and the `A`
         // in `put x A` is a value.
         let quotes_call =
             matches!(self.lead().kind, Kind::Answer(_) | Kind::Stall { call: Some(_), progress: None });
-        Heading { title: if quotes_call { title } else { named(title) }, detail: named(detail), joint }
+        let title = if quotes_call { title } else { named(title) };
+        Heading { title, detail: named(detail), joint, clause: named(clause) }
     }
 
     /// The heading without the remark about a wrong clock, such as `C's clock is fast`.
@@ -210,7 +216,7 @@ impl<'a> Episode<'a> {
             },
             Kind::Stall { .. } => match deeds.find(|deed| deed.subject == phrase.subject) {
                 Some(deed) if phrase.detail.is_empty() => join_with_and(deed.clone(), &phrase),
-                Some(deed) => deed.clone().clause(format!("and {}: {}", phrase.deed(), phrase.detail)),
+                Some(deed) => deed.clone().clause_because(format!("and {}", phrase.deed()), &phrase.detail),
                 None => return self.with_other_stalls(session, phrase),
             },
             Kind::Declared(declaration) => match others.find(is_deed) {
@@ -307,8 +313,7 @@ fn call_as_subject(request: String) -> String {
 fn with_nodes(phrase: Phrase, lead: NodeId, mut others: Set<NodeId>) -> Phrase {
     if let Some(verb) = phrase.plural_verb() {
         others.insert(lead);
-        let detail = phrase.plural_detail.clone().unwrap_or_default();
-        return Phrase { subject: nodes(&others), verb, detail, ..phrase };
+        return Phrase { subject: nodes(&others), verb, ..phrase.with_plural_detail() };
     }
 
     let likewise = match others.len() {
@@ -316,9 +321,8 @@ fn with_nodes(phrase: Phrase, lead: NodeId, mut others: Set<NodeId>) -> Phrase {
         1 => "so does",
         _ => "so do",
     };
-    let reason = phrase.plural_detail.as_ref().filter(|it| phrase.joint == Joint::Colon && !it.is_empty());
-    let reason = reason.map(|it| format!(": {it}")).unwrap_or_default();
-    phrase.clause(format!("and {likewise} {}{reason}", other_nodes(&others)))
+    let reason = phrase.plural_detail.clone().filter(|_| phrase.joint == Joint::Colon).unwrap_or_default();
+    phrase.clause_because(format!("and {likewise} {}", other_nodes(&others)), &reason)
 }
 
 /// Words for the nodes that followed the lead: `then C and D commit t1`. `None` if the phrase has no reason that also
@@ -366,8 +370,8 @@ fn in_one(all: &[&Phrase]) -> Option<Phrase> {
         (1, 1, 1) => Some(shared),
         (1, 1, _) if first.has_full_verb() => Some(Phrase { object: join_names(&objects), ..shared }),
         (_, 1, 1) => {
-            let detail = shared.plural_detail.clone().unwrap_or_default();
-            Some(Phrase { subject: join_names(&subjects), verb: first.plural_verb()?, detail, ..shared })
+            let verb = first.plural_verb()?;
+            Some(Phrase { subject: join_names(&subjects), verb, ..shared.with_plural_detail() })
         }
         _ => None,
     }

@@ -130,7 +130,7 @@ fn may_not_commit(to: &mut Teller<'_>, n: Index, committed: Index) {
     if is_change(&entry.command) {
         to.awaiting(&entry.command).outcome(Rank::Turn, ("older entry", term), || {
             Phrase::new(named::command(&entry.command), "is", "on a majority")
-                .clause(format!("but {me} may not commit it: the entry is from an older term"))
+                .clause_because(format!("but {me} may not commit it"), "the entry is from an older term")
         });
     }
 }
