@@ -29,6 +29,8 @@ pub(crate) struct Band {
     pub to: Instant,
     pub name: String,
     pub is_partition: bool,
+    /// Whether the band is a partition that stops messages in both directions.
+    pub is_two_way: bool,
     pub is_load: bool,
     pub strips: Vec<Strip>,
     /// The tinted areas of a partition's sides, as (hue, extent). Empty if walls are drawn between the sides instead.
@@ -84,6 +86,7 @@ pub(crate) fn bands(scenario: &Scenario, trace: &Trace, lanes: &Lanes, view: &Vi
                 islands.iter_mut().for_each(|(side, _)| *side = hues[*side]);
             }
             let is_partition = matches!(entry.action, Action::Partition { .. });
+            let is_two_way = matches!(entry.action, Action::Partition { one_way: false, .. });
             let (entry, gates) = (entry.id, Vec::new());
             Some(Band {
                 entry,
@@ -91,6 +94,7 @@ pub(crate) fn bands(scenario: &Scenario, trace: &Trace, lanes: &Lanes, view: &Vi
                 to,
                 name,
                 is_partition,
+                is_two_way,
                 is_load: false,
                 strips,
                 islands,
@@ -128,6 +132,7 @@ fn load_band(
         to: (end, 0),
         name: format!("load {percent} %"),
         is_partition: false,
+        is_two_way: false,
         is_load: true,
         strips: vec![Strip { lanes: (lane, lane), near: across - text * 2.1, far: across - text * 0.6 }],
         islands: Vec::new(),

@@ -185,6 +185,8 @@ impl Writer<'_> {
             (is_old, Change::To(Width::Narrow)),
             (is_old && is_call, Change::Merge),
             (is_old && has_extras, Change::Shed),
+            // These three are rare, but keep the columns that matter, such as a lost write before two split votes, or
+            // the logs of Raft's Figure 8 between its elections.
             (is_old && is_repeat, Change::Merge),
             (is_old && is_skippable && before.is_some(), Change::Skip),
             (is_old && is_skippable, Change::Slide),
@@ -192,6 +194,7 @@ impl Writer<'_> {
             (!is_figure && part.to - part.from > self.room / 2.0, Change::To(Width::Crowded)),
             (!is_figure && self.session.trace().has_moves(), Change::To(Width::Crowded)),
             (is_old && before.is_none(), Change::Slide),
+            // Nothing is left to slide off. Without these, the board would be longer than a phone's screen.
             (!is_figure, Change::To(Width::Crowded)),
             (has_extras, Change::Shed),
             (age > 0 && !is_figure, Change::To(Width::Least)),

@@ -102,8 +102,7 @@ impl Collector<'_> {
     /// A band's label. Just "partition", without the list of sides, if that list is too long, or if a wall in a focus
     /// already shows the sides.
     fn name_of<'b>(&self, band: &'b Band) -> &'b str {
-        let is_wall =
-            band.strips.iter().any(|strip| strip.lanes.0 != strip.lanes.1) && !band.name.contains('→');
+        let is_wall = band.is_two_way && band.strips.iter().any(|strip| strip.lanes.0 != strip.lanes.1);
         let is_long = band.is_partition && width(&band.name, 1.0) > LONGEST_LINE;
         if is_long || is_wall && self.layout.window().is_some() { "partition" } else { &band.name }
     }
