@@ -84,7 +84,7 @@ impl Scenes<'_> {
         let from = task.outcome.from.filter(|&from| from <= first && decisive.is_some());
         let span = (from.unwrap_or(opening.span.0).min(start.at).min(playhead.at), playhead.at);
         let is_crowded = || count_message_groups(&*run, &[ALL.to_owned()], span) > MAX_ON_BOARD;
-        let is_board = task.outcome.board.or(of.board()).unwrap_or_else(|| {
+        let is_board = task.outcome.board.or(of.flags().board).unwrap_or_else(|| {
             opening.is_board || !sequel.is_empty(playhead) && !needs_axis(of, &facts) && is_crowded()
         });
 
@@ -173,8 +173,9 @@ fn needs_axis(step: &Step, facts: &[Fact<'_>]) -> bool {
         Predicate::Sent(sent) => sent.slower_than.is_some(),
         other => matches!(other, Predicate::Measured(_)),
     };
-    let options = [&step.look.scale, &step.look.clocks, &step.look.view];
-    options.iter().any(|option| option.is_some()) || !step.charts.is_empty() || facts.iter().any(is_timed)
+    let look = &step.look;
+    let has_own_view = look.scale.is_some() || look.clocks.is_some() || look.picture().is_some();
+    has_own_view || !step.charts.is_empty() || facts.iter().any(is_timed)
 }
 
 /// Adds each of the `wanted` subjects that keeps the picture within `most` groups of messages.

@@ -6,18 +6,12 @@ use lightcone_sim::order::Key;
 use lightcone_sim::story::Story;
 
 use crate::lab::Step;
-use crate::look::Flag;
 use crate::scene::{Room, Scene};
 
 impl Step {
-    /// The value of the key `board` in the step's own `look` block, if the author has set it.
-    pub(crate) fn board(&self) -> Option<bool> {
-        self.has_flag(Flag::Board).then_some(true).or(self.has_flag(Flag::NoBoard).then_some(false))
-    }
-
     /// Whether the board has its headings before the step's question is answered.
     pub(crate) fn opens_with_headings(&self) -> bool {
-        self.prediction.is_none() || self.has_flag(Flag::Headings)
+        self.prediction.is_none() || self.flags().shows_headings
     }
 }
 

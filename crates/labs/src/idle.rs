@@ -100,7 +100,7 @@ fn needs_all_lanes(lab: &Lab, step: usize) -> bool {
         && lab.tools(step).is_none_or(|tools| tools.iter().flat_map(|it| it.kinds).any(takes_clients))
         || of.exercise.is_some()
         || of.look.clocks.as_deref().is_some_and(|clocks| !["none", "lamport"].contains(&clocks))
-        || of.look.view.as_deref().is_some_and(|view| view != "space-time")
+        || of.look.picture().is_some_and(|picture| !picture.is_space_time())
 }
 
 fn nodes_in(scene: &Scene, focus: &Focus) -> Option<Set<NodeId>> {

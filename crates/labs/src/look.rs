@@ -1,7 +1,8 @@
 //! The settings of a step's `look` block.
 //!
-//! [`Look`] and [`Step`] are released structs, so a further field would break code that constructs one. A setting that
-//! has no field is therefore encoded in `view` or `panels`. Only this module knows the encoding.
+//! [`Look`] is a released struct that other crates build with a literal, so it cannot take another field. Yet a `Look`
+//! alone must answer [`Look::question`], and must carry every setting from `read` to `check`. So this crate works with
+//! two types of its own, `Picture` and `Flags`, and this module converts them to and from the released fields.
 
 use lightcone_sim::ask::Question;
 use lightcone_sim::time::Ns;
@@ -38,69 +39,94 @@ pub struct Look {
 
 /// The picture that a `look` block asks for. Its keys `view`, `ask` and `without` exclude each other.
 pub(crate) enum Picture<'a> {
+    /// A view or an illustration, such as `logs` or `ring`.
     Named(&'a str),
     Answer(Question),
-    /// A comparison with the run that lacks the script entries with these ids.
-    Without(&'a [u32]),
+    /// A comparison with the run that this patch gives.
+    Comparison(Value),
 }
 
 impl Picture<'_> {
-    /// The value for [`Look::view`].
-    pub fn encode(self) -> String {
-        match self {
-            Picture::Named(name) => name.to_owned(),
-            Picture::Answer(question) => question.to_string(),
-            Picture::Without(entries) => json!({ "without": entries }).to_string(),
-        }
+    /// A comparison with the run that lacks the script entries with these ids.
+    pub fn without(entries: &[u32]) -> Picture<'static> {
+        Picture::Comparison(json!({ "without": entries }))
+    }
+
+    /// Whether this is the plain space-time diagram.
+    pub fn is_space_time(&self) -> bool {
+        matches!(self, Picture::Named("space-time"))
     }
 }
 
 impl Look {
+    /// `None` if the block has none of the keys `view`, `ask` and `without`.
+    pub(crate) fn picture(&self) -> Option<Picture<'_>> {
+        let view = self.view.as_deref()?;
+        let answer = view.parse().ok().map(Picture::Answer);
+        let comparison = || serde_json::from_str(view).ok().map(Picture::Comparison);
+        Some(answer.or_else(comparison).unwrap_or(Picture::Named(view)))
+    }
+
+    pub(crate) fn set_picture(&mut self, picture: Picture<'_>) {
+        self.view = Some(match picture {
+            Picture::Named(name) => name.to_owned(),
+            Picture::Answer(question) => question.to_string(),
+            Picture::Comparison(patch) => patch.to_string(),
+        });
+    }
+
     /// The value of the key `view`, such as `logs` or `ring`.
     pub fn view_name(&self) -> Option<&str> {
-        self.view.as_deref().filter(|_| self.question().is_none() && self.before().is_none())
+        if let Picture::Named(name) = self.picture()? { Some(name) } else { None }
     }
 
     /// The [patch](lightcone_sim::ask::patch_between) that removes the script entries listed in the key `without`, if
     /// the step has that key.
     pub fn before(&self) -> Option<Value> {
-        serde_json::from_str(self.view.as_deref()?).ok()
+        if let Picture::Comparison(patch) = self.picture()? { Some(patch) } else { None }
     }
 
     /// The question of the key `ask`.
     pub fn question(&self) -> Option<Question> {
-        self.view.as_deref()?.parse().ok()
+        if let Picture::Answer(question) = self.picture()? { Some(question) } else { None }
     }
 }
 
-/// A boolean key of a `look` block, with the value that the author gave it.
+/// The boolean keys of a `look` block.
 #[derive(Clone, Copy)]
-pub(crate) enum Flag {
-    Board,
-    NoBoard,
-    Headings,
-    NoSign,
+pub(crate) struct Flags {
+    /// Whether to draw the board in place of a time axis. `None` if the author has not said.
+    pub board: Option<bool>,
+    /// Whether the board shows its headings before the step's question is answered.
+    pub shows_headings: bool,
+    /// Whether to hide the sign that names a rule that is switched off.
+    pub hides_sign: bool,
 }
 
-impl Flag {
-    /// The flag's entry in [`Look::panels`]. No panel has such a name.
-    fn encode(self) -> &'static str {
-        match self {
-            Flag::Board => "board",
-            Flag::NoBoard => "no-board",
-            Flag::Headings => "headings",
-            Flag::NoSign => "no-sign",
-        }
-    }
-}
+// The flags' entries in `Look::panels`. No panel has such a name.
+const BOARD: &str = "board";
+const NO_BOARD: &str = "no-board";
+const HEADINGS: &str = "headings";
+const NO_SIGN: &str = "no-sign";
 
 impl Step {
-    pub(crate) fn has_flag(&self, flag: Flag) -> bool {
-        self.look.panels.iter().flatten().any(|name| name == flag.encode())
+    pub(crate) fn flags(&self) -> Flags {
+        let has = |entry| self.look.panels.iter().flatten().any(|name| name == entry);
+        Flags {
+            board: has(BOARD).then_some(true).or(has(NO_BOARD).then_some(false)),
+            shows_headings: has(HEADINGS),
+            hides_sign: has(NO_SIGN),
+        }
     }
 
-    pub(crate) fn set_flag(&mut self, flag: Flag) {
-        let usual = self.panels().into_iter().map(str::to_owned).collect();
-        self.look.panels.get_or_insert(usual).push(flag.encode().to_owned());
+    pub(crate) fn add_flags(&mut self, flags: Flags) {
+        let board = flags.board.map(|is_on| if is_on { BOARD } else { NO_BOARD });
+        let entries = [board, flags.shows_headings.then_some(HEADINGS), flags.hides_sign.then_some(NO_SIGN)];
+
+        for entry in entries.into_iter().flatten() {
+            // A list replaces the default panels, so it must begin with them.
+            let default = self.panels().into_iter().map(str::to_owned).collect();
+            self.look.panels.get_or_insert(default).push(entry.to_owned());
+        }
     }
 }

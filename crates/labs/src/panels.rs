@@ -1,7 +1,6 @@
 //! The panels that a step shows beside the diagram.
 
 use crate::lab::Step;
-use crate::look::Flag;
 use crate::scene::Room;
 
 /// A pseudo-panel for the toolbar buttons that edit the run.
@@ -44,7 +43,7 @@ impl Step {
 
     /// Whether the step hides the sign that names a rule that is switched off.
     pub fn hides_sign(&self) -> bool {
-        self.has_flag(Flag::NoSign)
+        self.flags().hides_sign
     }
 
     /// The space left for the diagram on a 1280×720 screen.

@@ -17,7 +17,7 @@ use crate::head::{
     ControlBlock, Head, LookBlock, PredictionBlock, ShowsBlock, TableBlock, TaskBlock, Version,
 };
 use crate::lab::{AnswerView, Choice, Lab, Prediction, Step, Task, TaskKind};
-use crate::look::{Flag, Look, Picture};
+use crate::look::{Flags, Look, Picture};
 use crate::marks::{self, MarkReader};
 use crate::measure::Measure;
 use crate::panels::PANELS;
@@ -274,19 +274,22 @@ impl<'a> Reader<'a> {
             return Err(TextError::new(text).near(source, "panels"));
         }
 
-        let view = (block.without.as_deref().map(Picture::Without))
+        let picture = (block.without.as_deref().map(Picture::without))
             .or(block.ask.map(Picture::Answer))
-            .or(block.view.as_deref().map(Picture::Named))
-            .map(Picture::encode);
-        let flags = [
-            block.board.map(|is_on| if is_on { Flag::Board } else { Flag::NoBoard }),
-            block.headings.then_some(Flag::Headings),
-            (block.sign == Some(false)).then_some(Flag::NoSign),
-        ];
+            .or(block.view.as_deref().map(Picture::Named));
+        let flags = Flags {
+            board: block.board,
+            shows_headings: block.headings,
+            hides_sign: block.sign == Some(false),
+        };
         if let Some(step) = self.step() {
             let LookBlock { at, from, to, select, focus, state, panels, crowded, .. } = block;
-            step.look = Look { at, from, to, select, scale, clocks, view, focus, state, panels, crowded };
-            flags.into_iter().flatten().for_each(|flag| step.set_flag(flag));
+            step.look =
+                Look { at, from, to, select, scale, clocks, view: None, focus, state, panels, crowded };
+            if let Some(picture) = picture {
+                step.look.set_picture(picture);
+            }
+            step.add_flags(flags);
         }
         Ok(())
     }

@@ -220,7 +220,7 @@ impl<'a> Scenes<'a> {
                 plays_from: None,
                 illustration: None,
                 question: own.look.question(),
-                is_board: own.board().unwrap_or(scene.is_board),
+                is_board: own.flags().board.unwrap_or(scene.is_board),
                 ..scene
             };
             return Ok(self.without_idle_clients(step, scene));
@@ -264,7 +264,7 @@ impl<'a> Scenes<'a> {
             select,
             illustration: None,
             question: own.look.question(),
-            is_board: own.board().or(aimed.board()) == Some(true),
+            is_board: own.flags().board.or(aimed.flags().board) == Some(true),
             has_headings: !hides_future || own.opens_with_headings(),
             span,
         };
