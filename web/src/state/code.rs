@@ -23,7 +23,8 @@ pub async fn programs() -> Result<&'static ProtocolEntry, NotFetched> {
 
 /// Fetches the code of the protocols that a lab's text names, and the checkers if it names the predicate `judged`.
 ///
-/// Parsing a lab needs that code, so this function searches the unparsed text. A false match costs only a download.
+/// Parsing a lab needs that code, and the TOML parser is not part of the page's first download. So this function
+/// searches the unparsed text for the keys. A false match costs only a download.
 pub async fn fetch(text: &str) -> Result<(), NotFetched> {
     let named: Vec<&str> = text.lines().filter(|line| line.contains("protocol")).collect();
     let is_named = |name: &str| {
@@ -41,14 +42,15 @@ pub async fn fetch(text: &str) -> Result<(), NotFetched> {
     if text.contains("judged") {
         lab_checkers().await?;
     }
-    topics(text).await
-}
 
-/// Fetches the protocol's code for each practice topic that `text` names.
-pub async fn topics(text: &str) -> Result<(), NotFetched> {
     let text = text.to_ascii_lowercase();
-    for topic in Topic::ALL.iter().filter(|topic| text.contains(topic.name())) {
-        chunk::fetch(&Scenario::new(topic.protocol(), 1)).await?;
+    for &named in Topic::ALL.iter().filter(|it| text.contains(it.name())) {
+        topic(named).await?;
     }
     Ok(())
+}
+
+/// Fetches the code of the protocol that a topic of practice is about.
+pub async fn topic(topic: Topic) -> Result<(), NotFetched> {
+    chunk::fetch(&Scenario::new(topic.protocol(), 1)).await
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lightcone_class::{Grader, Homework};
+use lightcone_class::{Grader, Homework, Part};
 use lightcone_web::state::code;
 
 use crate::base::course::{self, describe_refusal};
@@ -16,9 +16,16 @@ pub async fn load(text: &str, seed: u64) -> Result<Grader, String> {
         })?;
         labs.insert(id.to_owned(), known.lab);
     }
-    code::topics(text)
-        .await
-        .map_err(|_| "An exercise's protocol could not be loaded. Reload to try again.")?;
+
+    for part in &homework.assignment.parts {
+        if let Part::Exercise(practice) = part
+            && let Some(topic) = practice.topic()
+        {
+            code::topic(topic)
+                .await
+                .map_err(|_| "An exercise's protocol could not be loaded. Reload to try again.")?;
+        }
+    }
     if homework.has_programs() {
         code::programs()
             .await

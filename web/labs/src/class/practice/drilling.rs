@@ -36,7 +36,7 @@ pub fn WithCode(props: &WithCodeProps) -> Html {
     let is_loaded = use_state_eq(|| None);
     let setter = is_loaded.setter();
     use_effect_with(props.topic, |&topic| {
-        spawn_local(async move { setter.set(Some(code::topics(topic.name()).await.is_ok())) });
+        spawn_local(async move { setter.set(Some(code::topic(topic).await.is_ok())) });
     });
 
     match *is_loaded {
