@@ -64,7 +64,7 @@ fn a_thousand_2pc_questions_agree_with_the_book() {
     agrees_and_is_balanced("2pc", oracle::two_phase_commit);
 }
 
-/// Hand-ins are graded by these. `RENEW_GOLDEN=1` writes the file, whose lines may only be added to.
+/// Hand-ins are graded by these. `RENEW_GOLDEN=1` adds lines to the file, but refuses to change one.
 #[test]
 fn a_topic_and_a_seed_always_give_the_same_question() {
     let mut lines = String::new();
@@ -81,11 +81,18 @@ fn a_topic_and_a_seed_always_give_the_same_question() {
         }
     }
 
+    let recorded = include_str!("golden.txt");
+    if let Some(lost) = recorded.lines().find(|&old| !lines.lines().any(|line| line == old)) {
+        panic!(
+            "hand-ins rely on this question, which has changed. Put further cases into another topic.\n{lost}"
+        );
+    }
+
     if std::env::var_os("RENEW_GOLDEN").is_some() {
         return std::fs::write(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/all/questions/golden.txt"), lines)
             .unwrap();
     }
-    itertools::assert_equal(lines.lines(), include_str!("golden.txt").lines());
+    itertools::assert_equal(lines.lines(), recorded.lines());
 }
 
 #[test]
