@@ -154,8 +154,10 @@ impl ProtocolEntry {
         !(self.scenario)(None).protocol.is_empty()
     }
 
-    /// Gets a compiled protocol's factory by starting a run and computing no events. Storing it in a new field would
-    /// break other crates that build this struct with a literal.
+    /// Gets a compiled protocol's factory by starting a run and computing no events.
+    ///
+    /// There is no shorter way. Other crates build this struct with a literal, so it cannot take another field. They
+    /// also call `durations` and `buttons` on it alone, and of its fields only `start` leads to the protocol's type.
     fn factory(&self) -> Option<&'static Factory> {
         if self.is_program() {
             return None;
