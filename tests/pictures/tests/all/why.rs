@@ -376,3 +376,27 @@ fn a_redirected_call_leads_to_the_leaders_tally_and_its_furthest_attempts() {
         assert_eq!(answer.lanes[1].text, text);
     }
 }
+
+#[test]
+fn a_wait_for_the_calls_own_request_is_not_blamed_on_another_calls_loss() {
+    let usual = (find("hat").unwrap().scenario)(None);
+    let client = NodeId::client(0);
+    let [write_x, write_y] = [1, 2].map(|seq| MsgId::new(client, seq));
+    let cases = [
+        (Action::Drop { message: write_x }, "c1's “x=11” to A was lost."),
+        (Action::Drop { message: write_y }, "c1's “y=11” to A was lost."),
+        (Action::Hold { message: write_y }, "c1's “y=11” to A is held back."),
+    ];
+
+    for (fault, reason) in cases {
+        let mut scenario = Scenario { seed: 0, until: Ns::ms(300), ..usual.clone() };
+        scenario.push(Ns(2), fault);
+        // C passes the writes of c3 on to A, and one of them is lost.
+        scenario.push(Ns::ms(147), Action::Drop { message: MsgId::new(NodeId::server(2), 2) });
+
+        let session = &*run(&scenario);
+        let call = Subject::Event(session.trace().sender(write_x).unwrap());
+        let answer = why(session, &Story::of(session.trace()), call, Key::end_of(scenario.until));
+        assert!(answer.sentence.starts_with("A hides") && answer.sentence.ends_with(reason), "{answer:?}");
+    }
+}

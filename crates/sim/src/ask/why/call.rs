@@ -177,25 +177,17 @@ impl Inquiry<'_> {
 
     /// Explains why `node` is waiting, if there is no count to go by. The answer begins with `opening`.
     ///
-    /// Lost messages from servers to `node` are the most direct reason, so they are named first. If there are none, the
-    /// answer says where the call's messages ended up.
+    /// The most direct reason is a request of this call that `node` lacks. Next come lost messages from servers to
+    /// `node`. If there are none, the answer says where the call's messages ended up.
     pub(super) fn wait_of(self, node: NodeId, opening: &str, steps: &[EventId]) -> Answer {
-        let since =
-            steps.first().and_then(|&first| self.key(first)).map_or(0, |at| self.trace.count_until(at));
-        let latest =
-            self.trace.order()[since..self.trace.count_until(self.now)].iter().rev().take(MAX_LOOKBACK);
-        let legs = latest
-            .flat_map(|&step| self.sent_at(step).rev())
-            .filter_map(|id| Leg::of(self.trace, id, self.now));
-
-        // Consider only the latest message with each sender and label: a loss does not matter if a retry followed.
-        let mut seen = Set::new();
-        let missed: Vec<Leg> = legs
-            .filter(|leg| leg.to == node && !leg.id.node.is_client() && seen.insert(self.owned(leg.id)))
-            .filter(|leg| leg.is_lost() && self.session.message(leg.id).is_some_and(|it| !it.routine))
-            .collect();
-
         let mut answer = Answer::why_not(opening);
+        if let Some(request) = self.missing_request(node, steps) {
+            answer.add_sentence(&self.fate_sentence(request));
+            self.add_part(&mut answer, &Exchange { request: Some(request), ..Exchange::empty(node) });
+            return answer;
+        }
+
+        let missed = self.lost_from_servers(node, steps);
         match missed[..] {
             [] => return self.ends(opening, steps),
             [only] => self.add_missing(&mut answer, only),
@@ -213,8 +205,42 @@ impl Inquiry<'_> {
         answer
     }
 
+    /// The client's latest request to `node` that no server has got. A retry does not count if another attempt arrived.
+    fn missing_request(self, node: NodeId, steps: &[EventId]) -> Option<Leg> {
+        let client = steps.first()?.node;
+        let sent = steps.iter().filter(|step| step.node == client).flat_map(|&step| self.sent_at(step));
+        let (arrived, missing): (Vec<Leg>, Vec<Leg>) =
+            sent.filter_map(|id| Leg::of(self.trace, id, self.now)).partition(|leg| leg.handler.is_some());
+
+        let label = |leg: &Leg| Some(self.session.message(leg.id).filter(|it| !it.routine)?.label);
+        let arrived: Set<String> = arrived.iter().filter_map(label).collect();
+        missing.into_iter().rfind(|leg| leg.to == node && label(leg).is_some_and(|it| !arrived.contains(&it)))
+    }
+
+    /// The servers' messages to `node` that were lost since the call began. Those of other calls count too, because
+    /// this call may wait for their locks.
+    fn lost_from_servers(self, node: NodeId, steps: &[EventId]) -> Vec<Leg> {
+        let since =
+            steps.first().and_then(|&first| self.key(first)).map_or(0, |at| self.trace.count_until(at));
+        let latest =
+            self.trace.order()[since..self.trace.count_until(self.now)].iter().rev().take(MAX_LOOKBACK);
+        let legs = latest
+            .flat_map(|&step| self.sent_at(step).rev())
+            .filter_map(|id| Leg::of(self.trace, id, self.now));
+
+        // Consider only the latest message with each sender and label: a loss does not matter if a retry followed.
+        let mut seen = Set::new();
+        legs.filter(|leg| leg.to == node && !leg.id.node.is_client() && seen.insert(self.owned(leg.id)))
+            .filter(|leg| leg.is_lost() && self.session.message(leg.id).is_some_and(|it| !it.routine))
+            .collect()
+    }
+
+    fn fate_sentence(self, leg: Leg) -> String {
+        format!("{} to {} {}", self.owned(leg.id), self.name(leg.to), self.fate(leg))
+    }
+
     fn add_missing(self, answer: &mut Answer, leg: Leg) {
-        answer.add_sentence(&format!("{} to {} {}", self.owned(leg.id), self.name(leg.to), self.fate(leg)));
+        answer.add_sentence(&self.fate_sentence(leg));
         self.add_part(answer, &Exchange { reply: Some(leg), ..Exchange::empty(leg.id.node) });
         answer.events.extend(self.trace.sender(leg.id));
     }
