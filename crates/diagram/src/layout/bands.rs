@@ -28,10 +28,7 @@ pub(crate) struct Band {
     /// `Ns::NEVER` if it never heals.
     pub to: Instant,
     pub name: String,
-    pub is_partition: bool,
-    /// Whether the band is a partition that stops messages in both directions.
-    pub is_two_way: bool,
-    pub is_load: bool,
+    pub kind: BandKind,
     pub strips: Vec<Strip>,
     /// The tinted areas of a partition's sides, as (hue, extent). Empty if walls are drawn between the sides instead.
     pub islands: Vec<(usize, Strip)>,
@@ -39,6 +36,19 @@ pub(crate) struct Band {
     /// Whether to place the band's ends with `Axis::first_x_of`. Set in a story, where the present instant covers a
     /// range of positions.
     pub is_early: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum BandKind {
+    Partition { one_way: bool },
+    CutLink,
+    Load,
+}
+
+impl BandKind {
+    pub fn is_partition(self) -> bool {
+        matches!(self, BandKind::Partition { .. })
+    }
 }
 
 /// An opening in a wall, for a message whose link the partition does not cut.
@@ -64,7 +74,7 @@ pub(crate) fn bands(scenario: &Scenario, trace: &Trace, lanes: &Lanes, view: &Vi
         .script
         .iter()
         .filter_map(|entry| {
-            if entry.action.name() == "load" {
+            if matches!(entry.action, Action::Load { .. }) {
                 return load_band(scenario, trace, (lanes, view.text_px), entry);
             }
             let &(from, to) = spans.get(&entry.id)?;
@@ -85,20 +95,19 @@ pub(crate) fn bands(scenario: &Scenario, trace: &Trace, lanes: &Lanes, view: &Vi
                 let hues = hues(trace, groups, to, view);
                 islands.iter_mut().for_each(|(side, _)| *side = hues[*side]);
             }
-            let is_partition = matches!(entry.action, Action::Partition { .. });
-            let is_two_way = matches!(entry.action, Action::Partition { one_way: false, .. });
-            let (entry, gates) = (entry.id, Vec::new());
+            let kind = match entry.action {
+                Action::Partition { one_way, .. } => BandKind::Partition { one_way },
+                _ => BandKind::CutLink,
+            };
             Some(Band {
-                entry,
+                entry: entry.id,
                 from,
                 to,
                 name,
-                is_partition,
-                is_two_way,
-                is_load: false,
+                kind,
                 strips,
                 islands,
-                gates,
+                gates: Vec::new(),
                 is_early: false,
             })
         })
@@ -131,9 +140,7 @@ fn load_band(
         from: (entry.at, 0),
         to: (end, 0),
         name: format!("load {percent} %"),
-        is_partition: false,
-        is_two_way: false,
-        is_load: true,
+        kind: BandKind::Load,
         strips: vec![Strip { lanes: (lane, lane), near: across - text * 2.1, far: across - text * 0.6 }],
         islands: Vec::new(),
         gates: Vec::new(),
@@ -287,7 +294,7 @@ pub(crate) fn stop_at_bands(
         }
     }
     event_layout.arrows = arrows;
-    for band in bands.iter_mut().filter(|band| band.is_partition) {
+    for band in bands.iter_mut().filter(|band| band.kind.is_partition()) {
         band.gates = band.strips.iter().flat_map(|strip| gates(band, strip, lanes, event_layout)).collect();
     }
 }

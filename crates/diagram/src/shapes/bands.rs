@@ -4,7 +4,7 @@ use lightcone_sim::time::Ns;
 
 use crate::base::place::{Place, at};
 use crate::base::scene::Target;
-use crate::layout::bands::{Band, Gate, Strip};
+use crate::layout::bands::{Band, BandKind, Gate, Strip};
 use crate::layout::event_layout::EventLayout;
 use crate::layout::measures::CHUNK;
 use crate::shapes::moment::Moment;
@@ -82,10 +82,10 @@ fn strip_in(
     let strip = &band.strips[place];
     let key = format!("{}-{place}", band.entry);
     let cut = |along: f64| along.clamp(chunk.0, chunk.1);
-    let kind = match (band.is_partition, band.is_load) {
-        (true, _) => "partition",
-        (_, true) => "load",
-        _ => "single-cut",
+    let kind = match band.kind {
+        BandKind::Partition { .. } => "partition",
+        BandKind::Load => "load",
+        BandKind::CutLink => "single-cut",
     };
     let way = outline(pen, strip, [near, far], chunk);
     pen.path(format!("{key}-fill"), format!("band {kind}"), way)
@@ -103,7 +103,7 @@ fn strip_in(
         }
         along += 8.0;
     }
-    if !hatch.is_empty() && !band.is_load {
+    if !hatch.is_empty() && band.kind != BandKind::Load {
         pen.path(format!("{key}-hatch"), format!("hatch {kind}"), hatch);
     }
     let edges = [

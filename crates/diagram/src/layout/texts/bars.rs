@@ -10,7 +10,7 @@ use crate::base::place::{Place, at};
 use crate::base::scene::Target;
 use crate::base::text::{width, wordings};
 use crate::base::view::Flow;
-use crate::layout::bands::{Band, Strip};
+use crate::layout::bands::{Band, BandKind, Strip};
 use crate::layout::bars::{AGAIN, Bar, words};
 use crate::layout::room::LONGEST_LINE;
 use crate::layout::texts::{About, Collector, Need, Owner, Text, Topic};
@@ -53,7 +53,7 @@ impl Collector<'_> {
             for piece in self.pieces((begin, near.1.min(far.1))) {
                 let is_first = piece.0 == begin || layout.window() == Some(self.span);
                 let key = format!("band-{}-{}", band.entry, piece.0 as u64);
-                let class = if band.is_partition { "band-name" } else { "cut-name" };
+                let class = if band.kind.is_partition() { "band-name" } else { "cut-name" };
                 let topic = if is_first { Topic::Band } else { Topic::Repeat };
                 let strips =
                     band.strips.iter().map(|strip| corners(piece, (strip.near, strip.far))).collect();
@@ -76,8 +76,12 @@ impl Collector<'_> {
         let is_still_cut = layout
             .bands
             .iter()
-            .any(|other| !other.is_load && (other.from.0..other.to.0).contains(&band.to.0));
-        if band.is_load || is_still_cut || layout.window() != Some(self.span) || !self.holds(end) {
+            .any(|other| other.kind != BandKind::Load && (other.from.0..other.to.0).contains(&band.to.0));
+        if band.kind == BandKind::Load
+            || is_still_cut
+            || layout.window() != Some(self.span)
+            || !self.holds(end)
+        {
             return;
         }
 
@@ -102,8 +106,9 @@ impl Collector<'_> {
     /// A band's label. Just "partition", without the list of sides, if that list is too long, or if a wall in a focus
     /// already shows the sides.
     fn name_of<'b>(&self, band: &'b Band) -> &'b str {
-        let is_wall = band.is_two_way && band.strips.iter().any(|strip| strip.lanes.0 != strip.lanes.1);
-        let is_long = band.is_partition && width(&band.name, 1.0) > LONGEST_LINE;
+        let is_wall = band.kind == BandKind::Partition { one_way: false }
+            && band.strips.iter().any(|strip| strip.lanes.0 != strip.lanes.1);
+        let is_long = band.kind.is_partition() && width(&band.name, 1.0) > LONGEST_LINE;
         if is_long || is_wall && self.layout.window().is_some() { "partition" } else { &band.name }
     }
 

@@ -7,6 +7,7 @@ use crate::base::palette::hue;
 use crate::base::place::{PlacedText, at, px};
 use crate::base::scene::{Geometry, Shape, Target};
 use crate::base::text::grouped;
+use crate::layout::bands::BandKind;
 use crate::layout::geometry::{Area, Line};
 use crate::layout::placer::nearby::{Label, Near};
 use crate::layout::placer::occupancy::{Kind, Occupancy};
@@ -115,7 +116,8 @@ impl<'a> Words<'a> {
         let layout = viewport.layout;
         let flow = layout.view.flow;
         let mut count = 0;
-        for band in layout.bands.iter().filter(|band| !band.is_load && viewport.moment.shows(band.from)) {
+        let cuts = layout.bands.iter().filter(|band| band.kind != BandKind::Load);
+        for band in cuts.filter(|band| viewport.moment.shows(band.from)) {
             let Some(strip) = band.strips.first() else { continue };
             let [(from, to), _] = band.span(strip, &layout.event_layout);
             if to < viewport.window.0 || from > viewport.window.1 {
