@@ -90,6 +90,9 @@ impl Language<'_> {
             Deed::Late(all, _) if *all == Messages::default() => "the late messages arrive".to_owned(),
             Deed::Late(messages, fate) => self.with_fate(messages, *fate, None),
             Deed::Wait(None) => "time passes".to_owned(),
+            Deed::Wait(Some(time)) if [Ns(1), Ns(1_000), Ns::ms(1), Ns::s(1)].contains(time) => {
+                format!("{time} passes")
+            }
             Deed::Wait(Some(time)) => format!("{} pass", exact(*time)),
         }
     }

@@ -51,6 +51,8 @@ fn a_move_has_several_wordings_and_is_written_in_one() {
         ("A and B are cut off", "A B are cut off"),
         ("B's clock runs 12.5 % slow", "B's clock runs 12.5% slow"),
         ("wait 2 seconds", "2 s pass"),
+        ("1 s pass", "1 s passes"),
+        ("wait 1 ms", "1 ms passes"),
         ("A crashes; time passes", "A crashes\n"),
         ("get x at A by c3", "get x at A by c3"),
         ("put x 1 at A, the ok from B is dropped", "put x 1 at A, B's ok lost"),
