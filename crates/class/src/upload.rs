@@ -5,7 +5,7 @@
 use std::io::Read;
 
 use flate2::bufread::DeflateDecoder;
-use rawzip::{CompressionMethod, ZipArchive, ZipFileHeaderRecord, ZipSliceArchive};
+use rawzip::{CompressionMethod, ErrorKind, ZipArchive, ZipFileHeaderRecord, ZipSliceArchive};
 
 use crate::MAX_BYTES;
 use crate::hand_in::TOO_LARGE;
@@ -140,7 +140,12 @@ impl<'a> Archive<'a> {
         if bytes.len() > MAX_ARCHIVE_BYTES {
             return Err(ARCHIVE_TOO_LARGE.to_owned());
         }
-        Ok(Archive { path, zip: ZipArchive::from_slice(bytes).map_err(damaged)?, depth })
+
+        let zip = ZipArchive::from_slice(bytes).map_err(|error| match error.kind() {
+            ErrorKind::MissingEndOfCentralDirectory => damaged("its end is missing, or it is not a zip file"),
+            _ => damaged(error),
+        })?;
+        Ok(Archive { path, zip, depth })
     }
 
     /// Unpacks each share with an equal part of `room`, so that no student can crowd out another. The shares that did

@@ -200,7 +200,7 @@ fn archives_of_moodle_and_canvas_are_graded_and_each_bad_file_is_named() {
     assert_eq!(grades.rows[2].file, "all.zip/cy_13_346_w.ZIP/w.json");
     let reasons = [
         "essay.docx is not",
-        "cut.zip is damaged",
+        "cut.zip is damaged: its end is missing",
         "empty.zip holds no",
         "scan.pdf is too large",
         "c.zip is inside 3",
