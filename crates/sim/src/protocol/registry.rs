@@ -158,6 +158,7 @@ impl ProtocolEntry {
     ///
     /// There is no shorter way. Other crates build this struct with a literal, so it cannot take another field. They
     /// also call `durations` and `buttons` on it alone, and of its fields only `start` leads to the protocol's type.
+    /// A richer entry type for our own callers would need a twin of each released function that reads a lab or a link.
     fn factory(&self) -> Option<&'static Factory> {
         if self.is_program() {
             return None;
