@@ -297,6 +297,20 @@ pub(crate) struct FiguresArgs {
     pub answers: bool,
 }
 
+/// The arguments of `lab sheet`.
+#[derive(Debug, clap::Args)]
+pub(crate) struct SheetArgs {
+    /// A file, the id of a lab of the course, or `-` for standard input.
+    #[arg(value_name = "LAB")]
+    pub lab: String,
+    /// The PNG file to write.
+    #[arg(short, long, value_name = "FILE")]
+    pub output: PathBuf,
+    /// Draw only these steps, such as 2,3.
+    #[arg(long, value_name = "NUMBERS", value_delimiter = ',')]
+    pub steps: Vec<usize>,
+}
+
 /// The room of a lab's figure.
 #[derive(Clone, Copy, Debug, clap::ValueEnum)]
 pub(crate) enum FigureSize {
@@ -348,6 +362,8 @@ pub(crate) enum LabCommand {
     Grade(GradeArgs),
     /// Draw every step of some labs, or of the course's: FOLDER/raft/election/1.svg, ….
     Figures(FiguresArgs),
+    /// Draw a lab on one sheet: each step's text beside its figures and slides.
+    Sheet(SheetArgs),
     /// Draw a preview of each of the course's labs, for sites that show one: FOLDER/raft/election/cover.png, ….
     Covers {
         /// The folder to write them into.

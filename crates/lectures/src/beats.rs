@@ -160,7 +160,7 @@ impl Beat {
         match &self.content {
             Content::Words { .. } => Vec::new(),
             Content::Story(story) => story.notes.clone(),
-            Content::Lab(beat) => beat.notes(registry),
+            Content::Lab(beat) => step_text(&beat.lab, beat.step, registry),
         }
     }
 }
@@ -191,40 +191,46 @@ impl LabBeat {
 
     /// Returns, for each choice of the step's question, whether it is right.
     pub fn answers(&self, registry: &[ProtocolEntry]) -> Vec<bool> {
-        let scenario = self.lab.scenario_of(self.step);
-        let entry = registry.iter().find(|entry| entry.name == scenario.protocol);
-        let question = self.source().prediction.as_ref();
-        question
-            .zip(entry)
-            .and_then(|(question, entry)| right(question, entry, scenario).ok())
-            .unwrap_or_default()
+        answers(&self.lab, self.step, registry)
     }
+}
 
-    fn notes(&self, registry: &[ProtocolEntry]) -> Vec<String> {
-        let (lab, step, mut all) = (&self.lab, self.source(), Vec::new());
-        if self.step == 0 {
-            all.push(lab.lead().to_owned());
-            all.extend(paragraphs(&lab.intro));
-        }
-        all.extend(paragraphs(&step.prose));
-        if let Some(prediction) = &step.prediction {
-            all.push(prediction.question.clone());
-            let right = self.answers(registry);
-            all.extend(prediction.for_audience().into_iter().map(|(place, choice)| {
-                let sign = if right.get(place) == Some(&true) { "✓" } else { "✗" };
-                let stop = if choice.text.ends_with(['.', '?', '!']) { "" } else { "." };
-                format!("{sign} {}{stop} {}", choice.text, choice.because)
-            }));
-        }
-        if let Some(task) = &step.task {
-            all.push(task.goal.clone());
-            all.extend(task.hint.iter().map(|hint| format!("Hint: {hint}")));
-            all.extend(task.because().map(|because| format!("✓ {because}")));
-        }
-        all.extend(paragraphs(&step.after));
-        if self.step + 1 == lab.steps.len() {
-            all.extend(lab.recap().map(str::to_owned));
-        }
-        all.iter().map(|text| text.replace(['*', '`'], "")).collect()
+fn answers(lab: &Lab, index: usize, registry: &[ProtocolEntry]) -> Vec<bool> {
+    let scenario = lab.scenario_of(index);
+    let entry = registry.iter().find(|entry| entry.name == scenario.protocol);
+    let question = lab.steps[index].prediction.as_ref();
+    question
+        .zip(entry)
+        .and_then(|(question, entry)| right(question, entry, scenario).ok())
+        .unwrap_or_default()
+}
+
+/// Returns the text of the lab's step at `index` as plain paragraphs, with its answers and its hint.
+pub fn step_text(lab: &Lab, index: usize, registry: &[ProtocolEntry]) -> Vec<String> {
+    let step = &lab.steps[index];
+    let mut all = Vec::new();
+    if index == 0 {
+        all.push(lab.lead().to_owned());
+        all.extend(paragraphs(&lab.intro));
     }
+    all.extend(paragraphs(&step.prose));
+    if let Some(prediction) = &step.prediction {
+        all.push(prediction.question.clone());
+        let right = answers(lab, index, registry);
+        all.extend(prediction.for_audience().into_iter().map(|(place, choice)| {
+            let sign = if right.get(place) == Some(&true) { "✓" } else { "✗" };
+            let stop = if choice.text.ends_with(['.', '?', '!']) { "" } else { "." };
+            format!("{sign} {}{stop} {}", choice.text, choice.because)
+        }));
+    }
+    if let Some(task) = &step.task {
+        all.push(task.goal.clone());
+        all.extend(task.hint.iter().map(|hint| format!("Hint: {hint}")));
+        all.extend(task.because().map(|because| format!("✓ {because}")));
+    }
+    all.extend(paragraphs(&step.after));
+    if index + 1 == lab.steps.len() {
+        all.extend(lab.recap().map(str::to_owned));
+    }
+    all.iter().map(|text| text.replace(['*', '`'], "")).collect()
 }

@@ -25,7 +25,7 @@ use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sketch::{Remark, Sketch};
 
-pub use beats::{Beat, Content, LabBeat};
+pub use beats::{Beat, Content, LabBeat, step_text};
 pub use course::course;
 pub use intro::intro;
 pub use link::ROUTE;

@@ -5,6 +5,7 @@ pub(super) mod assign;
 mod cards;
 mod figures;
 mod grade;
+mod sheet;
 mod texts;
 
 use std::fs;
@@ -81,6 +82,7 @@ pub(super) fn run(
         }
         LabCommand::Grade(args) => grade::run(registry, args, streams),
         LabCommand::Figures(args) => figures::write(registry, args, streams),
+        LabCommand::Sheet(args) => sheet::write(registry, args, streams),
         LabCommand::Covers { folder } => figures::write_covers(registry, folder),
         LabCommand::Texts { folder } => texts::write(registry, folder),
         LabCommand::Cards { folder, address } => cards::write(folder, address.as_deref()),

@@ -34,6 +34,7 @@ mod save;
 mod scenario;
 mod serve;
 mod services;
+mod sheet;
 mod sketches;
 mod slides;
 mod sources;

@@ -31,7 +31,7 @@ fn by_librsvg(svg: &str) -> Option<Vec<u8>> {
     Some(convert.wait_with_output().unwrap().stdout)
 }
 
-fn pixels(png: &[u8]) -> Vec<[u8; 4]> {
+pub fn pixels(png: &[u8]) -> Vec<[u8; 4]> {
     let mut decoder = png::Decoder::new(png);
     decoder.set_transformations(png::Transformations::ALPHA);
     let mut reader = decoder.read_info().unwrap();

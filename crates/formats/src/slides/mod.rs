@@ -64,6 +64,8 @@ pub struct Slide {
     /// Descriptions of what the figure should show but does not, such as the label of an emphasised message, or one
     /// message of a broadcast.
     pub gaps: Vec<String>,
+    /// The index of the lab's step that this slide belongs to.
+    pub step: Option<usize>,
     /// The index of the lab's step whose question this slide asks.
     pub asked_step: Option<usize>,
     /// Whether each paragraph of a slide without a figure has a bullet.
@@ -167,7 +169,7 @@ impl TextBox {
 }
 
 /// Breaks text between words, and within a word that does not fit a line.
-pub(crate) fn wrapped(text: &str, fits: impl Fn(&str) -> bool) -> Vec<String> {
+pub fn wrapped(text: &str, fits: impl Fn(&str) -> bool) -> Vec<String> {
     let (mut lines, mut line) = (Vec::new(), String::new());
     for letter in text.split_whitespace().collect::<Vec<_>>().join(" ").chars() {
         let end = line.len();

@@ -52,6 +52,7 @@ impl SlideMaker<'_> {
         let (first, LabBeat { lab, step: index, .. }) = beats[0];
         let step = &lab.steps[*index];
         let mut blank = Slide::new(&unmarked(&step.title), Vec::new());
+        blank.step = Some(*index);
         blank.footer = format!("{} · step {} of {}", lab.title, index + 1, lab.steps.len());
         blank.notes = first.notes(self.registry);
         if let Some(exercise) = AnyExercise::sample(step.exercise, self.registry)? {

@@ -38,8 +38,8 @@ pub(super) fn write(
             ));
         }
         let lab = open(registry, source, streams)?;
-        let figures =
-            figures(&lab, registry, args, None).or_else(|why| Failure::bad(format!("{source}: {why}")))?;
+        let figures = figures(&lab, registry, args, |_| true)
+            .or_else(|why| Failure::bad(format!("{source}: {why}")))?;
         for (figure, svg) in figures {
             put(&args.folder.join(&name).join(format!("{figure}.svg")), svg)?;
         }
@@ -77,7 +77,19 @@ pub(super) fn for_page(
 ) -> Result<Vec<(String, String)>, String> {
     let (folder, labs) = (PathBuf::new(), Vec::new());
     let args = FiguresArgs { folder, labs, size: FigureSize::Slide, no_caption: false, answers: false };
-    figures(lab, registry, &args, only)
+    figures(lab, registry, &args, |name| only.is_none_or(|only| only == name))
+}
+
+/// Renders the figures of one step as the lab shows them at a desk, with its answer, solution and charts.
+pub(super) fn of_step(
+    lab: &Lab,
+    registry: &[ProtocolEntry],
+    index: usize,
+) -> Result<Vec<(String, String)>, String> {
+    let (folder, labs) = (PathBuf::new(), Vec::new());
+    let args = FiguresArgs { folder, labs, size: FigureSize::Desk, no_caption: true, answers: true };
+    let number = (index + 1).to_string();
+    figures(lab, registry, &args, |name| name.split('-').next() == Some(&number))
 }
 
 /// Renders a lab's figures as (name, SVG) pairs, with names such as `cover`, `2`, `2-answer` and `2-chart-1`.
@@ -85,9 +97,8 @@ fn figures(
     lab: &Lab,
     registry: &[ProtocolEntry],
     args: &FiguresArgs,
-    only: Option<&str>,
+    is_wanted: impl Fn(&str) -> bool,
 ) -> Result<Vec<(String, String)>, String> {
-    let is_wanted = |name: &str| only.is_none_or(|only| only == name);
     let room = |step: &Step| match args.size {
         FigureSize::Slide => SLIDE,
         FigureSize::Desk => step.desk(),
