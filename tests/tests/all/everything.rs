@@ -2,8 +2,10 @@
 //! interventions and random faults. A run must be the same however it is computed, and an edit must change nothing
 //! outside its light cone.
 
+use lightcone_protocols::all;
 use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
+use lightcone_test_data::is_sample;
 use lightcone_tests::law::{Share, assert_kept, assert_resumes, law_of};
 use lightcone_tests::models::{chance, offered};
 use lightcone_tests::random::Random;
@@ -43,10 +45,11 @@ fn one(entry: &ProtocolEntry, seed: u64, shares: &mut Vec<Share>) {
 }
 
 #[test]
-#[ignore = "heavy"]
-fn heavy_with_every_model_at_once_runs_are_determined_and_edits_stay_in_their_cone() {
+fn long_sweep_with_every_model_at_once_runs_are_determined_and_edits_stay_in_their_cone() {
+    // The sample has every protocol once.
+    let scenarios = if is_sample() { all().len() as u64 } else { SCENARIOS };
     let mut shares = Vec::new();
-    in_turn(SCENARIOS).for_each(|(entry, seed)| one(entry, seed, &mut shares));
+    in_turn(scenarios).for_each(|(entry, seed)| one(entry, seed, &mut shares));
     let count = |wanted| shares.iter().filter(|share| **share == wanted).count();
     println!(
         "{} edits: {} empty cones, {} partial, {} whole",

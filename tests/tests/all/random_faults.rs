@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use lightcone_protocols::find;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::KINDS;
+use lightcone_test_data::{is_sample, sample_step};
 use lightcone_tests::law::{Share, assert_kept, broken};
 use lightcone_tests::models::offered;
 use lightcone_tests::random::{Random, kind};
@@ -79,11 +80,13 @@ fn one(entry: &ProtocolEntry, servers: std::ops::RangeInclusive<u64>, seed: u64,
 fn survey(name: &str, servers: std::ops::RangeInclusive<u64>) -> Census {
     let entry = find(name).expect("the protocol is registered");
     let threads = std::thread::available_parallelism().map_or(1, std::num::NonZero::get) as u64;
+    let step = sample_step();
     let part = |thread: u64| {
         let servers = servers.clone();
         move || {
             let mut census = Census::default();
             (0..SCENARIOS)
+                .step_by(step)
                 .filter(|seed| seed % threads == thread)
                 .for_each(|seed| one(entry, servers.clone(), seed, &mut census));
             census
@@ -108,8 +111,12 @@ fn survey(name: &str, servers: std::ops::RangeInclusive<u64>) -> Census {
 }
 
 fn judge(census: &Census) {
-    assert_eq!(census.runs, SCENARIOS);
     assert!(census.answered * 2 >= census.runs, "half or more must get an operation done");
+    if is_sample() {
+        return;
+    }
+
+    assert_eq!(census.runs, SCENARIOS);
     // Skip the kinds that these scenarios do not use: `rewrite` and `byzantine` (no protocol here tolerates lies),
     // `end-faults` (`scenario.faults` is empty) and `load` (tested in `load.rs`).
     for kind in KINDS.iter().filter(|kind| !["rewrite", "byzantine", "end-faults", "load"].contains(kind)) {
@@ -123,21 +130,18 @@ fn judge(census: &Census) {
 }
 
 #[test]
-#[ignore = "heavy"]
-fn heavy_raft_stays_right_and_edits_stay_in_their_cone() {
+fn long_sweep_raft_stays_right_and_edits_stay_in_their_cone() {
     let census = survey("raft", 3..=5);
     judge(&census);
     assert!(census.led * 2 >= census.runs, "half or more must elect a leader");
 }
 
 #[test]
-#[ignore = "heavy"]
-fn heavy_paxos_stays_right_and_edits_stay_in_their_cone() {
+fn long_sweep_paxos_stays_right_and_edits_stay_in_their_cone() {
     judge(&survey("paxos", 3..=5));
 }
 
 #[test]
-#[ignore = "heavy"]
-fn heavy_two_phase_commit_stays_right_and_edits_stay_in_their_cone() {
+fn long_sweep_two_phase_commit_stays_right_and_edits_stay_in_their_cone() {
     judge(&survey("2pc", 2..=4));
 }

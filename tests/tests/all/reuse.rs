@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use lightcone_protocols::consensus::raft::Raft;
-use lightcone_protocols::find;
+use lightcone_protocols::{all, find};
 use lightcone_sim::cone::Cone;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
@@ -14,6 +14,7 @@ use lightcone_sim::scenario::{Action, KINDS, Scenario};
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Lane;
+use lightcone_test_data::{is_sample, sample};
 use lightcone_tests::models::{chance, offered};
 use lightcone_tests::random::{Random, kind};
 use lightcone_tests::run::{begin, in_turn, json, whole};
@@ -189,11 +190,12 @@ fn one(entry: &ProtocolEntry, seed: u64, taken: &mut Taken) {
 }
 
 #[test]
-#[ignore = "heavy"]
-fn heavy_what_is_taken_over_is_what_would_be_computed() {
+fn long_sweep_what_is_taken_over_is_what_would_be_computed() {
     let with_variants = ["raft", "paxos", "2pc"].map(|name| find(name).expect("it is registered"));
     let theirs = with_variants.into_iter().flat_map(|entry| (0..SCENARIOS.0).map(move |seed| (entry, seed)));
-    let scenarios: Vec<_> = theirs.chain(in_turn(SCENARIOS.1)).collect();
+    // The sample has every protocol once.
+    let spread = if is_sample() { all().len() as u64 } else { SCENARIOS.1 };
+    let scenarios: Vec<_> = sample(theirs).chain(in_turn(spread)).collect();
     let mut all = Taken::default();
     // This is the slowest test, so split it across two threads.
     std::thread::scope(|scope| {
@@ -214,7 +216,12 @@ fn heavy_what_is_taken_over_is_what_would_be_computed() {
         100 * all.events / all.of.max(1),
         all.violated
     );
-    assert!(all.reused * 4 >= all.edits && all.violated >= 10);
+    assert!(all.reused * 4 >= all.edits);
+    if is_sample() {
+        return;
+    }
+
+    assert!(all.violated >= 10);
     // `end-faults` is covered by the CLI's `written.rs` tests, and `load` by `load.rs`.
     for kind in KINDS.into_iter().filter(|kind| !["end-faults", "load"].contains(kind)) {
         assert!(all.kinds.contains(kind), "no edit with an entry of kind {kind} took anything over");
