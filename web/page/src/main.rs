@@ -5,7 +5,7 @@ mod golden;
 mod worker;
 
 use lightcone_protocols::chunk;
-use lightcone_web::base::{dom, lazy, style};
+use lightcone_web::base::{dom, idle, lazy, style};
 use lightcone_web::player::notes::{self, NotesPage, NotesProps};
 use lightcone_web::routes::app::App;
 use lightcone_web::routes::lab::place;
@@ -24,6 +24,7 @@ fn main() {
 
     failure::show_failures(failure::APOLOGY);
     style::begin();
+    idle::publish();
     if place::is_labs() {
         return spawn_local(async {
             match LABS.fetch().await {

@@ -24,6 +24,7 @@ pub use lightcone_protocols::chunk::{Fetching, NotFetched};
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
+use crate::base::idle::Busy;
 use crate::base::parts::retry::Retry;
 
 /// A chunk's entry point, which usually renders HTML.
@@ -154,11 +155,13 @@ pub fn Lazy(props: &LazyProps) -> Html {
         move |_| {
             if !is_here {
                 came.set(true);
+                let busy = Busy::begin();
                 spawn_local(async move {
                     match part.fetch().await {
                         Ok(()) => drawn.force_update(),
                         Err(NotFetched) => came.set(false),
                     }
+                    drop(busy);
                 });
             }
         }

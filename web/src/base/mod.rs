@@ -4,6 +4,7 @@ pub mod dom;
 pub mod fetch;
 pub mod hooks;
 pub mod icons;
+pub mod idle;
 pub mod lazy;
 pub mod parts;
 pub mod site;

@@ -5,6 +5,8 @@ use wasm_bindgen::closure::Closure;
 use web_sys::{Element, ResizeObserver};
 use yew::prelude::*;
 
+use crate::base::idle;
+
 /// Tracks an element's client width and height in px. `None` until first measured.
 #[hook]
 pub fn use_size(node: &NodeRef) -> Option<(f64, f64)> {
@@ -14,6 +16,7 @@ pub fn use_size(node: &NodeRef) -> Option<(f64, f64)> {
         let watch = node.cast::<Element>().and_then(|element| {
             let measured = element.clone();
             let measure = move || {
+                idle::note_change();
                 set.set(Some((f64::from(measured.client_width()), f64::from(measured.client_height()))));
             };
             // Measure right away, since the observer would first fire a frame later.

@@ -1,8 +1,9 @@
 //! Scrolls newly shown elements into view.
 
-use gloo::timers::callback::Timeout;
 use web_sys::{Element, ScrollIntoViewOptions, ScrollLogicalPosition};
 use yew::prelude::*;
+
+use crate::base::idle;
 
 pub fn reveal(element: &Element) {
     let options = ScrollIntoViewOptions::new();
@@ -31,7 +32,7 @@ pub fn use_reveal_panel() -> NodeRef {
     use_effect_with(node.clone(), |node| {
         // Wait until the element is attached to the page.
         let node = node.clone();
-        Timeout::new(50, move || reveal_panel(&node)).forget();
+        idle::defer(50, move || reveal_panel(&node)).forget();
     });
     node
 }

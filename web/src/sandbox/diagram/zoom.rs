@@ -15,6 +15,7 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, MouseEvent, SvgElement, TouchEvent, WheelEvent};
 use yew::prelude::*;
 
+use crate::base::idle;
 use crate::base::store::Store;
 use crate::sandbox::diagram::scroll::{Anchor, offset, scroll_to};
 use crate::state::shown::Plan;
@@ -116,7 +117,7 @@ impl Zoom {
         };
         self.transform(&transform);
         let zoom = self.clone();
-        *self.rest.borrow_mut() = Some(Timeout::new(REST_MS, move || zoom.draw_anew()));
+        *self.rest.borrow_mut() = Some(idle::defer(REST_MS, move || zoom.draw_anew()));
     }
 
     /// Replaces the CSS stretch with a real zoom.

@@ -4,6 +4,7 @@ use gloo::timers::future::TimeoutFuture;
 use yew::platform::spawn_local;
 
 use crate::base::dom;
+use crate::base::idle::Busy;
 use crate::state::actions::Actions;
 use crate::state::requests::{Request, Requests};
 
@@ -13,6 +14,7 @@ const MAX_POLLS: u32 = 200;
 /// Opens the named panel, and then sends it a request.
 pub fn unfold(actions: &Actions, panel: &'static str, then: Option<Request>) {
     let requests = actions.requests.clone();
+    let busy = Busy::begin();
     spawn_local(async move {
         for request in [Request::ListPanel(panel), Request::UnfoldPanel(panel)].into_iter().chain(then) {
             // Let the page render the previous change first.
@@ -22,6 +24,7 @@ pub fn unfold(actions: &Actions, panel: &'static str, then: Option<Request>) {
 
         TimeoutFuture::new(0).await;
         dom::look_at(&format!("[data-panel={panel}] .fold"));
+        drop(busy);
     });
 }
 

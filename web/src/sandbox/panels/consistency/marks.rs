@@ -2,7 +2,6 @@
 
 use std::rc::Rc;
 
-use gloo::timers::callback::Timeout;
 use gloo::utils::document;
 use lightcone_check::{Model, Point, Relation, Verdict};
 use lightcone_diagram::witness::{Before, CSS, Effect, Extent, Ground, Ring, Witness, reach, witness};
@@ -12,6 +11,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::sorted::Map;
 use yew::prelude::*;
 
+use crate::base::idle;
 use crate::base::style;
 use crate::render::layer::Layer;
 use crate::sandbox::diagram::scroll::{offset, room, scroll_to};
@@ -159,7 +159,7 @@ pub fn Marks(props: &MarksProps) -> Html {
     use_effect_with((props.chosen.clone(), text_px, flow), move |_| {
         // Deferred, so that it runs after the diagram has scrolled to the playhead.
         let timer =
-            reached.map(|reached| Timeout::new(0, move || scroll_range_into_view(reached, flow, gutter)));
+            reached.map(|reached| idle::defer(0, move || scroll_range_into_view(reached, flow, gutter)));
         move || drop(timer)
     });
     let ground = Ground {

@@ -13,6 +13,7 @@ use yew::prelude::*;
 
 use crate::base::hooks::measure::use_size;
 use crate::base::icons::Sign;
+use crate::base::idle;
 use crate::base::parts::button::Button;
 use crate::base::style;
 use crate::render::layer::Layer;
@@ -105,10 +106,7 @@ pub fn Bars(props: &BarsProps) -> Html {
                 let half = f64::from(element.client_width()) / 2.0;
                 let middle = (f64::from(element.scroll_left()) + half) / from;
                 let then = element.clone();
-                gloo::timers::callback::Timeout::new(0, move || {
-                    then.set_scroll_left((middle * to - half).max(0.0) as i32)
-                })
-                .forget();
+                idle::defer(0, move || then.set_scroll_left((middle * to - half).max(0.0) as i32)).forget();
             }
             chosen_zoom.set(Some(to));
         });
