@@ -4,11 +4,13 @@ import assert from "node:assert/strict";
 import test from "node:test";
 
 import { inFirefox } from "./browser.mjs";
-import { choose, fromMore, painted, playhead, press, ready, renderSlowly, script, telling, until } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { choose, fromMore, idle, playhead, press, ready, renderSlowly, script, telling, until } from "./hands.mjs";
+import { open, turnStoryOff } from "./harness.mjs";
 import { longRun } from "./long-run.mjs";
 import { sideways, smallTargets, violations } from "./sight.mjs";
 import { measured } from "./measured.mjs";
+
+turnStoryOff();
 
 const SIZE = { width: 1440, height: 900 };
 const PHONE = { width: 390, height: 844 };
@@ -47,7 +49,7 @@ async function far(page) {
   await page.keyboard.press("f");
   await afar(page).waitFor();
   await until(async () => (await drawn(page, ".stage canvas")).share > 0.01, "bars");
-  await painted(page);
+  await idle(page);
 }
 
 for (const [name, viewport, colorScheme, deviceScaleFactor] of [
@@ -138,7 +140,7 @@ test("the map shows what is in sight, and dragging it looks elsewhere while the 
   await shot("map");
   // The keys are the page's again: a step goes on from the playhead, and the reader keeps the view.
   await press(page, "ArrowRight");
-  await painted(page);
+  await idle(page);
   assert.notEqual(await page.locator("[data-now]").getAttribute("data-now"), now);
   assert.ok(Math.abs((await middle(page)) - SECONDS * 0.2) < SECONDS * 0.02, "still a fifth of the run");
   await page.getByRole("button", { name: "Back to the playhead" }).click();
@@ -213,7 +215,7 @@ test("a turn of the wheel right after a slow redraw zooms about the same place",
     }
     return [target, x];
   });
-  await painted(page);
+  await idle(page);
   const [{ left: after }] = await measured(page, `svg.body .layer-marks [data-target="${target}"]`);
   assert.ok(Math.abs(after - x) < 6, `${target} from ${x} to ${after}`);
 });
@@ -224,10 +226,10 @@ test("after the wheel has zoomed in as far as it goes, a step is still followed"
   const body = page.locator("svg.body");
   for (let width; width !== (width = await body.getAttribute("width")); ) {
     await page.locator("section.pane .scroll").dispatchEvent("wheel", { ctrlKey: true, deltaY: -600, clientX: 600, clientY: 400 });
-    await painted(page);
+    await idle(page);
   }
   await press(page, "Home");
-  await painted(page);
+  await idle(page);
   assert.equal(await page.locator("section.pane .scroll").evaluate((pane) => pane.scrollLeft), 0);
 });
 
@@ -247,9 +249,7 @@ test("what the wheel turns about stays there though the window changes meanwhile
       await pause(40);
     }
     // The picture is stretched until it is drawn anew.
-    await pause(500);
-    while (document.querySelector("svg.body").style.transform !== "") await pause(20);
-    await pause(0);
+    await globalThis.LIGHTCONE_IDLE();
     return [target, x, left(marks().find((mark) => mark.dataset.target === target))];
   });
   assert.ok(Math.abs(after - x) < 6, `${target} from ${x} to ${after}`);

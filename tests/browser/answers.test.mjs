@@ -6,7 +6,7 @@ import { join } from "node:path";
 import test from "node:test";
 
 import { root } from "./browser.mjs";
-import { painted, until } from "./hands.mjs";
+import { idle, until } from "./hands.mjs";
 import { address, open } from "./harness.mjs";
 import { lab, LAPTOP, PHONE, sandboxOf, verdict, wholeStep } from "./in-labs.mjs";
 
@@ -33,7 +33,7 @@ async function select(page, id) {
       return points.find((point) => document.elementFromPoint(...point)?.closest("[data-target]")?.dataset.target === mark.dataset.target) ?? points[0];
     });
     await page.mouse.click(point[0], point[1]);
-    await painted(page);
+    await idle(page);
     return page.locator(".look-message", { hasText: id }).isVisible();
   }, `the panel of ${id}`);
 }

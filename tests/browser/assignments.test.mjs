@@ -7,10 +7,12 @@ import { join } from "node:path";
 import test from "node:test";
 
 import { drop } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { open, turnStoryOff } from "./harness.mjs";
 import { DESK } from "./in-labs.mjs";
 import { setProgram } from "./program-hands.mjs";
 import { sideways, violations } from "./sight.mjs";
+
+turnStoryOff();
 
 const WEEK = "assignment 2\ntitle Week 6\nexercise cut points 1.5\nprogram tickets points 20\n";
 const TEMPLATE = new URL("../../crates/class/programs/template/", import.meta.url);

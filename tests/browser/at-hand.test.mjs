@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { firstScreen, painted, script, telling, trouble } from "./hands.mjs";
+import { firstScreen, idle, script, telling, trouble } from "./hands.mjs";
 import { open } from "./harness.mjs";
 
 /**
@@ -11,7 +11,7 @@ import { open } from "./harness.mjs";
  * @param {string} protocol
  */
 async function quiet(t, protocol, viewport = { width: 1280, height: 720 }) {
-  const { page, shot } = await open(t, { url: `#${protocol}?quiet`, story: true, viewport, context: { reducedMotion: "reduce" } });
+  const { page, shot } = await open(t, { url: `#${protocol}?quiet`, viewport, context: { reducedMotion: "reduce" } });
   await firstScreen(page);
   /** @type {(name: string | RegExp) => import("playwright-core").Locator} */
   const button = (name) => page.getByRole("button", { name, exact: true });
@@ -19,7 +19,7 @@ async function quiet(t, protocol, viewport = { width: 1280, height: 720 }) {
   const click = async (...names) => {
     for (const name of names) {
       await button(name).click();
-      await painted(page);
+      await idle(page);
     }
   };
   const height = async () => (await page.locator(".pane").boundingBox()).height;

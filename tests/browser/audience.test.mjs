@@ -3,7 +3,9 @@
 import test from "node:test";
 
 import { ready } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { open, turnStoryOff } from "./harness.mjs";
+
+turnStoryOff();
 
 test("Present hides the note on state that has no room", async (t) => {
   const { page } = await open(t, { url: "#raft?t=700ms&view.story=true" });

@@ -6,8 +6,10 @@ import test from "node:test";
 import { download } from "./browser.mjs";
 import { elsewhere } from "./elsewhere.mjs";
 import { drop } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { open, turnStoryOff } from "./harness.mjs";
 import { lab, LAPTOP, PHONE, sandboxOf, wholeStep } from "./in-labs.mjs";
+
+turnStoryOff();
 
 const WEEK = "assignment 2\ntitle Week 3\nlab paxos/single\nexercise cut\nprogram counter\n";
 const LINK = `labs/#homework?${encodeURIComponent(WEEK)}`;

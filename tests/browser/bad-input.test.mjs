@@ -6,7 +6,9 @@ import test from "node:test";
 
 import { download } from "./browser.mjs";
 import { copyLink, openFile, pause, playhead, press, ready, script, sharing, stepFromStart, telling, toNode, trouble, typeInto } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { open, turnStoryOff } from "./harness.mjs";
+
+turnStoryOff();
 
 const SIZE = { width: 1440, height: 900 };
 const permissions = ["clipboard-read", "clipboard-write"];

@@ -81,6 +81,8 @@ async function withRun(bases, events, use, view) {
     bases.map(async (base) => {
       const target = await fresh();
       target.context.setDefaultTimeout(180_000);
+      // A page of an earlier release does not say when it is idle. Other pages replace this function.
+      await target.page.addInitScript(() => (globalThis.LIGHTCONE_IDLE = () => new Promise((resolve) => setTimeout(resolve, 1_000))));
       await target.page.goto(base + longRun(Math.min(events, MOST_EVENTS), 0.5, view));
       await ready(target.page);
       return target;

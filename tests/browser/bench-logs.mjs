@@ -54,6 +54,7 @@ async function log(fresh, base, name, file, pan) {
     await opening.waitFor();
     await page.waitForFunction(() => !document.querySelector(".log-view .strong").disabled);
     const read = Date.now();
+    const readingSilence = await page.evaluate(() => window.silence);
     await opening.click();
     await page.waitForFunction(() => document.querySelector("select[name=protocol]").value === "log");
     await page.locator("svg.body [data-target], .stage.afar").first().waitFor({ state: "attached" });
@@ -66,7 +67,8 @@ async function log(fresh, base, name, file, pan) {
     const { wasm } = await memory(target);
     const seconds = (ms) => `${(ms / 1_000).toFixed(2)} s`;
     console.log(`${name}: ${place}; read ${seconds(read - begin)}, then the first diagram ${seconds(shown - read)}; ` +
-      `silent for ${silence.toFixed(0)} ms at most; a pan ${panned.median.toFixed(0)} ms; WebAssembly ${wasm.toFixed(0)} MB`);
+      `silent for ${silence.toFixed(0)} ms at most; while reading, for ${(readingSilence / (read - begin)).toFixed(3)} of the time at most; ` +
+      `a pan ${panned.median.toFixed(0)} ms; WebAssembly ${wasm.toFixed(0)} MB`);
   } catch (error) {
     console.log(`${name}: ${String(error.message ?? error).split("\n")[0]}`);
   } finally {

@@ -5,7 +5,7 @@ import { setTimeout } from "node:timers/promises";
 
 import { fresh, key } from "./bench-inputs.mjs";
 import { at, once } from "./frames.mjs";
-import { firstScreen, painted } from "./hands.mjs";
+import { firstScreen, idle } from "./hands.mjs";
 import { longRun } from "./long-run.mjs";
 
 const RUNS = {
@@ -70,7 +70,7 @@ async function compare(url, repeats) {
     await live.page.goto(url);
     await firstScreen(live.page);
     await live.page.locator(".pane.story").waitFor();
-    await painted(live.page);
+    await idle(live.page);
     await openCopy(copy, live.page);
 
     const times = [];

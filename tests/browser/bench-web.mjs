@@ -11,7 +11,7 @@ import { practice } from "./bench-practice.mjs";
 import { story } from "./bench-story.mjs";
 import { address, browser, stop } from "./browser.mjs";
 import { EMPTY, at, measure, memory, react } from "./frames.mjs";
-import { painted, ready } from "./hands.mjs";
+import { idle, ready } from "./hands.mjs";
 import { longRun } from "./long-run.mjs";
 
 const LENGTHS = [1_000, 10_000, 100_000, 1_000_000];
@@ -82,7 +82,7 @@ const zoom = (page, sign = "width") => ({
 /** Waits until the picture that the wheel has stretched is drawn anew. */
 async function rested(page) {
   await page.waitForFunction(() => document.querySelector("svg.body").style.transform === "");
-  await painted(page);
+  await idle(page);
 }
 
 /** A press on the scrubber at places that jump about. */
@@ -99,9 +99,9 @@ async function far(target, rows, each) {
   await rested(page);
   await page.keyboard.press("f");
   await page.locator(".stage.afar").waitFor();
-  await painted(page);
+  await idle(page);
   for (let count = 0; count < 2; count += 1) await page.keyboard.press("]");
-  await painted(page);
+  await idle(page);
   if (!(await page.locator(".stage.afar").count())) return;
   rows.farPan = await measure(target, { ...wheel(page), ...each });
   rows.farZoom = await measure(target, { ...zoom(page), ...each });

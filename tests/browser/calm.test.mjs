@@ -3,8 +3,10 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { card, firstScreen, fromMore, openExample, openLesson, painted, playhead, press, script, telling, until } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { card, firstScreen, fromMore, idle, openExample, openLesson, playhead, press, script, telling, until } from "./hands.mjs";
+import { open, turnStoryOff } from "./harness.mjs";
+
+turnStoryOff();
 
 /** @typedef {import("playwright-core").Page} Page */
 
@@ -147,7 +149,7 @@ test("on a phone, all that can be done with a message is in sight", async (t) =>
   await page.getByTitle("Inspect this message").first().click();
   const acts = page.locator(".message-acts button:visible");
   await acts.first().waitFor();
-  await painted(page);
+  await idle(page);
   const side = await page.locator(".side").boundingBox();
   const boxes = await acts.evaluateAll((all) => all.map((one) => ({ word: one.innerText, ...one.getBoundingClientRect().toJSON() })));
   assert.equal(boxes.length, 8);

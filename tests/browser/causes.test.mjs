@@ -6,7 +6,7 @@ import { join } from "node:path";
 import test from "node:test";
 
 import { root } from "./browser.mjs";
-import { copyLink, marks, painted, playhead, showPanels, until } from "./hands.mjs";
+import { copyLink, idle, marks, playhead, showPanels, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
 import { setProgram } from "./program-hands.mjs";
 import { sideways, violations } from "./sight.mjs";
@@ -41,12 +41,12 @@ async function fail(page, source, name = "Check") {
   await button(page, name).click();
   await page.locator(".program-report .wrong").waitFor({ timeout: 180_000 });
   await page.locator(".pane.story").waitFor();
-  await painted(page);
+  await idle(page);
 }
 
 for (const [name, screen] of Object.entries({ desk: DESK, phone: PHONE })) {
   test(`${name}: a lost entry opens where it is lost, and the log leads to the line`, async (t) => {
-    const { page, shot } = await open(t, { url: "labs/#program/raft", story: true, ...screen });
+    const { page, shot } = await open(t, { url: "labs/#program/raft", ...screen });
     await fail(page, TRUNCATING.replace(/^reportApplied.*/m, ""));
     await page.getByText(/First sign, at .* loses its committed entry 1/).waitFor();
     await lit(page, "disk.log.length = index");
@@ -76,7 +76,7 @@ for (const [name, screen] of Object.entries({ desk: DESK, phone: PHONE })) {
 }
 
 test("a program that reports its entries fails at the damage itself", async (t) => {
-  const { page, shot } = await open(t, { url: "labs/#program/raft", story: true, ...DESK });
+  const { page, shot } = await open(t, { url: "labs/#program/raft", ...DESK });
   await fail(page, TRUNCATING);
   await page.locator(".program-report", { hasText: "loses an entry that it has applied" }).waitFor();
   await tab(page, "Run").click();
@@ -86,7 +86,7 @@ test("a program that reports its entries fails at the damage itself", async (t) 
 });
 
 test("an unexpected answer stands beside its run until the program changes, and no status is green", async (t) => {
-  const { page } = await open(t, { url: "labs/#program/counter", story: true, ...DESK });
+  const { page } = await open(t, { url: "labs/#program/counter", ...DESK });
   await fail(page, 'onCall("add", (call) => reply(call, "no"));\nonCall("read", () => {});\n');
   const status = page.locator(".health", { hasText: "hold" });
   await status.waitFor({ state: "attached" });
@@ -101,7 +101,7 @@ test("an unexpected answer stands beside its run until the program changes, and 
 });
 
 test("a hunt's failure opens as a story, at the server that answers", async (t) => {
-  const { page, shot } = await open(t, { url: "#own", story: true, ...DESK });
+  const { page, shot } = await open(t, { url: "#own", ...DESK });
   await page.getByRole("button", { name: "All messages" }).click();
   await fail(page, readFileSync(join(root, "crates/own/programs/start.js"), "utf8"), "Try to break it");
   await page.getByText(/First sign, at .* answers c\d's “get x”/).waitFor();
@@ -117,7 +117,7 @@ test("a hunt's failure opens as a story, at the server that answers", async (t) 
 });
 
 test("the panel's hunt also opens a program at its first sign", async (t) => {
-  const { page } = await open(t, { url: '#own?view.panels=["hunt"]', story: true, ...DESK });
+  const { page } = await open(t, { url: '#own?view.panels=["hunt"]', ...DESK });
   await page.getByRole("button", { name: "Try hostile runs" }).click();
   await page.locator(".hunt-verdict", { hasText: "First sign" }).waitFor({ timeout: 180_000 });
   await page.locator(".pane.story").waitFor();
@@ -131,7 +131,7 @@ async function labelled(page, ...texts) {
 
 test("an unanswered call opens with “Why not?” and its last handler, also from its link", async (t) => {
   const clipboard = { permissions: ["clipboard-read", "clipboard-write"] };
-  const { page, context, shot } = await open(t, { url: "labs/#program/abd", story: true, context: clipboard, ...LAPTOP });
+  const { page, context, shot } = await open(t, { url: "labs/#program/abd", context: clipboard, ...LAPTOP });
   await fail(page, readFileSync(NO_WRITE_BACK, "utf8").replace('"Ack", { id })', '"Ack", { key })'));
   await shot("cause-unanswered");
 
@@ -149,7 +149,7 @@ test("an unanswered call opens with “Why not?” and its last handler, also fr
 });
 
 test("a wrong total keeps each add that has changed it", async (t) => {
-  const { page, shot } = await open(t, { url: "labs/#program/counter", story: true, ...LAPTOP });
+  const { page, shot } = await open(t, { url: "labs/#program/counter", ...LAPTOP });
   await button(page, "Check").click();
   await page.locator(".program-report .wrong", { hasText: "c1 reads 16" }).waitFor({ timeout: 180_000 });
 
@@ -162,7 +162,7 @@ test("a wrong total keeps each add that has changed it", async (t) => {
 });
 
 test("a stale read keeps the put and both reads open, and is marked until the program changes", async (t) => {
-  const { page, shot } = await open(t, { url: "labs/#program/abd", story: true, ...LAPTOP });
+  const { page, shot } = await open(t, { url: "labs/#program/abd", ...LAPTOP });
   await fail(page, readFileSync(NO_WRITE_BACK, "utf8"));
   await labelled(page, "Store", "c2.1", "c3.1");
 

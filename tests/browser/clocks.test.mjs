@@ -3,16 +3,16 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { painted } from "./hands.mjs";
+import { idle } from "./hands.mjs";
 import { open } from "./harness.mjs";
 
 async function board(t, url, reducedMotion = "reduce") {
-  const { page } = await open(t, { url, story: true, viewport: { width: 1280, height: 720 }, context: { reducedMotion } });
+  const { page } = await open(t, { url, viewport: { width: 1280, height: 720 }, context: { reducedMotion } });
   await page.locator(".layer-tail, .layer-nodes").waitFor();
   const press = async (...names) => {
     for (const name of names) {
       await page.getByRole("button", { name, exact: true }).click();
-      await painted(page);
+      await idle(page);
     }
   };
   return { page, press };
@@ -87,7 +87,7 @@ test("a message travels before its receiver's state changes, and no press is los
     await page.locator(".last-event", { hasText: /^D / }).waitFor();
 
     await page.emulateMedia({ reducedMotion: "reduce" });
-    await painted(page);
+    await idle(page);
     assert.ok((await framesOfSteps(page, 1)).every((frame) => !frame.way), view);
   }
 });

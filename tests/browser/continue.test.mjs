@@ -6,7 +6,7 @@ import { join } from "node:path";
 import test from "node:test";
 
 import { root } from "./browser.mjs";
-import { painted, until } from "./hands.mjs";
+import { idle, until } from "./hands.mjs";
 import { atStep, continueUntil, giveUp, lab, onward, PHONE, showControls, verdict, wholeStep } from "./in-labs.mjs";
 
 const SMALL_LAPTOP = { width: 1366, height: 768 };
@@ -69,7 +69,7 @@ for (const viewport of [SMALL_LAPTOP, PHONE]) {
         seen += ` ${await page.evaluate(wordsSeen)}`;
         if (await giveUp(page).count()) await giveUp(page).click();
         else await page.mouse.click(button.x + button.width / 2, button.y + button.height / 2);
-        await painted(page);
+        await idle(page);
       }
 
       const written = paragraphs(id);
@@ -123,7 +123,7 @@ test("Continue does not scroll past an open question to the challenge below it",
   await wholeStep(page);
   while (!(await page.getByRole("link", { name: "Skip" }).count())) {
     await onward(page).click();
-    await painted(page);
+    await idle(page);
     assert.ok(!(await page.evaluate(wordsSeen)).includes(letters("Show a solution")));
   }
 });

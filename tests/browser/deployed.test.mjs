@@ -4,9 +4,11 @@ import assert from "node:assert/strict";
 import test from "node:test";
 
 import { playhead, ready, script, toNode, until } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { open, turnStoryOff } from "./harness.mjs";
 import { host, SECOND } from "./host.mjs";
 import { DESK, heading, names, sandboxOf } from "./in-labs.mjs";
+
+turnStoryOff();
 
 const GONE = [/404/, /^console: Error \(\S+\.js\)$/];
 

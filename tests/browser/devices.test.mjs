@@ -4,9 +4,11 @@ import assert from "node:assert/strict";
 import test from "node:test";
 
 import { press, ready, script, toNode, until } from "./hands.mjs";
-import { address, open } from "./harness.mjs";
+import { address, open, turnStoryOff } from "./harness.mjs";
 import { lab, PHONE, showControls } from "./in-labs.mjs";
 import { field } from "./program-hands.mjs";
+
+turnStoryOff();
 
 const ZOOMED = { width: 683, height: 384 };
 const ON_ITS_SIDE = { width: 844, height: 390 };

@@ -5,9 +5,11 @@ import test from "node:test";
 
 import { elsewhere } from "./elsewhere.mjs";
 import { drop, until } from "./hands.mjs";
-import { open, screenshot } from "./harness.mjs";
+import { open, screenshot, turnStoryOff } from "./harness.mjs";
 import { field, hasProgram, litLine, program, setProgram, typeWithHelp, wrongLine } from "./program-hands.mjs";
 import { violations } from "./sight.mjs";
+
+turnStoryOff();
 
 const SCRIPT = "**/*-editor.js";
 const SLIPS = 'send(peers, "Append", { prevTerm: 1 });\non("Append", (m) => note(m.prevterm));\nconst later = () => send(peers, "Vote");';

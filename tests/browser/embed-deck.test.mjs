@@ -9,7 +9,7 @@ import test from "node:test";
 import { root } from "./browser.mjs";
 import { printed, skip } from "./command.mjs";
 import { elsewhere, embedding, installed, live } from "./elsewhere.mjs";
-import { painted, until } from "./hands.mjs";
+import { idle, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
 
 const SKETCH = "<lightcone-diagram deck>P -> Q: one\nQ -> P: &lt;b&gt;two\nP -> Q: three</lightcone-diagram>";
@@ -50,7 +50,7 @@ test("a reader answers by a list, a click and a number, and gets feedback", asyn
     await until(async () => {
       // A slide's question may be rendered after the slide.
       await page.locator(".deck-slide").waitFor();
-      await painted(page);
+      await idle(page);
       return (await page.locator(selector).count()) > 0 || page.getByRole("button", { name: "Forward" }).click();
     }, selector);
   }

@@ -12,7 +12,9 @@ import { address, download, undrivable } from "./browser.mjs";
 import { cleanUp } from "./clean-up.mjs";
 import { elsewhere, live } from "./elsewhere.mjs";
 import { ready, sharing } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { open, turnStoryOff } from "./harness.mjs";
+
+turnStoryOff();
 
 const ON_DISK = undrivable("the saved page has a security policy that forbids the scripts of the driver");
 

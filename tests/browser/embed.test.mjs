@@ -6,9 +6,11 @@ import test from "node:test";
 
 import { address } from "./browser.mjs";
 import { cleanUp } from "./clean-up.mjs";
-import { ready, script, until } from "./hands.mjs";
-import { open, sweep } from "./harness.mjs";
+import { idle, ready, script, until } from "./hands.mjs";
+import { open, sweep, turnStoryOff } from "./harness.mjs";
 import { COURSE } from "./in-labs.mjs";
+
+turnStoryOff();
 
 const LAB = "lab/raft/election";
 
@@ -66,20 +68,11 @@ async function around(t, frames, { host = "localhost", ...options } = {}) {
 /** What is in sight of a frame's diagram, once it has come to rest. */
 async function picture(frame) {
   await frame.locator("[data-travelling]").waitFor({ state: "detached" });
-  const look = () =>
-    frame.evaluate(() => {
-      const scroll = document.querySelector(".scroll");
-      return JSON.stringify([scroll.scrollLeft, scroll.scrollTop, document.querySelector(".stage").innerHTML, document.querySelector("footer").textContent]);
-    });
-  let before;
-  await until(async () => {
-    const now = await look();
-    const rests = now === before;
-    before = now;
-    if (!rests) await new Promise((resolve) => setTimeout(resolve, 120));
-    return rests;
-  }, "a picture at rest");
-  return before;
+  await idle(frame);
+  return frame.evaluate(() => {
+    const scroll = document.querySelector(".scroll");
+    return JSON.stringify([scroll.scrollLeft, scroll.scrollTop, document.querySelector(".stage").innerHTML, document.querySelector("footer").textContent]);
+  });
 }
 
 test("frames show a lab and a run, and a step looks the same however one comes to it", async (t) => {

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import test from "node:test";
 
 import { root } from "./browser.mjs";
-import { painted, until } from "./hands.mjs";
+import { idle, until } from "./hands.mjs";
 import { address, open } from "./harness.mjs";
 import { atStep, LAPTOP, names, sandboxOf } from "./in-labs.mjs";
 
@@ -54,7 +54,7 @@ async function leave(page, id) {
   await atStep(await sandboxOf(page), last);
   await until(async () => {
     await page.locator(".steps > button").last().click();
-    await painted(page);
+    await idle(page);
     return !(await page.evaluate(() => location.hash)).includes(id);
   }, "the way out of the lab");
 }

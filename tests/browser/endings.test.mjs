@@ -4,7 +4,9 @@ import assert from "node:assert/strict";
 import test from "node:test";
 
 import { copyLink, drop, pause, ready, script, toNode } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { open, turnStoryOff } from "./harness.mjs";
+
+turnStoryOff();
 
 const button = (page, name) => page.getByRole("button", { name, exact: true });
 const boards = (page) => page.getByRole("region", { name: "Both endings" });

@@ -4,8 +4,10 @@ import assert from "node:assert/strict";
 import test from "node:test";
 
 import { cards, playhead, ready, until } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { open, turnStoryOff } from "./harness.mjs";
 import { schemes, sideways, smallTargets, violations } from "./sight.mjs";
+
+turnStoryOff();
 
 /** A page with the panel open. */
 async function asking(t, url, options = {}) {

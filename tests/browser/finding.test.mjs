@@ -3,8 +3,10 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { invariants, openExample, openProtocol, pause, playhead, press, ready, script, telling, toNode, until } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { idle, invariants, openExample, openProtocol, pause, playhead, press, ready, script, telling, toNode, until } from "./hands.mjs";
+import { open, turnStoryOff } from "./harness.mjs";
+
+turnStoryOff();
 
 const SIZE = { width: 1440, height: 900 };
 const PHONE = { width: 390, height: 844 };
@@ -129,7 +131,9 @@ test("while it plays, what comes first stays at the top of the list, in sight", 
   await ready(page);
   const list = page.getByRole("list", { name: "What may happen next" });
   for (let looks = 0; looks < 8; looks += 1) {
-    await page.waitForTimeout(100);
+    const { event } = await playhead(page);
+    await until(async () => (await playhead(page)).event !== event, "the next event");
+    await idle(page);
     assert.equal(await list.evaluate((list) => list.scrollTop), 0);
   }
 });

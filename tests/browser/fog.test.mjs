@@ -25,7 +25,7 @@ const saved = { version: 1, scenario, playhead: "1100000000", view: { story: tru
 const url = `#1~${deflateRawSync(JSON.stringify(saved)).toString("base64url")}`;
 
 test("a stale leader sees neither the partition nor its successor, until news comes", async (t) => {
-  const { page } = await open(t, { url, viewport: { width: 1280, height: 720 }, story: true });
+  const { page } = await open(t, { url, viewport: { width: 1280, height: 720 } });
   await firstScreen(page);
   const stage = page.locator(".pane .stage");
   const hidden = /partition|stale|leader 2|cut off/i;
@@ -48,7 +48,7 @@ test("a stale leader sees neither the partition nor its successor, until news co
 });
 
 test("the keyboard brings the fog, and Escape lifts it", async (t) => {
-  const { page } = await open(t, { url, viewport: { width: 1280, height: 720 }, story: true });
+  const { page } = await open(t, { url, viewport: { width: 1280, height: 720 } });
   await firstScreen(page);
   const sees = page.getByRole("button", { name: /^As \w+ sees it/ });
   await until(async () => {
@@ -64,7 +64,7 @@ test("the keyboard brings the fog, and Escape lifts it", async (t) => {
 });
 
 test("an embedded run's caption tells no event that the fog hides", async (t) => {
-  const { page } = await open(t, { url: '?embed#raft?t=1s&view.story=true&view.ask="as%20A"', story: true });
+  const { page } = await open(t, { url: '?embed#raft?t=1s&view.story=true&view.ask="as%20A"' });
   await page.locator(".fog").first().waitFor();
   assert.equal(await page.locator(".embed-words").innerText(), "");
 

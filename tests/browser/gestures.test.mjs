@@ -4,8 +4,10 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { painted, pause, pickMessage, press, ready, script, telling, typeInto, until } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { idle, pause, pickMessage, press, ready, script, telling, typeInto, until } from "./hands.mjs";
+import { open, turnStoryOff } from "./harness.mjs";
+
+turnStoryOff();
 
 const SIZE = { width: 1440, height: 900 };
 
@@ -32,7 +34,7 @@ async function drag(page, from, to, { letGo = true } = {}) {
   for (let step = 1; step <= 5; step += 1) {
     await page.mouse.move(from.x + ((to.x - from.x) * step) / 5, from.y + ((to.y - from.y) * step) / 5);
   }
-  await painted(page);
+  await idle(page);
   const words = await page.locator(".proposal").textContent();
   if (letGo) await page.mouse.up();
   return words;

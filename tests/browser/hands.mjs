@@ -6,13 +6,16 @@ import assert from "node:assert/strict";
 import { inFirefox } from "./browser.mjs";
 import { open } from "./harness.mjs";
 
+/** The longest wait in ms. It is generous, since the machine may be compiling meanwhile. */
+const PATIENCE = 120_000;
+
 /** The page has started, shows a diagram, and no longer says that anything is on its way. */
 export async function firstScreen(page) {
   await page.waitForFunction(() => {
     const isDrawn = !document.getElementById("starting") && document.querySelector("svg.body [data-target], .illustration-picture") !== null;
     return isDrawn && !document.querySelector(".place")?.textContent.includes("computing");
   });
-  await effects(page);
+  await idle(page);
 }
 
 /**
@@ -42,14 +45,11 @@ export function showPanels(page) {
 
 /** Presses those of these buttons that are in sight and not pressed. The pointer and the focus stay where the story has them. */
 async function switchOn(page, selector) {
-  const pressed = await page.evaluate((selector) => {
+  await page.evaluate((selector) => {
     const buttons = [...document.querySelectorAll(`${selector}[aria-pressed="false"]`)].filter((button) => button.checkVisibility());
     for (const button of buttons) button.click();
-    return buttons.length;
   }, selector);
-  if (pressed === 0) return panelsLoaded(page);
-  await effects(page);
-  await painted(page);
+  await idle(page);
 }
 
 /**
@@ -61,7 +61,7 @@ export async function fromMore(page, name) {
   const more = page.getByRole("button", { name: "More", exact: true });
   await more.click();
   await page.locator('[data-sheet="more"]').getByRole("button", { name }).click();
-  await effects(page);
+  await idle(page);
   if ((await page.locator('[data-sheet="more"]').count()) > 0) await more.click();
 }
 
@@ -76,22 +76,19 @@ export async function openLesson(page, title) {
   await page.locator(`.teach .lesson[aria-pressed="true"]:text-is("${title}")`).waitFor();
 }
 
-/** Waits for the effects of what was rendered. After a slow render, Yew runs them and the rest of the render from a timer. */
-async function effects(page) {
-  const timers = () =>
-    page.evaluate(async () => {
-    for (let renders = 0; renders < 3; renders += 1) await new Promise((resolve) => setTimeout(resolve));
-  });
-  await timers();
-  if (await panelsLoaded(page)) await timers();
-}
-
-/** The panels are a chunk of their own. Waits for it if it is on its way, and returns whether it was. */
-async function panelsLoaded(page) {
-  const loading = page.locator(".page:not(.no-side, .embed) > .main:not(:has(> .side)) > .lazy > [role=status]:not([hidden])").first();
-  const isLoading = (await loading.count()) > 0;
-  if (isLoading) await loading.waitFor({ state: "detached" });
-  return isLoading;
+/**
+ * Waits until the page says that it is idle: see web/src/base/idle.rs.
+ * @param {import("playwright-core").Page | import("playwright-core").Frame} page
+ */
+export function idle(page) {
+  return page.evaluate(async (patience) => {
+    let timer;
+    const late = new Promise((_, reject) => (timer = setTimeout(reject, patience, new Error("the page did not become idle"))));
+    // The program may not have started yet.
+    while (!globalThis.LIGHTCONE_IDLE) await Promise.race([new Promise(requestAnimationFrame), late]);
+    await Promise.race([globalThis.LIGHTCONE_IDLE(), late]);
+    clearTimeout(timer);
+  }, PATIENCE);
 }
 
 /** Makes Yew take every render for a slow one, as on a busy machine: it reads the clock before and after. */
@@ -119,25 +116,16 @@ export async function telling(page, doing) {
   const before = await said(page);
   await doing();
   await page.waitForFunction((before) => document.querySelector("[data-said]").dataset.said !== before, before);
-  await effects(page);
+  await idle(page);
 }
 
 /** Waits until something is so that takes more than one look to see. */
 export async function until(sight, what) {
-  // Generous, since the machine may be compiling meanwhile.
-  const end = Date.now() + 120_000;
+  const end = Date.now() + PATIENCE;
   while (!(await sight())) {
     if (Date.now() > end) assert.fail(`waited in vain for ${what}`);
     await new Promise((resolve) => setTimeout(resolve, 20));
   }
-}
-
-/** Waits until the page has drawn what came of everything before this, however busy the machine is. */
-export async function painted(page) {
-  await page.evaluate(async () => {
-    for (let frames = 0; frames < 3; frames += 1) await new Promise((resolve) => requestAnimationFrame(resolve));
-  });
-  await effects(page);
 }
 
 /** Presses keys that make the page say something, one after another. */
@@ -155,7 +143,7 @@ export function stepFromStart(page, steps) {
 /** Presses Escape, and once more if what the selector finds is still there. */
 export async function escapeFrom(page, selector) {
   await page.keyboard.press("Escape");
-  await painted(page);
+  await idle(page);
   if ((await page.locator(selector).count()) > 0) await page.keyboard.press("Escape");
 }
 
@@ -164,7 +152,7 @@ export async function pickMessage(page) {
   await page.keyboard.press("e");
   await page.locator("[data-pick]").waitFor();
   for (let step = 0; step < 60; step += 1) {
-    await painted(page);
+    await idle(page);
     if ((await page.locator(".look-message").count()) > 0) return;
     await page.keyboard.press(step % 2 === 0 ? "<" : "Shift+ArrowLeft");
   }
@@ -215,7 +203,6 @@ export function playhead(page) {
 /** Every node's card: [{ node, role, epoch, condition, fields: { name: value }, log: [...] }]. */
 export async function cards(page) {
   await showPanels(page);
-  await effects(page);
   return page.evaluate(() => {
     const field = (row) => [row.dataset.field, row.querySelector(".value").textContent];
     const card = (element) => ({
@@ -297,19 +284,9 @@ export async function drawing(page) {
   await page.locator("[data-travelling]").waitFor({ state: "detached" });
   // What an edit may have changed glows for a moment.
   await page.waitForFunction(() => !document.querySelector("svg.body .glow"));
-  await effects(page);
+  await idle(page);
   return page.evaluate(async () => {
-    const frame = () => new Promise((resolve) => requestAnimationFrame(resolve));
     const stage = () => [...document.querySelectorAll("svg.heads, svg.body")];
-    const settled = async () => {
-      const markup = () => stage().map((svg) => svg.outerHTML).join();
-      for (let before; before !== markup(); ) {
-        before = markup();
-        await frame();
-        await new Promise((resolve) => setTimeout(resolve));
-        await frame();
-      }
-    };
     const told = (mark) => {
       const attributes = [...mark.attributes].map(({ name, value }) => `${name}=${value}`).sort();
       const text = [...mark.childNodes].map((node) => node.textContent).join(" | ");
@@ -323,7 +300,7 @@ export async function drawing(page) {
       const now = document.querySelector("svg.body .now-line")?.getBBox() ?? { x: 0, y: 0 };
       const to = (at) => share * Math.max(0, Math.round(at) - 300);
       scroll.scrollTo({ left: to(now.x), top: to(now.y) });
-      await settled();
+      await globalThis.LIGHTCONE_IDLE();
       all.push(...marks());
     }
     return all;

@@ -24,7 +24,7 @@ import { borrow, giveBack } from "./shared-page.mjs";
 
 export { address };
 
-/** Like `test`, for a slow test that goes through all labs, protocols, panels or benchmarks. `.ci/run` leaves these to a release. */
+/** Like `test`, for a slow test that goes through all labs, protocols, panels or benchmarks. `.ci/run` leaves these to `--all`. */
 export const sweep = process.env.LIGHTCONE_SWEEPS === "none" ? () => {} : test;
 
 /** Whether this is the stage `stories`. It runs on the draft, where opening a page takes seconds. */
@@ -43,6 +43,14 @@ const PATIENCE = 30_000;
 /** For each profile, the problems of the test that is using it. */
 const logs = new WeakMap();
 
+/** The default of `open`'s option `story`, which is the page's own. */
+let opensStories = true;
+
+/** Makes `story: false` the default for the tests of this file. Use it only for tests of the view *All messages*. */
+export function turnStoryOff() {
+  opensStories = false;
+}
+
 /**
  * Opens the page with empty storage, and fails the test if anything goes wrong in it: an exception that nobody caught,
  * an error in the console, a file that did not come.
@@ -56,14 +64,14 @@ const logs = new WeakMap();
  * @param options.expect patterns of errors that this test provokes on purpose
  * @param options.routed whether the test adds routes to a page that is already open. Such a page can miss its first route for a
  *   moment, so routing is switched on from the start
- * @param options.story whether scenarios open as a story, as for a first visitor. Otherwise the reader has turned that option off,
+ * @param options.story whether scenarios open as a story, as for a first visitor. With `false`, the reader has turned that option off,
  *   and gets All messages
  * @param options.context further options of Playwright's browser.newContext, such as hasTouch or reducedMotion
  * @returns page (Playwright's), context, shot(name) which takes a screenshot, and problems seen so far
  */
 export async function open(
   t,
-  { url = "#raft", viewport = { width: 1280, height: 800 }, colorScheme = "light", expect = [], routed = false, story = false, context: more = {} } = {},
+  { url = "#raft", viewport = { width: 1280, height: 800 }, colorScheme = "light", expect = [], routed = false, story = opensStories, context: more = {} } = {},
 ) {
   const base = await address();
   const { href } = new URL(url, base);

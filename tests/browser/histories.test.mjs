@@ -4,8 +4,10 @@ import assert from "node:assert/strict";
 import test from "node:test";
 
 import { drop, openExample, pause, playhead, press, ready, until } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { open, turnStoryOff } from "./harness.mjs";
 import { schemes, sideways, smallTargets, violations } from "./sight.mjs";
+
+turnStoryOff();
 
 const DESK = { width: 1440, height: 900 };
 const PHONE = { width: 390, height: 844 };

@@ -9,7 +9,9 @@ import { deflateRawSync } from "node:zlib";
 
 import { download, root } from "./browser.mjs";
 import { pause, press, ready, sharing, toNode } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { open, turnStoryOff } from "./harness.mjs";
+
+turnStoryOff();
 
 const SIZE = { width: 1440, height: 900 };
 /** How many of each kind. */

@@ -7,8 +7,10 @@ import { Marp } from "@marp-team/marp-core";
 
 import { elsewhere, embedding, live } from "./elsewhere.mjs";
 import { assertSameDrawing, drawing, until } from "./hands.mjs";
-import { address, open } from "./harness.mjs";
+import { address, open, turnStoryOff } from "./harness.mjs";
 import { names } from "./in-labs.mjs";
+
+turnStoryOff();
 
 /** What a diagram shows at a step. */
 async function shown(page, which, step) {

@@ -4,8 +4,10 @@ import assert from "node:assert/strict";
 import test from "node:test";
 
 import { invariants, openExample, playhead, press, ready, script, toNode, until } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { open, turnStoryOff } from "./harness.mjs";
 import { schemes, sideways, smallTargets, violations } from "./sight.mjs";
+
+turnStoryOff();
 
 const DESK = { width: 1280, height: 720 };
 const PHONE = { width: 390, height: 844 };

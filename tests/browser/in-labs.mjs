@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { root } from "./browser.mjs";
-import { painted, ready, showPanels, until } from "./hands.mjs";
+import { idle, ready, showPanels, until } from "./hands.mjs";
 import { address, open } from "./harness.mjs";
 
 export const DESK = { width: 1440, height: 900 };
@@ -89,7 +89,7 @@ export async function continueUntil(page, goal, key) {
 
     if (await giveUp(page).count()) await giveUp(page).click();
     else await (key ? page.keyboard.press(key) : onward(page).click());
-    await painted(page);
+    await idle(page);
     return false;
   }, `${goal}`);
 }

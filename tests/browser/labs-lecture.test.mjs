@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 
 import { at, DESK, heading, lab, names, own, PHONE, sandboxOf } from "./in-labs.mjs";
-import { escapeFrom, painted, toNode, until } from "./hands.mjs";
+import { escapeFrom, idle, toNode, until } from "./hands.mjs";
 import { screenshot } from "./harness.mjs";
 import { schemes, sideways, smallTargets, violations } from "./sight.mjs";
 
@@ -127,10 +127,10 @@ test("keys are heard with the focus in the diagram; b darkens, o points, Escape 
     await dark.waitFor({ state: "hidden" });
   }
   await page.keyboard.press("o");
-  await painted(page);
+  await idle(page);
   await page.mouse.move(500, 300);
   await page.mouse.move(520, 320);
-  await painted(page);
+  await idle(page);
   const box = await page.locator(".laser").boundingBox();
   assert.ok(Math.abs(box.x + box.width / 2 - 520) < 1 && Math.abs(box.y + box.height / 2 - 320) < 1, JSON.stringify(box));
   await page.keyboard.press("o");

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { painted, renderSlowly, telling, toNode, until } from "./hands.mjs";
+import { idle, renderSlowly, telling, toNode, until } from "./hands.mjs";
 import { address, open } from "./harness.mjs";
 import { at, atStep, continueUntil, DESK, heading, lab, LAPTOP, names, own, sandboxOf, showControls, verdict } from "./in-labs.mjs";
 
@@ -89,7 +89,7 @@ test("on a phone, a violation and a look at it leave the diagram room", async (t
   const height = async (selector) => (await sandbox.locator(selector).boundingBox()).height;
   await sandbox.getByRole("button", { name: /invariants violated/ }).click();
   await sandbox.locator(".looking [data-pick]").waitFor();
-  await painted(sandbox);
+  await idle(sandbox);
   await shot("lab-phone-violation");
   assert.ok((await height("section.pane")) >= 300, `${await height("section.pane")} px`);
   assert.ok((await height(".transport-row")) < 100, "keys in one row, and all else in another");

@@ -4,9 +4,11 @@ import assert from "node:assert/strict";
 import test from "node:test";
 
 import { fromMore, script, showPanels, toNode, until } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { open, turnStoryOff } from "./harness.mjs";
 import { at, atStep, continueUntil, COURSE, DESK, drop, heading, KINDS, lab, lose, names, next, OWN, own, PHONE, pictures, sandboxOf, showControls, verdict, wholeStep } from "./in-labs.mjs";
 import { schemes, sideways, smallTargets, violations } from "./sight.mjs";
+
+turnStoryOff();
 
 const choice = (page, words, exact) => page.locator(".choices li", { has: page.getByRole("button", { name: words, exact }) });
 

@@ -5,7 +5,9 @@ import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { card, laneMenu, openProtocol, pause, playhead, press, ready, script, stepFromStart, toNode, trouble, until } from "./hands.mjs";
-import { address, open } from "./harness.mjs";
+import { address, open, turnStoryOff } from "./harness.mjs";
+
+turnStoryOff();
 
 const SIZE = { width: 1440, height: 900 };
 

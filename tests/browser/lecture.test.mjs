@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { escapeFrom, painted, pause, playhead, press, ready, telling, toNode, until } from "./hands.mjs";
+import { escapeFrom, idle, pause, playhead, press, ready, telling, toNode, until } from "./hands.mjs";
 import { open, screenshot } from "./harness.mjs";
 
 const SIZE = { width: 1440, height: 900 };
@@ -33,7 +33,7 @@ test("a lecture begins in its window where the browser refuses the whole screen"
   });
   await page.keyboard.press("v");
   await page.locator("[data-lecture]").waitFor();
-  await painted(page);
+  await idle(page);
   assert.deepEqual(problems, []);
 });
 
@@ -95,10 +95,10 @@ test("b and . darken the screen and bring it back, and nothing moves meanwhile",
 test("the red dot follows the pointer", async (t) => {
   const { page } = await lecture(t);
   await page.keyboard.press("o");
-  await painted(page);
+  await idle(page);
   await page.mouse.move(500, 300);
   await page.mouse.move(520, 320);
-  await painted(page);
+  await idle(page);
   const box = await page.locator(".laser").boundingBox();
   assert.ok(Math.abs(box.x + box.width / 2 - 520) < 1 && Math.abs(box.y + box.height / 2 - 320) < 1, JSON.stringify(box));
 });

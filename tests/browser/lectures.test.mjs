@@ -5,7 +5,9 @@ import { readFileSync } from "node:fs";
 import test from "node:test";
 
 import { openLesson, ready, until } from "./hands.mjs";
-import { open, screenshot } from "./harness.mjs";
+import { open, screenshot, turnStoryOff } from "./harness.mjs";
+
+turnStoryOff();
 
 const LABS = ["clocks/lamport", "elect/bully", "raft/election/2", "net/two-generals", "prod/littles-law"];
 const RUNS = ["raft?nodes=3&seed=3&until=2s&t=0.1s", "2pc?t=0s"];

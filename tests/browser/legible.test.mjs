@@ -3,10 +3,12 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { firstScreen, painted, press, until } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { firstScreen, idle, press, until } from "./hands.mjs";
+import { open, turnStoryOff } from "./harness.mjs";
 import { lab, LAPTOP, PHONE } from "./in-labs.mjs";
 import { smallType } from "./sight.mjs";
+
+turnStoryOff();
 
 /** Runs in the page: the texts that a selector finds, by whether they are wholly in sight or cut along the time axis. */
 function texts(selector) {
@@ -44,7 +46,7 @@ test("stepping keeps the last message's label wholly in sight", async (t) => {
   let labels = 0;
   for (const key of [...Array(12).fill("ArrowRight"), ...Array(12).fill("ArrowLeft")]) {
     await press(page, key);
-    await painted(page);
+    await idle(page);
     if ((await page.locator(".last-arrow").count()) === 0) continue;
     await until(async () => (await page.evaluate(texts, "text.last")).whole.length > 0, "the label");
     labels += 1;
@@ -59,7 +61,7 @@ test("stepping onto a violation shows its whole sentence", async (t) => {
   await page.locator(".health.ahead").waitFor();
   await until(async () => {
     await press(page, "ArrowRight");
-    await painted(page);
+    await idle(page);
     return (await page.locator(".health.ahead").count()) === 0;
   }, "the violation");
   await until(async () => {
@@ -72,11 +74,11 @@ for (const [url, text] of [["#services", ".plot text"], ["#raft?t=1s&view.as=log
   test(`type has 12 px, and 18 px before an audience: ${url}`, async (t) => {
     const { page } = await open(t, { url, viewport: LAPTOP });
     await page.locator(text).first().waitFor();
-    await painted(page);
+    await idle(page);
     assert.deepEqual(await smallType(page, 12), []);
     await page.keyboard.press("v");
     await page.locator(`.presenting ${text}`).first().waitFor();
-    await painted(page);
+    await idle(page);
     await until(async () => (await smallType(page, 18)).length === 0, "type for a hall");
   });
 }

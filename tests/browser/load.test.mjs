@@ -3,9 +3,11 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { choose, copyLink, firstScreen, fromMore, openFile, painted, pause, playhead, ready, telling, until } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { choose, copyLink, firstScreen, fromMore, idle, openFile, pause, playhead, ready, telling, until } from "./hands.mjs";
+import { open, turnStoryOff } from "./harness.mjs";
 import { sideways, smallTargets, violations } from "./sight.mjs";
+
+turnStoryOff();
 
 /** @typedef {import("playwright-core").Page} Page */
 
@@ -35,17 +37,17 @@ async function setup(page) {
     async write(name, text) {
       await (await field(name)).fill(text);
       await page.keyboard.press("Enter");
-      await painted(page);
+      await idle(page);
     },
     /** @param {string} name @param {string} value */
     async pick(name, value) {
       await (await field(name)).selectOption(value);
-      await painted(page);
+      await idle(page);
     },
     /** @param {string} name */
     async push(name) {
       await panel.getByRole("button", { name, exact: true }).click();
-      await painted(page);
+      await idle(page);
     },
     tiers: () => panel.locator(".tier > summary").allTextContents(),
     wrong: () => panel.locator(".wrong:not([hidden])").allTextContents(),
@@ -58,7 +60,7 @@ async function setup(page) {
  * @param {number} place
  */
 async function numbers(page, place) {
-  await painted(page);
+  await idle(page);
   const table = page.locator(".chart").nth(place).locator('[aria-busy="false"] table');
   await table.waitFor({ state: "attached" });
   const [head, ...rows] = await table.evaluate((table) => [...table.querySelectorAll("tr")].map((row) => [...row.cells].map((cell) => cell.textContent)));
@@ -167,7 +169,7 @@ test("a point of a chart leads to its request, by pointer and by keys", async (t
   await plot.focus();
   for (const key of ["End", "ArrowLeft", "ArrowLeft", "ArrowDown"]) {
     await page.keyboard.press(key);
-    await painted(page);
+    await idle(page);
   }
   assert.match(await plot.getByRole("status").textContent(), /^p99: .* ms at /);
   await page.keyboard.press("Enter");
@@ -178,7 +180,7 @@ test("a point of a chart leads to its request, by pointer and by keys", async (t
   assert.deepEqual([...(await violations(page)), ...(await smallTargets(page))], []);
 
   // The chart has grown, because Set-up stands only beside the tiers.
-  await painted(page);
+  await idle(page);
   const ring = await plot.locator(".plot-ring").boundingBox();
   await page.locator(".scroll").focus();
   await page.getByRole("button", { name: "Show all" }).click();

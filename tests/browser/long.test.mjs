@@ -6,8 +6,10 @@ import test from "node:test";
 
 import { undrivable } from "./browser.mjs";
 import { card, cards, drawing, assertSameDrawing, laneMenu, pause, playhead, press, ready, script, until } from "./hands.mjs";
-import { open, sweep } from "./harness.mjs";
+import { open, sweep, turnStoryOff } from "./harness.mjs";
 import { longRun } from "./long-run.mjs";
+
+turnStoryOff();
 
 const SIZE = { width: 1440, height: 900 };
 /** So long that nobody's machine computes it in a moment. */

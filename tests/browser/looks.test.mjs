@@ -4,9 +4,11 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { fromMore, laneMenu, painted, pause, pickMessage, press, ready, telling, toNode } from "./hands.mjs";
-import { open, sweep } from "./harness.mjs";
+import { fromMore, idle, laneMenu, pause, pickMessage, press, ready, telling, toNode } from "./hands.mjs";
+import { open, sweep, turnStoryOff } from "./harness.mjs";
 import { schemes, sideways, smallTargets, violations } from "./sight.mjs";
+
+turnStoryOff();
 
 const DESK = { width: 1440, height: 900 };
 const PHONE = { width: 390, height: 844 };
@@ -66,7 +68,7 @@ const SIGHTS = {
 
 /** Nothing of what is shown is still being fetched. */
 async function arrived(page) {
-  await painted(page);
+  await idle(page);
   await page.waitForFunction(() => !document.querySelector(".lazy"));
 }
 

@@ -4,9 +4,11 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { painted, pause, playhead, press, ready, until } from "./hands.mjs";
+import { idle, pause, playhead, press, ready, until } from "./hands.mjs";
 import { undrivable } from "./browser.mjs";
-import { open } from "./harness.mjs";
+import { open, turnStoryOff } from "./harness.mjs";
+
+turnStoryOff();
 
 const SIZE = { width: 1440, height: 900 };
 
@@ -38,7 +40,7 @@ async function tabTo(page, name) {
     if ((await heard(page)).name !== name) continue;
     // What hears the keys is here.
     if (/^Marks/.test(name)) await page.locator(".scroll span[role=status]").first().waitFor({ state: "attached" });
-    await painted(page);
+    await idle(page);
     return;
   }
   assert.fail(`${name} is not reached by Tab`);
@@ -100,7 +102,7 @@ test("arrows go along a lane and across, each mark is told in a sentence, and th
   // Nothing lies beyond the last.
   const last = await pick(page);
   await page.keyboard.press("ArrowRight");
-  await painted(page);
+  await idle(page);
   assert.equal(await pick(page), last);
 });
 
@@ -158,7 +160,7 @@ test("arrows point where they go on a phone too, where time runs down", async (t
   const { page } = await raft(t, { viewport: { width: 390, height: 844 } });
   await page.locator(".scroll").focus();
   await page.locator(".scroll span[role=status]").first().waitFor({ state: "attached" });
-  await painted(page);
+  await idle(page);
   await go(page, "ArrowDown");
   const node = (await pick(page)).split(":")[0];
   await go(page, "ArrowUp");
@@ -201,7 +203,7 @@ test("two branches over one another: from side to side, and what only one has is
     const before = (await heard(page)).active;
     await page.keyboard.press(key);
     await until(async () => (await heard(page)).active !== null, "a mark to be told");
-    await painted(page);
+    await idle(page);
     const words = (await heard(page)).active;
     if (words !== before) seen.add(words.match(/^Only in ([^:]+):/)?.[1] ?? "both");
   }

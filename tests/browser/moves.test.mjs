@@ -3,17 +3,16 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { firstScreen, openProtocol, painted } from "./hands.mjs";
+import { firstScreen, idle, openProtocol } from "./hands.mjs";
 import { open } from "./harness.mjs";
 
 async function board(t, url) {
-  const { page } = await open(t, { url, story: true, viewport: { width: 1280, height: 720 }, context: { reducedMotion: "reduce" } });
+  const { page } = await open(t, { url, viewport: { width: 1280, height: 720 }, context: { reducedMotion: "reduce" } });
   await firstScreen(page);
   const press = async (...names) => {
     for (const name of names) {
       await page.getByRole("button", { name, exact: true }).click();
-      await painted(page);
-      await painted(page);
+      await idle(page);
     }
   };
   const laneY = async (node) => (await page.locator(`.lane-ahead[data-target="lane ${node}"]`).boundingBox()).y;
@@ -36,9 +35,9 @@ test("clicks on lanes and messages, and a line between lanes, become moves", asy
   const between = ((await laneY("B")) + (await laneY("C"))) / 2;
   await page.mouse.move(900, between);
   await page.mouse.down();
-  await painted(page);
+  await idle(page);
   await page.mouse.move(1000, between, { steps: 4 });
-  await painted(page);
+  await idle(page);
   await page.mouse.up();
 
   await press("What if…", "As text");
@@ -92,7 +91,7 @@ test("Partition takes a click on the lanes to cut off", async (t) => {
   await page.getByRole("button", { name: "Cut", exact: true }).waitFor();
   for (const node of ["C", "E"]) {
     await page.mouse.click(400, await laneY(node));
-    await painted(page);
+    await idle(page);
   }
   await press("Cut");
   await page.locator(".move-title", { hasText: "partition C E | A B D" }).waitFor();

@@ -3,9 +3,11 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { cards, painted, pause, playhead, press, ready, until } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { cards, idle, pause, playhead, press, ready, until } from "./hands.mjs";
+import { open, turnStoryOff } from "./harness.mjs";
 import { longRun } from "./long-run.mjs";
+
+turnStoryOff();
 
 async function busy(t) {
   const { page } = await open(t, { url: longRun(3_000, 0.4) });
@@ -33,7 +35,7 @@ test("the panels catch up with a playhead that is held still", async (t) => {
   const { x, y, width, height } = await page.locator(".scrubber").boundingBox();
   await page.mouse.move(x + width / 2, y + height / 2);
   await page.mouse.down();
-  await painted(page);
+  await idle(page);
   assert.ok((await page.locator(".card .log-item").count()) > 0);
   await page.mouse.move(x, y + height / 2, { steps: 5 });
   await until(async () => (await page.locator(".card .log-item").count()) === 0, "the empty logs of the start");

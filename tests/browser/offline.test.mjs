@@ -6,10 +6,12 @@ import test from "node:test";
 
 import { elsewhere, live } from "./elsewhere.mjs";
 import { pause, playing, ready, stepUntil, until } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { open, turnStoryOff } from "./harness.mjs";
 import { host, SECOND } from "./host.mjs";
 import { names, sandboxOf } from "./in-labs.mjs";
 import { typeWithHelp } from "./program-hands.mjs";
+
+turnStoryOff();
 
 /** Here service workers are at work. */
 const WORKERS = { serviceWorkers: "allow" };

@@ -9,7 +9,9 @@ import { ESLint } from "eslint";
 
 import { root } from "./browser.mjs";
 import { elsewhere, embedding } from "./elsewhere.mjs";
-import { address, open } from "./harness.mjs";
+import { address, open, turnStoryOff } from "./harness.mjs";
+
+turnStoryOff();
 
 const read = (path) => readFileSync(join(root, path), "utf8");
 const OLDEST = read(".browserslistrc").match(/^(?!#|iOS).+/gm).join(", ").replaceAll(">= ", "");

@@ -11,8 +11,10 @@ import { download, inFirefox } from "./browser.mjs";
 import { cleanUp } from "./clean-up.mjs";
 import { loosened } from "./firefox.mjs";
 import { openProtocol, pause, playhead, press, ready, script, sharing, telling, toNode, until, setGoing } from "./hands.mjs";
-import { open, sweep } from "./harness.mjs";
+import { open, sweep, turnStoryOff } from "./harness.mjs";
 import { typeWithHelp } from "./program-hands.mjs";
+
+turnStoryOff();
 
 const SIZE = { width: 1440, height: 900 };
 

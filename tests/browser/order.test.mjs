@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { deflateRawSync } from "node:zlib";
 
-import { firstScreen, painted, sharing } from "./hands.mjs";
+import { firstScreen, idle, sharing } from "./hands.mjs";
 import { open } from "./harness.mjs";
 
 /** @typedef {import("playwright-core").Page} Page */
@@ -29,7 +29,7 @@ const link = (view) => `#1~${deflateRawSync(JSON.stringify({ version: 1, scenari
 
 /** @type {(t: import("node:test").TestContext, url: string, options?: object) => Promise<Page>} */
 async function visit(t, url, options = {}) {
-  const { page } = await open(t, { url, story: true, context: { reducedMotion: "reduce", hasTouch: true }, ...options });
+  const { page } = await open(t, { url, context: { reducedMotion: "reduce", hasTouch: true }, ...options });
   await firstScreen(page);
   return page;
 }
@@ -74,7 +74,7 @@ test("a link keeps a selection, from which the keyboard asks", async (t) => {
   await page.locator(".scroll").focus();
   for (const key of ["F", "ArrowLeft", "Enter"]) {
     await page.keyboard.press(key);
-    await painted(page);
+    await idle(page);
   }
   await says(page, "b happened before a: both are events of B");
 });

@@ -3,8 +3,10 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { copyLink, pause, playhead, playing, press, ready, toNode, twoBranches, until } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { copyLink, idle, pause, playhead, playing, press, ready, toNode, twoBranches, until } from "./hands.mjs";
+import { open, turnStoryOff } from "./harness.mjs";
+
+turnStoryOff();
 
 const SIZE = { width: 1440, height: 900 };
 
@@ -39,9 +41,8 @@ test("Fit at the end of the run shows marks, however often it is asked for", asy
     });
   for (let count = 0; count < 5; count += 1) {
     await page.keyboard.press("f");
-    // Longer than anything is drawn: what is wrong must stay wrong to be found.
-    await page.waitForTimeout(700);
-    await until(async () => (await inSight()) > 0, `marks in sight after Fit was pressed ${count + 1} times`);
+    await idle(page);
+    assert.ok((await inSight()) > 0, `no marks in sight after Fit was pressed ${count + 1} times`);
   }
 });
 

@@ -4,7 +4,9 @@ import assert from "node:assert/strict";
 import test from "node:test";
 
 import { inFirefox } from "./browser.mjs";
-import { address, open } from "./harness.mjs";
+import { address, open, turnStoryOff } from "./harness.mjs";
+
+turnStoryOff();
 
 /** The app has taken the place of what index.html shows meanwhile. */
 const started = (page) => page.waitForFunction(() => !document.getElementById("starting"));

@@ -3,8 +3,10 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { painted, pause, playing, ready, script, stepUntil, telling } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { idle, pause, playing, ready, script, stepUntil, telling } from "./hands.mjs";
+import { open, turnStoryOff } from "./harness.mjs";
+
+turnStoryOff();
 
 const SIZE = { width: 1440, height: 900 };
 
@@ -21,7 +23,7 @@ async function editor(t, options = {}) {
   await page.keyboard.press("p");
   const sheet = page.locator('[data-sheet="partition"]');
   await sheet.locator(".group-row").first().waitFor();
-  await painted(page);
+  await idle(page);
   return { ...opened, sheet, leader: leader.node };
 }
 
@@ -88,6 +90,6 @@ test("on a wide screen the nodes, about which one decides, stay in sight", async
   await page.keyboard.press("t");
   await page.keyboard.press("p");
   await sheet.locator(".group-row").first().waitFor();
-  await painted(page);
+  await idle(page);
   assert.ok((await over()) <= 0, `with large text they overlap by ${await over()} px`);
 });

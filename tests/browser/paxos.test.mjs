@@ -4,7 +4,9 @@ import assert from "node:assert/strict";
 import test from "node:test";
 
 import { card, deliver, fire, openExample, pause, playhead, ready, telling } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { open, turnStoryOff } from "./harness.mjs";
+
+turnStoryOff();
 
 test("the list of what may happen next delivers a message and fires a timer", async (t) => {
   const { page, shot } = await open(t, { url: "#paxos", viewport: { width: 1440, height: 900 } });

@@ -8,9 +8,11 @@ import { inFirefox } from "./browser.mjs";
 import { elsewhere, figures, live } from "./elsewhere.mjs";
 import { loosened } from "./firefox.mjs";
 import { laneMenu, openExample, pause, press, ready, toNode, until } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { open, turnStoryOff } from "./harness.mjs";
 import { host } from "./host.mjs";
 import { names, sandboxOf } from "./in-labs.mjs";
+
+turnStoryOff();
 
 const STRICT = [
   "default-src 'none'",

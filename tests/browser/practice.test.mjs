@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 
 import { download } from "./browser.mjs";
-import { choose, drop, painted, ready } from "./hands.mjs";
+import { choose, drop, idle, ready } from "./hands.mjs";
 import { open } from "./harness.mjs";
 import { LAPTOP, PHONE } from "./in-labs.mjs";
 import { sideways, smallTargets, violations } from "./sight.mjs";
@@ -61,10 +61,10 @@ test("a question opens the run that led to it, before its step", async (t) => {
 test("a clicker shows a question's answer and then the next one, and nothing is stored", async (t) => {
   const { page } = await open(t, { url: "labs/#question/paxos-chosen/1", viewport: LAPTOP });
   await page.getByText("Here are all 3 servers").waitFor();
-  await painted(page);
+  await idle(page);
   await page.keyboard.press("PageDown");
   await page.getByText("Solution. Is a value chosen? no.").waitFor();
-  await painted(page);
+  await idle(page);
   await page.keyboard.press("PageDown");
   await page.getByText("Here are all 5 servers").waitFor();
   assert.equal(await page.locator(".asked-verdict").count(), 0);

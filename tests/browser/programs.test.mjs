@@ -7,10 +7,12 @@ import test from "node:test";
 
 import { root } from "./browser.mjs";
 import { copyLink, drop, firstScreen, playhead, until } from "./hands.mjs";
-import { open, screenshot } from "./harness.mjs";
+import { open, screenshot, turnStoryOff } from "./harness.mjs";
 import { DESK, PHONE } from "./in-labs.mjs";
 import { field, hasProgram, program, setProgram } from "./program-hands.mjs";
 import { sideways, violations } from "./sight.mjs";
+
+turnStoryOff();
 
 const read = (path) => readFileSync(join(root, "crates", path), "utf8");
 const ABD = read("own/programs/abd.js");

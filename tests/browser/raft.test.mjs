@@ -79,6 +79,11 @@ test("a leader cut off goes on believing, until the network heals; the link tell
   const there = await open(t, { url: link, viewport: SIZE });
   await ready(there.page);
   assert.deepEqual(await playhead(there.page), await playhead(page));
+  // A story slides along as one steps, so its marks have other places in a link. Those of All messages do not.
+  for (const side of [page, there.page]) {
+    await side.locator(".pane.story .episodes").getByRole("button", { name: /steps down/ }).waitFor();
+    await side.getByRole("button", { name: "All messages", exact: true }).click();
+  }
   assertSameDrawing(await drawing(there.page), await drawing(page));
   await there.shot("raft-by-link");
 });

@@ -8,9 +8,11 @@ import test from "node:test";
 
 import { root } from "./browser.mjs";
 import { printed, skip } from "./command.mjs";
-import { copyLink, painted } from "./hands.mjs";
-import { open, sweep } from "./harness.mjs";
+import { copyLink, idle } from "./hands.mjs";
+import { open, sweep, turnStoryOff } from "./harness.mjs";
 import { setProgram } from "./program-hands.mjs";
+
+turnStoryOff();
 
 const DESK = { viewport: { width: 1280, height: 720 }, story: true, context: { permissions: ["clipboard-read", "clipboard-write"] } };
 
@@ -73,7 +75,7 @@ test("a mistake that only random runs find has the same shrunk run in the page a
   assert.equal(await page.locator(".program-report .wrong").textContent(), sentence);
 
   await page.locator(".pane.story").waitFor();
-  await painted(page);
+  await idle(page);
   const scenario = (link) => JSON.parse(printed("scenario", link));
   assert.deepEqual(scenario(await copyLink(page)), scenario(hunt.link));
 });

@@ -5,9 +5,11 @@ import assert from "node:assert/strict";
 import test from "node:test";
 
 import { playhead, ready, until } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { open, turnStoryOff } from "./harness.mjs";
 import { host } from "./host.mjs";
 import { lose, sandboxOf, verdict } from "./in-labs.mjs";
+
+turnStoryOff();
 
 /** What the browser says of what it refuses, such as the preloads of the parts that are fetched elsewhere. */
 const REFUSED = [/CORS|ERR_FAILED|origin 'null'|NS_ERROR|Cross-Origin/i];

@@ -3,8 +3,10 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { firstScreen, openLesson, painted, press, renderSlowly, toNode, until } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { firstScreen, idle, openLesson, press, renderSlowly, toNode, until } from "./hands.mjs";
+import { open, turnStoryOff } from "./harness.mjs";
+
+turnStoryOff();
 
 const SIZE = { width: 1280, height: 720 };
 const focus = { on: ["RequestVote"], from: 0, to: 450e6 };
@@ -51,7 +53,7 @@ test("a focus can be left and found again, and ends where the playhead leaves it
   await until(() => isDimmed(page), "the scene");
   await page.evaluate(() => document.activeElement.blur());
   await press(page, "ArrowRight");
-  await painted(page);
+  await idle(page);
   assert.equal(await isDimmed(page), false);
   await press(page, "ArrowLeft", "ArrowLeft");
   await until(() => isDimmed(page), "the scene again");
@@ -67,7 +69,7 @@ test("a scene is drawn after the window is turned", async (t) => {
   for (const [flow, size] of [["down", { width: 390, height: 844 }], ["across", SIZE]]) {
     await page.setViewportSize(size);
     await page.locator(`.scroll.${flow}`).waitFor();
-    await painted(page);
+    await idle(page);
     await page.locator("svg.body .arrow.in-story").first().waitFor({ state: "attached" });
   }
 });

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import test from "node:test";
 
 import { root } from "./browser.mjs";
-import { choose, drop, firstScreen, openLesson, painted, press, sharing } from "./hands.mjs";
+import { choose, drop, firstScreen, idle, openLesson, press, sharing } from "./hands.mjs";
 import { open } from "./harness.mjs";
 import { setProgram } from "./program-hands.mjs";
 
@@ -93,10 +93,10 @@ function see(text) {
 
 for (const [name, { url, steps, viewport = VIEWPORT }] of Object.entries(PICTURES)) {
   test(name, async (t) => {
-    const { page } = await open(t, { url, viewport, story: true, context: { reducedMotion: "reduce" } });
+    const { page } = await open(t, { url, viewport, context: { reducedMotion: "reduce" } });
     for (const step of steps) {
       await step(page);
-      await painted(page);
+      await idle(page);
     }
 
     // Keep hover effects out of the picture.

@@ -3,8 +3,10 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { firstScreen, openFile, painted, showPanels, until } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { firstScreen, idle, openFile, showPanels, until } from "./hands.mjs";
+import { open, turnStoryOff } from "./harness.mjs";
+
+turnStoryOff();
 
 const field = (page) => page.getByLabel("Search the events");
 const count = (page) => page.locator(".search-found [role=status]");
@@ -33,7 +35,7 @@ test("a search rings what it finds, counts it, and goes from one to the next", a
   await page.keyboard.press("/");
   await page.keyboard.type("kind:message append");
   await page.locator(".hit").first().waitFor({ state: "attached" });
-  await painted(page);
+  await idle(page);
   const all = Number(await count(page).textContent());
   assert.ok(all > 0);
   await page.keyboard.press("Enter");

@@ -3,8 +3,10 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { cards, invariants, openProtocol, painted, pause, playhead, press, ready, script, stepUntil, typeInto, until } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { cards, idle, invariants, openProtocol, pause, playhead, press, ready, script, stepUntil, typeInto, until } from "./hands.mjs";
+import { open, turnStoryOff } from "./harness.mjs";
+
+turnStoryOff();
 
 const SIZE = { width: 1440, height: 900 };
 
@@ -20,7 +22,7 @@ async function setup(t) {
   const write = async (name, text, key = "Tab") => {
     await typeInto(page, field(name), text);
     await page.keyboard.press(key);
-    await painted(page);
+    await idle(page);
   };
   const wrong = () => page.locator("#panel-setup .wrong:not([hidden])").allTextContents();
   return { ...opened, field, write, wrong };

@@ -10,7 +10,9 @@ import { inflateRawSync } from "node:zlib";
 import { download, undrivable } from "./browser.mjs";
 import { printed, skip } from "./command.mjs";
 import { choose, copyLink, pause, press, ready, sharing, toNode, until } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { open, turnStoryOff } from "./harness.mjs";
+
+turnStoryOff();
 
 const TOOLS = ["mermaid", "plantuml", "tikz", "shiviz", "otlp", "chrome", "jsonl", "rust-test"];
 

@@ -5,7 +5,9 @@ import test from "node:test";
 
 import { undrivable } from "./browser.mjs";
 import { firstScreen, openProtocol, ready, toNode } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { open, turnStoryOff } from "./harness.mjs";
+
+turnStoryOff();
 
 const url = "#raft?t=900ms";
 

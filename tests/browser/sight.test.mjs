@@ -4,8 +4,10 @@ import assert from "node:assert/strict";
 import test from "node:test";
 
 import { touch, undrivable } from "./browser.mjs";
-import { choose, copyLink, drawing, painted, pause, press, ready, until } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { choose, copyLink, drawing, idle, pause, press, ready, until } from "./hands.mjs";
+import { open, turnStoryOff } from "./harness.mjs";
+
+turnStoryOff();
 
 const SIZE = { width: 1440, height: 900 };
 const PHONE = { width: 390, height: 844 };
@@ -90,7 +92,7 @@ test("a link and a reload show the same: zoom, scale, and what fits, in any wind
   await ready(page);
   await choose(page, "Time", "true");
   for (const key of ["]", "]", "["]) await page.keyboard.press(key);
-  await painted(page);
+  await idle(page);
   const zoomed = await length(page);
   const link = await copyLink(page);
   const { page: other } = await open(t, { url: link, viewport: SIZE });

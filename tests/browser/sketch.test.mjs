@@ -7,8 +7,10 @@ import test from "node:test";
 
 import { inFirefox } from "./browser.mjs";
 import { elsewhere, installed, live } from "./elsewhere.mjs";
-import { drop, firstScreen, painted, trouble, until } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { drop, firstScreen, idle, trouble, until } from "./hands.mjs";
+import { open, turnStoryOff } from "./harness.mjs";
+
+turnStoryOff();
 
 const field = (page) => page.getByRole("textbox", { name: "Text of the sketch" });
 const button = (page, name) => page.locator(".sketch").getByRole("button", { name, exact: true });
@@ -17,7 +19,7 @@ const words = (at, kind) => at.locator(`svg.body text.${kind}`).allTextContents(
 /** Waits until the text has a line, and the picture has followed. */
 async function written(page, line) {
   await until(async () => (await field(page).inputValue()).split("\n").includes(line), `the line ${line}`);
-  await painted(page);
+  await idle(page);
 }
 
 /**
@@ -49,7 +51,7 @@ async function stroke(page, from, to = from) {
 async function blank(t, options = {}) {
   const opened = await open(t, { url: "#sketch", ...options });
   await field(opened.page).waitFor();
-  await painted(opened.page);
+  await idle(opened.page);
   return opened;
 }
 
@@ -59,7 +61,7 @@ test("figure 1 of Lamport's paper takes one drag a message, and shows its vector
   await page.getByRole("button", { name: "More", exact: true }).click();
   await page.getByRole("button", { name: "New sketch" }).click();
   await field(page).waitFor();
-  await painted(page);
+  await idle(page);
   const names = { A: "P", B: "Q", C: "R" };
   const messages = [[["A", 1], ["B", 2]], [["B", 1], ["A", 3]], [["B", 4], ["C", 7]], [["B", 5], ["A", 9]], [["C", 3], ["B", 9]], [["B", 1], ["C", 10]]];
   for (const [from, to] of messages) {
@@ -127,7 +129,7 @@ test("the keys draw a history, and it is judged", async (t) => {
     await page.getByRole("application", { name: "Draw with the keys" }).focus();
     for (const key of presses) {
       await page.keyboard.press(key);
-      await painted(page);
+      await idle(page);
     }
   };
   await keys("Write", "Enter", "ArrowRight", "ArrowRight", "Enter");

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { choose, firstScreen, openExample, openProtocol, painted, playhead, press, script, telling } from "./hands.mjs";
+import { choose, firstScreen, idle, openExample, openProtocol, playhead, press, script, telling } from "./hands.mjs";
 import { open } from "./harness.mjs";
 import { measured } from "./measured.mjs";
 
@@ -15,7 +15,7 @@ const NEXT = "Next beat";
  * @param {string} url
  */
 async function stage(t, url, options = {}) {
-  const { page, shot } = await open(t, { url, story: true, viewport: { width: 1280, height: 720 }, ...options });
+  const { page, shot } = await open(t, { url, viewport: { width: 1280, height: 720 }, ...options });
   if (url) await firstScreen(page);
   let clicks = 0;
 
@@ -23,9 +23,9 @@ async function stage(t, url, options = {}) {
   const button = (name) => page.getByRole("button", { name, exact: true }).or(page.getByRole("switch", { name, exact: true })).first();
   const rest = async () => {
     clicks += 1;
-    await painted(page);
+    await idle(page);
     await button("Play").waitFor();
-    await painted(page);
+    await idle(page);
   };
   /** @type {(...names: (string | RegExp)[]) => Promise<void>} */
   const click = async (...names) => {

@@ -4,7 +4,9 @@ import assert from "node:assert/strict";
 import test from "node:test";
 
 import { choose, ready } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { open, turnStoryOff } from "./harness.mjs";
+
+turnStoryOff();
 
 async function openSheet(page) {
   await ready(page);

@@ -3,8 +3,10 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { copyLink, firstScreen, painted, pause, press, ready, until } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { copyLink, firstScreen, idle, pause, press, ready, until } from "./hands.mjs";
+import { open, turnStoryOff } from "./harness.mjs";
+
+turnStoryOff();
 
 /**
  * What the pictures say to a screen reader.
@@ -46,7 +48,7 @@ test("a reader chooses the logs: they stay at the lanes' ends, follow the playhe
   await linked.shot("state-phone");
 
   await page.locator(".scroll").evaluate((scroll) => scroll.scrollBy(300, 0));
-  await painted(page);
+  await idle(page);
   assert.deepEqual(await tail.boundingBox(), before);
   await page.keyboard.press("ArrowRight");
   await until(async () => (await pictures(page, "svg.tail")).join() !== said.join(), "the timers to run down");

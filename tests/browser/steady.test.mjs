@@ -3,10 +3,12 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { firstScreen, painted, toNode, until } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { firstScreen, idle, toNode, until } from "./hands.mjs";
+import { open, turnStoryOff } from "./harness.mjs";
 import { lab, LAPTOP, sandboxOf, wholeStep } from "./in-labs.mjs";
 import { longRun } from "./long-run.mjs";
+
+turnStoryOff();
 
 const viewport = { width: 1440, height: 900 };
 
@@ -32,10 +34,10 @@ for (const [name, url, margin] of [
   test(`clicking a message opens its panel and does not move ${name}`, async (t) => {
     const { page } = await open(t, { url, viewport });
     await firstScreen(page);
-    await painted(page);
+    await idle(page);
     const { target, x, y } = await page.evaluate(lastMessage, margin);
     const place = async () => {
-      for (let frames = 0; frames < 3; frames += 1) await painted(page);
+      for (let frames = 0; frames < 3; frames += 1) await idle(page);
       return page.locator(`line.arrow[data-target="${target}"]`).first().evaluate((arrow) => arrow.getBoundingClientRect().toJSON());
     };
     const before = await place();
@@ -53,7 +55,7 @@ for (const [name, url] of [["a run", "#paxos?t=100ms&view.rule=false"], ["a scen
   test(`a panel does not cover the message whose click opens it, in ${name}`, async (t) => {
     const { page } = await open(t, { url, viewport });
     await firstScreen(page);
-    await painted(page);
+    await idle(page);
     const { target, x, y } = await page.evaluate(lastMessage);
     await page.mouse.click(x, y);
     await page.locator(".look-message").waitFor();
@@ -73,7 +75,7 @@ test("after an edit, a lab's picture has the subject that it has after a reload"
   const { page } = await lab(t, "paxos/single/6", STILL);
   await toNode(page, "A", "Recover");
   await page.getByText("A is back, but").waitFor();
-  await painted(page);
+  await idle(page);
   const edited = await inFocus(page);
   assert.match(edited, /C#1/);
   assert.doesNotMatch(edited, /A#1\b/, "A's first ballot stays dim");
@@ -102,7 +104,7 @@ test("an answer keeps the order of the lanes", async (t) => {
 test("scrolling keeps the elements of the marks that stay", async (t) => {
   const { page } = await open(t, { url: longRun(2_000), viewport });
   await firstScreen(page);
-  await painted(page);
+  await idle(page);
   const layers = await page.locator(".layer-marks").elementHandles();
   const stays = (layer) => layer.evaluate((layer) => layer.isConnected);
   await page.locator(".scroll").evaluate((scroll) => scroll.scrollBy(1_024, 0));

@@ -12,6 +12,7 @@ import {
   copyLink,
   drawing,
   fromMore,
+  idle,
   marks,
   openFile,
   pause,
@@ -26,8 +27,10 @@ import {
   typeInto,
   until,
 } from "./hands.mjs";
-import { detail, open } from "./harness.mjs";
+import { detail, open, turnStoryOff } from "./harness.mjs";
 import { measured } from "./measured.mjs";
+
+turnStoryOff();
 
 const SIZE = { width: 1440, height: 900 };
 
@@ -106,7 +109,7 @@ detail("Space plays and pauses once, whatever has the focus", async (t) => {
   await stands();
   // It stays so: nobody else has heard the same key.
   const { now } = await playhead(page);
-  await page.evaluate(() => new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve))));
+  await idle(page);
   assert.equal((await playhead(page)).now, now);
   await page.getByText("Sandbox").first().click();
   await page.keyboard.press("k");

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { deflateRawSync } from "node:zlib";
 
-import { choose, drop, firstScreen, painted, playhead, press, script, sharing, telling, until } from "./hands.mjs";
+import { choose, drop, firstScreen, idle, playhead, press, script, sharing, telling, until } from "./hands.mjs";
 import { detail, open } from "./harness.mjs";
 
 /** @typedef {import("playwright-core").Page} Page */
@@ -34,7 +34,7 @@ const link = (ms, view = { story: true }) =>
 
 /** @type {(t: import("node:test").TestContext, url: string, options?: object) => Promise<Page>} */
 async function visit(t, url, options = {}) {
-  const { page } = await open(t, { url, viewport, story: true, ...options });
+  const { page } = await open(t, { url, viewport, ...options });
   await firstScreen(page);
   return page;
 }
@@ -59,9 +59,9 @@ async function middle(page, selector) {
 async function drag(page, [x, y], dx, dy = 0) {
   await page.mouse.move(x, y);
   await page.mouse.down();
-  await painted(page);
+  await idle(page);
   await page.mouse.move(x + dx, y + dy, { steps: 4 });
-  await painted(page);
+  await idle(page);
   await page.mouse.up();
 }
 
@@ -80,7 +80,7 @@ test("a scenario file opens as a story, and Next plays it into one view", async 
   await page.locator(".rule-strip mark", { hasText: "cut my log" }).waitFor();
   assert.match(await headings(page), /^C .*x=1.* \| B .*x=2.* \| C steps down/);
 
-  await painted(page);
+  await idle(page);
   assert.ok((await page.locator("svg.body").boundingBox()).width >= (viewport.width * 2) / 3);
   const overflow = await page.locator(".scroll").evaluate((it) => [it.scrollWidth - it.clientWidth, it.scrollHeight - it.clientHeight]);
   assert.deepEqual(overflow, [0, 0]);
@@ -111,7 +111,7 @@ detail("a click gives a narrow column its labels, and the wheel brings back what
   await page.locator('.episodes [aria-expanded="false"]').last().click();
   await until(async () => (await labels()).some((label) => !before.includes(label)), "more labels");
   await page.locator('.episodes [aria-expanded="true"]').click();
-  await painted(page);
+  await idle(page);
   assert.deepEqual(await labels(), before);
 
   const present = await headings(page);
@@ -182,10 +182,10 @@ test("what is drawn stays through a call's phases, a crash and a panel", async (
     await telling(page, () => page.getByRole("button", { name: /^Crash C/ }).click());
   };
   for (const act of [next, crash, () => button(page, "Panels").click(), next]) {
-    await painted(page);
+    await idle(page);
     const before = await dots();
     await act();
-    await painted(page);
+    await idle(page);
     const after = await dots();
     assert.ok(before.length > 1);
     assert.deepEqual(before.filter((dot) => !after.includes(dot)), []);
@@ -222,7 +222,7 @@ detail("selecting a partition, which has a band in place of events, keeps the st
   const page = await visit(t, link(1400));
   await page.keyboard.press("e");
   await page.locator("[data-pick]").waitFor();
-  await painted(page);
+  await idle(page);
   assert.equal(await page.locator(".pane.story").count(), 1);
 });
 
@@ -246,7 +246,7 @@ test("gestures change the run in the story", async (t) => {
     await seesStory(page);
     await page.keyboard.press("Escape");
     await press(page, "u");
-    await painted(page);
+    await idle(page);
   };
   const head = 'svg.body [data-target^="head c2"]';
 
@@ -270,11 +270,11 @@ detail("a dragged playhead comes back with the pointer, although the columns mov
   const [x, y] = await middle(page, 'svg.body [data-target="now"]');
   await page.mouse.move(x, y);
   await page.mouse.down();
-  await painted(page);
+  await idle(page);
   await page.mouse.move(x - 500, y, { steps: 3 });
   await until(async () => (await headings(page)) !== before, "an earlier moment");
   await page.mouse.move(x, y, { steps: 3 });
-  await painted(page);
+  await idle(page);
   assert.equal(await headings(page), before);
 });
 

@@ -5,8 +5,10 @@ import test from "node:test";
 
 import { download } from "./browser.mjs";
 import { ready, until } from "./hands.mjs";
-import { address, open } from "./harness.mjs";
+import { address, open, turnStoryOff } from "./harness.mjs";
 import { atStep, DESK, drop, next } from "./in-labs.mjs";
+
+turnStoryOff();
 
 /** @typedef {import("playwright-core").Page} Page */
 

@@ -4,7 +4,9 @@ import assert from "node:assert/strict";
 import test from "node:test";
 
 import { pause, ready, until } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { open, turnStoryOff } from "./harness.mjs";
+
+turnStoryOff();
 
 const texts = (page) => page.locator(".editor textarea").evaluateAll((areas) => areas.map((area) => area.value));
 

@@ -3,10 +3,12 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { drop, painted, press, ready, until } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { drop, idle, press, ready, until } from "./hands.mjs";
+import { open, turnStoryOff } from "./harness.mjs";
 import { own, verdict } from "./in-labs.mjs";
 import { field } from "./program-hands.mjs";
+
+turnStoryOff();
 
 /**
  * Translates the page into capitals. Merges neighbouring texts, replaces them, and moves them behind their inline elements.
@@ -120,7 +122,7 @@ test("a label or a title that begins in Arabic or Hebrew runs from the right", a
   await page.locator(".sketch-text textarea").waitFor();
   await ready(page);
   await lastLine("OK").waitFor();
-  await painted(page);
+  await idle(page);
   for (const word of ["PREPARE", "GO", "OK"]) assert.equal(await lastLine(word).evaluate(runsFromTheRight), word !== "OK", word);
 
   const assignment = "assignment 1\ntitle واجب Raft!\nexercise cut";

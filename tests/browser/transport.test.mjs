@@ -5,7 +5,9 @@ import assert from "node:assert/strict";
 import test from "node:test";
 
 import { assertSameDrawing, copyLink, drawing, openProtocol, pause, playhead, ready, typeInto, until } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { open, turnStoryOff } from "./harness.mjs";
+
+turnStoryOff();
 
 const permissions = ["clipboard-read", "clipboard-write"];
 const SIZE = { width: 1440, height: 900 };

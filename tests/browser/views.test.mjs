@@ -5,8 +5,10 @@ import assert from "node:assert/strict";
 import test from "node:test";
 
 import { copyLink, openExample, pause, playhead, press, showTools, telling, until } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { open, turnStoryOff } from "./harness.mjs";
 import { schemes, sideways, smallTargets, violations } from "./sight.mjs";
+
+turnStoryOff();
 
 const DESK = { width: 1440, height: 900 };
 const PHONE = { width: 390, height: 844 };

@@ -7,9 +7,11 @@ import test from "node:test";
 
 import { download, root } from "./browser.mjs";
 import { drop, playhead, until } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { open, turnStoryOff } from "./harness.mjs";
 import { field, hasProgram, litLine, program, setProgram } from "./program-hands.mjs";
 import { sideways, violations } from "./sight.mjs";
+
+turnStoryOff();
 
 const DESK = { viewport: { width: 1280, height: 720 }, story: true };
 const PHONE = { viewport: { width: 390, height: 844 }, story: true };

@@ -8,8 +8,10 @@ import test from "node:test";
 import { inFirefox, root } from "./browser.mjs";
 import { printed, skip } from "./command.mjs";
 import { ready, until } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { open, turnStoryOff } from "./harness.mjs";
 import { setProgram } from "./program-hands.mjs";
+
+turnStoryOff();
 
 const DESK = { viewport: { width: 1280, height: 720 }, story: true };
 const CHECKED = { timeout: 180_000 };

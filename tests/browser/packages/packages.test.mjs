@@ -11,9 +11,11 @@ import { pathToFileURL } from "node:url";
 
 import { installed, live } from "../elsewhere.mjs";
 import { firstScreen, ready } from "../hands.mjs";
-import { open } from "../harness.mjs";
+import { open, turnStoryOff } from "../harness.mjs";
 import { empty, packed, program } from "./installing.mjs";
 import { testServer } from "./servers.mjs";
+
+turnStoryOff();
 
 const repository = process.env.LIGHTCONE_REPOSITORY;
 const dist = join(installed("."), "../../../dist");

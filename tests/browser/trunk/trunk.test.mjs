@@ -11,9 +11,11 @@ import test from "node:test";
 import { built, root } from "../browser.mjs";
 import { cleanUp } from "../clean-up.mjs";
 import { firstScreen, playhead, press } from "../hands.mjs";
-import { open } from "../harness.mjs";
+import { open, turnStoryOff } from "../harness.mjs";
 import { host } from "../host.mjs";
 import { sandboxOf } from "../in-labs.mjs";
+
+turnStoryOff();
 
 async function freePort() {
   const server = createServer().listen(0, "127.0.0.1");
