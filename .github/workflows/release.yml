@@ -11,7 +11,7 @@ jobs:
   test:
     uses: ./.github/workflows/test.yml
     with:
-      all: true
+      arguments: --all install
   # The page is built once, so that every program has the same one inside.
   page:
     runs-on: ubuntu-latest

@@ -1,6 +1,8 @@
-//! Runs all checks in stages. Later stages run even after a failure, so that one run reports every problem.
+//! Runs all checks in stages. The lints come first, and no test runs unless they pass. After any other failure the
+//! later stages still run, so that one run reports every problem.
 
 mod browsers;
+mod first_tier;
 mod native;
 
 use std::collections::BTreeSet;
@@ -12,11 +14,12 @@ use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
 use self::browsers::{
-    browser_stage, firefox_stage, packages_stage, stories_stage, trunk_stage, wasm_stage, webkit_stage,
+    browser_stage, firefox_stage, packages_stage, paths_stage, stories_stage, trunk_stage, wasm_stage,
+    webkit_stage,
 };
 use self::native::{
-    native_stage, native_tests, sample_stage, seeds_stage, slow_stage, tested_program, write_golden_cases,
-    yew_stage,
+    core_stage, native_stage, native_tests, sample_stage, seeds_stage, slow_stage, tested_program,
+    write_golden_cases, yew_stage,
 };
 use crate::command;
 use crate::disk;
@@ -39,6 +42,7 @@ pub enum Stage {
     Eslint,
     Types,
     Clippy,
+    Core,
     Slow,
     Yew,
     Native,
@@ -47,6 +51,7 @@ pub enum Stage {
     Page,
     Packages,
     Install,
+    Paths,
     Browser,
     Firefox,
     WholeFirefox,
@@ -79,12 +84,13 @@ impl Stage {
     pub const USUAL: [Stage; 1] = [Stage::Sample];
 
     /// All stages, in the order in which they run.
-    pub const ALL: [Stage; 20] = [
-        Stage::Sample,
+    pub const ALL: [Stage; 22] = [
         Stage::Fmt,
         Stage::Eslint,
         Stage::Types,
         Stage::Clippy,
+        Stage::Sample,
+        Stage::Core,
         Stage::Slow,
         Stage::Yew,
         Stage::Native,
@@ -95,6 +101,7 @@ impl Stage {
         Stage::Page,
         Stage::Packages,
         Stage::Install,
+        Stage::Paths,
         Stage::Browser,
         Stage::Firefox,
         Stage::WholeFirefox,
@@ -108,7 +115,11 @@ impl Stage {
 
     /// Whether this stage duplicates tests of other stages. `--all` skips such stages.
     pub fn repeats_others(self) -> bool {
-        matches!(self, Stage::Native | Stage::Install | Stage::WholeFirefox)
+        matches!(self, Stage::Core | Stage::Native | Stage::Install | Stage::Paths | Stage::WholeFirefox)
+    }
+
+    fn is_lint(self) -> bool {
+        matches!(self, Stage::Fmt | Stage::Eslint | Stage::Types | Stage::Clippy)
     }
 
     fn name(self) -> &'static str {
@@ -120,6 +131,7 @@ impl Stage {
             Stage::Eslint => "eslint",
             Stage::Types => "types",
             Stage::Clippy => "clippy",
+            Stage::Core => "core",
             Stage::Slow => "slow",
             Stage::Yew => "yew",
             Stage::Native => "native",
@@ -128,6 +140,7 @@ impl Stage {
             Stage::Page => "page",
             Stage::Packages => "packages",
             Stage::Install => "install",
+            Stage::Paths => "paths",
             Stage::Browser => "browser",
             Stage::Firefox => "firefox",
             Stage::WholeFirefox => "--firefox",
@@ -147,6 +160,7 @@ impl Stage {
             Stage::Eslint => "the lints of JavaScript and CSS, also for the oldest supported browsers",
             Stage::Types => "the types of JavaScript",
             Stage::Clippy => "the lints of Rust",
+            Stage::Core => "the most important slow tests and whole sweeps",
             Stage::Slow => "the slow native tests, and whole sweeps over labs, protocols and seeds",
             Stage::Yew => "the native tests of the crates that use Yew",
             Stage::Native => "the tests of sample, slow and seeds, optimised",
@@ -155,6 +169,7 @@ impl Stage {
             Stage::Page => "the build of the optimised page",
             Stage::Packages => "each release package, installed in an empty folder",
             Stage::Install => "each release package, with a program that cargo compiles from a git URL",
+            Stage::Paths => "the main paths of a lecturer, a student and a slide author, in Chromium",
             Stage::Browser => "the browser tests on the optimised page, in Chromium",
             Stage::Firefox => "the golden runs and the main stories, in Firefox",
             Stage::WholeFirefox => "all browser tests, in Firefox",
@@ -169,12 +184,26 @@ impl Stage {
             Stage::Stories => Some(Stage::Draft),
             Stage::Packages
             | Stage::Install
+            | Stage::Paths
             | Stage::Browser
             | Stage::Firefox
             | Stage::WholeFirefox
             | Stage::Webkit => Some(Stage::Page),
             _ => None,
         }
+    }
+
+    /// The reason why this stage must not run after the `earlier` ones, if there is one.
+    fn obstacle(self, earlier: &Report) -> Option<&'static str> {
+        let mut failed =
+            earlier.iter().filter(|(_, outcome, _)| !outcome.as_ref().is_some_and(StageResult::passed));
+        failed.find_map(|(stage, ..)| {
+            if stage.is_lint() && !self.is_lint() {
+                return Some("mend the lints first");
+            }
+            // Any page in dist/ is stale, so testing it would be misleading.
+            (Some(*stage) == self.page_builder()).then_some("the page was not built")
+        })
     }
 
     /// Runs the stage. `Err` means that it was skipped, not that it failed.
@@ -195,6 +224,7 @@ impl Stage {
             Stage::Eslint => eslint_stage(project, &[PathBuf::from(".")]),
             Stage::Types => types_stage(project),
             Stage::Clippy => clippy(project, &["--workspace"]),
+            Stage::Core => core_stage(project),
             Stage::Slow => slow_stage(project),
             Stage::Yew => yew_stage(project),
             Stage::Trunk => trunk_stage(project),
@@ -204,6 +234,7 @@ impl Stage {
             Stage::Page => StageResult::of_step(page::build(project)),
             Stage::Packages => packages_stage(project, |_| tested_program(project)),
             Stage::Install => packages_stage(project, |repository| installed::program(project, repository)),
+            Stage::Paths => golden_cases().and(paths_stage(project)),
             Stage::Browser => {
                 golden_cases().and(browser_stage(project, BrowserTools::get(project), |_| true))
             }
@@ -319,17 +350,13 @@ pub fn run(project: &Project, stages: &[Stage], lean: bool) -> ExitCode {
     for (number, &stage) in (1..).zip(stages) {
         println!("\n=== {stage} ===");
         println!("Stage {number} of {}: {}.", stages.len(), stage.description());
-        let page_failed = report.iter().any(|(earlier, outcome, _)| {
-            Some(*earlier) == stage.page_builder() && !outcome.as_ref().is_some_and(StageResult::passed)
-        });
-        if page_failed {
-            // Any page in dist/ is stale, so testing it would be misleading.
-            println!("not run: the page was not built");
+        if let Some(obstacle) = stage.obstacle(&report) {
+            println!("not run: {obstacle}");
             report.push((stage, None, Duration::ZERO));
             continue;
         }
         let start = Instant::now();
-        if stage != Stage::Sample && stages[number..].contains(&Stage::Page) {
+        if !stage.is_lint() && stages[number..].contains(&Stage::Page) {
             compiler = compiler.or_else(|| compile_ahead(project));
         }
         if let Some(compiler) = compiler.take_if(|_| stage == Stage::Page) {
@@ -355,7 +382,7 @@ pub fn run(project: &Project, stages: &[Stage], lean: bool) -> ExitCode {
         }
         report.push((stage, Some(outcome), start.elapsed()));
     }
-    if stages.starts_with(&Stage::USUAL) {
+    if stages.contains(&Stage::Sample) {
         print!("{}", left_out(stages));
     }
     summarise(&report)
@@ -499,6 +526,18 @@ mod tests {
         assert!(names("slow") && names("seeds") && names("browser"), "{text}");
         assert!(!names("sample") && !names("native"), "{text}");
         assert_eq!(left_out(&Stage::ALL), "");
+    }
+
+    #[test]
+    fn a_failed_lint_stops_the_tests_but_no_other_lint() {
+        let after = |stage, result| vec![(stage, Some(StageResult::of_step(result)), Duration::ZERO)];
+        let failed_lint = after(Stage::Fmt, Err(broken()));
+        assert_eq!(Stage::Clippy.obstacle(&failed_lint), None);
+        assert_eq!(Stage::Sample.obstacle(&failed_lint), Some("mend the lints first"));
+        assert_eq!(Stage::Sample.obstacle(&after(Stage::Fmt, Ok(()))), None);
+
+        assert_eq!(Stage::Core.obstacle(&after(Stage::Sample, Err(broken()))), None);
+        assert_eq!(Stage::Paths.obstacle(&after(Stage::Page, Err(broken()))), Some("the page was not built"));
     }
 
     #[test]

@@ -6,6 +6,7 @@ use std::process::Command;
 
 use lightcone_site::{Prefix, Server, Site};
 
+use super::first_tier::PATH_FILES;
 use super::{DETERMINISM, DRAFT_STORIES, GOLDEN, SAMPLE, StageResult, counted};
 use crate::failure::Failure;
 use crate::project::Project;
@@ -129,6 +130,11 @@ pub(super) fn stories_stage(draft: &Project) -> StageResult {
     }
     let tools = BrowserTools::get(draft).map(|tools| tools.with_variable(SAMPLE, "1"));
     browser_stage(draft, tools, |name| name == GOLDEN || DRAFT_STORIES.contains(&name))
+}
+
+pub(super) fn paths_stage(project: &Project) -> StageResult {
+    let tools = BrowserTools::get(project).map(|tools| tools.with_variable("LIGHTCONE_SWEEPS", "none"));
+    browser_stage(project, tools, |name| PATH_FILES.contains(&name))
 }
 
 pub(super) fn browser_stage(

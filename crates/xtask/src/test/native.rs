@@ -4,6 +4,7 @@ use std::env;
 use std::path::PathBuf;
 use std::process::Command;
 
+use super::first_tier::CORE_TESTS;
 use super::{FEATURES, StageResult, counted};
 use crate::command;
 use crate::failure::Failure;
@@ -33,6 +34,20 @@ pub(super) fn sample_stage(project: &Project) -> StageResult {
         "--skip",
         HEAVY_TEST_FILTER,
     ]))
+}
+
+pub(super) fn core_stage(project: &Project) -> StageResult {
+    let mut result = counted(whole_tests(project, QUICK_PROFILE).arg("--exact").args(CORE_TESTS));
+
+    // Cargo ignores a name that matches no test.
+    let found = result.tally.passed + result.tally.skipped;
+    if result.passed() && found < CORE_TESTS.len() as u64 {
+        result = result.and(StageResult::of_step(Err(Failure::Missing {
+            thing: "a test of the stage `core`".to_owned(),
+            remedy: "correct its name in crates/xtask/src/test/first_tier.rs".to_owned(),
+        })));
+    }
+    result
 }
 
 pub(super) fn slow_stage(project: &Project) -> StageResult {
