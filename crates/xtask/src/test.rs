@@ -401,11 +401,11 @@ fn left_out(stages: &[Stage]) -> String {
     )
 }
 
-/// Compiles the optimised page in the background, because the earlier stages often leave a core idle. The stage `page` reports any
-/// errors.
+/// Compiles the optimised page at a low priority, so that it fills the core that long tests leave idle. The stage `page` reports
+/// any errors.
 fn compile_ahead(project: &Project) -> Option<JoinHandle<bool>> {
     tools::wasm_target().ok()?;
-    let mut compiler = Quality::Release.compiler(project);
+    let mut compiler = command::in_background(&Quality::Release.compiler(project));
     Some(thread::spawn(move || command::succeeds(&mut compiler)))
 }
 

@@ -53,7 +53,8 @@ fn every_workflow_uses_the_rust_of_the_manifest() {
     for file in fs::read_dir(format!("{ROOT}/.github/workflows")).unwrap() {
         let path = file.unwrap().path();
         let text = fs::read_to_string(&path).unwrap();
-        assert!(text.contains(&setting) || text.contains(&image), "{}", path.display());
+        let only_calls_others = !text.contains("runs-on:");
+        assert!(only_calls_others || text.contains(&setting) || text.contains(&image), "{}", path.display());
     }
 }
 
