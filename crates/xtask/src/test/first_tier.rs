@@ -17,6 +17,7 @@ pub(super) const CORE_TESTS: &[&str] = &[
     "untimed::sweep_every_protocol_keeps_its_promises_in_any_order",
     "random::sweep_random_moves_read_back_and_break_no_promise",
     // The engine. The stage `sample` tries the light-cone law and resumed runs on every protocol.
+    "network::slow_on_every_network_an_edit_stays_in_its_cone_and_reuse_is_exact",
     "planted_engines::slow_every_planted_flaw_is_caught",
     "reuse::slow_whoever_takes_over_too_much_is_caught",
     "time_travel::slow_steps_in_both_directions_and_jumps_show_the_states_and_timers_that_nodes_had",
