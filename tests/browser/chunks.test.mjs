@@ -46,7 +46,7 @@ test("a chunk is fetched when it is first wanted, and once", async (t) => {
 // Native tests run and draw every example: see tests/determinism and crates/diagram.
 sweep("every protocol loads, draws and steps", async (t) => {
   // The first run stands still, so the others do not play either.
-  const { page } = await open(t, { url: "#raft?t=0s" });
+  const { page } = await open(t, { story: false, url: "#raft?t=0s" });
   await ready(page);
   const names = await protocol(page).evaluate((list) => [...list.options].map(({ value }) => value));
   // The last entry opens the search, and that of logical clocks a sketch.
