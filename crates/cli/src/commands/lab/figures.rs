@@ -86,8 +86,13 @@ pub(super) fn of_step(
     registry: &[ProtocolEntry],
     index: usize,
 ) -> Result<Vec<(String, String)>, String> {
-    let (folder, labs) = (PathBuf::new(), Vec::new());
-    let args = FiguresArgs { folder, labs, size: FigureSize::Desk, no_caption: true, answers: true };
+    let args = FiguresArgs {
+        folder: PathBuf::new(),
+        labs: Vec::new(),
+        size: FigureSize::Desk,
+        no_caption: true,
+        answers: true,
+    };
     let number = (index + 1).to_string();
     figures(lab, registry, &args, |name| name.split('-').next() == Some(&number))
 }

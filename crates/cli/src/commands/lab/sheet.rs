@@ -36,7 +36,8 @@ pub(super) fn write(
     args: &SheetArgs,
     streams: &mut Streams<'_>,
 ) -> Result<Code, Failure> {
-    let (source, output) = (&args.lab, args.output.display());
+    let source = &args.lab;
+    let output = args.output.display();
     if !has_ending(&args.output, "png") {
         return Failure::bad(format!("{output}: a sheet is a PNG. Use the ending .png"));
     }
