@@ -66,6 +66,7 @@ impl Topic {
         Topic { name: "raft-elect", title: "Raft: who can be elected" },
         Topic { name: "raft-safe", title: "Raft: safe entries" },
         Topic { name: "raft-occur", title: "Raft: possible logs" },
+        Topic { name: "raft-winner", title: "Raft: could the leader have won?" },
         Topic { name: "paxos-acceptor", title: "Paxos: the acceptor" },
         Topic { name: "paxos-propose", title: "Paxos: the proposer" },
         Topic { name: "paxos-chosen", title: "Paxos: what is chosen" },

@@ -105,7 +105,10 @@ impl Practised for Paxos {
 
         let refusers = choices.iter().filter(|it| !it.1).map(|it| &it.0).join(", ");
         choices.push(("nobody".to_owned(), choices.iter().all(|it| !it.1)));
-        let label = format!("The accept of {} arrives late. Who else accepts it?", report(Some(oldest)));
+        let label = format!(
+            "If the accept of {} reached everybody now, who else would accept it?",
+            report(Some(oldest))
+        );
         let reason = format!("Only those with a promise above {} reject it: {refusers}.", oldest.ballot);
         Some(Part { reasons: vec![reason], ..Part::several("late", &label, &choices) })
     }
@@ -208,5 +211,7 @@ fn possible_values_part(votes: &[Vote<'_>]) -> Part {
         });
         choices.push((wanted.text_or("any other value"), quorum.is_some()));
     }
-    Part { reasons, ..Part::several("possible", "Which values can be the chosen one in the end?", &choices) }
+    let label =
+        "Any delayed accept may also be lost. Starting from the table, which values can still end up chosen?";
+    Part { reasons, ..Part::several("possible", label, &choices) }
 }

@@ -3,7 +3,7 @@
 use itertools::Itertools;
 use lightcone_consensus::raft::{Raft, Role};
 use lightcone_kit::quorum::majority;
-use lightcone_kit::replicated::{Index, Term};
+use lightcone_kit::replicated::{Index, Log, Term};
 use lightcone_sim::ids::NodeId;
 
 use super::{entries, running};
@@ -108,16 +108,17 @@ pub(super) fn safe_entries(servers: &[Server<Raft>]) -> Part {
 }
 
 /// Asks whether these logs can occur together. The answer is yes if they come from a correct run, and no if two of them
-/// contradict each other.
+/// contradict each other, or if the latest leader cannot have won.
 pub(super) fn occurs(servers: &[Server<Raft>], is_correct_run: bool) -> Part {
     let flaw = servers.iter().tuple_combinations().find_map(|(one, other)| contradiction(one, other));
+    let flaw = flaw.or_else(|| lack_of_votes(servers));
     let part = Part::one(
         "occurs",
         "Can these logs occur together in Raft?",
         ["yes", "no"],
         if flaw.is_some() { "no" } else { "yes" },
     );
-    let proof = "They come from a correct run, in which some messages were lost. Each term begins at one index, after the same entries in every log.";
+    let proof = "They come from a correct run, in which some messages were lost. Each term begins at one index, after the same entries in every log, and its leader could win with those entries.";
     Part {
         is_open: flaw.is_some() == is_correct_run,
         reasons: vec![flaw.unwrap_or(proof.to_owned())],
@@ -137,4 +138,29 @@ fn contradiction(one: &Server<Raft>, other: &Server<Raft>) -> Option<String> {
         other.id,
         common + 1
     ))
+}
+
+/// Explains why the leader of the latest term cannot have won it (§5.4.1).
+///
+/// That leader was elected with the entries that precede its own. Since their vote, its voters have taken entries only
+/// from it, which would leave their logs a prefix of its log. So a log that has no entry of the latest term, yet is more
+/// up to date than the one that was elected, has not changed since the election. Its server did not vote for the leader.
+fn lack_of_votes(servers: &[Server<Raft>]) -> Option<String> {
+    let term = servers.iter().map(|it| it.disk.current_term).max()?;
+    let log = servers.iter().map(|it| &it.disk.log).find(|log| log.last_term() == term)?;
+    let index = Index(entries(log).iter().position(|it| it.term == term)? as u64);
+    let last_term = log.term_at(index)?;
+
+    let refuses = |log: &Log| log.last_term() < term && !log.is_no_newer_than(last_term, index);
+    let refusers = servers.iter().filter(|it| refuses(&it.disk.log)).map(|it| it.id).collect_vec();
+    let elected = match index {
+        Index(0) => "an empty log".to_owned(),
+        _ => format!("a log that ended in term {last_term}, at index {index}"),
+    };
+    (servers.len() - refusers.len() < majority(servers.len())).then(|| {
+        format!(
+            "The leader of term {term} was elected with {elected}. The logs of {} were more up to date, so it cannot have had a majority. These logs come from a run with a rule switched off.",
+            refusers.iter().join(", ")
+        )
+    })
 }

@@ -141,8 +141,17 @@ fn raft_judgement(rows: &[Row]) -> Key {
             )
         });
 
+    // Every leader that left an entry needed a majority. A server that has heard from it, or from a later leader, may
+    // have had any log at that time.
+    let could_win = |log: &Vec<usize>| {
+        let Some(term) = log.last() else { return true };
+        let elected = log.iter().copied().filter(|it| it < term).collect_vec();
+        let has_changed = |own: &&Vec<usize>| own.last() >= Some(term);
+        2 * logs.iter().filter(|own| has_changed(own) || end(own) <= end(&elected)).count() > logs.len()
+    };
+
     vec![
-        ("Can these", if can_occur { "yes" } else { "no" }.into()),
+        ("Can these", if can_occur && logs.iter().all(could_win) { "yes" } else { "no" }.into()),
         ("Who can", rows.iter().filter(|row| wins(&logs, &terms(row))).map(|row| &row.title).join("; ")),
         (
             "Which entries",
@@ -172,9 +181,12 @@ pub fn paxos(question: &Question) -> Key {
             |row: &&Row| ballot(text(row, "promised")) <= oldest && ballot(text(row, "accepted")) != oldest;
         let takers = question.rows.iter().filter(takes).map(|row| &row.title).join("; ");
         return vec![
-            ("The accept", if takers.is_empty() { "nobody".into() } else { takers }),
+            ("If the accept", if takers.is_empty() { "nobody".into() } else { takers }),
             ("Is a value", if is_chosen { "yes" } else { "no" }.into()),
-            ("Which values", values.map(|value| value.unwrap_or("any other value")).join("; ")),
+            (
+                "Any delayed accept may also be lost. Starting from the table",
+                values.map(|value| value.unwrap_or("any other value")).join("; "),
+            ),
         ];
     };
 
