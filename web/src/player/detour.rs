@@ -15,7 +15,7 @@ use super::{Player, execute, presenter};
 use crate::base::store::Subscription;
 use crate::state::actions::Actions;
 use crate::state::config::Config;
-use crate::state::doc::{DocumentAction, OpenDocument};
+use crate::state::doc::{OpenDocument, PresentingAction};
 use crate::state::lecture::PlayerCommand;
 use crate::state::opening::{Detour, Scenes};
 use crate::state::run::is_same_run;
@@ -57,7 +57,7 @@ impl Player {
 
         let question = self.beat().open_question().map(|text| AttrValue::from(text.replace(['*', '`'], "")));
         let is_asking = question.is_some();
-        actions.set_detour(Some(Detour { from: at_beat.stop.unwrap_or(at_beat.now), question }));
+        actions.set_detour(Some(Detour { from: at_beat.playback.stop.unwrap_or(at_beat.now), question }));
 
         if is_asking {
             let mut view_state =
@@ -100,8 +100,8 @@ impl Actions {
     /// headings, pseudocode and explanations may give the answer away.
     pub(crate) fn explain_detour(&self) {
         self.set_detour(self.detour().map(|detour| Detour { question: None, ..detour }));
-        self.doc.dispatch(DocumentAction::Reveal);
-        self.doc.dispatch(DocumentAction::Present(true));
+        self.present(PresentingAction::Reveal);
+        self.present(PresentingAction::Present(true));
         self.pick.set(None);
 
         let authored = self.view_state.get();
@@ -127,7 +127,7 @@ impl Actions {
         if self.detour().is_some() {
             self.set_detour(None);
             self.pop.set(None);
-            self.doc.dispatch(DocumentAction::Present(false));
+            self.present(PresentingAction::Present(false));
         }
     }
 

@@ -25,7 +25,7 @@ use crate::base::dom;
 use crate::base::lazy::Lazy;
 use crate::state::actions::{Actions, Pop};
 use crate::state::config::{Config, StageProps};
-use crate::state::doc::{DocumentAction, OpenDocument};
+use crate::state::doc::{DocumentAction, OpenDocument, PresentingAction};
 use crate::state::lecture::{Lecture, PlayerCommand};
 
 /// The base `Config` that every route extends. With it, the sandbox's keys and buttons move the playhead of the
@@ -66,12 +66,12 @@ fn execute(actions: &Actions, command: PlayerCommand) {
             let window = lecture.window.or(is_open.then_some(number));
             actions.lecture.set(Lecture { window, is_blocked: !is_open, ..lecture });
             if !is_open {
-                doc.dispatch(DocumentAction::Complain(NOT_OPENED.to_owned()));
+                actions.complain(NOT_OPENED);
             }
         }
         PlayerCommand::Present | PlayerCommand::Back => {
             doc.dispatch(DocumentAction::Pause);
-            doc.dispatch(DocumentAction::Present(!lecture.on));
+            actions.present(PresentingAction::Present(!lecture.on));
             toggle_presenting(actions);
         }
     }

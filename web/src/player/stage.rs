@@ -107,13 +107,13 @@ pub fn over_all(lecture: Lecture) -> Html {
 #[hook]
 fn use_trouble(doc: &OpenDocument, on: bool) -> Option<AttrValue> {
     let since = use_mut_ref(|| None);
-    let (here, count) = ((on, doc.now), doc.trouble.as_ref().map(|trouble| trouble.count));
+    let (here, count) = ((on, doc.now), doc.banners.trouble.as_ref().map(|trouble| trouble.count));
     let mut since = since.borrow_mut();
     if since.is_none_or(|(moment, _)| moment != here) {
         *since = Some((here, count));
     }
     let is_new = since.is_some_and(|(_, known)| known != count);
-    doc.trouble.as_ref().filter(|_| is_new).map(|trouble| trouble.text.clone())
+    doc.banners.trouble.as_ref().filter(|_| is_new).map(|trouble| trouble.text.clone())
 }
 
 #[derive(Properties, PartialEq)]
@@ -155,7 +155,7 @@ fn describe_next_event(doc: &OpenDocument) -> String {
 
 /// Describes the clicker's next beat. Empty during playback, when it is not needed.
 fn upcoming_beat(doc: &OpenDocument) -> String {
-    if doc.playing {
+    if doc.playback.playing {
         return String::new();
     }
     let Some(next) = doc.beats().into_iter().find(|&beat| beat > doc.now) else {
@@ -191,7 +191,7 @@ fn presenter_state(doc: &OpenDocument, lecture: Lecture) -> PresenterState {
             .zip(doc.lesson_notes().into_iter().flatten())
             .map(|(word, note)| format!("{word}: {note}"))
             .collect(),
-        playing: Some(doc.playing),
+        playing: Some(doc.playback.playing),
         black: lecture.black,
     }
 }

@@ -103,8 +103,8 @@ pub fn start() -> Option<Actions> {
 fn record(doc: Rc<OpenDocument>, view_state: Rc<ViewState>) {
     ADDRESS.with_borrow_mut(|address| {
         let is_same = address.documents.get(&address.current).is_some_and(|(old, old_view_state)| {
-            (old.number, old.now, old.quiz, &old.scenario, old_view_state)
-                == (doc.number, doc.now, doc.quiz, &doc.scenario, &view_state)
+            (old.number, old.now, old.presenting.quiz, &old.scenario, old_view_state)
+                == (doc.number, doc.now, doc.presenting.quiz, &doc.scenario, &view_state)
         });
         if !is_same {
             address.timer = Some(Timeout::new(WRITE_DELAY_MS, flush));
@@ -262,7 +262,7 @@ fn navigate(actions: &Actions) {
     let (fragment, number) = (dom::fragment(), state_number());
     if let Some((doc, view_state)) = ADDRESS.with_borrow(|address| address.documents.get(&number?).cloned()) {
         let mut doc = (*doc).clone();
-        (doc.playing, doc.awaited) = (false, None);
+        (doc.playback.playing, doc.banners.awaited) = (false, None);
         return actions.replace((doc, (*view_state).clone()));
     }
     let stored = number.and_then(|number| stored_document(number, &fragment));

@@ -18,7 +18,7 @@ use crate::sandbox::panels::jump::jump;
 use crate::sandbox::top::chrome::toggle_panels;
 use crate::sandbox::transport::verbs::choose;
 use crate::state::actions::{Actions, Pop};
-use crate::state::doc::{DocumentAction, Intervention, OpenDocument};
+use crate::state::doc::{DocumentAction, Intervention, OpenDocument, PresentingAction};
 use crate::state::lecture::{Lecture, PlayerCommand};
 use crate::state::pick::Pick;
 use crate::state::picture::offered;
@@ -49,7 +49,7 @@ pub(crate) fn execute(actions: &Actions, command: Command) {
         return;
     }
     if matches!(command, Command::Partition | Command::Crash) && is_recorded(&doc.scenario) {
-        return dispatch(DocumentAction::Complain(words::unchangeable(&doc.scenario).to_owned()));
+        return actions.complain(words::unchangeable(&doc.scenario));
     }
     match command {
         // While the screen is blanked, the first press only unblanks it.
@@ -69,10 +69,10 @@ pub(crate) fn execute(actions: &Actions, command: Command) {
         Command::Beat(on) => to_player(PlayerCommand::Beat(on)),
         Command::Veil if doc.is_story() => {
             actions.view_state.dispatch(ViewAction::AllMessages);
-            dispatch(DocumentAction::Reveal);
+            actions.present(PresentingAction::Reveal);
         }
         Command::Veil => {
-            dispatch(if doc.hides() { DocumentAction::Reveal } else { DocumentAction::Veil(true) });
+            actions.present(if doc.hides() { PresentingAction::Reveal } else { PresentingAction::Veil });
         }
         Command::ToStart => to_player(PlayerCommand::ToStart),
         Command::ToEnd => dispatch(DocumentAction::ToEnd),
@@ -142,7 +142,7 @@ pub(crate) fn execute(actions: &Actions, command: Command) {
         Command::ZoomIn => actions.view_state.dispatch(ViewAction::Nearer(true)),
         Command::ZoomOut => actions.view_state.dispatch(ViewAction::Nearer(false)),
         Command::Menu => open_selection_menu(actions, doc, pick),
-        Command::Jump if doc.quiz => jump(actions, doc, Landmark::Leader),
+        Command::Jump if doc.presenting.quiz => jump(actions, doc, Landmark::Leader),
         Command::Jump => toggle(Pop::Jump),
         Command::NextLeader => jump(actions, doc, Landmark::Leader),
         Command::NextViolation => jump(actions, doc, Landmark::Violation),

@@ -70,7 +70,7 @@ pub fn Footer(
     } else {
         html! { <div key="stage" hidden=true /> }
     };
-    let keys = use_html((doc.playing, doc.is_story()), || playhead_buttons(&actions, &doc));
+    let keys = use_html((doc.playback.playing, doc.is_story()), || playhead_buttons(&actions, &doc));
     let speeds = use_html(speed, || speeds(&actions, speed));
     // A story that opens with a script is a prepared run. On a phone, fold its buttons for calls and faults into one
     // *What if…* button, to leave more room for the picture.

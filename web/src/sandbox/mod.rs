@@ -194,7 +194,7 @@ fn Layout(&LayoutProps { ref embedding, narrow, spare_columns, hall_px }: &Layou
         is_looking.then_some("looking"),
         is_choosing.then_some("choosing"),
         narrow.then_some("narrow"),
-        doc.scenario.has_moves().then_some("of-moves"),
+        doc.editing().has_text.then_some("of-moves"),
         has_editor.then_some("programming"),
         has_rule.then_some("ruled"),
         (has_rule && (is_choosing || (has_side && spare_columns < 2))).then_some("rule-above"),

@@ -17,7 +17,7 @@ use crate::base::hooks::media::{NARROW, STILL, matches};
 use crate::base::store::{Store, Subscription};
 use crate::state::actions::Actions;
 use crate::state::config::Config;
-use crate::state::doc::{DocumentAction, OpenDocument};
+use crate::state::doc::{BannerAction, DocumentAction, OpenDocument, Retry};
 use crate::state::link;
 use crate::state::opening::{self, Opening, Scenes, not_opened, picked};
 use crate::state::pick::Pick;
@@ -100,7 +100,9 @@ impl Actions {
                     |pick: &Pick| pick.is_same(before.run.session().trace(), doc.run.session().trace());
                 actions.pick.set(actions.pick.get().filter(is_same));
             }
-            if view_state.opens.stop == Some(doc.now) && (before.now, before.stop) != (doc.now, doc.stop) {
+            if view_state.opens.stop == Some(doc.now)
+                && (before.now, before.playback.stop) != (doc.now, doc.playback.stop)
+            {
                 actions.pick.set(picked(&doc, &view_state).or(*actions.pick.get()));
             }
         })
@@ -137,12 +139,12 @@ impl Actions {
             Opening::Moves(_) => "These moves",
             Opening::File(_) | Opening::Unreadable(_) => "This file",
         };
-        let doc = self.doc.clone();
+        let actions = self.clone();
         let start = move |document: Result<Document, String>| match document
             .and_then(|document| ready(number, &document))
         {
             Ok(started) => then.emit(started),
-            Err(bad) => doc.dispatch(DocumentAction::Complain(not_opened(what, &bad))),
+            Err(bad) => actions.complain(not_opened(what, &bad)),
         };
         let wanted = match opening.document() {
             Ok(document) if !chunk::is_here(&document.scenario) => document.scenario,
@@ -152,7 +154,9 @@ impl Actions {
         let (actions, request) = (self.clone(), self.next_request(true));
         spawn_local(async move {
             let doc = actions.doc.clone();
-            let slow = Timeout::new(SLOW_MS, move || doc.dispatch(DocumentAction::Await(title)));
+            let slow = Timeout::new(SLOW_MS, move || {
+                doc.dispatch(DocumentAction::Banner(BannerAction::Await(title)))
+            });
             let fetched = chunk::fetch(&wanted).await;
             drop(slow);
             if actions.scenes.get().request != request {
@@ -162,7 +166,11 @@ impl Actions {
             match fetched {
                 // Parse the document again, because a link parses correctly only once its protocol's code is loaded.
                 Ok(()) => start(opening.document()),
-                Err(_) => actions.doc.dispatch(DocumentAction::Miss(title, Rc::new(opening))),
+                Err(_) => {
+                    let text =
+                        format!("{title} could not be loaded: a download failed. Nothing else has changed.");
+                    actions.banner(BannerAction::NotLoaded(text, Retry::Open(Rc::new(opening))));
+                }
             }
         });
     }
@@ -184,9 +192,10 @@ impl Actions {
         let actions = self.clone();
         let then = Callback::from(move |(mut doc, view_state): (OpenDocument, ViewState)| {
             let old = actions.doc.get();
-            doc.left = protocol(&old.scenario.protocol).filter(|_| old.can_undo()).map(|entry| entry.title);
+            doc.banners.left =
+                protocol(&old.scenario.protocol).filter(|_| old.can_undo()).map(|entry| entry.title);
             // Autoplay the new document only if the old one was still playing.
-            doc.playing &= old.playing;
+            doc.playback.playing &= old.playback.playing;
             before(&doc, &view_state);
             actions.replace((doc, view_state));
             comparison.iter().for_each(|action| actions.doc.dispatch(action.clone()));
@@ -201,7 +210,8 @@ impl Actions {
         let now = target.playhead.filter(|_| *doc.scenario == target.scenario)?;
         let mut doc = (*doc).clone();
         let view_state = ViewState::of(target);
-        (doc.now, doc.quiz, doc.playing, doc.stop) = (now, target.quiz, view_state.opens.plays, None);
+        (doc.now, doc.presenting.quiz, doc.playback.playing, doc.playback.stop) =
+            (now, target.quiz, view_state.opens.plays, None);
         if let Some(stop) = view_state.opens.stop {
             doc.play_to(stop, matches(STILL));
         }
@@ -241,7 +251,7 @@ impl Actions {
         let then = Callback::from(move |(mut doc, view_state): (OpenDocument, ViewState)| {
             if actions.config.restarts_scenes {
                 // Count the scene as a jump, so that the diagram does not keep its scroll position.
-                doc.gone = number;
+                doc.playback.gone = number;
             }
             actions.replace((doc, view_state));
         });
@@ -258,7 +268,7 @@ impl Actions {
         let doc = self.doc.get();
         let view = self.view_state.get().for_run(&doc).to_map();
         let scenario = self.is_ready().then(|| (*doc.scenario).clone())?;
-        Some(Document { scenario, playhead: Some(doc.now), view, sealed: None, quiz: doc.quiz })
+        Some(Document { scenario, playhead: Some(doc.now), view, sealed: None, quiz: doc.presenting.quiz })
     }
 
     pub fn is_scene_edited(&self) -> bool {

@@ -55,7 +55,7 @@ fn overlay(
         Some(Pop::Lane(node, at, when)) => {
             let (run, now, lanes) = (doc.run.clone(), doc.now, order(view_state, doc));
             // A move is made at the playhead. Any other time is clamped to the end of the run.
-            let when = when.filter(|_| !scenario.has_moves()).map(|when| when.min(scenario.until));
+            let when = when.filter(|_| doc.editing().has_times).map(|when| when.min(scenario.until));
             let menu = Menu::Lane(LaneMenuProps { node, at, when, run, scenario, now, lanes });
             menus(format!("lane {node} {when:?}"), menu)
         }
@@ -104,7 +104,7 @@ fn overlay(
         }
         Some(Pop::Partition(first, when)) => {
             let now = when.map_or(doc.now, Key::end_of);
-            let takes_lanes = scenario.has_moves();
+            let takes_lanes = !doc.editing().has_times;
             let title = if takes_lanes {
                 "Partition: click the nodes to cut off".to_owned()
             } else {

@@ -25,7 +25,7 @@ impl Actions {
         let actions = self.clone();
         let copy = move || {
             let is_wanted = actions.view_state.get().wants_story();
-            if actions.doc.get().wants_story != is_wanted {
+            if actions.doc.get().playback.wants_story != is_wanted {
                 actions.doc.dispatch(DocumentAction::WantStory(is_wanted));
             }
         };

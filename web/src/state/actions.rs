@@ -15,7 +15,7 @@ use crate::base::hooks::media::{STILL, matches};
 use crate::base::store::Store;
 use crate::state::calls::Verb;
 use crate::state::config::Config;
-use crate::state::doc::{DocumentAction, Intervention, OpenDocument};
+use crate::state::doc::{BannerAction, DocumentAction, Intervention, OpenDocument, PresentingAction, Retry};
 use crate::state::lecture::{Lecture, PlayerCommand};
 use crate::state::opening::{Opening, Scenes};
 use crate::state::pick::Pick;
@@ -203,6 +203,24 @@ impl Actions {
 
     pub fn toggling(&self, open: &Option<Pop>, pop: &Pop) -> Callback<MouseEvent> {
         self.popping((open.as_ref() != Some(pop)).then(|| pop.clone()))
+    }
+
+    pub fn banner(&self, action: BannerAction) {
+        self.doc.dispatch(DocumentAction::Banner(action));
+    }
+
+    /// Displays an error.
+    pub fn complain(&self, text: impl Into<String>) {
+        self.banner(BannerAction::Complain(text.into()));
+    }
+
+    /// Displays an error about a chunk that failed to download.
+    pub fn complain_of_download(&self, text: impl Into<String>) {
+        self.banner(BannerAction::NotLoaded(text.into(), Retry::Reload));
+    }
+
+    pub fn present(&self, action: PresentingAction) {
+        self.doc.dispatch(DocumentAction::Presenting(action));
     }
 
     pub fn go(&self, now: Key) {

@@ -18,9 +18,9 @@ impl OpenDocument {
     /// node can know.
     pub fn in_fog(&self, knowledge: Run) -> OpenDocument {
         let mut doc = self.clone();
-        doc.wants_story = self.is_story();
+        doc.playback.wants_story = self.is_story();
         doc.run = knowledge;
-        doc.is_veiled = true;
+        doc.presenting.is_veiled = true;
         doc.touched = None;
         doc
     }

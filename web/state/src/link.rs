@@ -28,7 +28,7 @@ fn with_checksum(doc: &OpenDocument, view_state: &ViewState, checksum: Seal) -> 
         playhead: Some(doc.now),
         view: view_state.for_run(doc).to_map(),
         sealed: Some(checksum),
-        quiz: doc.quiz,
+        quiz: doc.presenting.quiz,
     }
 }
 

@@ -101,7 +101,7 @@ pub fn start(
     if document.playhead.is_none() {
         if let Some(still) = link::still_moment(&doc.run) {
             doc.now = still;
-        } else if doc.scenario.has_moves() || is_quiet(&doc.scenario) && doc.scenario.script.is_empty() {
+        } else if doc.editing().ends_with_edits || is_quiet(&doc.scenario) && doc.scenario.script.is_empty() {
             doc.now = doc.quiet_start();
             if let Some(kind) = doc.opening_illustration().filter(|_| document.view.is_empty()) {
                 view_state.sight = ViewKind::Illustration(kind);
@@ -110,13 +110,13 @@ pub fn start(
             doc.now = link::representative_moment(&doc.run, doc.scenario.until);
         } else {
             doc.now = link::first_moment(&doc.run);
-            doc.playing = true;
+            doc.playback.playing = true;
         }
     }
     if let Some(differs) = link::verdict(&document, &doc.run) {
         doc.complain(differs);
     }
-    doc.playing |= view_state.opens.plays;
+    doc.playback.playing |= view_state.opens.plays;
     if let Some(stop) = view_state.opens.stop {
         doc.play_to(stop, is_still);
     }
@@ -127,9 +127,10 @@ pub fn start(
 /// yet to reach its stop.
 pub fn picked(doc: &OpenDocument, view_state: &ViewState) -> Option<Pick> {
     let session = doc.run.session();
-    let is_seen =
-        |pick: &Pick| pick.exists(session.trace()) && (!doc.quiz || pick.happened(session.trace(), doc.now));
-    view_state.opens.pick.filter(is_seen).filter(|_| doc.stop.is_none())
+    let is_seen = |pick: &Pick| {
+        pick.exists(session.trace()) && (!doc.presenting.quiz || pick.happened(session.trace(), doc.now))
+    };
+    view_state.opens.pick.filter(is_seen).filter(|_| doc.playback.stop.is_none())
 }
 
 pub fn not_opened(what: &str, why: &str) -> String {

@@ -69,12 +69,12 @@ pub fn offered(requested: ViewKind, session: &dyn Session) -> ViewKind {
 impl OpenDocument {
     /// Whether the story is on the screen, with messages or with states.
     pub fn is_story(&self) -> bool {
-        self.wants_story && self.can_be_story()
+        self.playback.wants_story && self.can_be_story()
     }
 
     /// Whether the document opens as a story for a reader who prefers that.
     pub fn suits_story(&self) -> bool {
-        self.can_be_story() && (self.scenario.has_moves() || !has_only_bare_outcomes(self))
+        self.can_be_story() && (self.editing().goes_by_steps || !has_only_bare_outcomes(self))
     }
 
     /// Whether the run has outcomes, or waits for the reader to cause one.

@@ -30,7 +30,7 @@ impl OpenDocument {
     /// The moment at which a quiet run opens: after its set-up, when it is ready for calls. If it offers no calls, it
     /// opens at time 0, since the set-up is then the thing to watch.
     pub fn quiet_start(&self) -> Key {
-        if self.scenario.has_moves() {
+        if self.editing().ends_with_edits {
             return Key::end_of(self.scenario.until);
         }
 
@@ -66,7 +66,7 @@ impl OpenDocument {
             |what| matches!(what, PendingItem::Timer(id) if session.awaited(id) == Some(Awaited::Message));
         let leads =
             |node| session.trace().status(node, self.now).is_some_and(|it| it.weight == Weight::Thick);
-        self.scenario.has_moves()
+        self.editing().ends_with_edits
             && self.is_untouched()
             && !self.run.nodes().iter().any(leads)
             && session.pending(self.now).iter().any(|it| is_time_out(it.what))

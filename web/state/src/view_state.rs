@@ -15,7 +15,7 @@ use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;
 use serde_json::{Map, Value};
 
-use crate::doc::{LessonScene, OpenDocument};
+use crate::doc::{Editing, LessonScene, OpenDocument};
 use crate::pick::Pick;
 use crate::run::is_same_run;
 use crate::search::{Search, SearchAction};
@@ -245,7 +245,9 @@ impl ViewState {
     pub fn of(document: &Document) -> ViewState {
         let mut view_state = ViewState::from_map(&document.view);
         // A run that was shared or saved as a story has the option `story`. Without that option, show all messages.
-        if document.playhead.is_some() || !document.view.is_empty() && !document.scenario.has_moves() {
+        if document.playhead.is_some()
+            || !document.view.is_empty() && !Editing::of(&document.scenario).goes_by_steps
+        {
             view_state.story.get_or_insert(false);
         }
 

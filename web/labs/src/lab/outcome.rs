@@ -58,7 +58,7 @@ pub fn use_outcome(
     let is_judged = (is_solved || matches!(verdict, Verdict::NotYet(_))) && !sandbox.lecture.get().on;
     // While a question is open, do not play a failed attempt: its outcome could give the answer away.
     let is_attempt = is_judged
-        && (is_solved || !doc.quiz)
+        && (is_solved || !doc.presenting.quiz)
         && (!is_helped || sandbox.is_scene_edited())
         && version(sandbox, &doc.scenario) != version(sandbox, known.lab.scenario_of(step));
 
@@ -116,7 +116,9 @@ impl Director {
             {
                 self.play(document);
             }
-            _ if self.shows_outcome() || is_undo && !doc.quiz && !is_choosing => self.resume(doc.now),
+            _ if self.shows_outcome() || is_undo && !doc.presenting.quiz && !is_choosing => {
+                self.resume(doc.now)
+            }
             _ => {}
         }
     }

@@ -43,7 +43,13 @@ pub fn use_player<F: FnOnce() -> Vec<Beat>>(beats: F) -> Player {
     use_store(&player.actions.lecture);
     use_store(&player.actions.scenes);
     use_store_by(&player.actions.doc, |doc| {
-        (doc.run.clone(), doc.scenario.clone(), doc.run.is_going_on(), doc.playing, doc.trouble.is_some())
+        (
+            doc.run.clone(),
+            doc.scenario.clone(),
+            doc.run.is_going_on(),
+            doc.playback.playing,
+            doc.banners.trouble.is_some(),
+        )
     });
     (*player).clone()
 }
@@ -60,7 +66,8 @@ pub fn use_scene_state<T: PartialEq + 'static>(sandbox: &Actions) -> UseStateHan
 /// Returns the playhead's time, or `None` unless `is_wanted`. The time is not updated while the run plays.
 #[hook]
 pub fn use_playhead(sandbox: &Actions, is_wanted: bool) -> Option<Ns> {
-    let doc = use_store_by(&sandbox.doc, move |doc| (is_wanted && !doc.playing).then_some(doc.now.at));
+    let doc =
+        use_store_by(&sandbox.doc, move |doc| (is_wanted && !doc.playback.playing).then_some(doc.now.at));
     (is_wanted && sandbox.is_ready()).then_some(doc.now.at)
 }
 
@@ -69,7 +76,7 @@ pub fn mounted(sandbox: &Actions, exercise: Option<PracticeStep>) -> Html {
     let doc = sandbox.doc.get();
     html! {
         <section class={classes!("stage-frame", exercise.is_some().then_some("practising"))} aria-label="Sandbox">
-            if doc.number > 0 || doc.trouble.is_some() {
+            if doc.number > 0 || doc.banners.trouble.is_some() {
                 if sandbox.detour().is_some() {
                     <DetourSandbox actions={sandbox.clone()} />
                 } else {

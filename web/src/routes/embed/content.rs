@@ -78,8 +78,8 @@ impl Content {
             Content::Lab(_, lesson) => (lesson.scene)(&lesson.beats[step]).ok_or("This step has no run.")?,
         };
         let (mut doc, view_state) = ready(number, &document)?;
-        doc.gone = number;
-        doc.playing = false;
+        doc.playback.gone = number;
+        doc.playback.playing = false;
 
         let is_story = options.story && matches!(self, Content::Run(_)) && doc.can_be_story();
         let view_state = if is_story {
@@ -89,7 +89,7 @@ impl Content {
         };
         let view_state =
             ViewState { bare: true, sight: options.view.unwrap_or(view_state.sight), ..view_state };
-        doc.wants_story = view_state.wants_story();
+        doc.playback.wants_story = view_state.wants_story();
         Ok((doc, view_state))
     }
 }

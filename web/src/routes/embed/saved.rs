@@ -16,7 +16,7 @@ pub fn save(player: &Player<dyn Sequence>) -> Option<String> {
     let document = Document {
         playhead: Some(doc.now),
         view: player.actions.view_state.get().to_map(),
-        quiz: doc.quiz,
+        quiz: doc.presenting.quiz,
         ..Document::from((*doc.scenario).clone())
     };
 
@@ -51,8 +51,8 @@ pub fn restore(player: &Player<dyn Sequence>, text: &str) -> Option<()> {
     )
     .ok()?;
     doc.origin = unedited.origin.clone();
-    doc.wants_story = unedited.wants_story;
-    doc.gone = unedited.gone + 1;
+    doc.playback.wants_story = unedited.playback.wants_story;
+    doc.playback.gone = unedited.playback.gone + 1;
     doc.remember(history);
     actions.doc.dispatch(DocumentAction::Replace(Box::new(doc)));
 

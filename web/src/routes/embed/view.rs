@@ -27,7 +27,7 @@ use crate::routes::embed::what_if;
 use crate::sandbox::{Embedding, Sandbox, chart};
 use crate::state::actions::Actions;
 use crate::state::config::Config;
-use crate::state::doc::{DocumentAction, OpenDocument};
+use crate::state::doc::{BannerAction, DocumentAction, OpenDocument};
 use crate::state::lecture::Lecture;
 use crate::state::view_state::ViewState;
 
@@ -87,7 +87,7 @@ pub fn View(props: &Props) -> Html {
         let (player, words) = (player.clone(), words.clone());
         Callback::from(move |ask| reply(ask, &player, Caption { heading: &words.0, text: &words.1 }))
     });
-    let now = Now { step, steps: count, playing: doc.playing, at: doc.now.at };
+    let now = Now { step, steps: count, playing: doc.playback.playing, at: doc.now.at };
     use_reporting(host, opened, now, requests, measured.is_some());
 
     let is_open = pop.is_some() || pick.is_some() || view_state.is_answering();
@@ -99,11 +99,11 @@ pub fn View(props: &Props) -> Html {
     let below = Row {
         place: (step, count),
         now: doc.now,
-        playing: doc.playing,
+        playing: doc.playback.playing,
         can_undo: doc.can_undo(),
         way_back: is_what_if.then_some("Back to the lab"),
         words,
-        trouble: doc.trouble.as_ref().map(|trouble| trouble.text.clone()),
+        trouble: doc.banners.trouble.as_ref().map(|trouble| trouble.text.clone()),
         options,
     };
     let whole = {
@@ -200,7 +200,7 @@ fn use_end(doc: &Handle<OpenDocument>, end: Ns, until: Ns) {
     let before = use_mut_ref(|| now);
     let has_come = before.replace(now) < end && now >= end;
     let over = if has_come { Some(end) } else { (now >= until).then_some(until) };
-    use_effect_with(over.filter(|_| doc.playing), {
+    use_effect_with(over.filter(|_| doc.playback.playing), {
         let doc = doc.store();
         move |over| {
             if let Some(over) = *over {
@@ -222,7 +222,7 @@ pub fn error(of: &str, text: &str) -> Notice {
 fn execute(ask: Ask, player: &Player<dyn Sequence>) {
     let actions = &player.actions;
     if !matches!(ask, Ask::ReportState | Ask::Figure) {
-        actions.doc.dispatch(DocumentAction::Dismiss);
+        actions.doc.dispatch(DocumentAction::Banner(BannerAction::Dismiss));
     }
     if matches!(ask, Ask::GoTo(_) | Ask::Next | Ask::Previous) {
         actions.pop.set(None);

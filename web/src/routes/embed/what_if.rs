@@ -20,7 +20,7 @@ pub fn execute(ask: &Ask, actions: &Actions) {
     let dispatch = |action| actions.doc.dispatch(action);
     match *ask {
         Ask::Next | Ask::Previous => step_to_adjacent_beat(actions, *ask == Ask::Next),
-        Ask::Play(wanted) if wanted != Some(actions.doc.get().playing) => {
+        Ask::Play(wanted) if wanted != Some(actions.doc.get().playback.playing) => {
             actions.command(PlayerCommand::Play)
         }
         Ask::Undo => dispatch(DocumentAction::Undo),
@@ -28,7 +28,7 @@ pub fn execute(ask: &Ask, actions: &Actions) {
         Ask::FillScreen => {
             let is_allowed = dom::full_screen(!dom::fills_screen());
             if !is_allowed {
-                dispatch(DocumentAction::Complain(NO_FULL_SCREEN.to_owned()));
+                actions.complain(NO_FULL_SCREEN);
             }
         }
         _ => {}

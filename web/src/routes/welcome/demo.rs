@@ -16,7 +16,6 @@ use crate::sandbox::pictures::Views;
 use crate::sandbox::top::banner::banners;
 use crate::sandbox::transport::caption::use_caption;
 use crate::state::actions::{Actions, use_actions};
-use crate::state::doc::DocumentAction;
 use crate::state::lecture::PlayerCommand;
 use crate::state::opening::Opening;
 
@@ -38,7 +37,7 @@ pub fn Demo(&Props { narrow, dark }: &Props) -> Html {
     use_letting_go(&actions.root);
     let of_event = use_caption(&doc, &beats, None).text;
     let caption = match doc.can_undo() {
-        false if doc.stop.is_some() => trial.opening.into(),
+        false if doc.playback.stop.is_some() => trial.opening.into(),
         false if doc.now == Key::end_of(trial.to) => trial.outcome.into(),
         _ => of_event,
     };
@@ -50,7 +49,7 @@ pub fn Demo(&Props { narrow, dark }: &Props) -> Html {
             trial.set(next);
             match next.document() {
                 Ok(document) => actions.open_scene(&document),
-                Err(why) => actions.doc.dispatch(DocumentAction::Complain(why)),
+                Err(why) => actions.complain(why),
             }
         });
         html! { <button type="button" class="button" aria-pressed={is_on.to_string()} {onclick}>{ fault.label }</button> }
@@ -58,13 +57,13 @@ pub fn Demo(&Props { narrow, dark }: &Props) -> Html {
     let key = |sign, label: &'static str, hint: &'static str, command| {
         Button::new(sign, label, actions.on_command(command)).hint(hint).class("quiet").html()
     };
-    let (sign, label) = if doc.playing { (Sign::Pause, "Pause") } else { (Sign::Play, "Play") };
+    let (sign, label) = if doc.playback.playing { (Sign::Pause, "Pause") } else { (Sign::Play, "Play") };
     let text_px = if narrow { 12.0 } else { 14.0 };
     html! {
         <section class="demo" aria-label="A live run of Raft">
             { banners(&actions, &doc) }
             <div class="main"><Views {text_px} {narrow} {dark} is_bare=true has_own_charts=true steady=true /></div>
-            <p class="demo-caption" aria-live={if doc.playing { "off" } else { "polite" }}>{ caption }</p>
+            <p class="demo-caption" aria-live={if doc.playback.playing { "off" } else { "polite" }}>{ caption }</p>
             <div class="demo-buttons">
                 <span>{ "Try:" }</span>
                 { for FAULTS.iter().map(fault) }

@@ -46,7 +46,7 @@ impl Actions {
         } else if let Some(before) = doc.before_last_edit() {
             self.compare_messages(before.clone());
         } else {
-            self.doc.dispatch(DocumentAction::Complain("This run has no change to compare.".to_owned()));
+            self.complain("This run has no change to compare.");
         }
     }
 
@@ -61,7 +61,7 @@ impl Actions {
 
     /// Closes both endings when the reader edits, steps or plays. A document that opens playing does not count.
     pub(super) fn leave_endings(&self, old: &OpenDocument, new: &OpenDocument) {
-        let goes_on = !old.playing && (new.playing || old.now != new.now);
+        let goes_on = !old.playback.playing && (new.playback.playing || old.now != new.now);
         if self.view_state.get().before.is_some() && (goes_on || !is_same_run(&old.scenario, &new.scenario)) {
             self.view_state.dispatch(ViewAction::Ask(None));
         }
@@ -73,7 +73,11 @@ impl Actions {
 fn changes(doc: &OpenDocument) -> Vec<(String, Value)> {
     let is_edited = doc.history().past.iter().any(|it| !is_same_run(&it.scenario, &doc.scenario));
     let has_story = !is_recorded(&doc.scenario) && doc.run.nodes().len() <= MAX_NODES;
-    if (is_edited || doc.scenario.has_moves()) && has_story && !doc.quiz { doc.changes() } else { Vec::new() }
+    if (is_edited || doc.editing().has_text) && has_story && !doc.presenting.quiz {
+        doc.changes()
+    } else {
+        Vec::new()
+    }
 }
 
 pub(super) fn offer(actions: &Actions) -> Option<Html> {
@@ -86,7 +90,7 @@ pub(super) fn offer(actions: &Actions) -> Option<Html> {
             Action::Op { .. } | Action::Fire { .. } | Action::Suppress { .. } | Action::HoldAll { .. }
         )
     };
-    if doc.quiz || !doc.scenario.has_moves() || !doc.scenario.script.iter().any(is_fault) {
+    if doc.presenting.quiz || !doc.editing().has_text || !doc.scenario.script.iter().any(is_fault) {
         changes(&doc).first()?;
     }
 

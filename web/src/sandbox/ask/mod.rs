@@ -53,7 +53,7 @@ impl Actions {
     /// Whether a lab is waiting for the reader's answer. Questions such as *Why?* are then disabled, since they could
     /// give it away. A quiz does not count during a presentation.
     pub fn has_open_question(&self) -> bool {
-        self.doc.get().quiz && self.config.arranges_views && !self.lecture.get().on
+        self.doc.get().presenting.quiz && self.config.arranges_views && !self.lecture.get().on
             || self.onpoint.get().is_some()
     }
 
@@ -143,7 +143,12 @@ pub fn AnswerLine(props: &AnswerLineProps) -> Html {
     let doc = use_store_by(&actions.doc, {
         let view_state = actions.view_state.clone();
         move |doc| {
-            (doc.run.clone(), doc.quiz, clocks::has_subject(doc), view_state.get().question.map(|_| doc.now))
+            (
+                doc.run.clone(),
+                doc.presenting.quiz,
+                clocks::has_subject(doc),
+                view_state.get().question.map(|_| doc.now),
+            )
         }
     });
     let answer = use_answer(&doc, &view_state);

@@ -116,7 +116,7 @@ pub fn Call(CallProps { run, verb }: &CallProps) -> Html {
     // In a run of moves whose workload has several clients, such as a processor's cores, the reader may also choose
     // which client calls.
     let is_caller = |(node, _): &(NodeId, String)| {
-        node.is_client() && scenario.has_moves() && run.doc.origin.workload.clients > 1
+        node.is_client() && run.doc.editing().has_only_own_calls && run.doc.origin.workload.clients > 1
     };
     let callers = run.nodes().filter(is_caller).map(|(node, name)| (node, format!("by {name}")));
     let choices: Vec<_> = run.servers().chain(callers).collect();
@@ -150,7 +150,7 @@ pub fn crash(run: &RunProps) -> Html {
         let session = run.doc.run.session();
         let count = session.trace().node_count_until(*node, run.doc.now);
         let mut calls = session.trace().ops().filter(|call| call.id.client == *node && call.invoked <= count);
-        run.doc.scenario.has_moves() && calls.any(|call| call.returned.is_none_or(|end| end > count))
+        run.doc.editing().has_only_own_calls && calls.any(|call| call.returned.is_none_or(|end| end > count))
     };
     let choices: Vec<_> = run.servers().chain(run.nodes().filter(has_open_call)).map(choice).collect();
     let onchoose = Callback::from(move |node| {

@@ -48,7 +48,7 @@ pub fn clicked(actions: &Actions, click: Click, event: &MouseEvent) {
     let doc = actions.doc.get();
     let is_open = |id| doc.run.session().trace().message(id).is_some_and(|it| it.fate.at > doc.now.instant());
     match click {
-        Click::Pick(Some(Pick::Message(id))) if doc.scenario.has_moves() && is_open(id) => {
+        Click::Pick(Some(Pick::Message(id))) if !doc.editing().has_times && is_open(id) => {
             actions.pop.set(Some(Pop::Message(id, at)));
         }
         // A presentation hides the message's panel, so open a menu from which the message can be dropped.

@@ -200,7 +200,7 @@ pub fn use_column_motion(node: &NodeRef, plan: Option<Plan>, doc: &OpenDocument)
     let node = node.clone();
     let nodes = doc.run.nodes();
 
-    use_layout_effect(plan.filter(|_| doc.is_story() && !doc.is_dragged), move |plan| {
+    use_layout_effect(plan.filter(|_| doc.is_story() && !doc.playback.is_dragged), move |plan| {
         if let (Some(Plan(old)), Some(Plan(new)), Some(pane)) =
             (before.replace(plan.clone()), plan, node.cast())
             && (old.view().flow, old.across().round()) == (new.view().flow, new.across().round())

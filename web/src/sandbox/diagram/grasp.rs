@@ -10,7 +10,7 @@ use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Cause;
 
 use crate::sandbox::diagram::edges::{find, moved, with_end, with_start};
-use crate::state::doc::Intervention;
+use crate::state::doc::{Editing, Intervention};
 use crate::state::words;
 
 /// A press within this many px of a lane grabs the lane.
@@ -253,7 +253,8 @@ fn propose_partition(pull: &Pull, layout: &Layout, scenario: &Scenario, now: Key
     // A story draws nothing beyond the playhead, so a partition that started later would be invisible. Start it at the
     // playhead instead.
     let (from, to) = ordered(snapped(layout, pull.from.along), snapped(layout, pull.to.along));
-    let is_now = scenario.has_moves() || !layout.columns().is_empty() && (is_line || from >= now.at);
+    let is_now =
+        !Editing::of(scenario).has_times || !layout.columns().is_empty() && (is_line || from >= now.at);
     let until = (is_long && !is_now).then_some(to);
     let ending = until.map_or("until it is healed".to_owned(), |to| format!("to {}", words::clock(to)));
     let start = if is_now { "from now".to_owned() } else { words::clock(from) };

@@ -23,7 +23,7 @@ use crate::sandbox::parts::unfold::explore_here;
 use crate::sandbox::top::options::moved;
 use crate::state::actions::{Actions, Pop, use_actions};
 use crate::state::calls::suggestions;
-use crate::state::doc::{DocumentAction, Intervention};
+use crate::state::doc::Intervention;
 use crate::state::run::{Run, protocol};
 use crate::state::view_state::ViewAction;
 use crate::state::{gesture, words};
@@ -191,10 +191,7 @@ fn use_request(actions: &Actions, node: NodeId, scenario: &Scenario, when: Optio
                         Action::Op { client, op: op.trim().to_owned(), node: server },
                     ));
                 }
-                Err(why) => actions.doc.dispatch(DocumentAction::Complain(format!(
-                    "“{}” is not an operation: {why}.",
-                    op.trim()
-                ))),
+                Err(why) => actions.complain(format!("“{}” is not an operation: {why}.", op.trim())),
             }
         })
     };

@@ -84,7 +84,7 @@ pub fn MessageMenu(props: &MessageMenuProps) -> Html {
             actions.asking(Question::Why(Subject::Message(id))),
         )
     });
-    if doc.scenario.has_moves() {
+    if !doc.editing().has_times {
         return html! {
             <Sheet key={id.to_string()} title={Names(&*session).message(id)} name="message" at={props.at}>
                 { fate_buttons(&actions, doc, id) }

@@ -84,7 +84,7 @@ fn track_steps(actions: &Actions, slot: Slot) -> Subscription {
 
         slot.take();
         let messages =
-            if doc.is_stepped && !matches(STILL) { doc.travellers(before.now) } else { Vec::new() };
+            if doc.playback.is_stepped && !matches(STILL) { doc.travellers(before.now) } else { Vec::new() };
         if let Some(root) = root.cast::<Element>().filter(|_| !messages.is_empty()) {
             let _ = root.set_attribute(TRAVELLING_ATTRIBUTE, "");
             hold_state(true);

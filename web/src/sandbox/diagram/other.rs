@@ -24,17 +24,14 @@ pub fn use_other(branch: &Branch, doc: &Handle<OpenDocument>) -> Handle<OpenDocu
         let (other, branch, doc, actions) = (other.clone(), branch.clone(), doc.clone(), actions.clone());
         move |_| {
             let (doc, shown) = (doc.latest(), other.latest());
-            if Rc::ptr_eq(&shown.scenario, &branch.scenario) && shown.quiz == doc.hides() {
+            if Rc::ptr_eq(&shown.scenario, &branch.scenario) && shown.presenting.quiz == doc.hides() {
                 return;
             }
             match opened(&branch, &doc) {
                 Ok(opened) => other.store().dispatch(DocumentAction::Replace(Box::new(opened))),
                 Err(bad) => {
                     actions.doc.dispatch(DocumentAction::Beside(None));
-                    actions.doc.dispatch(DocumentAction::Complain(format!(
-                        "{} cannot be shown: {bad}",
-                        branch.name
-                    )));
+                    actions.complain(format!("{} cannot be shown: {bad}", branch.name));
                 }
             }
         }

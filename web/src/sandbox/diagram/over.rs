@@ -104,8 +104,8 @@ fn Over(props: &OverProps) -> Html {
     let opens = (view_state.opens.from, view_state.replaced);
     let playing = Playing {
         now: doc.now,
-        gone: doc.gone,
-        playing: doc.playing,
+        gone: doc.playback.gone,
+        playing: doc.playback.playing,
         fits,
         opens,
         steady: false,

@@ -160,8 +160,15 @@ pub fn Pane(props: &PaneProps) -> Html {
     let fits = props.view_state.fitted.is_some();
     let opens = (props.view_state.opens.from, props.view_state.replaced);
     let steady = props.steady;
-    let playing =
-        Playing { now: doc.now, gone: doc.gone, playing: doc.playing, fits, opens, steady, has_inboxes };
+    let playing = Playing {
+        now: doc.now,
+        gone: doc.playback.gone,
+        playing: doc.playback.playing,
+        fits,
+        opens,
+        steady,
+        has_inboxes,
+    };
     let viewport = use_scroll(&node, plan.clone(), flow, playing, actions.view_state.clone());
     let scroll = viewport.window;
     use_slide_aside(&node, plan.clone().filter(|_| is_story && (has_inboxes || !is_clicked)), playing);
@@ -280,7 +287,7 @@ pub fn Pane(props: &PaneProps) -> Html {
     let found = found.and_then(|plan| Find::marks(plan, doc.run.clone(), &props.view_state.search, scroll));
     let found = found.map(|found| html! { <Lazy key="found" part={FIND.with(found)} /> }).unwrap_or_default();
     let scene = plan.as_ref().filter(|_| !overview).map(|plan| plan.0.scene(&*doc.run.session(), &frame));
-    let is_at_rest = !is_story && !doc.playing && !fits && drag.pull().is_none();
+    let is_at_rest = !is_story && !doc.playback.playing && !fits && drag.pull().is_none();
     let last = last_marks(doc.run.session().trace(), doc.now).filter(|_| is_at_rest);
     let last_texts = scene.as_ref().zip(last).map(|(scene, marks)| scene.text_spans(&marks));
     use_in_sight(&node, &viewport, plan.clone(), playing, last_texts.unwrap_or_default());

@@ -47,7 +47,8 @@ pub(super) fn use_room(
     let clicked = use_mut_ref(|| None::<Pick>);
     let before = use_mut_ref(|| None::<Before>);
     let redraw = use_force_update();
-    let picture = (doc.run.clone(), doc.now, doc.gone, view_state.replaced, view_state.fitted.is_some());
+    let picture =
+        (doc.run.clone(), doc.now, doc.playback.gone, view_state.replaced, view_state.fitted.is_some());
     before.borrow_mut().take_if(|before| {
         let has_grown = measured.is_some_and(|size| size.0 > before.size.0 || size.1 > before.size.1);
         has_grown || before.picture != picture || before.window != size_of(&document_element())

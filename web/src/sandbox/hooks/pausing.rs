@@ -28,7 +28,7 @@ pub fn use_pausing(actions: &Actions) {
                         | Pop::Partition(..)
                 )
             );
-            if edits && doc.get().playing {
+            if edits && doc.get().playback.playing {
                 doc.dispatch(DocumentAction::Pause);
             }
         })

@@ -41,14 +41,14 @@ pub fn use_playback(doc: &Handle<OpenDocument>, speed: f64, shown: Shown) -> Rc<
     // Cached, because finding beats in a million-event run takes longer than a frame.
     let cache = use_memo((doc.run.clone(), doc.is_story()), |_| OnceCell::new());
     let find = || Rc::new(if doc.is_story() { doc.beats() } else { doc.main_beats() });
-    let beats = if doc.playing { cache.get_or_init(find).clone() } else { Rc::default() };
+    let beats = if doc.playback.playing { cache.get_or_init(find).clone() } else { Rc::default() };
     let latest = use_latest((doc.now, beats.clone()));
     let dispatcher = doc.store();
     let from = doc.now;
     // A run of moves takes almost no simulated time, so in every view it plays step by step, like a story.
-    let story_beats = (doc.is_story() || doc.scenario.has_moves()).then(|| beats.clone());
+    let story_beats = (doc.is_story() || doc.editing().goes_by_steps).then(|| beats.clone());
     use_effect_with(
-        (doc.playing, speed, doc.stop, story_beats),
+        (doc.playback.playing, speed, doc.playback.stop, story_beats),
         move |&(playing, speed, stop, ref story_beats)| {
             let slot: Slot = Rc::default();
             if let Some(beats) = story_beats.clone().filter(|_| playing) {
@@ -77,7 +77,7 @@ pub fn use_playback(doc: &Handle<OpenDocument>, speed: f64, shown: Shown) -> Rc<
 /// pace, and pauses briefly at each of `beats`.
 fn story_player(store: Store<OpenDocument>, beats: Rc<Vec<Key>>, speed: f64) -> Rc<dyn Fn(f64)> {
     let doc = store.get();
-    let step_ms = match doc.stop {
+    let step_ms = match doc.playback.stop {
         Some(_) if matches(STILL) => {
             return Rc::new(move |_| store.dispatch(DocumentAction::Advance(usize::MAX)));
         }
@@ -97,7 +97,7 @@ fn story_player(store: Store<OpenDocument>, beats: Rc<Vec<Key>>, speed: f64) -> 
 
         store.dispatch(DocumentAction::Advance(steps as usize));
         let doc = store.get();
-        let rests = doc.stop.is_none() && beats.binary_search(&doc.now).is_ok();
+        let rests = doc.playback.stop.is_none() && beats.binary_search(&doc.now).is_ok();
         due.set(if rests { 1.0 - READ_MS / STEP_MS } else { steps.fract() });
     })
 }

@@ -17,11 +17,13 @@ const DELAY_MS: u32 = 200;
 #[hook]
 pub fn use_throttled(store: &Store<OpenDocument>) -> Handle<OpenDocument> {
     let update = use_force_update();
-    let key = |doc: &OpenDocument| (doc.run.clone(), doc.playing, doc.is_dragged, doc.announcement.count);
+    let key = |doc: &OpenDocument| {
+        (doc.run.clone(), doc.playback.playing, doc.playback.is_dragged, doc.announcement.count)
+    };
     let (rendered, source, timer) = (store.get(), store.clone(), OnceCell::new());
     use_latest(store.subscribe(move || {
         let (doc, update) = (source.get(), update.clone());
-        if (doc.playing || doc.is_dragged) && key(&doc) == key(&rendered) {
+        if (doc.playback.playing || doc.playback.is_dragged) && key(&doc) == key(&rendered) {
             timer.get_or_init(|| Timeout::new(DELAY_MS, move || update.force_update()));
         } else {
             update.force_update();

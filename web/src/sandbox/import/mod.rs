@@ -71,7 +71,7 @@ fn Import(props: &ImportProps) -> Html {
                         if goes == ImportTarget::Beside =>
                     {
                         actions.pop.set(None);
-                        actions.doc.dispatch(DocumentAction::Complain(NO_LOG.to_owned()));
+                        actions.complain(NO_LOG);
                     }
                     Ok((Kind::Ours, _)) => ours(&actions, &files, Opening::File).await,
                     Ok((Kind::Sketch, _)) => ours(&actions, &files, crate::sandbox::sketch::opening).await,

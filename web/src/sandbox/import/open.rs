@@ -107,7 +107,7 @@ async fn open(actions: &Actions, wanted: &Wanted, file: &str, goes: ImportTarget
         });
     }
     if !notes.is_empty() {
-        actions.doc.dispatch(DocumentAction::Complain(format!("{file}: {}.", notes.join("; "))));
+        actions.complain(format!("{file}: {}.", notes.join("; ")));
     }
 }
 

@@ -9,7 +9,6 @@ use crate::sandbox::import::job::{How, ReadStatus, use_reading};
 use crate::sandbox::import::log::name;
 use crate::sandbox::import::open::{Wanted, use_open};
 use crate::state::actions::{ImportTarget, use_actions};
-use crate::state::doc::DocumentAction;
 
 #[derive(Clone, Properties, PartialEq)]
 pub struct TraceProps {
@@ -38,7 +37,7 @@ pub fn Trace(props: &TraceProps) -> Html {
                     bad.trim_end_matches('.')
                 );
                 actions.pop.set(None);
-                actions.doc.dispatch(DocumentAction::Complain(text));
+                actions.complain(text);
             }
         }
     });

@@ -12,6 +12,7 @@ use crate::base::parts::button::Button;
 use crate::base::style;
 use crate::sandbox::parts::lines::Lines;
 use crate::state::actions::{Actions, use_actions};
+use crate::state::doc::Editing;
 use crate::state::keep;
 use crate::state::opening::Opening;
 use crate::state::run::{protocol, protocols};
@@ -114,7 +115,7 @@ fn play(actions: &Actions, text: String, draft: &UseStateSetter<Option<Draft>>) 
     let old = actions.doc.get().scenario.clone();
     match read_over(&text, &protocols(), Some(&old)) {
         Err(bad) => draft.set(Some(Draft { text, of: text_of(&old), error: Some(bad) })),
-        Ok(new) if new.protocol != old.protocol || !new.has_moves() => {
+        Ok(new) if new.protocol != old.protocol || !Editing::of(&new).has_text => {
             actions.open.emit(Opening::Moves(text))
         }
         Ok(new) if new == *old => {}

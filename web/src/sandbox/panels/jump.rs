@@ -12,7 +12,7 @@ use crate::base::parts::pick_list::PickList;
 use crate::base::{dom, lazy};
 use crate::sandbox::parts::unfold::explore_here;
 use crate::state::actions::{Actions, use_actions};
-use crate::state::doc::{DocumentAction, OpenDocument};
+use crate::state::doc::OpenDocument;
 use crate::state::panels::jump::{fields, landmark, until};
 use crate::state::pick::Pick;
 use crate::state::view_state::{ViewAction, ViewKind};
@@ -94,7 +94,7 @@ fn jump_to_event(actions: &Actions, (event, key): (EventId, Key)) {
 pub fn jump(actions: &Actions, doc: &OpenDocument, what: Landmark) {
     match landmark(doc, what) {
         Ok(found) => jump_to_event(actions, found),
-        Err(why) => actions.doc.dispatch(DocumentAction::Complain(why)),
+        Err(why) => actions.complain(why),
     }
 }
 
@@ -136,7 +136,7 @@ fn Until(props: &JumpProps) -> Html {
             let found = node.map(|node| until(&*doc.run.session(), doc.now, (node, &field, value.trim())));
             match found {
                 Some(Ok(found)) => jump_to_event(&actions, found),
-                Some(Err(why)) => actions.doc.dispatch(DocumentAction::Complain(why)),
+                Some(Err(why)) => actions.complain(why),
                 None => {}
             }
         })

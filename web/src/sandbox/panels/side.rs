@@ -318,7 +318,7 @@ fn consistency(actions: &Actions, props: &SideProps) -> Html {
     let doc = &props.doc;
     let holds = html! { <span class="small">{ "checked against consistency models" }</span> };
     fold(actions, "saw", "What clients saw", holds, folded(props, "saw"), &|| {
-        let with = Consistency::panel(doc.run.clone(), doc.now, doc.playing);
+        let with = Consistency::panel(doc.run.clone(), doc.now, doc.playback.playing);
         html! { <Lazy part={CONSISTENCY.with(with)} /> }
     })
 }

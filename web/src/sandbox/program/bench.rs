@@ -36,7 +36,7 @@ pub struct BenchProps {
 pub fn Bench(&BenchProps { is_narrow }: &BenchProps) -> Html {
     style::adopt_file("bench.css");
     let actions = use_actions();
-    let doc = use_store_by(&actions.doc, |doc| (doc.number, doc.scenario.clone(), doc.playing));
+    let doc = use_store_by(&actions.doc, |doc| (doc.number, doc.scenario.clone(), doc.playback.playing));
     let problem = use_memo(doc.number, |_| Problem::of_scenario(&doc.scenario).map(Rc::new));
     let problem = (*problem).clone();
     let is_assigned = use_memo(doc.number, |_| problem.as_deref().is_some_and(stored::is_assigned));

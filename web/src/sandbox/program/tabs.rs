@@ -50,7 +50,7 @@ fn first_tab(actions: &Actions, doc: &OpenDocument, problem: Option<&Problem>) -
     let source = program::source(&doc.scenario).unwrap_or_default();
     let usual = problem.zip(protocol(program::NAME)).map(|(problem, entry)| problem.scenario(entry, source));
     match usual {
-        _ if doc.playing => Tab::Run,
+        _ if doc.playback.playing => Tab::Run,
         Some(usual) if is_same_run(&usual, &doc.scenario) => Tab::Task,
         None if actions.config.is_hosted || doc.scenario.script.is_empty() => Tab::Program,
         _ => Tab::Run,
@@ -71,10 +71,10 @@ pub fn use_tabs(
 
     // The buttons *Play*, *Panels* and *View* act on the run, so switch to the *Run* tab when one of them is turned on.
     let preferences = use_store(&actions.preferences);
-    let switches = [doc.playing, !preferences.aside, preferences.tools];
+    let switches = [doc.playback.playing, !preferences.aside, preferences.tools];
     let before = use_mut_ref(|| switches).replace(switches);
     let is_switched_on = switches.into_iter().zip(before).any(|(is_on, was_on)| is_on && !was_on);
-    let has_room = has_run(chosen.get()) && (doc.playing || !is_narrow);
+    let has_room = has_run(chosen.get()) && (doc.playback.playing || !is_narrow);
     if is_switched_on && !has_room {
         chosen.set(Tab::Run);
     }

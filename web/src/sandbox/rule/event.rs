@@ -15,10 +15,10 @@ fn resting_event(doc: &OpenDocument, viewer: Option<NodeId>) -> Option<EventId> 
     let own =
         viewer.map(|node| EventId { node, index: doc.run.session().trace().node_count_until(node, doc.now) });
     let of_move = || {
-        let story = doc.scenario.has_moves().then(|| doc.run.story())?;
+        let story = doc.run.session().trace().moves().first().map(|_| doc.run.story())?;
         Some(story.outcome_of_move(&*doc.run.session(), doc.now)?.event())
     };
-    own.or_else(of_move).or(doc.last_event()).filter(|id| id.index > 0 && !doc.playing)
+    own.or_else(of_move).or(doc.last_event()).filter(|id| id.index > 0 && !doc.playback.playing)
 }
 
 /// The selected event, or the one that handled the selected message. `None` if that event is in a hidden future.

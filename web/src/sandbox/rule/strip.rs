@@ -38,7 +38,8 @@ pub fn RuleStrip() -> Html {
 /// Returns the last event if the caption is not about it, but about a stall or about what to press first in an
 /// untouched run.
 fn unrelated_event(doc: &OpenDocument) -> Option<EventId> {
-    let is_unrelated = !doc.playing && (doc.stall_at(doc.now).is_some() || doc.invitation().is_some());
+    let is_unrelated =
+        !doc.playback.playing && (doc.stall_at(doc.now).is_some() || doc.invitation().is_some());
     doc.last_event().filter(|_| is_unrelated)
 }
 

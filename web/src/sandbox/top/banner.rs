@@ -6,34 +6,36 @@ use crate::base::icons::{Sign, icon};
 use crate::base::parts::button::Button;
 use crate::base::parts::retry::Retry;
 use crate::state::actions::Actions;
-use crate::state::doc::{DocumentAction, OpenDocument};
+use crate::state::doc::{self, BannerAction, Banners, DocumentAction, OpenDocument, PresentingAction};
 
 pub fn banners(actions: &Actions, doc: &OpenDocument) -> Html {
-    let (trouble, left, quiz) = (doc.trouble.as_ref(), doc.left, doc.quiz);
+    let Banners { trouble, awaited, left, .. } = &doc.banners;
+    let trouble = trouble.as_ref();
+    let retry = trouble.and_then(|trouble| trouble.retry.as_ref());
     let notices = html! {
         <div class="banners notices">
             <div class="banner trouble" role="alert" hidden={trouble.is_none()}>
                 { icon(Sign::Alert) }
                 <span class="banner-text">{ trouble.map(|trouble| with_code(&trouble.text)).unwrap_or_default() }</span>
-                <span class="banner-retry">{ trouble.filter(|_| doc.is_unloaded).map(|_| html! { <Retry again={again(actions, doc)} /> }) }</span>
-                { Button::new(Sign::Cross, "Dismiss", actions.on_document_action(DocumentAction::Dismiss)).class("quiet").html() }
+                <span class="banner-retry">{ retry.map(|retry| html! { <Retry again={again(actions, retry)} /> }) }</span>
+                { Button::new(Sign::Cross, "Dismiss", actions.on_document_action(DocumentAction::Banner(BannerAction::Dismiss))).class("quiet").html() }
             </div>
-            <div class="banner" role="status" hidden={doc.awaited.is_none()}>
-                <span class="banner-text">{ doc.awaited.map(|title| format!("Loading {title}…")).unwrap_or_default() }</span>
+            <div class="banner" role="status" hidden={awaited.is_none()}>
+                <span class="banner-text">{ awaited.map(|title| format!("Loading {title}…")).unwrap_or_default() }</span>
             </div>
             <div class="banner left" role="status" hidden={left.is_none()}>
                 <span class="banner-text">{ left.map(|title| format!("The run of “{title}” is kept, with your edits.")).unwrap_or_default() }</span>
                 { Button::new(Sign::Undo, "Go back to it", actions.back.reform(|_| ())).worded().html() }
-                { Button::new(Sign::Cross, "Stay here", actions.on_document_action(DocumentAction::Forget)).class("quiet").html() }
+                { Button::new(Sign::Cross, "Stay here", actions.on_document_action(DocumentAction::Banner(BannerAction::Forget))).class("quiet").html() }
             </div>
         </div>
     };
     let question = html! {
         <div class="banners">
-            <section class="banner quiz" aria-label="Quiz" hidden={!quiz}>
+            <section class="banner quiz" aria-label="Quiz" hidden={!doc.presenting.quiz}>
                 { icon(Sign::Eye) }
                 <span class="banner-text">{ "What happens next? The rest of this run is hidden." }</span>
-                { Button::new(Sign::Eye, "Reveal", actions.on_document_action(DocumentAction::Reveal)).worded().html() }
+                { Button::new(Sign::Eye, "Reveal", actions.on_document_action(DocumentAction::Presenting(PresentingAction::Reveal))).worded().html() }
             </section>
         </div>
     };
@@ -52,7 +54,7 @@ pub fn with_code(text: &str) -> Html {
     text.split('`').enumerate().map(part).collect()
 }
 
-fn again(actions: &Actions, doc: &OpenDocument) -> Option<Callback<MouseEvent>> {
-    let missed = doc.missed.clone()?;
+fn again(actions: &Actions, retry: &doc::Retry) -> Option<Callback<MouseEvent>> {
+    let doc::Retry::Open(missed) = retry.clone() else { return None };
     Some(actions.open.reform(move |_| (*missed).clone()))
 }

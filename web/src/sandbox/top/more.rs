@@ -37,9 +37,7 @@ fn start_with_moves(actions: &Actions) -> Callback<MouseEvent> {
         let Some(entry) = protocol(&scenario.protocol) else { return };
         match lightcone_moves::tidy(scenario, entry) {
             Ok(tidy) => actions.open_scenario(tidy),
-            Err(why) => {
-                actions.doc.dispatch(DocumentAction::Complain(format!("This run cannot have moves: {why}.")))
-            }
+            Err(why) => actions.complain(format!("This run cannot have moves: {why}.")),
         }
     })
 }
@@ -94,7 +92,7 @@ pub fn more(More { actions, doc, preferences, is_slim }: &More) -> Html {
                     { row(Sign::Reset, "Reset", "back to the run as you opened it", does(DocumentAction::Reset)).html() }
                     { row(Sign::Hourglass, "Start with moves", "a tidy run, in which you say what happens", start_with_moves(actions)).html() }
                 }
-                if doc.scenario.has_moves() {
+                if doc.editing().has_text {
                     { row(Sign::Hold, "Choose the next message", "C: every message is late", onchoose).html() }
                 }
                 if !actions.config.is_hosted {

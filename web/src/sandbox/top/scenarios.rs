@@ -15,7 +15,6 @@ use crate::sandbox::panels::start;
 use crate::sandbox::top::teach;
 use crate::state::actions::{Actions, Pop, use_actions};
 use crate::state::code;
-use crate::state::doc::DocumentAction;
 use crate::state::run::{fitted, is_program, protocol};
 
 /// The value of the option *Start from…*.
@@ -125,9 +124,9 @@ fn open(actions: Actions, value: AttrValue, opened: UseStateSetter<Opened>) {
                 opened.set(Some((value, fitted(scenario.clone()))));
                 actions.open_scenario(scenario);
             }
-            Err(why) => actions.doc.dispatch(DocumentAction::NotLoaded(format!(
+            Err(why) => actions.complain_of_download(format!(
                 "This scenario could not be loaded: {why}. Your run is unchanged. Choose it again to try once more."
-            ))),
+            )),
         }
     });
 }

@@ -18,7 +18,7 @@ pub fn servers_menu(run: &RunProps) -> Html {
     let RunProps { actions, doc, .. } = run;
     let restart = |count| {
         let resized = resized(&doc.scenario, count)?;
-        let onclick = if doc.scenario.has_moves() {
+        let onclick = if doc.editing().has_text {
             let replay = actions.on_document_action(DocumentAction::Apply(Box::new(Scenario {
                 nodes: count,
                 ..(*doc.scenario).clone()
@@ -36,7 +36,7 @@ pub fn servers_menu(run: &RunProps) -> Html {
     let restarts: Vec<Html> = [3, 5].into_iter().filter_map(restart).collect();
     let advice = if restarts.is_empty() {
         "This set-up does not run with three or five servers. Change it under Panels › Set-up."
-    } else if doc.scenario.has_moves() {
+    } else if doc.editing().has_text {
         "Play the moves with:"
     } else {
         "Start again with:"

@@ -17,7 +17,7 @@ use crate::base::lazy::{self, Fetching, NotFetched};
 use crate::base::parts::button::Button;
 use crate::state::actions::Actions;
 use crate::state::code;
-use crate::state::doc::{DocumentAction, Lesson, LessonScene, OpenDocument};
+use crate::state::doc::{Lesson, LessonScene, OpenDocument, PresentingAction};
 use crate::state::opening::Opening;
 use crate::state::view_state::{LESSON, ViewAction, ViewState};
 
@@ -73,7 +73,7 @@ pub(super) fn open(actions: &Actions, name: &str) {
         match fetched(name).await {
             Ok(Some((document, _))) => actions.open.emit(Opening::Document(Box::new(document))),
             Ok(None) => {}
-            Err(NotFetched) => actions.doc.dispatch(DocumentAction::NotLoaded(NOT_HERE.to_owned())),
+            Err(NotFetched) => actions.complain_of_download(NOT_HERE),
         }
     });
 }
@@ -88,24 +88,24 @@ pub(crate) async fn fetched(name: String) -> Result<Option<(Document, Lesson)>, 
 /// Loads the named lesson, and hides the future while the lesson is open.
 #[hook]
 pub fn use_lesson(actions: &Actions, name: &Option<String>) {
-    let Actions { doc, view_state, .. } = actions.clone();
+    let actions = actions.clone();
     use_effect_with(name.clone(), move |name| {
         let is_open = name.is_some();
         if let Some(name) = name.clone() {
-            let doc = doc.clone();
-            doc.dispatch(DocumentAction::Veil(true));
+            let actions = actions.clone();
+            actions.present(PresentingAction::Veil);
             spawn_local(async move {
                 if let Ok(Some((_, lesson))) = fetched(name.clone()).await
-                    && view_state.get().lesson == Some(name)
+                    && actions.view_state.get().lesson == Some(name)
                 {
-                    doc.dispatch(DocumentAction::Teach(Some(Rc::new(lesson))));
+                    actions.present(PresentingAction::Teach(Some(Rc::new(lesson))));
                 }
             });
         }
 
         move || {
             if is_open {
-                doc.dispatch(DocumentAction::Teach(None));
+                actions.present(PresentingAction::Teach(None));
             }
         }
     });

@@ -59,7 +59,7 @@ pub struct Transport {
 pub fn transport(actions: &Actions, shown: &Transport) -> Html {
     let place = html! { <span class="place" data-place={shown.place.0.to_string()}>{ place(shown) }</span> };
     let health = shown.health.html(actions);
-    let scrubber = if actions.doc.get().scenario.has_moves() {
+    let scrubber = if actions.doc.get().editing().goes_by_steps {
         beat_scrubber(actions)
     } else {
         scrubber(actions, shown.now, shown.until, shown.when.clone())
@@ -98,7 +98,7 @@ pub fn playhead_buttons(actions: &Actions, doc: &OpenDocument) -> Html {
     let key = |sign, label: &'static str, command, hint| {
         Button::new(sign, label, actions.on_command(command)).hint(hint)
     };
-    let (sign, label) = if doc.playing { (Sign::Pause, "Pause") } else { (Sign::Play, "Play") };
+    let (sign, label) = if doc.playback.playing { (Sign::Pause, "Pause") } else { (Sign::Play, "Play") };
     let play = key(sign, label, PlayerCommand::Play, "Space").worded();
     let next = key(Sign::Next, NEXT_BEAT, PlayerCommand::Beat(true), "d");
     let step = |label| key(Sign::Step, label, PlayerCommand::Step, "→").worded();

@@ -73,10 +73,10 @@ pub fn verbs(actions: &Actions, doc: &OpenDocument, pop: &Option<Pop>) -> Html {
         <>
             // A run of moves seldom needs this switch, so there it appears only while it is on, or in the *What if…*
             // menu.
-            if !doc.scenario.has_moves() || is_holding || *pop == Some(Pop::WhatIf) {
+            if !doc.editing().has_text || is_holding || *pop == Some(Pop::WhatIf) {
                 { switch("Choose the next message", "Nothing arrives, no timer fires and no client calls until you say so (C)", is_holding, onhold) }
             }
-            if doc.scenario.has_moves() {
+            if doc.editing().has_text {
                 { text_button(actions) }
             } else if !offered_calls(actions, doc).is_empty() {
                 { switch("Traffic", "Clients call by themselves", has_traffic, actions.on_document_action(DocumentAction::ToggleTraffic)) }
@@ -134,7 +134,7 @@ fn row(actions: &Actions, doc: &OpenDocument, pop: &Option<Pop>, rest: Html) -> 
     html! {
         <div class="verbs" role="group" aria-label="Change the run" data-pops="">
             <>{ for offered_calls(actions, doc).into_iter().enumerate().map(call) }</>
-            if doc.scenario.has_moves() {
+            if doc.editing().has_text {
                 { verb(Sign::Hourglass, "Time out", "fire a node's timer", Pop::TimeOut).class(if awaits_time_out { MAIN_CALL } else { "call-key" }).html() }
             }
             if has_late_messages {
@@ -180,7 +180,7 @@ fn switch(text: &'static str, title: &'static str, is_on: bool, onclick: Callbac
 /// Switches *Choose the next message* on or off at the playhead.
 pub fn choose(actions: &Actions, doc: &OpenDocument) {
     if is_recorded(&doc.scenario) {
-        return actions.doc.dispatch(DocumentAction::Complain(words::unchangeable(&doc.scenario).to_owned()));
+        return actions.complain(words::unchangeable(&doc.scenario));
     }
     let is_on = gesture::holds_all(&*doc.run.session(), doc.now);
     set_hold_all(actions, !is_on);

@@ -46,17 +46,17 @@ impl OpenDocument {
     /// Handles *Next*. In the story view, it starts playback to the next beat, and a second press during that playback
     /// jumps there.
     pub(super) fn next_beat(&mut self) {
-        if let Some(stop) = self.stop.take().filter(|_| self.is_story()) {
+        if let Some(stop) = self.playback.stop.take().filter(|_| self.is_story()) {
             return self.finish_at(stop);
         }
 
         let from = self.now;
-        if self.scenario.has_moves() && from >= Key::end_of(self.scenario.until) {
-            self.let_time_pass();
+        if from >= Key::end_of(self.scenario.until) {
+            (self.editing().let_time_pass)(self);
         }
 
         let beats = self.beats();
-        self.playing = false;
+        self.playback.playing = false;
 
         // Advance by a single step if there are no beats, as in most imported logs, or if the network holds all
         // messages.
@@ -77,7 +77,7 @@ impl OpenDocument {
     }
 
     pub(super) fn notify_of_end(&mut self) {
-        let text = if self.awaits_call() || self.quiz || is_recorded(&self.scenario) {
+        let text = if self.awaits_call() || self.presenting.quiz || is_recorded(&self.scenario) {
             "That was the last beat.".to_owned()
         } else {
             self.run.story().conclusion(&*self.run.session())
@@ -98,15 +98,15 @@ impl OpenDocument {
     }
 
     pub(super) fn record_press(&mut self, from: Key) {
-        let to = self.stop.unwrap_or(self.now);
-        self.presses.extend((to > from).then_some(Press { from, to }));
+        let to = self.playback.stop.unwrap_or(self.now);
+        self.playback.presses.extend((to > from).then_some(Press { from, to }));
     }
 
     /// Undoes the *Next* that led here, or else goes to the previous beat.
     pub(super) fn previous_beat(&mut self) {
-        self.playing = false;
-        let here = self.stop.unwrap_or(self.now);
-        if let Some(last) = self.presses.pop_if(|last| last.to == here) {
+        self.playback.playing = false;
+        let here = self.playback.stop.unwrap_or(self.now);
+        if let Some(last) = self.playback.presses.pop_if(|last| last.to == here) {
             return self.arrive(last.from);
         }
 

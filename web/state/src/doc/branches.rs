@@ -135,7 +135,7 @@ impl OpenDocument {
             self.branches.beside = Some(self.branches.current);
         }
         self.branches.current = id;
-        self.playing = false;
+        self.playback.playing = false;
         let run = if self.now.at > to.scenario.until { run.until(self.now.at) } else { run };
         self.take(to.scenario, run, true);
         self.remember(to.history);

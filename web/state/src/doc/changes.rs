@@ -25,10 +25,10 @@ impl OpenDocument {
     /// The name of each change, and the patch that takes it back. The change that the reader most likely wants to
     /// compare comes first: the last fault or setting, rather than the later calls and steps that showed its effect.
     pub fn changes(&self) -> Vec<(String, Value)> {
-        if self.scenario.has_moves() {
-            return self.changes_of_moves();
-        }
+        (self.editing().changes)(self)
+    }
 
+    pub(super) fn changes_of_script(&self) -> Vec<(String, Value)> {
         let session = self.run.session();
         let mut entries: Vec<&Entry> = self.scenario.script.iter().filter(|it| !self.is_step(it)).collect();
         entries.sort_by_key(|it| (is_call(it), it.at > self.now.at, Reverse((it.at, it.rank))));

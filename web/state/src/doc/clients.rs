@@ -25,7 +25,7 @@ const DEFAULT_CALL_INTERVAL: Ns = Ns::ms(400);
 impl OpenDocument {
     /// Has the client that `spare_client` chooses call `op` at `server`. The story view pauses at the call's first
     /// beat, so that the reader can inject a fault before the call completes. Other views play to the call's outcome.
-    pub(super) fn call(&mut self, op: String, server: NodeId, is_still: bool) {
+    pub(super) fn call_in_script(&mut self, op: String, server: NodeId, is_still: bool) {
         let mut scenario = (*self.scenario).clone();
         if let Some(larger) = with_joining_server(&scenario, &op) {
             if self.keeps_past(&larger, NodeId::server(scenario.nodes)) {

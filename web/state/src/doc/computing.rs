@@ -28,14 +28,37 @@ pub struct Computing {
     pub runaway: Option<Runaway>,
 }
 
+/// The documents that a long computation keeps.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct Pending {
+    /// The document that will replace this one once enough of its run is computed.
+    pub coming: Option<Rc<OpenDocument>>,
+    /// The document to restore if the computation in progress is cancelled.
+    before: Option<Rc<OpenDocument>>,
+    /// The wall-clock time in ms at which computation started.
+    began: f64,
+}
+
+impl Pending {
+    pub fn since(began: f64) -> Pending {
+        Pending { coming: None, before: None, began }
+    }
+}
+
 impl OpenDocument {
+    fn with_coming(&self, coming: Option<OpenDocument>) -> OpenDocument {
+        let mut doc = self.clone();
+        doc.pending.coming = coming.map(Rc::new);
+        doc
+    }
+
     fn wall_ms(&self) -> f64 {
         self.run.clock()()
     }
 
     /// The pending document if there is one, or else this one.
     fn coming(&self) -> &OpenDocument {
-        self.coming.as_deref().unwrap_or(self)
+        self.pending.coming.as_deref().unwrap_or(self)
     }
 
     /// The number of events computed so far, or `None` if no computation is in progress.
@@ -48,11 +71,11 @@ impl OpenDocument {
     pub fn computing(&self) -> Option<Computing> {
         let doc = self.coming();
         let (run, is_stopped) = (&doc.run, !doc.run.is_going_on());
-        let is_late = is_stopped || self.wall_ms() - doc.began > PATIENCE_MS;
+        let is_late = is_stopped || self.wall_ms() - doc.pending.began > PATIENCE_MS;
         (!run.is_done() && is_late).then(|| Computing {
             percent: (run.reached().as_secs_f64() / run.wanted().as_secs_f64().max(1e-9) * 100.0) as u32,
-            is_awaited: self.coming.is_some(),
-            is_edit: self.coming.is_some() || doc.before.is_some(),
+            is_awaited: self.pending.coming.is_some(),
+            is_edit: self.pending.coming.is_some() || doc.pending.before.is_some(),
             is_stopped,
             is_full: run.is_full(),
             runaway: run.runaway(),
@@ -66,21 +89,21 @@ impl OpenDocument {
             self.run = self.run.drawn();
         }
         if self.run.is_done() || self.run.runaway().is_some() {
-            self.before = None;
+            self.pending.before = None;
             return Rc::new(self);
         }
         if base.run.is_of(&self.run) {
             if base.run.is_done() {
-                self.began = self.wall_ms();
+                self.pending.began = self.wall_ms();
             }
             return Rc::new(self);
         }
-        self.began = self.wall_ms();
-        self.before = Some(base.clone());
+        self.pending.began = self.wall_ms();
+        self.pending.before = Some(base.clone());
         if self.run.is_full() {
             return Rc::new(self);
         }
-        Rc::new(OpenDocument { coming: Some(Rc::new(self)), ..(**base).clone() })
+        Rc::new(base.with_coming(Some(self)))
     }
 
     /// Computes the next slice, and shows the pending document once it is ready.
@@ -90,24 +113,26 @@ impl OpenDocument {
             return self;
         }
         next.run = next.run.further(next.now.at);
-        let is_late = self.wall_ms() - next.began > AWAIT_MS;
-        if self.coming.is_none() || !next.run.is_going_on() || (is_late && next.run.reached() >= next.now.at)
+        let is_late = self.wall_ms() - next.pending.began > AWAIT_MS;
+        if self.pending.coming.is_none()
+            || !next.run.is_going_on()
+            || (is_late && next.run.reached() >= next.now.at)
         {
-            if self.coming.is_some() {
+            if self.pending.coming.is_some() {
                 next.run = next.run.drawn();
             }
             return Rc::new(next.finished());
         }
-        Rc::new(OpenDocument { coming: Some(Rc::new(next)), ..(*self).clone() })
+        Rc::new(self.with_coming(Some(next)))
     }
 
     /// If the run is complete, drops the previous document and computes the edit's final light cone.
     fn finished(mut self) -> OpenDocument {
         if self.run.runaway().is_some() {
-            self.before = None;
+            self.pending.before = None;
         }
         if self.run.is_done()
-            && let Some(before) = self.before.take()
+            && let Some(before) = self.pending.before.take()
             && let Some(touch) = &mut self.touched
         {
             let (old, new) = (before.run.session(), self.run.session());
@@ -120,25 +145,18 @@ impl OpenDocument {
     /// Cancels the computation. If an edit started it, the edit is undone. If opening a document started it, the part
     /// computed so far is kept.
     pub(super) fn cancelled(&self) -> OpenDocument {
-        let announce = |words: &str| self.announcement.then(words.to_owned());
-        if self.coming.is_some() {
-            let announcement = announce("Cancelled: nothing has changed.");
-            return OpenDocument { coming: None, playing: false, announcement, ..self.clone() };
-        }
-        if let Some(before) = self.before.as_ref().filter(|_| self.run.is_going_on()) {
-            let announcement = announce("Cancelled: the run is back as it was.");
-            return OpenDocument { playing: false, announcement, ..(**before).clone() };
-        }
-        if !self.run.is_going_on() {
-            return self.clone();
-        }
-        let run = self.run.clone().drawn().stopped(true);
-        OpenDocument {
-            run,
-            playing: false,
-            announcement: announce("Stopped. The part computed so far is kept."),
-            ..self.clone()
-        }
+        let (mut doc, words) = match &self.pending.before {
+            _ if self.pending.coming.is_some() => (self.with_coming(None), "Cancelled: nothing has changed."),
+            _ if !self.run.is_going_on() => return self.clone(),
+            Some(before) => ((**before).clone(), "Cancelled: the run is back as it was."),
+            None => {
+                let run = self.run.clone().drawn().stopped(true);
+                (OpenDocument { run, ..self.clone() }, "Stopped. The part computed so far is kept.")
+            }
+        };
+        doc.playback.playing = false;
+        doc.announcement = self.announcement.then(words);
+        doc
     }
 
     /// Resumes the computation when the reader steps past its end. If the guard against runaway programs stopped it,
@@ -159,7 +177,7 @@ impl OpenDocument {
             return self.say("The run is still being computed.");
         }
         self.run = self.run.clone().stopped(false);
-        self.began = self.wall_ms();
+        self.pending.began = self.wall_ms();
         self.say("The rest of the run is being computed.");
     }
 }

@@ -9,7 +9,7 @@ use lightcone_sim::scenario::{Action, Entry, Scenario};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Instant;
 
-use crate::doc::{Fault, Intervention, Moment, OpenDocument, Touch};
+use crate::doc::{Editing, Fault, Intervention, Moment, OpenDocument, Touch};
 use crate::run::{Run, fitted};
 use crate::{gesture, words};
 
@@ -29,7 +29,7 @@ impl OpenDocument {
         let scenario = fitted(scenario);
         let mut run = self.run.edited(&scenario)?;
         let moment = Moment { scenario: self.scenario.clone(), now: self.now };
-        if scenario.has_moves() {
+        if Editing::of(&scenario).ends_with_edits {
             self.now = self.now.min(Key::end_of(scenario.until));
         } else if self.now.at > scenario.until {
             run = run.until(self.now.at);
@@ -43,18 +43,27 @@ impl OpenDocument {
 
     pub(super) fn take(&mut self, scenario: Rc<Scenario>, run: Run, back: bool) {
         self.touched = touch(self, &scenario, &run, back);
-        self.traced = false;
-        self.left = None;
-        self.presses.clear();
+        self.banners.left = None;
+        self.playback.presses.clear();
         self.scenario = scenario;
         self.run = run;
     }
 
-    pub(super) fn act(&mut self, intervention: Intervention) {
-        if self.scenario.has_moves() {
-            return self.act_in_moves(intervention);
-        }
+    pub(super) fn toggle_trace(&mut self) {
+        let Some(was_traced) = self.changed() else { return self.say("No edit has changed anything yet.") };
+        self.touched.iter_mut().for_each(|touch| touch.is_traced = !was_traced);
+        self.say(if was_traced {
+            "The last edit is no longer highlighted."
+        } else {
+            "The lanes highlight what the last edit may have changed."
+        });
+    }
 
+    pub(super) fn act(&mut self, intervention: Intervention) {
+        (self.editing().act)(self, intervention);
+    }
+
+    pub(super) fn act_in_script(&mut self, intervention: Intervention) {
         let words = words::intervention(&intervention, &self.scenario, &*self.run.session());
         let is_removal = matches!(intervention, Intervention::Remove(_));
         let loss = match intervention {
@@ -91,7 +100,7 @@ impl OpenDocument {
         let there = gesture::after(begins);
         if !self.hides() || there < self.now {
             self.now = there;
-            self.gone += 1;
+            self.playback.gone += 1;
         }
     }
 
@@ -222,12 +231,12 @@ fn forget_arrivals(scenario: &mut Scenario, message: MsgId, from: Ns) {
 /// Computes the light cone of the edit from the current scenario to `scenario`. `None` in a run of moves, where the
 /// move's own column shows its effect.
 fn touch(doc: &OpenDocument, scenario: &Scenario, run: &Run, back: bool) -> Option<Touch> {
-    if scenario.has_moves() {
+    if !Editing::of(scenario).has_times {
         return None;
     }
 
     let (old, new) = (doc.run.session(), run.session());
     let cone = Cone::of_edit((&doc.scenario, old.trace()), (scenario, new.trace()))?;
     let count = doc.touched.as_ref().map_or(0, |touch| touch.count) + 1;
-    Some(Touch { count, cone: Rc::new(cone), back })
+    Some(Touch { count, cone: Rc::new(cone), back, is_traced: false })
 }

@@ -17,8 +17,10 @@ const MANY_EVENTS: usize = 20_000;
 
 impl OpenDocument {
     pub(super) fn wanting_story(&self, wants_story: bool) -> Rc<OpenDocument> {
-        let coming = self.coming.as_ref().map(|coming| coming.wanting_story(wants_story));
-        Rc::new(OpenDocument { wants_story, coming, ..self.clone() })
+        let mut doc = self.clone();
+        doc.playback.wants_story = wants_story;
+        doc.pending.coming = doc.pending.coming.map(|coming| coming.wanting_story(wants_story));
+        Rc::new(doc)
     }
 
     /// The playhead's next position after `now` in `run`, which is this document's run or a longer copy of it. The
@@ -26,7 +28,7 @@ impl OpenDocument {
     pub fn step_in(&self, run: &Run, now: Key) -> Option<Key> {
         let session = run.session();
         let step = if self.is_story() { run.story().step(&*session, now) } else { session.trace().step(now) };
-        step.filter(|step| step.at <= self.scenario.until || !session.trace().has_moves())
+        step.filter(|step| step.at <= self.scenario.until || !self.editing().ends_with_edits)
     }
 
     /// The steps after the playhead, as far as the run is computed.
@@ -71,7 +73,7 @@ impl OpenDocument {
             let is_idle_boot = trace.event(id)?.cause == Cause::Start && trace.sends(id).is_empty();
             is_idle_boot.then(|| format!("{}: The run begins.", words::moment(trace, key.at)))
         };
-        let of_move = trace.has_moves().then(|| self.run.story().caption_of_move(&*session, at)).flatten();
+        let of_move = trace.moves().first().and_then(|_| self.run.story().caption_of_move(&*session, at));
         of_move
             .or_else(|| self.stall_at(at))
             .or_else(|| {

@@ -31,12 +31,12 @@ pub struct LessonScene {
 impl OpenDocument {
     /// Returns the open lesson's notes, even if its run has been edited.
     pub fn lesson_notes(&self) -> Option<&[String; 3]> {
-        Some(&self.lesson.as_ref()?.notes)
+        Some(&self.presenting.lesson.as_ref()?.notes)
     }
 
     /// Whether the run has answered the lesson's question. In an edited run, any moment after the first scene counts.
     pub fn is_answered(&self) -> bool {
-        self.lesson.as_ref().is_some_and(|lesson| match self.scenes() {
+        self.presenting.lesson.as_ref().is_some_and(|lesson| match self.scenes() {
             [] => lesson.scenes.first().is_some_and(|first| self.now > first.at),
             _ => self.now >= lesson.answered,
         })
@@ -46,7 +46,7 @@ impl OpenDocument {
     pub fn scenes(&self) -> &[LessonScene] {
         let until = self.scenario.until;
         let is_unedited = |lesson: &&Lesson| Scenario { until, ..lesson.scenario.clone() } == *self.scenario;
-        self.lesson.as_deref().filter(is_unedited).map_or(&[], |lesson| &lesson.scenes)
+        self.presenting.lesson.as_deref().filter(is_unedited).map_or(&[], |lesson| &lesson.scenes)
     }
 
     /// The lesson's scene to display: the first one at or after the playhead, provided that the playhead has entered

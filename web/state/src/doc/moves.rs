@@ -7,6 +7,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::rules::{self, VARIANT};
 use lightcone_sim::scenario::moves::MOVES;
 use lightcone_sim::scenario::{Action, Scenario, Target};
+use lightcone_sim::time::Ns;
 use lightcone_sim::trace::FateKind;
 use serde_json::Value;
 
@@ -18,6 +19,10 @@ use crate::servers::with_joining_server;
 /// *Both endings* offers at most this many faults. Each costs a replay.
 const MAX_FAULTS: usize = 8;
 
+/// For a comparison, a run of moves is computed this far past its end, because the same moves may take a few more
+/// rounds without a fault.
+const LOOKAHEAD: Ns = Ns::ms(3);
+
 fn demo(scenario: &Scenario) -> Result<Demo<'static>, String> {
     Demo::of(scenario, protocol(&scenario.protocol).ok_or_else(|| unknown_protocol(&scenario.protocol))?)
 }
@@ -26,7 +31,7 @@ impl OpenDocument {
     /// Applies a gesture as a move. Returns `false` if the gesture is not a move. If the move fails, shows the error
     /// and still returns `true`.
     pub(super) fn make_move(&mut self, gesture: Gesture) -> bool {
-        let now = self.stop.unwrap_or(self.now);
+        let now = self.playback.stop.unwrap_or(self.now);
         match demo(&self.scenario).and_then(|demo| demo.apply(gesture, now)).transpose() {
             Some(edit) => {
                 self.now = now;
@@ -55,8 +60,8 @@ impl OpenDocument {
         if !self.edit(scenario) {
             return;
         }
-        self.playing = false;
-        self.trouble = None;
+        self.playback.playing = false;
+        self.banners.trouble = None;
         self.arrive(opening.unwrap_or(self.now));
         self.record_press(from);
         if let Some(obstacle) = obstacle {
@@ -100,7 +105,7 @@ impl OpenDocument {
     /// Applies a changed scenario to a run of moves. If only settings have changed, the moves are replayed under them.
     /// If the script no longer comes from the moves, as after a search, the moves are dropped.
     pub(super) fn apply_to_moves(&mut self, mut scenario: Scenario) {
-        let was_at_end = self.now.at >= self.scenario.until || !self.scenario.has_moves();
+        let was_at_end = self.now.at >= self.scenario.until || !self.editing().ends_with_edits;
         let has_same_moves = scenario.params.get(MOVES) == self.scenario.params.get(MOVES);
         let is_compiled =
             !has_same_moves || demo(&scenario).and_then(Demo::replay).is_ok_and(|it| it.scenario == scenario);
@@ -128,10 +133,25 @@ impl OpenDocument {
         }
     }
 
+    pub(super) fn step_after_moves(&mut self) {
+        let end = Key::end_of(self.scenario.until);
+        if self.now < end {
+            self.arrive(end);
+        } else if self.wait_after_moves() {
+            self.step();
+        } else {
+            self.notify_of_end();
+        }
+    }
+
+    pub(super) fn look_past_moves(&mut self) {
+        self.run = self.run.until(self.scenario.until + LOOKAHEAD);
+    }
+
     /// Lets time pass after the last move, up to the next outcome. Returns whether the run got longer.
-    pub(super) fn let_time_pass(&mut self) -> bool {
+    pub(super) fn wait_after_moves(&mut self) -> bool {
         let until = self.scenario.until;
-        if !self.quiz && !holds_all(&*self.run.session(), self.now) {
+        if !self.presenting.quiz && !holds_all(&*self.run.session(), self.now) {
             self.make_move(Gesture::Wait);
         }
         self.scenario.until > until
@@ -168,7 +188,7 @@ impl OpenDocument {
 
     /// The messages of a move that will arrive unless the reader steps in.
     pub fn messages_under_way(&self) -> Vec<MsgId> {
-        if self.scenario.has_moves() { under_way(&*self.run.session(), self.now) } else { Vec::new() }
+        if self.editing().has_times { Vec::new() } else { under_way(&*self.run.session(), self.now) }
     }
 
     /// Whether any message that a move has held back as late is still undelivered.
@@ -176,7 +196,7 @@ impl OpenDocument {
         let session = self.run.session();
         let waits =
             |message| session.trace().message(message).is_some_and(|it| it.is_under_way(self.now.instant()));
-        self.scenario.has_moves()
+        !self.editing().has_times
             && self
                 .scenario
                 .script
@@ -197,7 +217,8 @@ impl OpenDocument {
     /// A hint on what the reader can click, while the first or second move is paused with messages under way.
     pub(crate) fn advice_on_move(&self) -> Option<&'static str> {
         let is_early = (1..=2).contains(&self.run.session().trace().moves().len());
-        let waits = is_early && self.can_undo() && !self.playing && !self.messages_under_way().is_empty();
+        let waits =
+            is_early && self.can_undo() && !self.playback.playing && !self.messages_under_way().is_empty();
         waits.then(|| match self.reachable()[..] {
             [] => "Click a message to make it late or lost, or press Next.",
             _ => "Click a message, or a lane to leave it out, or press Next.",

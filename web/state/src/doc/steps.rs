@@ -5,12 +5,12 @@ use std::rc::Rc;
 use lightcone_sim::ids::MsgId;
 use lightcone_sim::monitor::Violation;
 use lightcone_sim::order::Key;
-use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::{Pending, PendingWhat};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::FateKind;
 
+use crate::doc::beats::Press;
 use crate::doc::{Intervention, OpenDocument};
 use crate::run::Run;
 use crate::{gesture, words};
@@ -23,11 +23,29 @@ const MAX_LOOKAHEAD: Ns = Ns::s(60);
 const ONLY_ROUTINE: &str = "Only routine messages follow. Change the run, or open All messages.";
 const RUN_END_NOTICE: &str = "The run ends here. Press Play to extend it.";
 
+/// How the playhead moves.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Playback {
+    pub playing: bool,
+    /// The moment at which playback stops, such as the answer to a question.
+    pub stop: Option<Key>,
+    /// Counts playhead jumps, so that even a jump to the current position scrolls it into view.
+    pub gone: u32,
+    /// Whether the last action dragged the playhead.
+    pub is_dragged: bool,
+    /// Whether the last action was *One message*, or went to the next event, as an embed's step does.
+    pub is_stepped: bool,
+    /// Whether the view asks for the story, in which steps skip routine messages.
+    pub wants_story: bool,
+    /// The presses of *Next* since the last edit, for *Back* to undo.
+    pub(super) presses: Vec<Press>,
+}
+
 impl OpenDocument {
     /// Extends the run to at least `until`. Returns `false` if it is a recording or a run of moves, or would become invalid.
     pub(super) fn reach(&mut self, until: Ns) -> bool {
         if until > self.scenario.until {
-            if is_recorded(&self.scenario) || self.scenario.has_moves() {
+            if !self.editing().can_extend() {
                 return false;
             }
             let longer = Scenario { until, ..(*self.scenario).clone() };
@@ -43,7 +61,7 @@ impl OpenDocument {
     }
 
     pub(super) fn step(&mut self) {
-        self.playing = false;
+        self.playback.playing = false;
         if let Some(next) = self.step_in(&self.run, self.now) {
             if next.at > self.scenario.until {
                 self.reach(next.at);
@@ -56,13 +74,10 @@ impl OpenDocument {
         if !self.run.is_done() {
             return self.step_past_end();
         }
-        if self.scenario.has_moves() {
-            let end = Key::end_of(self.scenario.until);
-            if self.now < end {
-                return self.arrive(end);
-            }
-            return if self.let_time_pass() { self.step() } else { self.notify_of_end() };
-        }
+        (self.editing().step_beyond)(self);
+    }
+
+    pub(super) fn step_in_longer_run(&mut self) {
         let far = self.now.at + MAX_LOOKAHEAD;
         while self.run.is_done() && self.run.wanted() < far {
             // The run has later events, but the story skips them as routine. Heartbeats never end, so give up before
@@ -82,7 +97,7 @@ impl OpenDocument {
 
     /// Applies `find` to a slightly longer copy of the run, without extending the run itself.
     pub(super) fn beyond(&self, find: impl FnOnce(&Run) -> Option<Key>) -> Option<Key> {
-        if is_recorded(&self.scenario) || self.scenario.has_moves() || !self.run.is_done() {
+        if !self.editing().can_extend() || !self.run.is_done() {
             return None;
         }
         let until = self.scenario.until.max(self.now.at) + RUN_EXTENSION;
@@ -161,7 +176,7 @@ impl OpenDocument {
     }
 
     pub(super) fn step_back(&mut self) {
-        self.playing = false;
+        self.playback.playing = false;
         match self.previous_step() {
             Some(now) => self.arrive(now),
             None => self.now = Key::START,
@@ -178,30 +193,25 @@ impl OpenDocument {
 
     /// Explains why the run cannot continue, if it is a recording or a run of moves, or all messages are held.
     fn standstill(&self) -> Option<&'static str> {
-        if is_recorded(&self.scenario) {
-            Some("The log ends here.")
-        } else if self.scenario.has_moves() {
-            Some("That was the last move. Make another, or press Next to let time pass.")
-        } else {
-            gesture::holds_all(&*self.run.session(), self.now).then_some("Everything waits for you.")
-        }
+        let is_held = || gesture::holds_all(&*self.run.session(), self.now);
+        self.editing().standstill.or_else(|| is_held().then_some("Everything waits for you."))
     }
 
     /// Starts playback. At the end of the run, extends it if more events follow soon.
     pub(super) fn play(&mut self) {
-        self.playing = true;
+        self.playback.playing = true;
         let has_steps = || {
             !self.is_story() || self.steps_ahead().next().is_some_and(|next| next.at <= self.scenario.until)
         };
         if self.last_moment().is_none_or(|end| self.now.at < end && has_steps()) {
             return;
         }
-        if self.scenario.has_moves() && self.let_time_pass() {
-            self.playing = true;
+        if (self.editing().let_time_pass)(self) {
+            self.playback.playing = true;
         } else if self.beyond(|run| self.step_in(run, self.now)).is_some() {
             self.reach(self.scenario.until.max(self.now.at) + RUN_EXTENSION);
         } else {
-            self.playing = false;
+            self.playback.playing = false;
             match self.standstill() {
                 None if self.is_story() && self.run.session().trace().step(self.now).is_some() => {
                     self.notify(ONLY_ROUTINE)
@@ -214,9 +224,9 @@ impl OpenDocument {
     /// Plays up to `stop`, or jumps there if `is_still` (the user prefers reduced motion).
     pub fn play_to(&mut self, stop: Key, is_still: bool) {
         let stop = stop.min(Key::end_of(self.scenario.until));
-        self.playing = !is_still && stop > self.now;
-        self.stop = self.playing.then_some(stop);
-        if !self.playing {
+        self.playback.playing = !is_still && stop > self.now;
+        self.playback.stop = self.playback.playing.then_some(stop);
+        if !self.playback.playing {
             self.now = stop;
         }
     }
@@ -225,7 +235,7 @@ impl OpenDocument {
         // At the usual speed, a sketch's unit of time takes half a second.
         let passed = if self.run.session().trace().is_sketch() { Ns(passed.0 / 5) } else { passed };
         let mut at = self.now.at + passed;
-        if let Some(stop) = self.stop {
+        if let Some(stop) = self.playback.stop {
             self.now = Key::end_of(at).min(stop);
             if self.now == stop {
                 self.finish_at(stop);
@@ -234,13 +244,13 @@ impl OpenDocument {
         }
         if let Some(end) = self.last_moment().filter(|&end| at >= end) {
             at = end;
-            self.playing = false;
+            self.playback.playing = false;
             self.say(self.standstill().unwrap_or(RUN_END_NOTICE));
         }
         if !self.run.is_done() {
             let drawn_to = self.run.drawn_to();
             if at > drawn_to && !self.run.is_going_on() {
-                self.playing = false;
+                self.playback.playing = false;
                 self.say("The run is computed up to here.");
             }
             at = at.min(if self.run.hides(at) { self.run.reached() } else { drawn_to });
@@ -253,10 +263,10 @@ impl OpenDocument {
     /// Advances the playback of a story by at most `steps` steps.
     pub(super) fn advance(&mut self, steps: usize) {
         let before = self.now;
-        let end = self.stop.unwrap_or(Key::end_of(self.scenario.until));
+        let end = self.playback.stop.unwrap_or(Key::end_of(self.scenario.until));
         let next = self.steps_ahead().take(steps).take_while(|&step| step <= end).last();
 
-        match (next.or(self.stop), self.stop) {
+        match (next.or(self.playback.stop), self.playback.stop) {
             (Some(next), Some(stop)) if next == stop => self.finish_at(stop),
             (Some(next), _) => {
                 self.now = next;
@@ -264,26 +274,26 @@ impl OpenDocument {
             }
             (None, _) if self.run.is_going_on() => {}
             (None, _) => {
-                self.playing = false;
+                self.playback.playing = false;
                 self.say(self.standstill().unwrap_or(RUN_END_NOTICE));
             }
         }
     }
 
     pub(super) fn finish_at(&mut self, stop: Key) {
-        self.playing = false;
+        self.playback.playing = false;
         self.arrive(stop);
     }
 
     fn pause_at_violation(&mut self, before: Key) {
         if let Some(broke) = self.broke_since(before) {
-            self.playing = false;
+            self.playback.playing = false;
             self.say(broke);
         }
     }
 
     pub(super) fn restart(&mut self) {
         self.now = crate::link::first_moment(&self.run);
-        self.playing = !self.quiz;
+        self.playback.playing = !self.presenting.quiz;
     }
 }

@@ -2,7 +2,24 @@
 
 use std::rc::Rc;
 
-use crate::doc::{History, Moment, OpenDocument};
+use lightcone_sim::order::Key;
+use lightcone_sim::scenario::Scenario;
+
+use crate::doc::{Editing, OpenDocument};
+
+/// An undo or redo entry: a scenario and its playhead.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Moment {
+    pub scenario: Rc<Scenario>,
+    pub now: Key,
+}
+
+/// The undo and redo stacks, with the next entry last. A change can be detected by comparing pointers.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct History {
+    pub past: Rc<Vec<Moment>>,
+    pub future: Rc<Vec<Moment>>,
+}
 
 impl History {
     pub fn is_same(&self, other: &History) -> bool {
@@ -28,7 +45,7 @@ impl OpenDocument {
         let Some(moment) = from.last().cloned() else { return };
         // Keep any extension of the run that playback has made.
         let mut scenario = (*moment.scenario).clone();
-        if !scenario.has_moves() {
+        if !Editing::of(&scenario).ends_with_edits {
             scenario.until = scenario.until.max(self.scenario.until);
         }
         let run = match self.run.edited(&scenario) {
@@ -41,7 +58,7 @@ impl OpenDocument {
         self.take(Rc::new(scenario), run, !forth);
         self.now = moment.now;
         // Stop playing if playback was heading for `stop`: that moment belongs to the run before the undo or redo.
-        self.playing &= self.stop.is_none();
+        self.playback.playing &= self.playback.stop.is_none();
         self.say(if forth { "Done again." } else { "Undone." });
     }
 }

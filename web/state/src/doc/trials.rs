@@ -74,7 +74,11 @@ impl OpenDocument {
                 && (entry.at, entry.rank) <= self.now.instant()
         });
         let skew = skews.max_by_key(|entry| (entry.at, entry.rank))?;
-        if self.quiz || self.scenario.has_moves() || !self.run.is_done() || self.run.events() > MAX_EVENTS {
+        if self.presenting.quiz
+            || self.editing().ends_with_edits
+            || !self.run.is_done()
+            || self.run.events() > MAX_EVENTS
+        {
             return None;
         }
 

@@ -13,7 +13,7 @@ const MAX_SEARCHED_EVENTS: usize = 20_000;
 
 /// Finds the first landmark of this kind after the playhead.
 pub fn landmark(doc: &OpenDocument, kind: Landmark) -> Result<(EventId, Key), String> {
-    if doc.quiz {
+    if doc.presenting.quiz {
         return Err("The rest of the run stays hidden in a quiz.".to_owned());
     }
     let found = doc.run.session().trace().next_landmark(doc.now, kind);

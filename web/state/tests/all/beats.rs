@@ -35,7 +35,7 @@ fn act(doc: Rc<OpenDocument>, action: Action) -> Rc<OpenDocument> {
 
 fn next(doc: &Rc<OpenDocument>) -> Rc<OpenDocument> {
     let playing = doc.clone().reduce(DocumentAction::Beat(true));
-    if playing.playing { playing.reduce(DocumentAction::Beat(true)) } else { playing }
+    if playing.playback.playing { playing.reduce(DocumentAction::Beat(true)) } else { playing }
 }
 
 /// `start`, and the document after each press of *Next* that moves the playhead.
@@ -102,7 +102,7 @@ fn next_passes_over_idle_timers_and_ends_without_an_error() {
 
     let last = &path[path.len() - 1];
     let over = next(last);
-    assert_eq!((over.now, &over.trouble), (last.now, &None));
+    assert_eq!((over.now, &over.banners.trouble), (last.now, &None));
     assert!(over.notice.as_deref().is_some_and(|it| it.starts_with("The end. ")));
     assert_eq!(over.reduce(DocumentAction::Beat(false)).notice, None);
 }

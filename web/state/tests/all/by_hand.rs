@@ -101,7 +101,7 @@ fn a_step_in_a_story_passes_over_heartbeats_and_says_when_nothing_else_follows()
 
     let is_over = |reader: &Reader| reader.caption().contains("Only routine messages follow");
     reader.step_until(is_over);
-    assert_eq!(reader.doc.trouble, None);
+    assert_eq!(reader.doc.banners.trouble, None);
     reader.press(DocumentAction::StepBack);
     assert!(!is_over(&reader));
 }
@@ -112,7 +112,7 @@ fn to_end_stops_playing_after_the_last_event_and_to_start_before_the_first() {
     reader.press(DocumentAction::TogglePlay);
     reader.press(DocumentAction::ToEnd);
     let (passed, events) = reader.doc.place();
-    assert_eq!((reader.doc.now, passed, reader.doc.playing), (Key::end_of(Ns::s(1)), events, false));
+    assert_eq!((reader.doc.now, passed, reader.doc.playback.playing), (Key::end_of(Ns::s(1)), events, false));
 
     // The end moves when the run grows.
     reader.press(DocumentAction::Reach(Ns::s(2)));

@@ -8,7 +8,9 @@ use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::session::{Condition, PendingWhat};
 use lightcone_sim::time::Ns;
-use lightcone_web_state::doc::{DocumentAction, Fault, Intervention, OpenDocument};
+use lightcone_web_state::doc::{
+    BannerAction, DocumentAction, Fault, Intervention, OpenDocument, PresentingAction,
+};
 use lightcone_web_state::gesture;
 use lightcone_web_state::run::protocol;
 use lightcone_web_state::store::Reducer;
@@ -113,7 +115,7 @@ fn after_an_edit_at_another_time_the_playhead_stands_where_its_effect_begins() {
         let undone = after(&crashed, [DocumentAction::Undo]);
         assert_eq!(undone.now, doc.now, "undo leads back");
         // While the future is hidden, an edit does not move the playhead to it.
-        let hidden = after(&doc, [DocumentAction::Veil(true)]);
+        let hidden = after(&doc, [DocumentAction::Presenting(PresentingAction::Veil)]);
         assert!(done(&hidden, Intervention::At(Ns::s(2), Action::Crash { node: C })).now == hidden.now);
     }
     let renamed = done(&doc, Intervention::Rename(C, "Carla".to_owned()));
@@ -178,11 +180,15 @@ fn playing_stops_at_the_last_event_and_from_there_makes_the_run_longer() {
     let until = doc.scenario.until;
     let over = after(&doc, [DocumentAction::TogglePlay, DocumentAction::Tick(Ns::s(1))]);
     let (so_far, in_all) = over.place();
-    assert_eq!((over.playing, so_far, over.scenario.until), (false, in_all, until));
+    assert_eq!((over.playback.playing, so_far, over.scenario.until), (false, in_all, until));
     let last = over.run.session().trace().last_event(over.now).expect("something has happened");
     assert_eq!(over.run.session().trace().event(last).map(|event| event.at()), Some(over.now.at));
     let longer = after(&over, [DocumentAction::TogglePlay, DocumentAction::Tick(Ns::ms(500))]);
-    assert!(longer.scenario.until > until && longer.now.at == over.now.at + Ns::ms(500) && longer.playing);
+    assert!(
+        longer.scenario.until > until
+            && longer.now.at == over.now.at + Ns::ms(500)
+            && longer.playback.playing
+    );
     assert!(!longer.can_undo());
 }
 
@@ -197,9 +203,9 @@ fn where_nothing_more_happens_no_clock_runs() {
     for _ in 0..20 {
         over = after(&over, [DocumentAction::TogglePlay, DocumentAction::Tick(Ns::s(60))]);
     }
-    assert!(!over.playing);
+    assert!(!over.playback.playing);
     let again = after(&over, [DocumentAction::TogglePlay]);
-    assert_eq!((again.playing, again.now, &again.scenario), (false, over.now, &over.scenario));
+    assert_eq!((again.playback.playing, again.now, &again.scenario), (false, over.now, &over.scenario));
     assert_eq!(again.announcement.text, "Nothing more happens by itself.");
 }
 
@@ -209,8 +215,8 @@ fn what_cannot_run_changes_nothing_and_is_said() {
     let absurd = Scenario { nodes: 60_000, ..(*doc.scenario).clone() };
     let refused = after(&doc, [DocumentAction::Apply(Box::new(absurd))]);
     assert_eq!((&refused.scenario, &refused.run, refused.can_undo()), (&doc.scenario, &doc.run, false));
-    assert!(refused.trouble.is_some());
-    assert!(after(&refused, [DocumentAction::Dismiss]).trouble.is_none());
+    assert!(refused.banners.trouble.is_some());
+    assert!(after(&refused, [DocumentAction::Banner(BannerAction::Dismiss)]).banners.trouble.is_none());
 }
 
 #[test]
@@ -231,7 +237,7 @@ fn playing_halts_where_an_invariant_breaks() {
     doc = after(&doc, [DocumentAction::TogglePlay]);
     for _ in 0..100_000 {
         doc = after(&doc, [DocumentAction::Tick(Ns::ms(1))]);
-        if !doc.playing {
+        if !doc.playback.playing {
             break;
         }
     }
@@ -294,7 +300,12 @@ fn after_the_last_beat_the_run_becomes_longer_only_for_another() {
         session.trace().nodes().iter().find(leads).expect("somebody leads")
     };
     doc = after(&done(&doc, Intervention::Now(Action::Crash { node: leader })), [DocumentAction::Beat(true)]);
-    assert!(doc.now.at > until && doc.scenario.until == doc.now.at, "{} {:?}", doc.now.at, doc.trouble);
+    assert!(
+        doc.now.at > until && doc.scenario.until == doc.now.at,
+        "{} {:?}",
+        doc.now.at,
+        doc.banners.trouble
+    );
 }
 
 #[test]
@@ -302,11 +313,11 @@ fn a_story_plays_to_its_next_outcome_and_a_second_press_jumps_there() {
     let start = after(&raft(Ns::ZERO), [DocumentAction::WantStory(true)]);
     let outcome = start.run.story().main_beats()[0];
     let playing = after(&start, [DocumentAction::Beat(true), DocumentAction::Advance(1)]);
-    assert!(playing.playing && start.now < playing.now && playing.now < outcome);
+    assert!(playing.playback.playing && start.now < playing.now && playing.now < outcome);
 
     for action in [DocumentAction::Beat(true), DocumentAction::Advance(1_000)] {
         let there = after(&playing, [action]);
-        assert_eq!((there.now, there.playing), (outcome, false));
+        assert_eq!((there.now, there.playback.playing), (outcome, false));
     }
 }
 

@@ -41,7 +41,7 @@ impl Reader {
                 "ahead" => self.act(Action::clock(node, Some(120_000_000), None)),
                 op => self.press(DocumentAction::Call { op: op.to_owned(), server: node, is_still: true }),
             }
-            assert_eq!(self.doc.trouble, None, "{step}\n{}", self.text());
+            assert_eq!(self.doc.banners.trouble, None, "{step}\n{}", self.text());
         }
     }
 
@@ -133,7 +133,7 @@ fn a_move_in_the_past_replaces_the_later_moves_and_says_so() {
     reader.press(DocumentAction::Go(reader.doc.beats()[0]));
     reader.act(Action::Crash { node: B });
 
-    assert_says(&reader.doc.trouble.clone().unwrap().text, "replaces those from “put x 1 at A” on");
+    assert_says(&reader.doc.banners.trouble.clone().unwrap().text, "replaces those from “put x 1 at A” on");
     assert_eq!(reader.text(), "raft with 3 servers\nA times out\nB crashes\n");
     reader.press(DocumentAction::Undo);
     assert_eq!(reader.text(), whole);

@@ -65,7 +65,7 @@ fn a_file_that_cannot_be_opened_says_why() {
 fn a_link_to_a_moment_far_beyond_the_end_shows_the_end_and_says_so() {
     let Reader { doc, .. } = Reader::at("raft?until=2s&t=999999s");
     assert_eq!(doc.now, Key::end_of(Ns::s(2)));
-    let banner = &doc.trouble.as_ref().unwrap().text;
+    let banner = &doc.banners.trouble.as_ref().unwrap().text;
     assert_says(banner, "This run ends at 2.000 s, so the playhead is there. The link asks for 999999.000 s");
 }
 

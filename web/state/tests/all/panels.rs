@@ -27,9 +27,9 @@ fn without_a_leader_it_proposes_to_part_two_servers_from_three() {
 }
 
 fn why_not_yet(reader: &Reader, item: PendingItem) -> String {
-    let OpenDocument { run, scenario, now, quiz, .. } = &*reader.doc;
+    let OpenDocument { run, scenario, now, presenting, .. } = &*reader.doc;
     let pending = reader.pending().into_iter().find(|row| row.what == item).unwrap();
-    waits_for(&*run.session(), scenario, &pending, *now, *quiz, &Conditions::default())
+    waits_for(&*run.session(), scenario, &pending, *now, presenting.quiz, &Conditions::default())
 }
 
 #[test]

@@ -32,7 +32,7 @@ fn each_choice_gives_one_picture_which_its_link_keeps() {
     ] {
         view_state = view_state.reduce(action);
         for view_state in [&*view_state, &ViewState::from_map(&view_state.to_map())] {
-            doc.wants_story = view_state.wants_story();
+            doc.playback.wants_story = view_state.wants_story();
             assert_eq!(Picture::of(&doc, view_state), picture);
         }
     }

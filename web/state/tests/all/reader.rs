@@ -72,7 +72,7 @@ impl Reader {
         let mut captions = Vec::new();
         for _ in 0..60 {
             self.press(DocumentAction::Beat(true));
-            if self.doc.playing {
+            if self.doc.playback.playing {
                 self.press(DocumentAction::Beat(true));
             }
             captions.push(self.caption());

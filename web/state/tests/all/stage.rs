@@ -34,7 +34,7 @@ fn act(doc: &Rc<OpenDocument>, action: Action) -> Rc<OpenDocument> {
 fn call(doc: &Rc<OpenDocument>, place: usize, server: NodeId) -> Rc<OpenDocument> {
     let op = verbs(&doc.scenario)[place].fresh_op(&*doc.run.session());
     let after = doc.clone().reduce(DocumentAction::Call { op, server, is_still: true });
-    assert_eq!(after.trouble, None, "{}", doc.scenario.protocol);
+    assert_eq!(after.banners.trouble, None, "{}", doc.scenario.protocol);
     assert_same_past(doc, &after);
     after
 }
@@ -225,7 +225,7 @@ fn a_skew_without_effect_is_explained() {
 
 fn call_op(doc: &Rc<OpenDocument>, op: &str, server: NodeId) -> Rc<OpenDocument> {
     let after = doc.clone().reduce(DocumentAction::Call { op: op.to_owned(), server, is_still: true });
-    assert_eq!(after.trouble, None, "{op}");
+    assert_eq!(after.banners.trouble, None, "{op}");
     assert_same_past(doc, &after);
     after
 }

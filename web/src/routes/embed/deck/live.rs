@@ -25,8 +25,8 @@ pub fn open(link: &str) -> Option<Actions> {
     document.view.retain(|name, _| !matches!(name.as_str(), "pick" | "lesson" | "before"));
 
     let (mut doc, view_state) = ready(1, &document).ok()?;
-    doc.playing = false;
-    doc.wants_story = view_state.wants_story();
+    doc.playback.playing = false;
+    doc.playback.wants_story = view_state.wants_story();
     Some(stores((doc, ViewState { bare: true, ..view_state })))
 }
 
@@ -51,10 +51,10 @@ pub fn Live(&LiveProps { ref embed, ref actions, ref execute, step, size, held }
         place: (step, step),
         way_back: Some("Back to the slide"),
         now: doc.now,
-        playing: doc.playing,
+        playing: doc.playback.playing,
         can_undo: doc.can_undo(),
         words: (String::new(), if is_untouched { INVITATION.into() } else { what_if::caption(&doc) }),
-        trouble: doc.trouble.as_ref().map(|trouble| trouble.text.clone()),
+        trouble: doc.banners.trouble.as_ref().map(|trouble| trouble.text.clone()),
         options: &embed.options,
     };
     let whole = Callback::from(move |()| {

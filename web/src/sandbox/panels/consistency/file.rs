@@ -55,7 +55,7 @@ pub fn File(props: &FileProps) -> Html {
                         let text = format!(
                             "{name} could not be opened as a history: {why}. Nothing else has changed."
                         );
-                        actions.doc.dispatch(DocumentAction::Complain(text));
+                        actions.complain(text);
                         actions.pop.set(None);
                     }
                 }

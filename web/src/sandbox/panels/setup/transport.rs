@@ -11,7 +11,6 @@ use crate::base::parts::pick_list::PickList;
 use crate::sandbox::panels::setup::params;
 use crate::sandbox::panels::setup::row::Form;
 use crate::state::actions::Actions;
-use crate::state::doc::DocumentAction;
 
 const DATAGRAMS: &str = "datagrams";
 const CONNECTIONS: &str = "connections";
@@ -57,9 +56,9 @@ fn apply(actions: &Actions, scenario: Scenario) {
     spawn_local(async move {
         match chunk::fetch(&scenario).await {
             Ok(()) => actions.apply(scenario),
-            Err(lost) => actions.doc.dispatch(DocumentAction::NotLoaded(format!(
+            Err(lost) => actions.complain_of_download(format!(
                 "Connections could not be loaded: {lost}. Nothing else has changed."
-            ))),
+            )),
         }
     });
 }

@@ -104,7 +104,8 @@ impl Choice {
         let is_over = doc.run.session().trace().step(doc.now).is_none();
         let has_more =
             doc.now.at == Ns::ZERO || doc.scenario.script.iter().any(|entry| entry.at > doc.now.at);
-        let is_plain = picture::Picture::of(doc, view_state) == picture::Picture::AllMessages && !doc.quiz;
+        let is_plain =
+            picture::Picture::of(doc, view_state) == picture::Picture::AllMessages && !doc.presenting.quiz;
         Choice {
             shown,
             size,
@@ -168,7 +169,7 @@ pub fn Picture(props: &ShareProps) -> Html {
         (
             doc.run.clone(),
             props.on_screen(),
-            doc.quiz,
+            doc.presenting.quiz,
             (*choice).clone(),
             (choice.size == Size::Slide || doc.is_story()).then_some(now),
         ),

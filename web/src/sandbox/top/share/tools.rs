@@ -28,7 +28,8 @@ pub fn Tools(props: &ShareProps) -> Html {
     let status = use_state_eq(|| "");
     let format = *chosen;
     let run = props.doc.run.clone();
-    let scene = Screen::of(&props.on_screen(), props.doc.quiz).ok().filter(|_| format == Format::Tikz);
+    let scene =
+        Screen::of(&props.on_screen(), props.doc.presenting.quiz).ok().filter(|_| format == Format::Tikz);
     let scene = scene.map(|screen| (screen, props.doc.now));
     let text = use_memo((run.clone(), format, scene.clone()), |(run, format, scene)| {
         (run.events() <= MAX_PREVIEWED_EVENTS).then(|| export_text(run, *format, scene.as_ref()))

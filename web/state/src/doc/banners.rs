@@ -1,0 +1,66 @@
+//! The banners over the diagram: an error, a download that takes long, and the way back to the previous document.
+
+use std::rc::Rc;
+
+use implicit_clone::unsync::IString;
+
+use crate::opening::Opening;
+
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Banners {
+    pub trouble: Option<Trouble>,
+    /// The title of a protocol that is downloading for another document.
+    pub awaited: Option<&'static str>,
+    /// The protocol title of the edited document that this one replaced.
+    pub left: Option<&'static str>,
+    /// The number of errors so far.
+    errors: u32,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct Trouble {
+    pub text: IString,
+    /// The error's sequence number, so that a repeated error is shown again.
+    pub count: u32,
+    /// `None` unless a download has failed.
+    pub retry: Option<Retry>,
+}
+
+/// The way to try a failed download again.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Retry {
+    Reload,
+    Open(Rc<Opening>),
+}
+
+#[derive(Clone, Debug)]
+pub enum BannerAction {
+    /// Displays an error.
+    Complain(String),
+    /// Reports that the protocol with this title is downloading.
+    Await(&'static str),
+    /// Displays an error about a failed download.
+    NotLoaded(String, Retry),
+    /// Clears the error.
+    Dismiss,
+    /// Clears the notice about the previous document.
+    Forget,
+}
+
+impl Banners {
+    pub(super) fn apply(&mut self, action: BannerAction) {
+        match action {
+            BannerAction::Complain(text) => self.complain(text, None),
+            BannerAction::Await(title) => self.awaited = Some(title),
+            BannerAction::NotLoaded(text, retry) => self.complain(text, Some(retry)),
+            BannerAction::Dismiss => self.trouble = None,
+            BannerAction::Forget => self.left = None,
+        }
+    }
+
+    pub(super) fn complain(&mut self, text: impl Into<IString>, retry: Option<Retry>) {
+        self.errors += 1;
+        self.trouble = Some(Trouble { text: text.into(), count: self.errors, retry });
+        self.awaited = None;
+    }
+}
