@@ -162,7 +162,7 @@ test("on a phone the picture has half the screen, and controls come on request a
 
   await showControls(page);
   await areStacked(".text-top", ".pane", ".side", ".transport", ".text-scroll", ".steps");
-  await page.locator('[data-pending="A#2"]').getByRole("button", { name: "Drop" }).click();
+  await page.locator('[data-pending="A#2"]').getByRole("button", { name: /^Los[te]/ }).click();
   await verdict(page, "done");
   await onward(page).click();
   await page.locator(".transport").waitFor({ state: "hidden" });

@@ -144,12 +144,12 @@ test("a message that a person lost can be had back from its own panel", async (t
   const look = page.locator("[data-pick]");
   const undo = look.getByRole("button", { name: "Undo this" });
   assert.equal(await undo.count(), 0);
-  await telling(page, () => look.getByRole("button", { name: "Drop", exact: true }).click());
+  await telling(page, () => look.getByRole("button", { name: "Lost", exact: true }).click());
   await undo.waitFor();
-  assert.equal(await look.getByRole("button", { name: "Drop", exact: true }).count(), 0);
+  assert.equal(await look.getByRole("button", { name: "Lost", exact: true }).count(), 0);
   await shot("message-lost");
   await telling(page, () => undo.click());
-  await look.getByRole("button", { name: "Drop", exact: true }).waitFor();
+  await look.getByRole("button", { name: "Lost", exact: true }).waitFor();
   assert.deepEqual(await script(page), []);
 });
 

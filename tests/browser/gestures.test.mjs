@@ -227,7 +227,7 @@ test("a lane that is clicked at a time asks for what happens then, and the playh
 
 test("a right click on an arrow drops, copies or holds it", async (t) => {
   const { page } = await raft(t);
-  for (const [deed, said] of [["Drop", "is lost"], ["Duplicate", "is copied"], ["Hold", "is held"]]) {
+  for (const [deed, said] of [["Lost", "is lost"], ["Duplicate", "is copied"], ["Late", "is held"]]) {
     const { place } = await someHead(page);
     await page.mouse.click(place.x, place.y, { button: "right" });
     const menu = page.locator('[data-sheet="message"]');

@@ -136,5 +136,5 @@ export async function lose(sandbox, way, label) {
   await showPanels(sandbox);
   const rows = sandbox.getByRole("list", { name: "What may happen next" }).getByRole("listitem");
   const row = rows.filter({ has: sandbox.getByText(way, { exact: true }) }).filter({ hasText: label }).first();
-  await row.getByRole("button", { name: "Drop" }).click();
+  await row.getByRole("button", { name: /^Los[te]/ }).click();
 }

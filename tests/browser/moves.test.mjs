@@ -96,3 +96,44 @@ test("Partition takes a click on the lanes to cut off", async (t) => {
   await press("Cut");
   await page.locator(".move-title", { hasText: "partition C E | A B D" }).waitFor();
 });
+
+test("the editor offers moves, mends bad lines, and keeps the focus when the protocol changes", async (t) => {
+  const { page, press, heading, text } = await board(t, "#raft?tidy");
+  await press("Present", "What if…", "As text");
+  await text.fill("2pc\n");
+  await page.getByRole("button", { name: "transact at A", exact: true }).waitFor();
+  await page.waitForURL(/#2/);
+  await page.keyboard.type("transact at A\nS2 crashes\nB crashes\nB crashes");
+  await page.getByText("Line 4: B is down").waitFor();
+  assert.deepEqual(await page.locator(".sketch-numbers .bad").allTextContents(), ["3", "4", "5"]);
+
+  await text.fill("2pc\ntransact at A\nS2 crashes\nB recovers");
+  await page.getByRole("group", { name: "In place of line 3" }).getByRole("button").first().click();
+  await page.locator(".move-title", { hasText: "B recovers" }).waitFor();
+  await heading(/A commits/);
+  assert.equal(await text.inputValue(), "2pc\ntransact at A\nB crashes\nB recovers");
+
+  await page.keyboard.press("Escape");
+  await text.waitFor({ state: "detached" });
+  assert.equal(await page.locator(".page.presenting").count(), 1);
+});
+
+test("a node's own faults are in its menu, and no badge gives the violation away", async (t) => {
+  const { page, press, heading } = await board(t, `#moves?text=${encodeURIComponent("raft\nA times out, reaching B\nB crashes")}`);
+  await page.locator('.head-hit[data-target="lane B"]').click({ force: true });
+  await press("Lose its disk", "Recover B", "Time out…", "C: election timeout");
+  assert.equal(await page.locator(".health:is(.ahead, .violated)").count(), 0);
+
+  await press("Next beat");
+  await heading(/election safety/);
+  await page.locator(".health.violated").waitFor();
+});
+
+test("a violation that is found elsewhere keeps the words and the buttons of the run", async (t) => {
+  const { page, press } = await board(t, `#moves?text=${encodeURIComponent("2pc with variant = decision-not-forced")}`);
+  await press("Find a violation");
+  await page.getByRole("button", { name: "Return to my run" }).waitFor();
+  await page.getByRole("button", { name: "Time out…" }).waitFor();
+  const words = await page.locator("svg.body").first().textContent();
+  assert.doesNotMatch(words, /\b(run|work|prepared)\b/);
+});

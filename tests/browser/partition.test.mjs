@@ -22,7 +22,7 @@ async function editor(t, options = {}) {
   }, "a leader");
   await page.keyboard.press("p");
   const sheet = page.locator('[data-sheet="partition"]');
-  await sheet.locator(".group-row").first().waitFor();
+  await sheet.locator(".partition-names").waitFor();
   await idle(page);
   return { ...opened, sheet, leader: leader.node };
 }
@@ -61,6 +61,7 @@ test("the editor says what is cut now and what a cut would bring, before and aft
   assert.equal(await now(), "Now every link works.");
   assert.equal(await then(), outlook);
 
+  await sheet.getByText("More groups").click();
   await telling(page, () => sheet.getByRole("button", { name: "Cut this link" }).click());
   assert.equal(await now(), "Messages are now lost on these links: A → B.");
   assert.equal((await script(page)).length, 3);
@@ -72,7 +73,8 @@ test("Enter in the editor cuts, and Escape leaves all as it is", async (t) => {
   await sheet.waitFor({ state: "detached" });
   assert.deepEqual(await script(page), []);
   await page.keyboard.press("p");
-  await sheet.locator(".group-row").first().waitFor();
+  await sheet.locator(".partition-names").waitFor();
+  await sheet.getByText("More groups").click();
   await sheet.getByRole("button", { name: "E in group 3" }).click();
   await telling(page, () => page.keyboard.press("Enter"));
   await sheet.waitFor({ state: "detached" });
@@ -89,7 +91,7 @@ test("on a wide screen the nodes, about which one decides, stay in sight", async
   await page.keyboard.press("Escape");
   await page.keyboard.press("t");
   await page.keyboard.press("p");
-  await sheet.locator(".group-row").first().waitFor();
+  await sheet.locator(".partition-names").waitFor();
   await idle(page);
   assert.ok((await over()) <= 0, `with large text they overlap by ${await over()} px`);
 });

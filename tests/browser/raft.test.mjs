@@ -13,10 +13,7 @@ const SIZE = { width: 1440, height: 900 };
 async function cutOff(page, minority, servers) {
   await page.getByRole("button", { name: "Partition…" }).click();
   const editor = page.locator('[data-sheet="partition"]');
-  for (const server of servers) {
-    const group = minority.includes(server) ? 1 : 2;
-    await editor.getByRole("button", { name: `${server} in group ${group}`, exact: true }).click();
-  }
+  for (const server of minority) await editor.getByRole("button", { name: server, exact: true }).click();
   const apart = servers.filter((server) => !minority.includes(server));
   await editor.getByText(`${minority.join(" and ")} will not hear ${apart.slice(0, -1).join(", ")} and ${apart.at(-1)}`).waitFor();
   await telling(page, () => editor.getByRole("button", { name: "Cut", exact: true }).click());

@@ -54,7 +54,7 @@ test("a task counts as the reader's own after an answer has shown its what-if ru
   await page.locator(".choices .right").waitFor();
   await next(page);
   await verdict(page, "not-yet");
-  await page.locator('[data-pending="A#2"]').getByRole("button", { name: "Drop" }).click();
+  await page.locator('[data-pending="A#2"]').getByRole("button", { name: /^Los[te]/ }).click();
   await verdict(page, "done");
   assert.equal(await page.locator(".verdict").innerText(), "Done!");
 });
@@ -106,7 +106,7 @@ test("with reduced motion, a solved task shows its result at once", async (t) =>
   const { page } = await lab(t, "net/two-generals/2", OPTIONS);
   const now = async () => Number((await page.locator("[data-now]").getAttribute("data-now")).match(/\d+/)[0]);
   const before = await now();
-  await page.locator('[data-pending="A#2"]').getByRole("button", { name: "Drop" }).click();
+  await page.locator('[data-pending="A#2"]').getByRole("button", { name: /^Los[te]/ }).click();
   await verdict(page, "done");
   await until(async () => (await now()) > before + 500e6, "the attack");
 });
@@ -117,7 +117,7 @@ test("one drop in Choose the next message solves a task, and the run goes on", a
   await page.getByRole("switch", { name: "Choose the next message" }).click();
   await page.getByText("Both still attack.").waitFor();
   await shot("choosing");
-  await page.locator('[data-pending="B#1"]').getByRole("button", { name: "Drop" }).click();
+  await page.locator('[data-pending="B#1"]').getByRole("button", { name: /^Los[te]/ }).click();
   await verdict(page, "done");
   await page.getByRole("switch", { name: "Choose the next message", checked: false }).waitFor();
   await verdict(page, "done");

@@ -311,7 +311,7 @@ detail("a message that is picked says what it carries and what becomes of it", a
   const look = page.locator(".look-message");
   await look.waitFor();
   assert.equal(await look.locator("[data-fate]").getAttribute("data-fate"), "in-flight");
-  await telling(page, () => look.getByRole("button", { name: "Drop", exact: true }).click());
+  await telling(page, () => look.getByRole("button", { name: "Lost", exact: true }).click());
   await page.locator('.look-message [data-fate="dropped"]').waitFor();
 });
 

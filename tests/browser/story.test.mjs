@@ -259,7 +259,7 @@ test("gestures change the run in the story", async (t) => {
   }, /E \|/);
   await edits(async () => {
     await page.mouse.click(...(await middle(page, head)), { button: "right" });
-    await page.locator('[data-sheet="message"]').getByRole("button", { name: "Drop" }).click();
+    await page.locator('[data-sheet="message"]').getByRole("button", { name: "Lost" }).click();
   }, /c2 → B/);
   assert.equal((await script(page)).length, scenario.script.length);
 });

@@ -46,7 +46,7 @@ test("what may happen next says what it waits for: time, a clock, a hand, a node
   const id = await message.getAttribute("data-pending");
   const same = page.locator(`.next-row[data-pending="${id}"]`);
   await message.locator(".next-due").click();
-  await telling(page, () => message.getByRole("button", { name: "Hold", exact: true }).click());
+  await telling(page, () => message.getByRole("button", { name: "Late", exact: true }).click());
   assert.match(await why(same), /^You hold it/);
   await press(page, "u");
   await toNode(page, to, "Crash");

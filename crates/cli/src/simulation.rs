@@ -198,7 +198,10 @@ impl<'a> Simulation<'a> {
     /// Names the script entries that had no effect: most are typing errors.
     fn warn_of_idle_entries(&self, err: &mut dyn Write) -> io::Result<()> {
         const SHOWN: usize = 10;
-        let script = self.document.scenario.script.iter();
+        // A text of moves has warnings of its own, in its own words.
+        let of_moves = self.session.trace().moves().iter().flat_map(|it| &it.entries);
+        let of_moves: std::collections::BTreeSet<_> = of_moves.collect();
+        let script = self.document.scenario.script.iter().filter(|entry| !of_moves.contains(&entry.id));
         let mut idle = script.filter_map(|entry| Some((entry, self.why_idle(entry)?)));
         for (entry, why) in idle.by_ref().take(SHOWN) {
             let (id, name, at) = (entry.id, entry.action.name(), entry.at);

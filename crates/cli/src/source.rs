@@ -93,8 +93,23 @@ fn with_moves(
     if !entry.is_program() {
         return Failure::bad("--moves is for programs. Give any other text of moves as the SCENARIO");
     }
-    let scenario = lightcone_moves::read_over(&content(args, streams)?.text, &[*entry], Some(base));
-    Ok(scenario.map_err(|bad| Failure::BadInput(bad.to_string()).about(named(args)))?.into())
+    let scenario = checked_moves(&content(args, streams)?.text, &[*entry], Some(base), args, streams);
+    Ok(scenario.map_err(|failure| failure.about(named(args)))?.into())
+}
+
+/// Compiles a text of moves, and prints its warnings. Each bad line but the last is printed here too.
+fn checked_moves(
+    text: &str,
+    registry: &[ProtocolEntry],
+    base: Option<&Scenario>,
+    args: &SourceArgs,
+    streams: &mut Streams<'_>,
+) -> Result<Scenario, Failure> {
+    let mut checked = lightcone_moves::check(text, registry, base);
+    let last = checked.errors.pop();
+    let warnings = checked.warnings.iter().map(|warning| format!("warning: {warning}"));
+    warn(&checked.errors.iter().map(ToString::to_string).chain(warnings).collect::<Vec<_>>(), args, streams)?;
+    checked.scenario.ok_or_else(|| Failure::BadInput(last.map(|bad| bad.to_string()).unwrap_or_default()))
 }
 
 /// Plays the moves again after flags have changed the scenario. If the user has chosen the run's end time, keeps that
@@ -156,7 +171,8 @@ fn find(
         && args.log.parser.is_none()
         && Kind::of(&content).is_none();
     let opened = match is_sketch(&content, args) {
-        _ if is_moves => link::from_moves(&content, registry).map(Some).map_err(Failure::from),
+        _ if is_moves => checked_moves(&content, registry, None, args, streams)
+            .and_then(|scenario| Ok(Some(link::of_moves(scenario, registry)?))),
         true => sketch(&content, args, streams).map(Some),
         false => log::document(&content, args, streams),
     };

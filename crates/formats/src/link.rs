@@ -39,7 +39,7 @@ use lightcone_sim::scenario::named::NamedEntries;
 use serde_json::{Map, Value};
 
 pub use self::comments::is_commented_scenario;
-pub use self::moves::{from_moves, moves_fragment};
+pub use self::moves::{from_moves, moves_fragment, of_moves};
 use crate::checksum;
 #[doc(hidden)]
 pub use crate::compat::link::*;

@@ -1,7 +1,7 @@
 //! Turns a *gesture*, something that a person does at the playhead, into a new move or into a change of an existing
 //! one. `model.rs` defines a move's *reach* and *exceptions*, and *late* messages.
 
-use lightcone_sim::ids::{EntryId, MsgId, NodeId};
+use lightcone_sim::ids::{EntryId, EventId, MsgId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::moves::PlayedMove;
@@ -10,8 +10,8 @@ use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::FateKind;
 
-use crate::model::{Deed, Fate, Messages, Move, Start};
-use crate::play::{OpenMove, Player, Stuck, late_messages, timer_deed};
+use crate::model::{CrashInStep, Deed, Fate, Messages, Move, Start, Treatment};
+use crate::play::{Made, Player, Stuck, late_messages, records, timer_deed, timer_words};
 use crate::setup::bare;
 use crate::text::Language;
 
@@ -22,6 +22,8 @@ pub enum Gesture {
     Call(String, NodeId),
     /// The move that does the same as this script entry.
     Act(Action),
+    /// A crash, pause, partition or lie that ends by itself after this time.
+    ActFor(Action, Ns),
     /// The node crashes, and its messages that are under way are lost.
     CrashAndLose(NodeId),
     Fate(MsgId, Fate),
@@ -50,7 +52,9 @@ pub struct Edit {
 pub struct Demo<'a> {
     entry: &'a ProtocolEntry,
     scenario: Scenario,
+    /// The record of each of `moves`.
     played: Vec<PlayedMove>,
+    /// Begins with `Deed::Boot`.
     moves: Vec<Move>,
 }
 
@@ -69,8 +73,7 @@ pub fn under_way(session: &dyn Session, now: Key) -> Vec<MsgId> {
 impl<'a> Demo<'a> {
     pub fn of(scenario: &Scenario, entry: &'a ProtocolEntry) -> Result<Demo<'a>, String> {
         let moves = Language { entry, scenario }.recorded()?;
-        let played = scenario.played_moves().map_err(|bad| bad.0)?.unwrap_or_default();
-        Ok(Demo { entry, scenario: scenario.clone(), played, moves })
+        Ok(Demo { entry, scenario: scenario.clone(), played: records(scenario)?, moves })
     }
 
     /// Plays the moves again with the scenario's settings, and removes the script entries that belong to no move.
@@ -84,15 +87,33 @@ impl<'a> Demo<'a> {
         self.play(unchanged, 0)
     }
 
-    /// For each fault, latest first: its title, and the run without it. A reach or an exception counts as a fault.
+    /// For each fault, latest first: its title, and the run without it. A reach or an exception counts as a fault. A lost
+    /// disk is compared with a crash that keeps it.
     pub fn without_each_fault(&self) -> impl Iterator<Item = (String, Scenario)> {
-        self.moves.iter().enumerate().rev().filter_map(|(place, one)| {
+        let is_ending = |one: &Move| {
+            matches!(
+                one.deed,
+                Deed::Fault(Action::Recover { .. } | Action::Resume { .. } | Action::Heal { .. })
+            )
+        };
+        // A recovery explains less than the fault that it ends, so it comes after all faults.
+        let (endings, faults): (Vec<_>, Vec<_>) =
+            self.moves.iter().enumerate().rev().partition(|(_, one)| is_ending(one) && !one.has_clauses());
+
+        faults.into_iter().chain(endings).filter_map(|(place, one)| {
             let mut demo = self.clone();
-            let plain = Move { start: one.start, ..Move::of(one.deed.clone()) };
             match one.deed {
+                _ if one.has_clauses() => demo.moves[place] = one.plain(),
                 Deed::Fault(Action::HoldAll { .. }) => return None,
-                Deed::Fault(_) => demo.remove(place),
-                _ if plain != *one => demo.moves[place] = plain,
+                Deed::Fault(Action::Amnesia { node }) => {
+                    demo.moves[place].deed = Deed::Fault(Action::Crash { node })
+                }
+                Deed::Fault(Action::Clock { node, offset: Some(offset), .. })
+                    if offset != 0 && self.starts_wrong(node) =>
+                {
+                    demo.moves[place].deed = Deed::Fault(Action::clock(node, Some(0), None));
+                }
+                Deed::Fault(_) | Deed::Restart(_) | Deed::Suppress { .. } => demo.remove(place),
                 _ => return None,
             }
 
@@ -100,6 +121,11 @@ impl<'a> Demo<'a> {
             let shortened = if edit.obstacle.is_some() { " (ends sooner without it)" } else { "" };
             Some((format!("{}{shortened}", self.played[place].title), edit.scenario))
         })
+    }
+
+    /// Whether a node's clock is wrong from the start. Without a skew it would then still be wrong.
+    fn starts_wrong(&self, node: NodeId) -> bool {
+        self.scenario.clocks.get(&node).is_some_and(|clock| clock.offset != 0)
     }
 
     /// Applies a gesture made at `now`. Returns `None` if no move expresses it, or if it is a wait in which nothing new
@@ -110,17 +136,8 @@ impl<'a> Demo<'a> {
                 Deed::Call { op, server: None, client: Some(node) }
             }
             Gesture::Call(op, node) => Deed::Call { op, server: Some(node), client: None },
-            Gesture::Act(Action::Op { client, op, node }) => {
-                Deed::Call { op, server: node, client: Some(client) }
-            }
-            Gesture::Act(Action::Fire { timer }) => timer_deed(self.player_at(now.at)?.session(), timer, now),
-            Gesture::Act(Action::Drop { message }) => return self.set_fate(message, Fate::Lost, now),
-            Gesture::Act(Action::Hold { message }) => return self.set_fate(message, Fate::Late, now),
-            Gesture::Act(Action::Deliver { message } | Action::Release { message }) => {
-                return self.set_fate(message, Fate::Arrives, now);
-            }
-            Gesture::Act(action) if self.language().fault(&action).is_some() => Deed::Fault(action),
-            Gesture::Act(_) => return Ok(None),
+            Gesture::Act(action) => return self.act(action, None, now),
+            Gesture::ActFor(action, time) => return self.act(action, Some(time), now),
             Gesture::Late(fate) => Deed::Late(Messages::default(), fate),
             Gesture::CrashAndLose(node) => return self.crash_and_lose(node, now).map(Some),
             Gesture::Fate(message, fate) => return self.set_fate(message, fate, now),
@@ -128,54 +145,95 @@ impl<'a> Demo<'a> {
             Gesture::Wait => return self.wait(),
             Gesture::Remove(entry) => return self.take_back(entry),
         };
-        let overtaken = self.overtaken(&deed, now)?;
-        self.add_after((overtaken, Fate::Late), deed, now).map(Some)
+        self.overtake(Move::of(deed), now).map(Some)
+    }
+
+    /// Makes the move that does the same as a script entry.
+    fn act(self, mut action: Action, mut lasts: Option<Ns>, now: Key) -> Result<Option<Edit>, String> {
+        if let Action::Partition { until, .. } | Action::Cut { until, .. } | Action::Byzantine { until, .. } =
+            &mut action
+        {
+            lasts = until.take().map(|until| until.since(now.at)).or(lasts);
+        }
+
+        let deed = match action {
+            Action::Op { client, op, node } => Deed::Call { op, server: node, client: Some(client) },
+            Action::Fire { timer } => timer_deed(self.player_at(now)?.session(), timer, now),
+            Action::Suppress { timer } => {
+                Deed::Suppress { node: timer.node, name: timer_words(self.player_at(now)?.session(), timer) }
+            }
+            Action::Drop { message } => return self.set_fate(message, Fate::Lost, now),
+            Action::Hold { message } => return self.set_fate(message, Fate::Late, now),
+            Action::Deliver { message } | Action::Release { message } => {
+                return self.set_fate(message, Fate::Arrives, now);
+            }
+            Action::Duplicate { message } => return self.treat(message, Treatment::Duplicated),
+            Action::Rewrite { message, field, value } => {
+                return self.treat(message, Treatment::Forged { field: field.to_lowercase(), value });
+            }
+            Action::CrashInside { event, after } => return self.crash_in_step(event, after),
+            action if self.language().fault(&action).is_some() => Deed::Fault(action),
+            _ => return Ok(None),
+        };
+        self.overtake(Move { lasts, ..Move::of(deed) }, now).map(Some)
     }
 
     /// The servers that a click can take out of the current move's reach. Empty unless `now` is within a move, and no
     /// later than its `Edit::opening`.
     pub fn reachable(&self, now: Key) -> Vec<NodeId> {
-        let player = self.is_within_move(now).then(|| self.player_at(now.at).ok()).flatten();
-        player.map(|player| reachable(&player, &self.played, now)).unwrap_or_default()
+        let is_within = now < Key::end_of(self.played[self.begun(now) - 1].end);
+        let player = is_within.then(|| self.player_at(now).ok()).flatten();
+        player.map(|player| reachable(&player, now)).unwrap_or_default()
     }
 
     fn language(&self) -> Language<'_> {
         Language { entry: self.entry, scenario: &self.scenario }
     }
 
-    fn begun(&self, at: Ns) -> usize {
-        self.played.partition_point(|it| it.at <= at)
+    /// The number of moves that have begun by `now`. The boot always counts.
+    fn begun(&self, now: Key) -> usize {
+        self.played.partition_point(|it| it.start() <= now).max(1)
     }
 
-    fn is_within_move(&self, now: Key) -> bool {
-        self.played[..self.begun(now.at)].last().is_some_and(|last| now < Key::end_of(last.end))
+    /// Plays the moves that have begun by `now`.
+    fn player_at(&self, now: Key) -> Result<Player<'a>, String> {
+        self.player_of(self.begun(now))
     }
 
-    /// Plays the moves that have begun by a time.
-    fn player_at(&self, at: Ns) -> Result<Player<'a>, String> {
-        self.player_of(self.begun(at))
+    /// Plays the moves that have begun by `now`, and the later ones that overlap them.
+    fn player_around(&self, now: Key) -> Result<Player<'a>, String> {
+        let begun = self.begun(now);
+        self.player_of(
+            begun + self.moves[begun..].iter().take_while(|it| it.start != Start::Afterwards).count(),
+        )
     }
 
     fn player_of(&self, count: usize) -> Result<Player<'a>, String> {
-        Player::play(self.entry, self.scenario.clone(), &self.moves[..count], count.saturating_sub(1))
-            .map_err(|it| it.why)
+        Player::play(self.entry, self.scenario.clone(), &self.moves[..count], count - 1).map_err(|it| it.why)
     }
 
     /// Plays the moves after the first `unchanged`, and stops before one that does not apply. Fails if that one is
     /// among the first `required`.
-    fn play(mut self, unchanged: usize, required: usize) -> Result<Edit, String> {
+    fn play(self, unchanged: usize, required: usize) -> Result<Edit, String> {
+        let (player, obstacle) = self.play_as_far_as_possible(unchanged, required)?;
+        Ok(Edit { scenario: player.scenario(), opening: None, obstacle })
+    }
+
+    fn play_as_far_as_possible(
+        mut self,
+        unchanged: usize,
+        required: usize,
+    ) -> Result<(Player<'a>, Option<String>), String> {
+        self.moves.iter_mut().enumerate().for_each(|(place, one)| one.number = place + 1);
         let mut obstacle = None;
         loop {
-            match Player::play(
-                self.entry,
-                self.scenario.clone(),
-                &self.moves,
-                unchanged.min(self.moves.len()),
-            ) {
-                Ok(player) => return Ok(Edit { scenario: player.scenario(), opening: None, obstacle }),
-                Err(Stuck { place: Some(place), why }) if place >= required => {
+            let unchanged = unchanged.min(self.moves.len());
+            match Player::play(self.entry, self.scenario.clone(), &self.moves, unchanged) {
+                Ok(player) => return Ok((player, obstacle)),
+                Err(Stuck { number, why }) if number > required.max(1) => {
+                    let place = number - 1;
                     let line = self.language().line(&self.moves[place]);
-                    obstacle = Some(format!("move {}, “{line}”, does not apply: {why}", place + 1));
+                    obstacle = Some(format!("move {place}, “{line}”, does not apply: {why}"));
                     self.moves.truncate(place);
                 }
                 Err(stuck) => return Err(stuck.why),
@@ -183,152 +241,190 @@ impl<'a> Demo<'a> {
         }
     }
 
-    /// Adds a move at `now`. It replaces any moves that begin later.
-    fn add(mut self, deed: Deed, now: Key) -> Result<Edit, String> {
-        let place = self.begun(now.at);
-        let start = if self.is_within_move(now) { self.start_within(&deed, now)? } else { Start::Afterwards };
+    /// Adds a move at `now`. A call or a time-out that interrupts another move overtakes it, as a rival proposer does:
+    /// the messages to servers that are in flight become late. If the other move has only just opened, both start
+    /// together instead.
+    fn overtake(self, one: Move, now: Key) -> Result<Edit, String> {
+        if !matches!(one.deed, Deed::Call { .. } | Deed::Timer { .. }) {
+            return self.add(one, now);
+        }
 
-        let later = self.moves.split_off(place);
-        let replaced = later.iter().find(|it| !matches!(it.deed, Deed::Wait(_)));
-        let obstacle =
-            replaced.map(|it| format!("your move replaces those from “{}” on", self.language().line(it)));
-        self.moves.push(Move { start, ..Move::of(deed) });
+        let player = self.player_at(now)?;
+        let session = player.session();
+        let mut messages = under_way(session, now);
+        messages.retain(|id| player.made[player.open..].iter().any(|it| it.messages.contains(id)));
+        let is_waiting = matches!(player.made[player.made.len() - 1].own.deed, Deed::Wait(_));
+        if now == opening(&player) && player.open > 0 && !is_waiting && !messages.is_empty() {
+            let moves = player.moves();
+            return self.add_after(moves, Move { start: Start::Together, ..one });
+        }
 
-        let entry = self.entry;
-        let edit = self.play(place.saturating_sub(1), place + 1)?;
-        let demo = Demo::of(&edit.scenario, entry)?;
-        Ok(Edit { opening: Some(opening(&demo.player_of(place + 1)?, &demo.played)), obstacle, ..edit })
+        messages.retain(|&id| {
+            session.message(id).is_some_and(|it| !it.routine)
+                && session.trace().message(id).is_some_and(|it| !it.to.is_client())
+                && now > opening(&player)
+                && !is_waiting
+        });
+        self.add_with_fates((messages, Fate::Late), one, now)
     }
 
-    /// Chooses the `Start` of a move that is made before the previous move has ended. If the previous move is a wait,
-    /// shortens it to end at `now`.
-    fn start_within(&mut self, deed: &Deed, now: Key) -> Result<Start, String> {
-        let player = self.player_at(now.at)?;
-        let place = self.begun(now.at) - 1;
-        let passed = now.at.since(self.played[place].at);
-        let is_cut_short = matches!(self.moves[place].deed, Deed::Wait(Some(time)) if passed <= time);
-        if is_cut_short {
-            self.moves[place].deed = Deed::Wait(Some(passed));
-        }
-        if !under_way(player.session(), now).iter().any(|id| player.flights.contains_key(id)) {
-            return Ok(Start::Afterwards);
-        }
+    /// Adds a move as the next thing to happen after `now`. It replaces any moves that begin later.
+    fn add(self, one: Move, now: Key) -> Result<Edit, String> {
+        let (moves, start) = self.player_at(now)?.start_at(now);
+        self.add_after(moves, Move { start, ..one })
+    }
 
-        let is_rival =
-            matches!(deed, Deed::Call { .. } | Deed::Timer { .. }) && now <= opening(&player, &self.played);
-        let ended = player.flights.iter().filter(|&(&id, _)| player.end_of(id) <= now.at);
-        Ok(match ended.map(|(_, flight)| flight.round).max() {
-            Some(round) if !is_rival && !is_cut_short && passed > Ns::ZERO => Start::AfterRound(round),
-            _ => Start::Together,
-        })
+    /// Replaces the moves by `earlier`, which differ from the first of them at most in their last, and `one`.
+    fn add_after(mut self, earlier: Vec<Move>, one: Move) -> Result<Edit, String> {
+        let place = earlier.len();
+        let replaced = self.moves[place..].iter().find(|it| !matches!(it.deed, Deed::Wait(_)));
+        let obstacle =
+            replaced.map(|it| format!("your move replaces those from “{}” on", self.language().line(it)));
+
+        self.moves = [earlier, vec![one]].concat();
+        let (player, _) = self.play_as_far_as_possible(place - 1, place + 1)?;
+        // A lost disk may have gone into an earlier crash, and then no move opens.
+        let opening = (player.made.len() > place).then(|| opening(&player));
+        Ok(Edit { scenario: player.scenario(), opening, obstacle })
     }
 
     /// Sets a message's fate, normally as an exception of the move that sent it. If that move is over and the message
     /// is still late, adds a new move that delivers or loses it.
-    fn set_fate(mut self, message: MsgId, fate: Fate, now: Key) -> Result<Option<Edit>, String> {
-        let present = self.player_at(now.at)?;
+    fn set_fate(self, message: MsgId, fate: Fate, now: Key) -> Result<Option<Edit>, String> {
+        let present = self.player_at(now)?;
         let late = late_messages(present.session(), now);
-        let is_own = self.is_within_move(now)
-            && present.flights.contains_key(&message)
+        let is_own = now < present.now
+            && present.recent.contains(&message)
             && present.session().trace().message(message).is_some_and(|it| it.by_hand);
         if late.contains(&message) && fate != Fate::Late && !is_own {
-            return self
-                .add(Deed::Late(Messages::only(present.session(), message, &late), fate), now)
-                .map(Some);
+            let deed = Deed::Late(Messages::only(present.session(), message, &late), fate);
+            return self.add(Move::of(deed), now).map(Some);
         }
+        self.treat(message, Treatment::Fate(fate))
+    }
 
-        let Some(place) = self.except(message, fate)? else { return Ok(None) };
+    fn treat(mut self, message: MsgId, treatment: Treatment) -> Result<Option<Edit>, String> {
+        let Some(place) = self.except(message, treatment)? else { return Ok(None) };
         self.play(place, place + 1).map(Some)
     }
 
-    /// Gives a message its fate in the move that sends it, and returns that move's index.
-    fn except(&mut self, message: MsgId, fate: Fate) -> Result<Option<usize>, String> {
-        let whole = self.player_at(Ns::NEVER)?;
-        let Some(record) = whole.session().trace().message(message) else { return Ok(None) };
-        let end = self.played.iter().find(|it| it.end >= record.sent.0).map_or(Ns::NEVER, |it| it.end);
-        let player = self.player_at(end)?;
-        let Some(open) = player.open.iter().find(|it| it.messages.contains(&message)) else {
-            return Ok(None);
-        };
+    /// Gives a message its treatment in the move that sends it, and returns that move's index.
+    fn except(&mut self, message: MsgId, treatment: Treatment) -> Result<Option<usize>, String> {
+        let message = message.original();
+        let whole = self.player_of(self.moves.len())?;
+        let trace = whole.session().trace();
+        let Some(sent) = trace.sender(message).and_then(|id| trace.event(id)) else { return Ok(None) };
 
-        let only = Messages::only(player.session(), message, &open.messages);
+        let player = self.player_around(sent.key)?;
+        let session = player.session();
+        let has = |it: &Made| it.messages.contains(&message) || it.meanwhile.contains(&message);
+        let Some(place) = player.made.iter().rposition(has) else { return Ok(None) };
+        let made = &player.made[place];
+        let is_meanwhile = !made.messages.contains(&message);
+
+        let among = if is_meanwhile { &made.meanwhile } else { &made.messages };
+        let only = Messages { is_meanwhile, ..Messages::only(session, message, among) };
         let is_alike = |other: &Messages| {
             !other.to.is_empty() && Messages { to: only.to.clone(), ..other.clone() } == only
         };
-        let one = &mut self.moves[open.place];
+        let one = &mut self.moves[place];
         one.exceptions.retain_mut(|(other, _)| {
             !is_alike(other) || {
-                other.to.retain(|&to| to != record.to);
+                other.to.retain(|to| !only.to.contains(to));
                 !other.to.is_empty()
             }
         });
 
-        if one.fate_of(player.session(), message, open.actor, &open.messages) != fate {
-            match one.exceptions.last_mut().filter(|(other, own)| is_alike(other) && *own == fate) {
+        if made.treatment(one, session, message, is_meanwhile) != treatment {
+            match one.exceptions.last_mut().filter(|(other, own)| is_alike(other) && *own == treatment) {
                 Some((other, _)) => {
-                    other.to.insert(other.to.partition_point(|&to| to < record.to), record.to)
+                    other.to.extend(&only.to);
+                    other.to.sort();
                 }
-                None => one.exceptions.push((only, fate)),
+                None => one.exceptions.push((only, treatment)),
             }
         }
-        Ok(Some(open.place))
+        Ok(Some(place))
     }
 
-    /// Sets the fate of each of `messages` by an exception in the move that sent it, and then adds `deed` as a new
-    /// move.
-    fn add_after(
+    /// Sets the fate of each of `messages` by an exception in the move that sent it, and then adds `one`.
+    fn add_with_fates(
         mut self,
         (messages, fate): (Vec<MsgId>, Fate),
-        deed: Deed,
+        one: Move,
         now: Key,
     ) -> Result<Edit, String> {
+        if messages.is_empty() {
+            return self.add(one, now);
+        }
+
         let entry = self.entry;
         let mut obstacle = None;
+        if let Some(place) = self.forget_later_meanwhile(now)? {
+            let edit = self.play(place, 0)?;
+            obstacle = edit.obstacle;
+            self = Demo::of(&edit.scenario, entry)?;
+        }
         for message in messages {
-            if let Some(place) = self.except(message, fate)? {
+            if let Some(place) = self.except(message, Treatment::Fate(fate))? {
                 let edit = self.play(place, place + 1)?;
                 obstacle = edit.obstacle.or(obstacle);
                 self = Demo::of(&edit.scenario, entry)?;
             }
         }
 
-        let edit = self.add(deed, now)?;
+        let edit = self.add(one, now)?;
         Ok(Edit { obstacle: edit.obstacle.or(obstacle), ..edit })
     }
 
-    fn crash_and_lose(self, node: NodeId, now: Key) -> Result<Edit, String> {
-        let mut messages = under_way(self.player_at(now.at)?.session(), now);
-        messages.retain(|id| id.node == node);
-        self.add_after((messages, Fate::Lost), Deed::Fault(Action::Crash { node }), now)
-    }
+    /// Removes the exceptions for messages that are sent meanwhile, but after `now`: a move that ends sooner would not
+    /// have them. Returns the index of the first move that has changed.
+    fn forget_later_meanwhile(&mut self, now: Key) -> Result<Option<usize>, String> {
+        let player = self.player_at(now)?;
+        let trace = player.session().trace();
+        let is_sent = |id| trace.sender(id).and_then(|it| trace.event(it)).is_some_and(|it| it.key <= now);
 
-    /// The messages in flight that become late when a call or a timer interrupts a move. The new move thus overtakes
-    /// them, as a rival proposer does.
-    fn overtaken(&self, deed: &Deed, now: Key) -> Result<Vec<MsgId>, String> {
-        if !matches!(deed, Deed::Call { .. } | Deed::Timer { .. })
-            || !self.is_within_move(now)
-            || self.clone().start_within(deed, now)? == Start::Together
-        {
-            return Ok(Vec::new());
+        let mut first = None;
+        for (place, (one, made)) in self.moves.iter_mut().zip(&player.made).enumerate() {
+            let count = one.exceptions.len();
+            one.exceptions.retain(|(which, _)| {
+                !which.is_meanwhile || made.selected(player.session(), which).any(is_sent)
+            });
+            first = first.or((one.exceptions.len() < count).then_some(place));
         }
-
-        let player = self.player_at(now.at)?;
-        let session = player.session();
-        let mut messages = under_way(session, now);
-        messages.retain(|&id| {
-            session.message(id).is_some_and(|it| !it.routine)
-                && session.trace().message(id).is_some_and(|it| !it.to.is_client())
-        });
-        Ok(messages)
+        Ok(first)
     }
 
-    fn toggle_reach(mut self, server: NodeId, now: Key) -> Result<Option<Edit>, String> {
-        let player = self.player_at(now.at)?;
-        let all = reachable(&player, &self.played, now);
-        let Some(&OpenMove { place, .. }) = player.open.last().filter(|_| all.contains(&server)) else {
+    fn crash_and_lose(self, node: NodeId, now: Key) -> Result<Edit, String> {
+        let mut messages = under_way(self.player_at(now)?.session(), now);
+        messages.retain(|id| id.node == node);
+        self.add_with_fates((messages, Fate::Lost), Move::of(Deed::Fault(Action::Crash { node })), now)
+    }
+
+    fn crash_in_step(mut self, step: EventId, effects: u32) -> Result<Option<Edit>, String> {
+        let whole = self.player_of(self.moves.len())?;
+        let Some(event) = whole.session().trace().event(step) else { return Ok(None) };
+        let player = self.player_around(event.key)?;
+        let Some(place) = player.made.iter().rposition(|it| it.steps.contains(&step)) else {
             return Ok(None);
         };
 
+        let steps = player.made[place].steps.iter();
+        let nth = steps.filter(|it| it.node == step.node && it.index <= step.index).count();
+        let crashes = &mut self.moves[place].crashes;
+        crashes.retain(|crash| crash.node != step.node);
+        crashes.push(CrashInStep { node: step.node, nth, effects });
+        self.play(place, place + 1).map(Some)
+    }
+
+    fn toggle_reach(mut self, server: NodeId, now: Key) -> Result<Option<Edit>, String> {
+        let player = self.player_at(now)?;
+        let all = reachable(&player, now);
+        if !all.contains(&server) {
+            return Ok(None);
+        }
+
+        let place = player.made.len() - 1;
         let reach = &mut self.moves[place].reach;
         let hears = |&node: &NodeId| reach.as_ref().is_none_or(|it| it.contains(&node)) != (node == server);
         *reach = Some(all.iter().copied().filter(hears).collect()).filter(|servers| *servers != all);
@@ -336,8 +432,8 @@ impl<'a> Demo<'a> {
     }
 
     fn wait(mut self) -> Result<Option<Edit>, String> {
-        let Some(time) = self.player_at(Ns::NEVER)?.time_to_news(&self.moves)? else { return Ok(None) };
         let place = self.moves.len();
+        let Some(time) = self.player_of(place)?.time_to_news()? else { return Ok(None) };
         self.moves.push(Move::of(Deed::Wait(Some(time))));
         self.play(place, place + 1).map(Some)
     }
@@ -349,10 +445,25 @@ impl<'a> Demo<'a> {
         };
 
         match entry.action {
-            Action::Drop { message } | Action::Hold { message } if entry.at != self.played[place].at => {
-                self.set_fate(message, Fate::Arrives, Key::START)
+            Action::Drop { message }
+            | Action::Hold { message }
+            | Action::Duplicate { message }
+            | Action::Rewrite { message, .. }
+                if entry.at != self.played[place].at =>
+            {
+                self.treat(message, Treatment::Fate(Fate::Arrives))
             }
-            Action::Suppress { .. } => Err("a client retries only if you let it time out".to_owned()),
+            Action::CrashInside { event, .. } => {
+                let first = self.moves[..=place]
+                    .iter()
+                    .rposition(|it| it.crashes.iter().any(|it| it.node == event.node));
+                let Some(place) = first else { return Ok(None) };
+                self.moves[place].crashes.retain(|crash| crash.node != event.node);
+                self.play(place, 0).map(Some)
+            }
+            Action::Suppress { .. } if !matches!(self.moves[place].deed, Deed::Suppress { .. }) => {
+                Err("a client retries only if you let it time out".to_owned())
+            }
             _ => {
                 self.remove(place);
                 self.play(place, 0).map(Some)
@@ -374,20 +485,22 @@ impl<'a> Demo<'a> {
 
 /// The first moment by which the latest move, and those that overlap it, have all sent their first messages. For a
 /// client's call at a server, the server's messages count, not the request.
-fn opening(player: &Player<'_>, played: &[PlayedMove]) -> Key {
-    let of_move = |open: &OpenMove| match open.messages.first() {
-        Some(&request) if request.node.is_client() && open.actor.is_some_and(|it| !it.is_client()) => {
-            player.end_of(request)
+fn opening(player: &Player<'_>) -> Key {
+    let of_move = |made: &Made| match made.messages.first() {
+        Some(&request) if request.node.is_client() && made.actor.is_some_and(|it| !it.is_client()) => {
+            Key::end_of(player.end_of(request))
         }
-        _ => played[open.place].at,
+        _ => made.record.acted(),
     };
-    Key::end_of(player.open.iter().map(of_move).max().unwrap_or_default())
+    let open = &player.made[player.open..];
+    // A move between two messages opens at once, although the rest of an earlier request's round is still to come.
+    let first = open.iter().rposition(|it| it.record.rank > 0).unwrap_or(0);
+    open[first..].iter().map(of_move).max().unwrap_or(Key::START)
 }
 
-fn reachable(player: &Player<'_>, played: &[PlayedMove], now: Key) -> Vec<NodeId> {
+fn reachable(player: &Player<'_>, now: Key) -> Vec<NodeId> {
     let trace = player.session().trace();
-    let Some(actor) = player.open.last().and_then(|it| it.actor).filter(|_| now <= opening(player, played))
-    else {
+    let Some(actor) = player.made.last().and_then(|it| it.actor).filter(|_| now <= opening(player)) else {
         return Vec::new();
     };
     trace

@@ -9,8 +9,11 @@
 //!
 //! A script names messages and timers by ids, which change with any parameter. A move names them by meaning, so it can
 //! be played again in another run. `model.rs` defines a move, `text` reads and writes it, `play` compiles it to script
-//! entries, and `gesture.rs` makes one from a click. The scenario keeps a [record](lightcone_sim::scenario::moves).
+//! entries, `gesture.rs` makes one from a click, and `advice` helps a person who types one. The scenario
+//! keeps a [record](lightcone_sim::scenario::moves).
 
+mod advice;
+mod compile;
 mod gesture;
 mod model;
 mod play;
@@ -21,26 +24,41 @@ use std::fmt;
 
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
+use lightcone_sim::scenario::moves::SPOKEN_CALLS;
+use lightcone_sim::sorted::Set;
+use serde_json::Value;
 
+pub use self::advice::{Checked, check, offers};
 pub use self::gesture::{Demo, Edit, Gesture, under_way};
 pub use self::model::Fate;
-use self::play::Player;
 pub use self::setup::{has_random_delays, tidy, with_random_delays};
 pub use self::text::is_moves;
 use self::text::{Language, Lines};
 
-/// An error in a text of moves.
+/// An error in a text of moves, or a warning about it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct BadMoves {
     /// The line number, counted from 1.
     pub line: usize,
     pub text: String,
+    /// Lines that apply in place of this one, nearest first. Only [`check`] looks for them.
+    pub suggestions: Vec<String>,
+}
+
+impl BadMoves {
+    fn new(line: usize, text: String) -> BadMoves {
+        BadMoves { line, text, suggestions: Vec::new() }
+    }
 }
 
 impl fmt::Display for BadMoves {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "line {}: {}", self.line, self.text)
+        write!(f, "line {}: {}", self.line, self.text)?;
+        match self.suggestions.first() {
+            Some(nearest) => write!(f, ". Did you mean `{nearest}`?"),
+            None => Ok(()),
+        }
     }
 }
 
@@ -58,24 +76,15 @@ pub fn read_over(
     registry: &[ProtocolEntry],
     base: Option<&Scenario>,
 ) -> Result<Scenario, BadMoves> {
-    let Lines { head: (first, head), moves: lines } = Lines::of(text)?;
-    let (entry, scenario) =
-        setup::read(head, registry, base).map_err(|text| BadMoves { line: first, text })?;
+    let Lines { head: (first, head), moves } = Lines::of(text)?;
+    let (entry, scenario) = setup::read(head, registry, base).map_err(|why| BadMoves::new(first, why))?;
     if !entry.carried(&scenario.params).is_loaded() {
         return Ok(scenario);
     }
 
-    let language = Language { entry, scenario: &scenario };
-    let mut moves = Vec::new();
-    let mut numbers = Vec::new();
-    for (line, words) in lines {
-        moves.extend(language.moves(words).map_err(|text| BadMoves { line, text })?);
-        numbers.resize(moves.len(), line);
-    }
-
-    let player = Player::play(entry, scenario, &moves, 0).map_err(|stuck| BadMoves {
-        line: stuck.place.map_or(first, |place| numbers[place]),
-        text: stuck.why,
+    let (lines, statements): (Vec<usize>, Vec<&str>) = moves.into_iter().unzip();
+    let player = compile::play(entry, &scenario, &statements).map_err(|stuck| {
+        BadMoves::new(stuck.number.checked_sub(1).map_or(first, |place| lines[place]), stuck.why)
     })?;
     Ok(player.scenario())
 }
@@ -83,7 +92,9 @@ pub fn read_over(
 /// The text of a run of moves.
 pub fn write(scenario: &Scenario, entry: &ProtocolEntry) -> Result<String, String> {
     let language = Language { entry, scenario };
-    let lines = language.recorded()?.iter().map(|one| language.line(one) + "\n").collect::<String>();
+    let moves = language.recorded()?;
+    let count = scenario.played_moves().ok().flatten().map_or(0, |played| played.len());
+    let lines = moves[moves.len() - count..].iter().map(|one| language.line(one) + "\n").collect::<String>();
     let mut text = format!("{}\n{lines}", setup::write(scenario, entry));
 
     if !setup::is_all_written(scenario, entry) {
@@ -100,6 +111,27 @@ pub fn write(scenario: &Scenario, entry: &ProtocolEntry) -> Result<String, Strin
 pub fn replay(scenario: &Scenario, entry: &ProtocolEntry) -> Result<Scenario, String> {
     let Edit { scenario, obstacle, .. } = Demo::of(scenario, entry)?.replay()?;
     obstacle.map_or(Ok(scenario), Err)
+}
+
+/// Makes a timed run word its calls as a run of moves does, such as "transact" for `run`.
+pub fn with_spoken_calls(mut scenario: Scenario, entry: &ProtocolEntry) -> Scenario {
+    const MAX_EVENTS: u64 = 20_000;
+    const MAX_CALLS: usize = 50;
+
+    scenario.params.insert(SPOKEN_CALLS.to_owned(), Value::Array(Vec::new()));
+    let Ok(mut run) = (entry.start)(scenario.clone()) else { return scenario };
+    run.run_until(scenario.until, MAX_EVENTS);
+
+    let language = Language { entry, scenario: &scenario };
+    let made = run.trace().ops().filter_map(|call| Some(run.op(call.id)?.0));
+    let calls: Set<String> = made.take(MAX_CALLS).chain(entry.ops.iter().map(|&op| op.to_owned())).collect();
+    let forms = calls
+        .iter()
+        .map(|op| [op.clone(), language.spoken(op)])
+        .filter(|[written, spoken]| written != spoken);
+    let forms = forms.map(Value::from).collect();
+    scenario.params.insert(SPOKEN_CALLS.to_owned(), forms);
+    scenario
 }
 
 /// The number of script entries that belong to no move.

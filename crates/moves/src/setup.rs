@@ -2,13 +2,13 @@
 //! writes the first line of a text, which changes these settings.
 
 use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::moves::MOVES;
+use lightcone_sim::scenario::moves::{MOVES, SPOKEN_CALLS};
 use lightcone_sim::scenario::{CutRule, Latency, Network, Scenario, spelling};
 use lightcone_sim::time::Ns;
 use lightcone_sim::validate::MAX_SERVERS;
 use serde_json::{Map, Value};
 
-use crate::model::letters;
+use crate::model::{Deed, Move, letters};
 use crate::play::Player;
 use crate::text::{duration, exact, in_digits, quoted, split_head, split_outside_brackets};
 
@@ -21,7 +21,7 @@ const RANDOM_DELAYS: Latency = Latency::Uniform { min: Ns(50_000), max: Ns(150_0
 
 /// A run with these settings, in which no move has been made.
 pub fn tidy(scenario: Scenario, entry: &ProtocolEntry) -> Result<Scenario, String> {
-    let player = Player::play(entry, with_tidy_network(bare(scenario), entry), &[], 0);
+    let player = Player::play(entry, with_tidy_network(bare(scenario), entry), &[Move::of(Deed::Boot)], 0);
     player.map(|player| player.scenario()).map_err(|stuck| stuck.why)
 }
 
@@ -44,6 +44,7 @@ pub(crate) fn bare(mut scenario: Scenario) -> Scenario {
     scenario.faults.clear();
     scenario.workload.count = Some(0);
     scenario.forget_moves();
+    scenario.params.remove(SPOKEN_CALLS);
     scenario
 }
 
@@ -113,11 +114,11 @@ pub(crate) fn read<'a>(
         .flat_map(|it| split_outside_brackets(it, " and "))
         .collect();
     let (counts, others): (Vec<&str>, Vec<&str>) =
-        settings.into_iter().partition(|it| server_count(it).is_some());
+        settings.into_iter().partition(|it| server_count(it).is_some() && !is_parameter(entry, it));
     let nodes = counts.last().and_then(|it| server_count(it)).transpose()?;
 
     let mut scenario = usual(entry, nodes, base);
-    others.into_iter().try_for_each(|setting| apply_setting(&mut scenario, setting))?;
+    others.into_iter().try_for_each(|setting| apply_setting(&mut scenario, entry, setting))?;
     (entry.fit)(&mut scenario);
     if nodes.is_some_and(|nodes| nodes != scenario.nodes) {
         return Err(format!("with these parameters, {} has {} servers", entry.name, scenario.nodes));
@@ -125,16 +126,28 @@ pub(crate) fn read<'a>(
     Ok((entry, scenario))
 }
 
-/// `None` unless the setting counts servers.
+/// Whether a setting such as `servers = 3` gives one of the protocol's parameters.
+fn is_parameter(entry: &ProtocolEntry, setting: &str) -> bool {
+    setting
+        .split_once('=')
+        .is_some_and(|(key, _)| entry.params.iter().any(|(name, _)| key.trim().eq_ignore_ascii_case(name)))
+}
+
+/// Reads `5 servers`, `nodes = 5` or `5`. `None` unless the setting counts servers.
 fn server_count(setting: &str) -> Option<Result<u16, String>> {
     let setting = setting.to_ascii_lowercase();
-    let (number, "server" | "servers" | "node" | "nodes") = setting.split_once(' ')? else { return None };
+    let words: Vec<&str> = setting.split([' ', '=']).filter(|word| !word.is_empty()).collect();
+    let number = match words[..] {
+        [number, "server" | "servers" | "node" | "nodes"] | ["servers" | "nodes", number] => number,
+        [number] if number.parse::<u64>().is_ok() => number,
+        _ => return None,
+    };
 
     let count = in_digits(number).parse().ok().filter(|count| (1..=MAX_SERVERS).contains(count));
     Some(count.ok_or_else(|| format!("a run has 1 to {MAX_SERVERS} servers, not {}", quoted(number))))
 }
 
-fn apply_setting(scenario: &mut Scenario, setting: &str) -> Result<(), String> {
+fn apply_setting(scenario: &mut Scenario, entry: &ProtocolEntry, setting: &str) -> Result<(), String> {
     let (key, text) = setting.split_once('=').or(setting.split_once(' ')).unwrap_or((setting, "true"));
     let (key, text) = if key.parse::<u64>().is_ok() { (text, key) } else { (key, text.trim()) };
     match key.trim().to_ascii_lowercase().as_str() {
@@ -144,7 +157,15 @@ fn apply_setting(scenario: &mut Scenario, setting: &str) -> Result<(), String> {
             scenario.seed =
                 text.parse().map_err(|_| format!("a seed is a whole number, not {}", quoted(text)))?
         }
-        name => drop(scenario.params.insert(name.replace([' ', '-'], "_"), parse_value(text))),
+        name => {
+            let name = name.replace([' ', '-'], "_");
+            // A bare number means ns. Nobody who writes a small one means that.
+            let is_small = text.parse::<u64>().is_ok_and(|ns| (1..Ns::ms(1).0).contains(&ns));
+            if is_small && entry.durations().contains(&name.as_str()) {
+                return Err(format!("{} needs a unit, as in `{name} = {text} ms`", quoted(setting)));
+            }
+            scenario.params.insert(name, parse_value(text));
+        }
     }
     Ok(())
 }

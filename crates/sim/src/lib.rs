@@ -79,7 +79,7 @@ pub mod words;
 // use them.
 pub use base::{chance, decimal, hash, ids, pauses, sorted, time};
 pub use causality::{cone, stamp, vectors};
-pub use engine::Steered;
+pub use engine::{Growing, Steered};
 pub use exploration::{current, explored, single_step};
 pub use network::latency;
 pub use protocol::{

@@ -8,6 +8,7 @@
 use crate::ids::{EventId, MsgId, NodeId, TimerId};
 use crate::order::Key;
 use crate::protocol::Awaited;
+use crate::scenario::Action;
 use crate::session::Session;
 use crate::story::exchange::Leg;
 use crate::trace::{Cause, EventKind, FateKind, Trace};
@@ -86,14 +87,20 @@ pub(crate) fn reason(session: &dyn Session, node: NodeId, silences: &[Silence]) 
 }
 
 /// The silent peers behind the timeout at `event`, as far as faults explain their silence. `None` if `event` is not the
-/// firing of a timer that waited in vain for messages.
+/// firing of a timer that waited in vain for messages. A timer that the script fires has no other cause.
 pub(crate) fn silences(session: &dyn Session, event: EventId) -> Option<Vec<Silence>> {
     let trace = session.trace();
     let Cause::Timer(seq) = trace.event(event)?.cause else { return None };
+    let timer = TimerId { node: event.node, seq };
+    let is_moved = trace.timer(timer).is_some_and(|it| it.due.0 != it.natural.0);
+    if is_moved && session.scenario().script.iter().any(|entry| entry.action == Action::Fire { timer }) {
+        return None;
+    }
+
     let set = trace.cause(event)?;
     let wait = Wait { session, trace, set, from: trace.event(set)?.key, to: trace.event(event)?.key };
 
-    let peers = awaited_peers(session, TimerId { node: event.node, seq }, wait.to)?;
+    let peers = awaited_peers(session, timer, wait.to)?;
     let mut silences: Vec<Silence> = peers.iter().filter_map(|&peer| wait.silence(peer)).collect();
 
     // Some peer was silent although no fault affected it, so the faulty peers might have had nothing to send either.

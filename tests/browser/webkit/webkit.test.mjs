@@ -75,7 +75,7 @@ test("a lab judges a dropped vote", async () => {
   await openRun("labs/#raft/election/6");
   await find('[data-verdict="not-yet"]');
   const row = await waitFor(() => [...document.querySelectorAll(".next-row")].find((row) => /B → E.*vote/.test(row.textContent)));
-  await row.findElement({ xpath: './/button[contains(., "Drop") or contains(@aria-label, "Drop")]' }).click();
+  await row.findElement({ xpath: './/button[contains(@aria-label, "Lost")]' }).click();
   await find('[data-verdict="done"]');
 });
 

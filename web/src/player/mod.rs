@@ -27,6 +27,7 @@ use crate::state::actions::{Actions, Pop};
 use crate::state::config::{Config, StageProps};
 use crate::state::doc::{DocumentAction, OpenDocument, PresentingAction};
 use crate::state::lecture::{Lecture, PlayerCommand};
+use crate::state::view_state::ViewAction;
 
 /// The base `Config` that every route extends. With it, the sandbox's keys and buttons move the playhead of the
 /// displayed run.
@@ -82,6 +83,7 @@ fn toggle_presenting(actions: &Actions) {
     actions.end_detour();
     actions.pop.set(None);
     actions.pick.set(None);
+    actions.view_state.dispatch(ViewAction::Text(false));
     actions.lecture.set(Lecture { on: !on, window, ..Lecture::default() });
     dom::full_screen(!on);
 }

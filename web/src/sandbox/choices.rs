@@ -28,7 +28,7 @@ pub fn choices(actions: &Actions, doc: &OpenDocument) -> Html {
                 words::route(&doc.scenario, id, to),
                 gesture::is_cut(&*session, id, doc.now),
                 Intervention::Deliver(id),
-                ("Drop", Action::Drop { message: id }),
+                ("Lose", Action::Drop { message: id }),
             ),
             PendingWhat::Timer(timer) => (
                 timer.to_string(),

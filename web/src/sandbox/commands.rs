@@ -122,7 +122,7 @@ pub(crate) fn execute(actions: &Actions, command: Command) {
             } else if doc.computing().is_some_and(|computing| !computing.is_stopped) {
                 dispatch(DocumentAction::Cancel);
             } else if !actions.requests.send(Request::CancelHunt) && presenting {
-                to_player(PlayerCommand::Back);
+                leave_presented_panel(actions);
             }
         }
         Command::Why => actions.ask_why(),
@@ -263,4 +263,16 @@ fn event_in_next_lane(session: &dyn Session, from: Option<EventId>, by: isize) -
         [before, before + 1].into_iter().filter(|&index| index > 0 && index as usize <= lane.events.len());
     let distance = |index: &u32| lane.events[*index as usize - 1].at().0.abs_diff(at.at.0);
     candidates.min_by_key(distance).map(|index| EventId { node, index })
+}
+
+/// Closes the text or the rules. If neither is open, ends the presentation or its detour.
+fn leave_presented_panel(actions: &Actions) {
+    let view_state = actions.view_state.get();
+    if view_state.has_text {
+        actions.view_state.dispatch(ViewAction::Text(false));
+    } else if view_state.rule == Some(true) && actions.scenes.get().detour.is_none() {
+        actions.view_state.dispatch(ViewAction::Rule(None));
+    } else {
+        actions.command(PlayerCommand::Back);
+    }
 }

@@ -190,7 +190,9 @@ impl Actions {
             _ => None,
         };
         let actions = self.clone();
-        let then = Callback::from(move |(mut doc, view_state): (OpenDocument, ViewState)| {
+        let is_text = matches!(opening, Opening::Moves(_));
+        let then = Callback::from(move |(mut doc, mut view_state): (OpenDocument, ViewState)| {
+            view_state.has_text = is_text && actions.view_state.get().has_text;
             let old = actions.doc.get();
             doc.banners.left =
                 protocol(&old.scenario.protocol).filter(|_| old.can_undo()).map(|entry| entry.title);

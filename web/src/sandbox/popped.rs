@@ -93,6 +93,7 @@ fn overlay(
                 <Sheet key="what-if" title="What if…" name="what-if">
                     { verbs(actions, doc, pop) }
                     <div class="verbs">{ servers_button(actions, &scenario, pop) }</div>
+                    if !actions.config.is_hosted { { menus("switches".to_owned(), Menu::Switches(nodes())) } }
                 </Sheet>
             }
         }
@@ -104,15 +105,14 @@ fn overlay(
         }
         Some(Pop::Partition(first, when)) => {
             let now = when.map_or(doc.now, Key::end_of);
-            let takes_lanes = !doc.editing().has_times;
-            let title = if takes_lanes {
-                "Partition: click the nodes to cut off".to_owned()
-            } else {
+            let title = if doc.editing().has_times {
                 format!("Partition at {}", words::clock(now.at))
+            } else {
+                "Partition".to_owned()
             };
             let with = PartitionProps { scenario, run: doc.run.clone(), now, when, first };
             html! {
-                <Sheet key="partition" {title} name="partition" {takes_lanes}>
+                <Sheet key="partition" {title} name="partition" takes_lanes=true>
                     <Lazy part={PARTITION.with(with)} />
                 </Sheet>
             }

@@ -107,9 +107,28 @@ impl Verb {
         // than "v1" and "v2".
         let takes_words = matches!(self.name.as_str(), "Propose" | "Send");
         let worded = samples(scenario).iter().filter(|op| takes_words && name_of(scenario, op) == self.name);
-        let counted = (1..=used.len() as u32 + 1).map(|number| fill_template(&self.template, number));
+        let template = self.with_last_key(scenario).unwrap_or_else(|| self.template.clone());
+        let counted = (1..=used.len() as u32 + 1).map(|number| fill_template(&template, number));
         let fresh = worded.map(|&op| op.to_owned()).chain(counted).find(|op| !used.contains(op));
-        fresh.unwrap_or_else(|| fill_template(&self.template, 1))
+        fresh.unwrap_or_else(|| fill_template(&template, 1))
+    }
+
+    /// The template with the key of the reader's last call: `get cart` after `put cart milk`. The key is the first
+    /// argument, if both kinds of call have the same one in their templates.
+    fn with_last_key(&self, scenario: &Scenario) -> Option<String> {
+        let last = scenario.script.iter().rev().find_map(|entry| match &entry.action {
+            Action::Op { op, .. } => Some(op),
+            _ => None,
+        })?;
+        let kind = verbs(scenario).into_iter().find(|verb| verb.name == name_of(scenario, last))?;
+
+        let mut words: Vec<&str> = self.template.split(' ').collect();
+        let key = words.get_mut(1).filter(|key| !key.contains("{n}") && !key.contains("{c}"))?;
+        kind.template.split(' ').nth(1).filter(|usual| usual == key)?;
+        *key = last.split(' ').nth(1)?;
+
+        let template = words.join(" ");
+        (protocol(&scenario.protocol)?.check_op)(&fill_template(&template, 1)).ok().map(|()| template)
     }
 }
 

@@ -48,7 +48,7 @@ impl OpenDocument {
     }
 
     /// Whether the run is quiet, and has no call or fault yet.
-    fn is_untouched(&self) -> bool {
+    pub(crate) fn is_untouched(&self) -> bool {
         is_quiet(&self.scenario)
             && self.run.session().trace().moves().is_empty()
             && self.scenario.script.iter().all(|entry| matches!(entry.action, Action::HoldAll { .. }))

@@ -87,10 +87,8 @@ fn lines(simulation: &Simulation<'_>, story: &Story, why: bool) -> Vec<Line> {
 fn moves(run: &dyn Session, end: Key) -> impl Iterator<Item = Line> {
     let trace = run.trace();
     trace.moves().iter().filter(move |it| it.at <= end.at && !it.title.is_empty()).filter_map(|played| {
-        let mut at = Key::START;
-        at.at = played.at;
-        let event = trace.last_event(Key::end_of(played.at))?;
-        Some(Line { at, event, kind: ("move", '>'), text: played.title.clone(), why: None })
+        let event = trace.last_event(played.acted())?;
+        Some(Line { at: played.start(), event, kind: ("move", '>'), text: played.title.clone(), why: None })
     })
 }
 

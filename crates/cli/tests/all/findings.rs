@@ -107,7 +107,7 @@ fn stories_say_what_happened_and_who_knows_it() {
         ("3pc-who-decides", "Partition … A has not decided … B commits t1: no report is uncertain"),
         ("2pc-commit-after-crash", "0.150 s   A commits t1 … A crashes"),
         ("crdt-after-heal", "0.110 s   C adds milk … heals"),
-        ("raft-refused", "B and C refuse, as A's log is behind"),
+        ("raft-refused", "B and C refuse, as A's log is longer, but ends in an older term"),
         ("raft-older-term", "x=2 is on a majority, but A may not commit it"),
         ("paxos-chosen-unseen", "tea is chosen, and no server knows it yet"),
     ] {

@@ -5,7 +5,6 @@ use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Weight;
 use lightcone_sim::session::Session;
 use lightcone_sim::story::{Episode, Story};
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{EventKind, Trace};
 
 use crate::content::cast::{NEVER, events_between, is_by_hand, key_of, sent};
@@ -52,7 +51,7 @@ pub(crate) fn after_outcome(
 /// The first moment after `after` that comes just before a move's column, or `NEVER`. If no message is sent before the
 /// first move, the start of the run belongs to that move's column.
 pub(crate) fn end_of_move(trace: &Trace, after: Key) -> Key {
-    let ends = trace.move_columns().map(|moves| Key::end_of(moves[0].at.since(Ns(1))));
+    let ends = trace.move_columns().map(|moves| moves[0].just_before());
     let is_silent = |end| events_between(trace, Key::START, end).iter().all(|&id| trace.sends(id).is_empty());
     ends.enumerate()
         .find(|&(place, end)| end > after && (place > 0 || !is_silent(end)))

@@ -2,6 +2,7 @@
 
 use lightcone_sim::ids::EventId;
 use lightcone_sim::skew::{Skew, timestamp};
+use lightcone_sim::time::Ns;
 
 use crate::base::classes::Class;
 use crate::base::place::{PlacedText, at};
@@ -61,7 +62,13 @@ fn timers(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
             layout.lanes.shown().last().and_then(|&node| layout.lanes.across(node)).unwrap_or_default();
         let has_recap = layout.columns().first().is_some_and(|it| !it.recap.is_empty());
         let y = if has_recap { Some(y).filter(|y| y - last > 3.0 * em) } else { Some(y + 1.3 * em) };
-        if let Some(((from, time), y)) = bar.scale.zip(y).filter(|_| pen.flow == Flow::LeftToRight) {
+        // Below the title "10 s later", the scale of a far shorter part would read as a second duration.
+        let wait =
+            moment.trace.moves_until(key_of(moment.trace, bar.wait.end)).last().filter(|it| it.is_wait);
+        let agrees = |&(_, time): &(f64, Ns)| wait.is_none_or(|it| it.end.since(it.at) < time + time);
+        if let Some(((from, time), y)) =
+            bar.scale.filter(agrees).zip(y).filter(|_| pen.flow == Flow::LeftToRight)
+        {
             let text = PlacedText::unplaced(format!("{}, to scale", brief(time)), em, false);
             if from + text.width() + 2.5 * em < bar.to {
                 pen.words(key + "-scale", Class::AxisNumber, &PlacedText { x: from + 0.3 * em, y, ..text });

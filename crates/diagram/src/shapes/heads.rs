@@ -311,11 +311,18 @@ fn draw_head_above(
         Condition::Stale if width(&stale, text) <= room => stale.as_str(),
         condition => condition.words(),
     };
+    // A fault matters more than the role, whose line has more room.
+    let is_healthy = summary.condition == Condition::Healthy;
+    let takes_first = !is_healthy && turns > 1 && bold_width(last, text) > layout.lanes.gap - 1.0;
     let lines = [
-        (HeadText::Role, role, text, role_y),
+        if takes_first {
+            (HeadText::Condition, last, text, role_y)
+        } else {
+            (HeadText::Role, role, text, role_y)
+        },
         (
-            if summary.condition == Condition::Healthy { HeadText::Role } else { HeadText::Condition },
-            last,
+            if is_healthy { HeadText::Role } else { HeadText::Condition },
+            if takes_first { "" } else { last },
             text,
             last_y,
         ),

@@ -10,6 +10,11 @@ use crate::text::push_encoded;
 /// options (`Protocol::OPENS_WITH`).
 pub fn from_moves(text: &str, registry: &[ProtocolEntry]) -> Result<Document, BadLink> {
     let scenario = lightcone_moves::read(text, registry).map_err(|bad| BadLink::Damaged(bad.to_string()))?;
+    of_moves(scenario, registry)
+}
+
+/// Like [`from_moves`], for a text that has been compiled.
+pub fn of_moves(scenario: Scenario, registry: &[ProtocolEntry]) -> Result<Document, BadLink> {
     let settings = entry_of(&scenario, registry)?.opens_with().iter();
 
     let mut document = Document::from(scenario);

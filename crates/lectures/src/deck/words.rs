@@ -26,7 +26,7 @@ pub(super) fn is_start(run: &dyn Session, now: Key) -> bool {
 
 pub(super) fn time(run: &dyn Session, now: Key) -> String {
     let trace = run.trace();
-    match trace.moves().partition_point(|it| it.at <= now.at) {
+    match trace.moves_until(now).len() {
         _ if !trace.has_moves() => moment(trace, now.at),
         0 => "Start".to_owned(),
         count => format!("Move {count}"),

@@ -1,35 +1,61 @@
 //! Finds the script entries that begin a move, or says why the move does not apply.
 
+use lightcone_sim::clock::{MAX_DRIFT_PPM, MIN_DRIFT_PPM};
 use lightcone_sim::ids::{EventId, MsgId, NodeId, TimerId};
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Weight;
 use lightcone_sim::scenario::{Action, Target};
 use lightcone_sim::session::{Condition, PendingItem, Session};
 use lightcone_sim::sorted::Set;
-use lightcone_sim::story::Story;
 use lightcone_sim::time::Ns;
+use lightcone_sim::validate::{MAX_CLIENTS, MAX_OFFSET};
 
-use super::Player;
+use super::{Player, later};
 use crate::model::{Deed, Fate, Messages, Move, letters};
 use crate::text::{kind_of, quoted};
-
-/// The durations that the move "time passes" tries in turn, until one contains an outcome.
-const HORIZONS: [Ns; 3] = [Ns::ms(400), Ns::s(2), Ns::s(10)];
-
-/// The number of a server's log entries that `time_to_news` compares to detect a change of state.
-const MAX_ENTRIES: u64 = 512;
 
 /// An error lists at most this many names.
 const MAX_LISTED: usize = 12;
 
 impl Player<'_> {
-    /// Returns the script actions that begin a move. Also fills in the move's timer name or server, for the record.
-    pub(super) fn actions(&mut self, one: &mut Move) -> Result<Vec<Action>, String> {
+    /// Returns the script actions of a move, each with its delay from the move's start. Also fills in what the run has
+    /// to tell for the record, such as the move's timer name or server.
+    pub(super) fn actions(&mut self, one: &mut Move) -> Result<Vec<(Ns, Action)>, String> {
         one.reach.iter().flatten().try_for_each(|&node| self.condition(node).map(drop))?;
         if one.reach.is_some() && one.deed.node().is_none() && !matches!(one.deed, Deed::Call { .. }) {
             return Err("only a call, a timer or a recovery has a reach".to_owned());
         }
 
+        let mut actions = self.first_actions(one)?;
+        for (which, _) in &mut one.exceptions {
+            *which = which.clone().sent_by(one.deed.node())?;
+        }
+
+        let ending = match (one.lasts, actions.first_mut()) {
+            (None, _) => None,
+            (Some(time), Some(&mut (Action::Crash { node } | Action::Amnesia { node })))
+                if matches!(one.deed, Deed::Fault(_)) =>
+            {
+                Some((time, Action::Recover { node }))
+            }
+            (Some(time), Some(&mut Action::Pause { node, .. })) => Some((time, Action::Resume { node })),
+            (
+                Some(time),
+                Some(
+                    Action::Partition { until, .. }
+                    | Action::Cut { until, .. }
+                    | Action::Byzantine { until, .. },
+                ),
+            ) => {
+                *until = Some(later(self.now.at, time)?);
+                None
+            }
+            _ => return Err("only a crash, a pause, a partition or a lie lasts for a time".to_owned()),
+        };
+        Ok(actions.into_iter().map(|action| (Ns::ZERO, action)).chain(ending).collect())
+    }
+
+    fn first_actions(&mut self, one: &mut Move) -> Result<Vec<Action>, String> {
         Ok(match one.deed.clone() {
             Deed::Call { op, server, client } => {
                 let server = if client.is_none() { server.or_else(|| self.leader()) } else { server };
@@ -39,27 +65,41 @@ impl Player<'_> {
             }
             Deed::Timer { node, name } => {
                 let timer = self.timer(node, name.as_deref())?;
-                one.deed = timer_deed(self.session(), timer, Key::end_of(self.now));
+                one.deed = timer_deed(self.session(), timer, self.now);
                 vec![Action::Fire { timer }]
+            }
+            Deed::Suppress { node, name } => vec![Action::Suppress { timer: self.timer(node, Some(&name))? }],
+            Deed::Restart(node) if self.condition(node)? == Condition::Down => {
+                one.deed = Deed::Fault(Action::Recover { node });
+                vec![Action::Recover { node }]
+            }
+            Deed::Restart(node) => vec![Action::Crash { node }, Action::Recover { node }],
+            Deed::Jump { node, by } => {
+                self.condition(node)?;
+                let clock = self.session().trace().lane(node).map(|lane| &lane.clock);
+                let offset =
+                    clock.map_or(0, |it| it.segment(self.now.at, self.now.rank).offset_at(self.now.at));
+                let action = self.fault(Action::clock(node, Some(offset.saturating_add(by)), None))?;
+                one.deed = Deed::Fault(action.clone());
+                vec![action]
             }
             Deed::Fault(action) => vec![self.fault(action)?],
             Deed::Late(which, fate) => self.late(&which, fate)?,
-            Deed::Wait(_) => Vec::new(),
+            Deed::Boot | Deed::Wait(_) | Deed::About(..) | Deed::Reach(_) => Vec::new(),
         })
     }
 
-    fn condition(&self, node: NodeId) -> Result<Condition, String> {
-        let state = self.session.node(node, Key::end_of(self.now));
-        state.map(|it| it.condition).ok_or_else(|| {
-            let nodes: Vec<NodeId> = self.scenario.node_set().iter().take(MAX_LISTED).collect();
-            format!("there is no node {node}. The run has {}", self.language().names(&nodes))
-        })
+    pub fn condition(&self, node: NodeId) -> Result<Condition, String> {
+        let state = self.session().node(node, self.now);
+        state
+            .map(|it| it.condition)
+            .ok_or_else(|| format!("there is no node {node}. {}", self.language().all_nodes()))
     }
 
     /// The latest leader, or else the first server that is up.
-    fn leader(&self) -> Option<NodeId> {
-        let status = |node| self.session.trace().status(node, Key::end_of(self.now));
-        let servers = (0..self.scenario.nodes).rev().map(NodeId::server);
+    pub fn leader(&self) -> Option<NodeId> {
+        let status = |node| self.session().trace().status(node, self.now);
+        let servers = self.language().servers().rev();
         servers.max_by_key(|&node| status(node).map(|it| (it.weight == Weight::Thick).then_some(it.epoch)))
     }
 
@@ -75,28 +115,27 @@ impl Player<'_> {
 
     /// The `wanted` client, or else the first idle one. Adds it to the run if need be.
     fn caller(&mut self, wanted: Option<NodeId>) -> Result<NodeId, String> {
-        let clients = self.scenario.workload.clients;
-        if clients == 0 {
-            return Err(format!("{} has no clients, and takes no calls", self.entry.name));
-        }
-
+        let clients = self.session().scenario().workload.clients;
         let is_idle = |&client: &NodeId| {
-            self.condition(client) == Ok(Condition::Up)
-                && self.session.trace().ops().all(|call| call.id.client != client || call.returned.is_some())
+            let calls = self.session().trace().lane(client).map_or(&[][..], |lane| &lane.ops);
+            calls.iter().all(|call| call.returned.is_some()) && self.condition(client) == Ok(Condition::Up)
         };
         let client = wanted
             .or_else(|| (0..clients).map(NodeId::client).find(is_idle))
             .unwrap_or(NodeId::client(clients));
+        if client.number() >= MAX_CLIENTS {
+            return Err(format!(
+                "a run has at most {MAX_CLIENTS} clients, and each waits for one call at a time"
+            ));
+        }
 
         if client.number() >= clients {
-            self.scenario.workload.clients = client.number() + 1;
+            let mut larger = self.session().scenario().clone();
+            larger.workload.clients = client.number() + 1;
             self.entered += usize::from(client.number() + 1 - clients);
-            self.restart()?;
-            self.compute(self.now)?;
-            if self.session.trace().order().len() != self.entered {
-                return Err(format!(
-                    "the call needs {client}, which would change the run so far. Write `by c1` to let it queue"
-                ));
+            self.run.start_over(larger, self.now).map_err(|bad| bad.0)?;
+            if self.session().trace().order().len() != self.entered {
+                return Err(format!("the call needs {client}, which would change the run so far"));
             }
         }
         self.require(client, &[Condition::Up]).map(|()| client)
@@ -105,7 +144,7 @@ impl Player<'_> {
     fn timer(&self, node: NodeId, name: Option<&str>) -> Result<TimerId, String> {
         self.require(node, &[Condition::Up])?;
         let session = self.session();
-        let timers = timers(session, node, Key::end_of(self.now));
+        let timers = timers(session, node, self.now);
 
         let found = match name.map(letters) {
             None => timers.iter().find(|&&id| is_time_out(session, id)),
@@ -139,16 +178,21 @@ impl Player<'_> {
             Action::Pause { node, .. } => self.require(*node, &[Condition::Up])?,
             Action::Recover { node } => self.require(*node, &[Condition::Down])?,
             Action::Resume { node } => self.require(*node, &[Condition::Paused])?,
-            Action::Heal { .. } if self.session.trace().cuts().iter().all(|cut| cut.to.0 <= self.now) => {
+            Action::Heal { .. }
+                if self.session().trace().cuts().iter().all(|cut| cut.to.0 <= self.now.at) =>
+            {
                 return Err("no link is cut".to_owned());
             }
             Action::Partition { groups, .. } if groups.len() == 1 => {
-                groups.push(
-                    (0..self.scenario.nodes)
-                        .map(NodeId::server)
-                        .filter(|it| !groups[0].contains(it))
-                        .collect(),
-                );
+                groups.push(self.language().servers().filter(|it| !groups[0].contains(it)).collect());
+            }
+            Action::Clock { offset: Some(offset), .. }
+                if offset.unsigned_abs() > MAX_OFFSET.unsigned_abs() =>
+            {
+                return Err("a clock is at most ten years wrong".to_owned());
+            }
+            Action::Clock { drift_ppm: Some(ppm), .. } if !(MIN_DRIFT_PPM..=MAX_DRIFT_PPM).contains(ppm) => {
+                return Err("a clock runs less than 100% slow, and at most 1000 times as fast".to_owned());
             }
             _ => {}
         }
@@ -156,14 +200,36 @@ impl Player<'_> {
         let nodes = match action.target() {
             Target::Groups(groups, _) => groups.concat(),
             Target::Links(from, to) => from.into_iter().chain(to).collect(),
-            Target::Node(node) | Target::Clock(node) => vec![node],
+            Target::Node(node) | Target::NodeUntil(node, _) | Target::Clock(node) => vec![node],
             _ => Vec::new(),
         };
         nodes.into_iter().try_for_each(|node| self.condition(node).map(drop)).map(|()| action)
     }
 
+    /// For a partition of all servers, the links that stay cut although their ends are on one side of it: partitions add
+    /// up until they heal.
+    pub(super) fn still_cut(&self, deed: &Deed) -> Option<String> {
+        let Deed::Fault(Action::Partition { groups, one_way: false, .. }) = deed else { return None };
+        let language = self.language();
+        let side = |node| groups.iter().position(|group| group.contains(&node));
+        if groups.len() < 2 || language.servers().any(|server| side(server).is_none()) {
+            return None;
+        }
+
+        let cuts = self.session().trace().cuts().iter().filter(|cut| cut.to.0 > self.now.at);
+        let within = cuts.filter(|cut| side(cut.sender).is_some() && side(cut.sender) == side(cut.receiver));
+        let links: Set<_> =
+            within.map(|cut| (cut.sender.min(cut.receiver), cut.sender.max(cut.receiver))).collect();
+        let names = links
+            .iter()
+            .take(MAX_LISTED)
+            .map(|&(one, other)| format!("{}–{}", language.name(one), language.name(other)));
+        let verb = if links.len() == 1 { "stays" } else { "stay" };
+        (!links.is_empty()).then(|| format!("{} {verb} cut", names.collect::<Vec<_>>().join(" ")))
+    }
+
     fn late(&self, which: &Messages, fate: Fate) -> Result<Vec<Action>, String> {
-        let late = late_messages(self.session(), Key::end_of(self.now));
+        let late = late_messages(self.session(), self.now);
         let action = |&message| {
             if fate == Fate::Lost { Action::Drop { message } } else { Action::Deliver { message } }
         };
@@ -171,7 +237,7 @@ impl Player<'_> {
             late.iter().filter(|&&id| which.includes(self.session(), id, &late)).map(action).collect();
 
         match (&actions[..], &late[..]) {
-            ([], []) => Err("no message is late. To lose or delay one, add it to the move that sends it: `…, its messages to B lost`".to_owned()),
+            ([], []) => Err("no message is late".to_owned()),
             ([], _) => Err(format!("no such message is late, only {}", self.listed(&late))),
             _ => Ok(actions),
         }
@@ -190,46 +256,8 @@ impl Player<'_> {
         if kinds.is_empty() { "none".to_owned() } else { kinds.join(", ") }
     }
 
-    pub(super) fn holds_all(&self) -> bool {
-        self.session.trace().held_spans().iter().any(|(from, to)| from.0 <= self.now && self.now < to.0)
-    }
-
-    /// The time from the next move's start to the next outcome, rounded up to whole ms. If no outcome comes, the time
-    /// to the next event that is not routine (as a heartbeat is), provided that some node's state changes.
-    pub fn time_to_news(&mut self, earlier: &[Move]) -> Result<Option<Ns>, String> {
-        let mut time = None;
-        for horizon in HORIZONS {
-            let moves = [earlier, &[Move::of(Deed::Wait(Some(horizon)))]].concat();
-            let mut trial = Player::resume(self.entry, self.scenario(), &moves, earlier.len())?;
-            trial.events_left = self.events_left;
-            trial.begin(moves[earlier.len()].clone(), earlier)?;
-            trial.finish()?;
-
-            // Put the record of the moves into the scenario: the story needs it to tell new outcomes from repeats.
-            trial.scenario = trial.scenario();
-            trial.restart()?;
-            trial.compute(trial.now)?;
-            self.events_left = trial.events_left;
-
-            let story = Story::of(trial.session.trace());
-            let outcome = story.main_beats().into_iter().find(|beat| beat.at > self.now);
-            // Retries go on for ever, so stop at an event without an outcome only if some node's state changes.
-            let session = trial.session();
-            let state = |node, at| {
-                (session.pictures(node, Key::end_of(at)), session.log(node, Key::end_of(at), 0, MAX_ENTRIES))
-            };
-            let has_changed =
-                || session.trace().nodes().iter().any(|node| state(node, self.now) != state(node, trial.now));
-            let news =
-                outcome.or_else(|| story.step(session, Key::end_of(self.now)).filter(|_| has_changed()));
-            time = news.map(|news| {
-                Ns::ms(news.at.since(trial.played[earlier.len()].at).0.div_ceil(Ns::ms(1).0).max(1))
-            });
-            if outcome.is_some() {
-                break;
-            }
-        }
-        Ok(time)
+    pub(super) fn holds_all(&self, at: Ns) -> bool {
+        self.session().trace().held_spans().iter().any(|(from, to)| from.0 <= at && at < to.0)
     }
 }
 
@@ -259,14 +287,14 @@ pub(super) fn is_time_out(session: &dyn Session, id: TimerId) -> bool {
 }
 
 /// Soonest first.
-fn timers(session: &dyn Session, node: NodeId, now: Key) -> Vec<TimerId> {
+pub(crate) fn timers(session: &dyn Session, node: NodeId, now: Key) -> Vec<TimerId> {
     let own =
         |what| if let PendingItem::Timer(id) = what { Some(id).filter(|id| id.node == node) } else { None };
     session.pending(now).into_iter().filter_map(|pending| own(pending.what)).collect()
 }
 
 /// A timer's description without punctuation.
-fn timer_words(session: &dyn Session, id: TimerId) -> String {
+pub(crate) fn timer_words(session: &dyn Session, id: TimerId) -> String {
     let description = session.timer(id).unwrap_or_default();
     let words: Vec<&str> = description
         .split(|c: char| !c.is_alphanumeric() && !"-'".contains(c))

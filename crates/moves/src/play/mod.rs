@@ -1,411 +1,382 @@
 //! Compiles moves to script entries, by running them.
 //!
-//! The player goes through the run's events in order. Each event belongs to the move whose action or message has caused
-//! it. Where that move loses or holds a message, the player adds an entry, and computes the run again. An entry acts
-//! only after the event that it was made for, so the events so far stay as they are.
+//! The player computes the run step by step. Each event belongs to the move whose action or message has caused it.
+//! Where that move loses or holds a message, the player adds an entry. An entry acts only after the event that it was
+//! made for, so the events so far stay as they are.
+//!
+//! | file | job |
+//! |---|---|
+//! | `start.rs` | goes to the moment at which a move starts |
+//! | `deeds.rs` | finds the entries that begin a move |
+//! | `flights.rs` | follows a move's messages, and applies its reach and exceptions |
+//! | `amend.rs` | turns a line about messages into a clause of the move that sends them |
+//! | `news.rs` | finds out how long "time passes" takes |
 
+mod amend;
 mod deeds;
+mod flights;
+mod news;
+mod start;
 
-use lightcone_sim::ids::{EventId, MsgId, NodeId, OpSource, TimerId};
+use std::collections::BTreeMap;
+
+use lightcone_sim::Growing;
+use lightcone_sim::ids::{EntryId, EventId, MsgId, NodeId, OpSource};
 use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::moves::{MAX_MOVES, MOVES, PlayedMove};
 use lightcone_sim::scenario::{Action, Entry, Scenario};
-use lightcone_sim::session::{Progress, Session};
-use lightcone_sim::sorted::Map;
+use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
-use lightcone_sim::trace::{Cause, EventRecord, Instant};
-use lightcone_sim::validate::MAX_UNTIL;
+use lightcone_sim::trace::Instant;
+use lightcone_sim::validate::{MAX_ENTRIES, MAX_UNTIL};
 
-use self::deeds::is_time_out;
-pub(crate) use self::deeds::{late_messages, timer_deed};
-use crate::model::{Deed, Fate, Move, Start};
-use crate::setup::LATENCY;
+pub(crate) use self::deeds::{late_messages, timer_deed, timer_words, timers};
+use self::flights::{Flight, MAX_ROUNDS};
+use crate::model::{Deed, Messages, Move, Start};
 use crate::text::Language;
 
-/// The most rounds of messages that belong to one move. Some exchanges never end, such as a token's trip around a ring.
-const MAX_ROUNDS: u32 = 20;
-/// The total event budget of the runs that compile one text.
+/// The most events in a run of moves, and again in all the trial runs that look for the end of "time passes".
 const MAX_EVENTS: u64 = 1_000_000;
 
 pub(crate) struct Player<'a> {
     entry: &'a ProtocolEntry,
-    /// The scenario compiled so far. Unlike the result of `Player::scenario`, it has no record of the moves.
-    scenario: Scenario,
-    session: Box<dyn Session>,
-    played: Vec<PlayedMove>,
-    /// The *open* moves: the last move with `Start::Afterwards`, and the later moves that overlap it.
-    pub open: Vec<OpenMove>,
-    /// The messages of the open moves.
-    pub flights: Map<MsgId, Flight>,
-    now: Ns,
+    /// The run so far. Unlike the result of `Player::scenario`, its scenario has no record of the moves.
+    run: Growing,
+    /// The moves so far. The first is `Deed::Boot`.
+    pub made: Vec<Made>,
+    /// The number of moves that were taken from the scenario's record. Their steps and messages are not listed.
+    kept: usize,
+    /// The index of the first *open* move: the last move with `Start::Afterwards`. The later moves overlap it.
+    pub open: usize,
+    /// The messages that the open moves have caused.
+    flights: BTreeMap<MsgId, Flight>,
+    /// All messages that have been in flight since the first open move began.
+    pub recent: Vec<MsgId>,
+    /// All events up to this moment have happened.
+    pub now: Key,
     /// The number of events that the player has gone through.
     entered: usize,
-    events_left: u64,
+    next_entry: u32,
+    /// The lines about messages that no move has sent yet.
+    pub expected: Vec<Move>,
+    /// A line that was taken for a clause of the move before it: its number and its messages. It is ambiguous if the
+    /// move after it sends such messages too.
+    doubt: Option<(usize, Messages)>,
+    /// The number of moves before that line.
+    undoubted: usize,
+    /// The number of events that trial runs may still compute.
+    lookahead: u64,
 }
 
-pub(crate) struct OpenMove {
-    /// The move's index in the list of all moves, not just the open ones.
-    pub place: usize,
-    own: Move,
+/// A move that has begun.
+#[derive(Clone)]
+pub(crate) struct Made {
+    /// The move, with all that the run had to tell filled in, such as its timer's name.
+    pub own: Move,
+    pub record: PlayedMove,
     start: Instant,
-    /// Up to this time, events that no message caused belong to this move. Later than `start` only for a wait.
+    /// Up to this time, events that no message caused belong to this move. Later than `start` only for a wait or a
+    /// resume.
     until: Ns,
     round: u32,
     pub actor: Option<NodeId>,
+    pub steps: Vec<EventId>,
     pub messages: Vec<MsgId>,
-}
-
-#[derive(Clone, Copy)]
-pub(crate) struct Flight {
-    /// An index into the open moves. `None` for the messages with which the nodes start.
-    pub owner: Option<usize>,
-    pub round: u32,
+    /// The messages that timers have caused while this was the latest move.
+    pub meanwhile: Vec<MsgId>,
+    /// For a partition, the links that an earlier one keeps cut, in words.
+    pub still_cut: Option<String>,
 }
 
 /// The error for a move that cannot be made at its point in the run.
+#[derive(Debug)]
 pub(crate) struct Stuck {
-    /// The index of the move, or `None` if the run does not even start.
-    pub place: Option<usize>,
+    /// See `Move::number`. 0 if the run does not even start.
+    pub number: usize,
     pub why: String,
 }
 
+impl Stuck {
+    pub fn at(number: usize) -> impl Fn(String) -> Stuck {
+        move |why| Stuck { number, why }
+    }
+}
+
+impl Made {
+    fn new(own: Move, record: PlayedMove, start: Instant, round: u32) -> Made {
+        let actor = own.deed.node();
+        let steps = Vec::new();
+        let messages = Vec::new();
+        let meanwhile = Vec::new();
+        Made { own, record, start, until: start.0, round, actor, steps, messages, meanwhile, still_cut: None }
+    }
+}
+
 impl<'a> Player<'a> {
-    /// Plays `moves`, of which the first `unchanged` are already compiled into `scenario`. Keeps the script entries
-    /// that belong to no move.
+    /// Plays `moves` to their end. See `Player::resume`.
     pub fn play(
         entry: &'a ProtocolEntry,
         scenario: Scenario,
         moves: &[Move],
         unchanged: usize,
     ) -> Result<Player<'a>, Stuck> {
-        let at = |place| move |why| Stuck { place, why };
-        let mut player = Player::resume(entry, scenario, moves, unchanged).map_err(at(None))?;
-
-        for (place, one) in moves.iter().enumerate().skip(player.played.len()) {
-            player.begin(one.clone(), &moves[..place]).map_err(at(Some(place)))?;
-            if moves.get(place + 1).is_none_or(|next| next.start == Start::Afterwards) {
-                player.finish().map_err(at(Some(place)))?;
-                player
-                    .open
-                    .iter()
-                    .try_for_each(|open| player.check_exceptions(open).map_err(at(Some(open.place))))?;
-            }
-        }
+        let mut player = Player::resume(entry, scenario, moves, unchanged)?;
+        player.finish()?;
         Ok(player)
     }
 
-    /// Creates a player that continues after the first `unchanged` moves, and removes the script entries of all later
-    /// moves. An unchanged move that overlaps a later one is undone too.
-    fn resume(
+    /// Plays `moves` until the last one has begun. They begin with `Deed::Boot`, and the first `unchanged` are already
+    /// compiled into `scenario`. Keeps the script entries that belong to no move.
+    pub fn resume(
         entry: &'a ProtocolEntry,
         mut scenario: Scenario,
         moves: &[Move],
         unchanged: usize,
-    ) -> Result<Player<'a>, String> {
-        let mut played = scenario.played_moves().map_err(|bad| bad.0)?.unwrap_or_default();
+    ) -> Result<Player<'a>, Stuck> {
+        let mut played = records(&scenario).map_err(Stuck::at(0))?;
+        // An unchanged move that overlaps a later one is played again too. So is the boot, whose end no record may have.
         let is_apart = |&place: &usize| {
             moves.get(place).is_none_or(|it| it.start == Start::Afterwards)
                 && played.get(place).is_none_or(|it| it.at > played[place - 1].end)
         };
-        let kept = (1..=unchanged.min(played.len())).rfind(is_apart).unwrap_or(0);
-        for undone in played.drain(kept..) {
-            scenario.script.retain(|entry| !undone.entries.contains(&entry.id));
-        }
+        let kept = (2..=unchanged.min(played.len())).rfind(is_apart).unwrap_or(0);
+        let undone: Vec<EntryId> = played.drain(kept..).flat_map(|it| it.entries).collect();
+        scenario.script.retain(|entry| !undone.contains(&entry.id));
         scenario.forget_moves();
 
+        let end = played.last().map(|last| Key::end_of(last.end));
+        let made = moves.iter().zip(played).map(|(own, it)| Made::new(own.clone(), it, (Ns::ZERO, 0), 0));
         let mut player = Player {
             entry,
-            session: (entry.start)(scenario.clone()).map_err(|bad| bad.0)?,
-            scenario,
-            now: played.last().map_or(Ns::ZERO, |last| last.end),
-            played,
-            open: Vec::new(),
-            flights: Map::new(),
+            next_entry: scenario.next_entry().0,
+            run: Growing::start(entry, scenario).map_err(|bad| Stuck { number: 0, why: bad.0 })?,
+            made: made.collect(),
+            kept,
+            open: kept,
+            flights: BTreeMap::new(),
+            recent: Vec::new(),
+            now: end.unwrap_or(Key::START),
             entered: 0,
-            events_left: MAX_EVENTS,
+            expected: Vec::new(),
+            doubt: None,
+            undoubted: 0,
+            lookahead: MAX_EVENTS,
         };
-        if kept == 0 {
-            player.advance(Ns::ZERO)?;
-            player.finish()?;
-        } else {
-            player.compute(player.now)?;
-            player.entered = player.session.trace().order().len();
+
+        while player.run.peek().is_some_and(|key| Some(key) <= end) {
+            player.step().map_err(Stuck::at(0))?;
         }
+        player.entered = player.session().trace().order().len();
+        moves[kept..].iter().try_for_each(|one| player.push(one.clone()))?;
         Ok(player)
+    }
+
+    /// A player of the same moves, in which the last one has only begun.
+    pub fn reopened(&self) -> Result<Player<'a>, Stuck> {
+        self.with_moves(&self.moves(), self.made.len() - 1)
+    }
+
+    /// A player of `moves`, of which the first `unchanged` are this player's.
+    fn with_moves(&self, moves: &[Move], unchanged: usize) -> Result<Player<'a>, Stuck> {
+        let mut other = Player::resume(self.entry, self.scenario(), moves, unchanged)?;
+        other.made[..other.kept].clone_from_slice(&self.made[..other.kept]);
+        Ok(Player { expected: self.expected.clone(), lookahead: self.lookahead, ..other })
     }
 
     /// The compiled scenario, which ends with the last move.
     pub fn scenario(&self) -> Scenario {
-        let mut scenario = Scenario { until: self.now, ..self.scenario.clone() };
-        scenario.params.insert(MOVES.to_owned(), serde_json::to_value(&self.played).unwrap_or_default());
+        let mut scenario = Scenario { until: self.now.at, ..self.session().scenario().clone() };
+        scenario.params.insert(MOVES.to_owned(), serde_json::to_value(self.records()).unwrap_or_default());
         scenario
     }
 
+    /// The record of the moves. It has the boot only if that has clauses, or the next move starts within it.
+    fn records(&self) -> Vec<PlayedMove> {
+        let is_overlapped = self.made.get(1).is_some_and(|next| next.own.start != Start::Afterwards);
+        let has_boot = is_overlapped || self.made[0].own.has_clauses();
+        self.made[usize::from(!has_boot)..].iter().map(|it| it.record.clone()).collect()
+    }
+
+    pub fn moves(&self) -> Vec<Move> {
+        self.made.iter().map(|it| it.own.clone()).collect()
+    }
+
     pub fn session(&self) -> &dyn Session {
-        &*self.session
+        self.run.session()
     }
 
-    fn language(&self) -> Language<'_> {
-        Language { entry: self.entry, scenario: &self.scenario }
+    pub fn language(&self) -> Language<'_> {
+        Language { entry: self.entry, scenario: self.session().scenario() }
     }
 
-    fn begin(&mut self, mut one: Move, earlier: &[Move]) -> Result<(), String> {
-        if earlier.len() == MAX_MOVES {
-            return Err(format!("a run has at most {MAX_MOVES} moves"));
+    /// Makes the next move.
+    pub fn push(&mut self, one: Move) -> Result<(), Stuck> {
+        let stuck = Stuck::at(one.number);
+        if one.start == Start::Afterwards {
+            self.finish()?;
         }
-        if let Deed::Wait(time) = &mut one.deed {
-            if one.start != Start::Afterwards {
-                return Err("time passes only after a move has ended".to_owned());
+        let Some(mut one) = self.amend(one)? else { return Ok(()) };
+
+        if self.made.len() > MAX_MOVES {
+            return Err(stuck(format!("a run has at most {MAX_MOVES} moves")));
+        }
+        match &mut one.deed {
+            Deed::Boot if !self.made.is_empty() => {
+                return Err(stuck("the run has started already".to_owned()));
             }
-            if time.is_none() {
-                *time = Some(self.time_to_news(earlier)?.unwrap_or(Ns::s(1)));
+            Deed::Wait(_) if one.start != Start::Afterwards => {
+                return Err(stuck("time passes only after a move has ended".to_owned()));
             }
+            Deed::Wait(time @ None) => *time = Some(self.time_to_news().map_err(&stuck)?.unwrap_or(Ns::s(1))),
+            _ => {}
         }
+        self.begin(one).map_err(stuck)
+    }
 
-        self.played.push(PlayedMove::default());
-        let round = self.go_to_start(one.start)?;
-        let start = (self.now, self.free_rank());
-        let is_chosen = matches!(one.deed, Deed::Late(..)) && self.holds_all();
-        for action in self.actions(&mut one)? {
-            self.add(start, action);
+    fn begin(&mut self, mut one: Move) -> Result<(), String> {
+        let first_entry = self.next_entry;
+        let round = if one.deed == Deed::Boot { 0 } else { self.go_to_start(&mut one.start)? };
+        let start = (self.now.at, if one.deed == Deed::Boot { 0 } else { self.free_rank() });
+        let is_between = match one.start {
+            Start::After(..) | Start::Into(_) => true,
+            Start::Together => {
+                self.made.last().is_some_and(|last| last.record.rank > 0 || last.record.is_wait)
+            }
+            Start::Afterwards | Start::AfterRound(_) => false,
+        };
+
+        let mut record = PlayedMove::default();
+        record.at = start.0.max(Ns(1));
+        record.rank = if is_between { start.1 } else { 0 };
+        // The entries made since the previous move's end belong to this move, so that undoing it removes them.
+        let previous = self.made.last_mut().filter(|_| one.start == Start::Afterwards);
+        let on_the_way: Vec<EntryId> = previous
+            .into_iter()
+            .flat_map(|it| it.record.entries.extract_if(.., |id| id.0 >= first_entry))
+            .collect();
+
+        let still_cut = self.still_cut(&one.deed);
+        let actions = self.actions(&mut one)?;
+        let mut due = self.run.due_after(self.now);
+        due.retain(|(key, _)| key.at == start.0);
+        let until = match one.deed {
+            Deed::Wait(Some(time)) => later(start.0, time)?,
+            Deed::Fault(Action::Resume { node }) => start.0 + Ns(self.run.backlog(node) as u64),
+            _ => start.0,
+        };
+        self.made.push(Made { until, still_cut, ..Made::new(one, record, start, round) });
+
+        for (delay, action) in actions {
+            self.adopt(&action);
+            self.add(if delay == Ns::ZERO { start } else { (later(start.0, delay)?, 0) }, action)?;
         }
-        self.restart()?;
-
-        let place = earlier.len();
-        self.played[place].line = self.language().record(&one);
-        self.played[place].title = if is_chosen { String::new() } else { self.language().title(&one) };
-        self.played[place].at = self.now;
-        self.played[place].is_wait = matches!(one.deed, Deed::Wait(_));
-
-        if one.deed == Deed::Fault(Action::HoldAll { on: false }) {
-            self.adopt_released(round)?;
-        }
-        let until = if let Deed::Wait(Some(time)) = one.deed { self.now + time } else { self.now };
-        self.open.push(OpenMove {
-            place,
-            start,
-            until,
-            round,
-            actor: one.deed.node(),
-            own: one,
-            messages: Vec::new(),
-        });
-        self.advance(until)?;
-        self.record_call();
+        let place = self.made.len() - 1;
+        self.made[place].record.entries.extend(on_the_way);
+        self.let_move_go_first(start, due)?;
+        self.advance(Key::after(start))?;
+        self.write_record(place);
         Ok(())
     }
 
-    /// Records how the last move's call is worded for readers, such as `write x=1` for `put x 1`. If its client picks
-    /// the servers itself, makes the move's title name the client.
-    fn record_call(&mut self) -> Option<()> {
-        let OpenMove { place, own, .. } = self.open.last()?;
-        let Deed::Call { op, server, .. } = &own.deed else { return None };
-        let trace = self.session.trace();
-        let source = OpSource::Entry(*self.played[*place].entries.first()?);
-        let call = trace.ops().find(|call| call.id.source == source)?;
+    /// Plays the open moves to their end.
+    pub fn finish(&mut self) -> Result<(), Stuck> {
+        let Some(last) = self.made[self.open..].last() else { return Ok(()) };
+        let stuck = Stuck::at(last.own.number);
+        self.settle(MAX_ROUNDS).map_err(stuck)?;
+
+        for place in self.open..self.made.len() {
+            self.made[place].record.end = self.now.at.max(self.made[place].record.at);
+            self.check_clauses(&self.made[place]).map_err(Stuck::at(self.made[place].own.number))?;
+        }
+        self.check_doubt()
+    }
+
+    /// Puts a move into words for the record.
+    fn write_record(&mut self, place: usize) {
+        let Made { own, record, start, still_cut, .. } = &self.made[place];
+        let language = self.language();
+        let mut record = record.clone();
+        record.line = language.record(own);
+        record.is_wait = matches!(own.deed, Deed::Wait(_));
+
+        let mut shown = own.clone();
+        if let Deed::Call { op, server, client } = &mut shown.deed
+            && let Some((caller, own_words, is_elsewhere)) = self.call_of(&record, *server)
+        {
+            let forms = [own_words, language.spoken(op)];
+            record.call = (forms[0] != forms[1]).then_some(forms);
+            if is_elsewhere {
+                *server = None;
+                *client = Some(caller);
+            }
+        }
+
+        let is_chosen = matches!(own.deed, Deed::Late(..)) && self.holds_all(start.0);
+        let remark = still_cut.as_ref().map(|links| format!(", and {links}")).unwrap_or_default();
+        record.title = if is_chosen { String::new() } else { language.title(&shown) + &remark };
+        self.made[place].record = record;
+    }
+
+    /// A move's call: its client, its text in the protocol's words, and whether the client has asked others than `server`.
+    fn call_of(&self, record: &PlayedMove, server: Option<NodeId>) -> Option<(NodeId, String, bool)> {
+        let trace = self.session().trace();
+        let source = OpSource::Entry(*record.entries.first()?);
+        let call =
+            trace.lanes().find_map(|(_, lane)| lane.ops.iter().rfind(|call| call.id.source == source))?;
         let client = call.id.client;
 
         let requests = trace.sends(EventId { node: client, index: call.invoked });
-        if requests.filter_map(|seq| trace.message(MsgId::new(client, seq))).any(|it| Some(it.to) != *server)
-        {
-            let deed = Deed::Call { op: op.clone(), server: None, client: Some(client) };
-            self.played[*place].title = self.language().title(&Move { deed, ..own.clone() });
-        }
-
-        let forms = [self.session.op(call.id)?.0, self.language().spoken(op)];
-        self.played[*place].call = (forms[0] != forms[1]).then_some(forms);
-        Some(())
-    }
-
-    /// Advances the run to the moment at which the next move starts. Returns the number of message rounds completed by
-    /// then.
-    fn go_to_start(&mut self, start: Start) -> Result<u32, String> {
-        let gap = self.scenario.network.latency.usual().clamp(Ns(10), LATENCY);
-        match (start, self.open.last()) {
-            (Start::Afterwards, _) => {
-                self.open.clear();
-                self.flights = Map::new();
-                self.advance((self.now + gap).max(Ns(10 * gap.0)))?;
-                Ok(0)
-            }
-            (_, None) => Err("the first move has no other to start with".to_owned()),
-            (Start::Together, Some(last)) => Ok(last.round),
-            (Start::AfterRound(round), _) => {
-                self.settle(round)?;
-                let rounds = self.flights.values().map(|it| it.round).max().unwrap_or(0);
-                if rounds < round {
-                    return Err(format!("the move before ends after round {rounds}"));
-                }
-                self.advance(self.now + Ns(gap.0 / 10))?;
-                Ok(round)
-            }
-        }
-    }
-
-    /// The lowest rank that sorts after every event and open move at the current time. Ranks order things that happen
-    /// at the same time.
-    fn free_rank(&self) -> u32 {
-        let trace = self.session.trace();
-        let event =
-            trace.last_event(Key::end_of(self.now)).and_then(|id| trace.event(id)).map(|it| it.key.instant());
-        let taken = self.open.iter().map(|it| it.start).chain(event);
-        taken.filter(|&(at, _)| at == self.now).map(|(_, rank)| rank.saturating_add(1)).max().unwrap_or(0)
-    }
-
-    /// Assigns all messages in flight to the move that is about to open, because it releases them by ending a hold-all
-    /// period.
-    fn adopt_released(&mut self, round: u32) -> Result<(), String> {
-        self.compute(self.now)?;
-        let flight = Flight { owner: Some(self.open.len()), round: round + 1 };
-        self.flights.extend(
-            crate::under_way(&*self.session, Key::end_of(self.now)).into_iter().map(|id| (id, flight)),
-        );
-        Ok(())
-    }
-
-    fn finish(&mut self) -> Result<(), String> {
-        self.settle(MAX_ROUNDS)?;
-        self.open.iter().for_each(|open| self.played[open.place].end = self.now);
-        Ok(())
-    }
-
-    /// Advances the run until each message of the first `rounds` rounds has arrived or, if lost or late, would have
-    /// arrived.
-    fn settle(&mut self, rounds: u32) -> Result<(), String> {
-        loop {
-            let flights = self.flights.iter().filter(|(_, flight)| flight.round <= rounds);
-            let Some(next) = flights.map(|(&id, _)| self.end_of(id)).filter(|&end| end > self.now).min()
-            else {
-                return Ok(());
-            };
-            self.advance(next)?;
-        }
-    }
-
-    /// The time at which a message ends. For a lost or late message, that is when it would have arrived.
-    pub fn end_of(&self, id: MsgId) -> Ns {
-        let Some(message) = self.session.trace().message(id) else { return Ns::ZERO };
-        if message.fate.at.0 == Ns::NEVER { message.natural.0 } else { message.fate.at.0 }
-    }
-
-    fn advance(&mut self, to: Ns) -> Result<(), String> {
-        if to > MAX_UNTIL {
-            return Err(format!("a run lasts at most {MAX_UNTIL}"));
-        }
-
-        self.compute(to)?;
-        while let Some(&id) = self.session.trace().order().get(self.entered)
-            && let Some(&event) = self.session.trace().event(id).filter(|it| it.at() <= to)
-        {
-            let entries = self.scenario.script.len();
-            match self.unasked_retry(id, &event) {
-                Some((due, timer)) => self.add(due, Action::Suppress { timer }),
-                None => self.enter(id, &event),
-            }
-            if self.scenario.script.len() > entries {
-                self.restart()?;
-                self.compute(to)?;
-            }
-        }
-        self.now = to;
-        Ok(())
-    }
-
-    /// If the event is a client's time-out that no move asked for, returns its due time and timer, for the caller to
-    /// suppress. Without that, in moves that play Figure 8 of the Raft paper, the client's retry would commit the
-    /// deleted write again.
-    fn unasked_retry(&self, id: EventId, event: &EventRecord) -> Option<(Instant, TimerId)> {
-        let Cause::Timer(seq) = event.cause else { return None };
-        let timer = Some(TimerId { node: id.node, seq })
-            .filter(|_| id.node.is_client() && !self.played.is_empty())?;
-
-        let is_scripted =
-            |entry: &Entry| [Action::Fire { timer }, Action::Suppress { timer }].contains(&entry.action);
-        let due = self.session.trace().timer(timer)?.natural;
-        (is_time_out(self.session(), timer) && !self.scenario.script.iter().any(is_scripted))
-            .then_some((due, timer))
-    }
-
-    fn enter(&mut self, id: EventId, event: &EventRecord) {
-        self.entered += 1;
-        let Some(cause) = self.cause_of(event).filter(|it| it.round < MAX_ROUNDS) else { return };
-        let sends = self.session.trace().sends(id);
-
-        // A client that sends to several servers runs the protocol itself, so the move's reach applies to its messages.
-        if let (Some(owner), Cause::Op(_), 2..) = (cause.owner, event.cause, sends.len()) {
-            self.open[owner].actor = Some(id.node);
-        }
-        for message in sends.map(|seq| MsgId::new(id.node, seq)) {
-            self.flights.insert(message, Flight { round: cause.round + 1, ..cause });
-            cause.owner.into_iter().for_each(|owner| self.decide(owner, message));
-        }
-    }
-
-    /// The move that an event belongs to, and the round that the event ends.
-    fn cause_of(&self, event: &EventRecord) -> Option<Flight> {
-        let is_within = |open: &OpenMove| open.start <= event.key.instant() && event.at() <= open.until;
-        let owner = self.open.iter().rposition(is_within);
-        let direct = owner.map(|owner| Flight { owner: Some(owner), round: self.open[owner].round });
-
-        match event.cause {
-            Cause::Start => Some(Flight { owner: None, round: 0 }),
-            _ if owner.is_some_and(|owner| self.open[owner].start.0 == event.at()) => direct,
-            Cause::Message(message) => self.flights.get(&message.original()).copied().or(direct),
-            _ => direct,
-        }
-    }
-
-    /// Applies a move's reach and exceptions to one of its messages.
-    fn decide(&mut self, owner: usize, message: MsgId) {
-        let session = &*self.session;
-        let Some(&record) = session.trace().message(message) else { return };
-        let OpenMove { own, actor, messages, .. } = &mut self.open[owner];
-        messages.push(message);
-
-        let on_the_way = (record.sent.0 + Ns(record.natural.0.since(record.sent.0).0.div_ceil(5)), 0);
-        match own.fate_of(session, message, *actor, messages) {
-            Fate::Lost => self.add(on_the_way, Action::Drop { message }),
-            Fate::Late => self.add(on_the_way, Action::Hold { message }),
-            Fate::Arrives => {}
-        }
-    }
-
-    fn check_exceptions(&self, open: &OpenMove) -> Result<(), String> {
-        let OpenMove { own, messages, .. } = open;
-        for (which, _) in &own.exceptions {
-            if !messages.iter().any(|&id| which.includes(self.session(), id, messages)) {
-                let wanted = crate::text::quoted(&self.language().messages(which, None));
-                return Err(format!(
-                    "{wanted} is no message of this move, which has {}",
-                    self.listed(messages)
-                ));
-            }
-        }
-        Ok(())
+        let is_elsewhere =
+            requests.filter_map(|seq| trace.message(MsgId::new(client, seq))).any(|it| Some(it.to) != server);
+        Some((client, self.session().op(call.id)?.0, is_elsewhere))
     }
 
     /// Adds a script entry, and records it under the last move even if an overlapping move caused it. That is safe,
     /// because overlapping moves are always undone together.
-    fn add(&mut self, (at, rank): Instant, action: Action) {
-        let id = self.scenario.next_entry();
-        self.scenario.script.push(Entry { id, at, rank, action });
-        self.played.last_mut().into_iter().for_each(|last| last.entries.push(id));
-    }
-
-    fn restart(&mut self) -> Result<(), String> {
-        self.session = (self.entry.start)(self.scenario.clone()).map_err(|bad| bad.0)?;
-        Ok(())
-    }
-
-    fn compute(&mut self, until: Ns) -> Result<(), String> {
-        let work = |session: &dyn Session| session.trace().order().len() as u64 + session.effort();
-        let before = work(self.session());
-        if self.session.run_until(until, self.events_left) == Progress::More {
-            let too_long = || format!("playing the moves up to here takes more than {MAX_EVENTS} events");
-            return Err(self.session.runaway().map_or_else(too_long, |runaway| runaway.to_string()));
+    fn add(&mut self, (at, rank): Instant, action: Action) -> Result<(), String> {
+        if self.session().scenario().script.len() >= MAX_ENTRIES {
+            return Err(format!("the moves up to here change more than {MAX_ENTRIES} messages and timers"));
         }
-        self.events_left = self.events_left.saturating_sub(work(self.session()) - before);
-        Ok(())
+
+        let id = EntryId(self.next_entry);
+        self.next_entry += 1;
+        self.made.last_mut().into_iter().for_each(|last| last.record.entries.push(id));
+        self.run.put(Entry { id, at, rank, action }).map_err(|bad| bad.0)
     }
+
+    fn step(&mut self) -> Result<(), String> {
+        self.run.step();
+        match self.session().runaway() {
+            Some(runaway) => Err(runaway.to_string()),
+            None if self.work() > MAX_EVENTS => Err(format!(
+                "the run up to here has more than {MAX_EVENTS} events. Let less time pass, or use fewer servers"
+            )),
+            None => Ok(()),
+        }
+    }
+
+    fn work(&self) -> u64 {
+        self.session().trace().order().len() as u64 + self.session().effort()
+    }
+}
+
+/// The scenario's record of its moves, with an empty one for the boot if it has none.
+pub(crate) fn records(scenario: &Scenario) -> Result<Vec<PlayedMove>, String> {
+    let mut played = scenario.played_moves().map_err(|bad| bad.0)?.unwrap_or_default();
+    if played.first().is_none_or(|first| !first.line.starts_with(crate::text::BOOT)) {
+        let mut boot = PlayedMove::default();
+        boot.line = crate::text::BOOT.to_owned();
+        played.insert(0, boot);
+    }
+    Ok(played)
+}
+
+/// The time `delay` after `at`, if a run can last that long.
+fn later(at: Ns, delay: Ns) -> Result<Ns, String> {
+    Some(Ns(at.0.saturating_add(delay.0))).filter(|&end| end <= MAX_UNTIL).ok_or_else(too_long)
+}
+
+pub(crate) fn too_long() -> String {
+    format!("a run lasts at most {MAX_UNTIL}")
 }

@@ -1,48 +1,32 @@
 //! The text of moves: its lines, and the words that reading and writing share.
 
 mod calls;
+mod faults;
 mod messages;
+mod patterns;
 mod read;
+mod words;
 mod write;
 
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::recorded;
 use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::scenario::moves::{MAX_MOVES, PlayedMove};
 use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
 use lightcone_sim::validate::MAX_TEXT;
 
+pub(crate) use self::calls::is_open_ended;
 pub(crate) use self::messages::kind_of;
-use crate::model::Move;
+pub(crate) use self::words::{duration, exact, in_digits, is_one_of, stem};
+use crate::model::{Deed, Fate, Move, Treatment};
+use crate::play::records;
 use crate::{BadMoves, setup};
+
+/// The line of `Deed::Boot`.
+pub(crate) const BOOT: &str = "the run starts";
 
 /// The version of the text. A first line `moves 1` may state it.
 const VERSION: u32 = 1;
 const MAX_BYTES: usize = 64 << 10;
-
-/// The phrases that may follow a node's name to describe a fault, as in `A crashes`, and a function that makes the
-/// fault's action. Lightcone writes the first phrase.
-type NodeFault = (&'static [&'static str], fn(NodeId) -> Action);
-
-const NODE_FAULTS: [NodeFault; 5] = [
-    (&["crashes", "crash", "fails", "fail", "dies", "goes down"], |node| Action::Crash { node }),
-    (&["recovers", "recover", "restarts", "restart", "comes back", "come back"], |node| Action::Recover {
-        node,
-    }),
-    (&["pauses", "pause", "is paused"], |node| Action::Pause { node, vm: false }),
-    (&["resumes", "resume", "wakes up"], |node| Action::Resume { node }),
-    (&["crashes and loses its disk", "loses its disk"], |node| Action::Amnesia { node }),
-];
-
-/// The phrases and the action of each fault that names no node, as in `NodeFault`.
-const GENERAL_FAULTS: [(&[&str], Action); 3] = [
-    (
-        &["the partition heals", "heal", "partition heals", "the network heals", "heal the partition"],
-        Action::Heal { from: None, to: None },
-    ),
-    (&["every message is late"], Action::HoldAll { on: true }),
-    (&["messages are on time again"], Action::HoldAll { on: false }),
-];
 
 /// Reads and writes moves, with the calls of a protocol and the node names of a scenario.
 #[derive(Clone, Copy)]
@@ -52,11 +36,29 @@ pub(crate) struct Language<'a> {
 }
 
 impl Language<'_> {
-    /// The moves in the scenario's record.
+    /// The moves in the scenario's record, beginning with `Deed::Boot`.
     pub fn recorded(self) -> Result<Vec<Move>, String> {
-        let played = self.scenario.played_moves().map_err(|bad| bad.0)?.ok_or("this is no run of moves")?;
+        self.scenario.played_moves().map_err(|bad| bad.0)?.ok_or("this is no run of moves")?;
+        records(self.scenario)?.iter().map(|played| self.recorded_move(played)).collect()
+    }
+
+    fn recorded_move(self, played: &PlayedMove) -> Result<Move, String> {
+        // The script has the call that was made. Its line may be from a release that let a value take in a clause.
+        let mut entries = self.scenario.script.iter().filter(|entry| played.entries.contains(&entry.id));
+        let exact_call = entries.find_map(|entry| match &entry.action {
+            Action::Op { op, .. } => {
+                Some(serde_json::Value::from(op.as_str()).to_string() + played.line.strip_prefix(op)?)
+            }
+            _ => None,
+        });
+
         let language = Language { scenario: &self.unnamed(), ..self };
-        played.iter().map(|it| Ok(language.moves(&it.line)?.remove(0))).collect()
+        let mut one = language.moves(exact_call.as_ref().unwrap_or(&played.line))?.remove(0);
+        // In a record, a line about messages is always about late ones.
+        if let Deed::About(which, Treatment::Fate(fate @ (Fate::Arrives | Fate::Lost)), _) = one.deed {
+            one.deed = Deed::Late(which, fate);
+        }
+        Ok(one)
     }
 
     /// Writes a move for the scenario's record. Uses the built-in node names, so that the record survives renaming a
@@ -78,7 +80,7 @@ pub(crate) struct Lines<'a> {
 
 impl<'a> Lines<'a> {
     pub fn of(text: &'a str) -> Result<Lines<'a>, BadMoves> {
-        let bad = |line, text: String| Err(BadMoves { line, text });
+        let bad = |line, text: String| Err(BadMoves::new(line, text));
         if text.len() > MAX_BYTES {
             return bad(1, format!("a text of moves has at most {} KiB", MAX_BYTES >> 10));
         }
@@ -97,6 +99,11 @@ impl<'a> Lines<'a> {
         };
 
         let moves: Vec<_> = lines.collect();
+        if let Some(&(line, _)) =
+            moves.get(MAX_MOVES + usize::from(moves.first().is_some_and(|it| it.1.starts_with(BOOT))))
+        {
+            return bad(line, format!("a run has at most {MAX_MOVES} moves"));
+        }
         match moves.iter().find(|(_, line)| line.len() > MAX_TEXT) {
             Some(&(line, _)) => bad(line, format!("a move has at most {MAX_TEXT} bytes")),
             None => Ok(Lines { head, moves }),
@@ -104,17 +111,37 @@ impl<'a> Lines<'a> {
     }
 }
 
-/// Splits at line ends, semicolons and ", then", and leaves out comments.
-fn statements(text: &str) -> impl Iterator<Item = (usize, &str)> {
-    let lines = text.trim_start_matches('\u{feff}').lines().flat_map(|line| line.split('\r'));
-    (1..).zip(lines.map(str::trim)).filter(|(_, line)| !line.starts_with('#')).flat_map(|(number, line)| {
+/// A text's lines, whatever their ends.
+pub(crate) fn lines(text: &str) -> impl Iterator<Item = &str> {
+    text.trim_start_matches('\u{feff}').lines().flat_map(|line| line.split('\r'))
+}
+
+/// Splits at line ends and semicolons. Leaves out comments, the fences of Markdown, and the marks of a list.
+pub(crate) fn statements(text: &str) -> impl Iterator<Item = (usize, &str)> {
+    let is_remark = |line: &str| ["#", "//", "```", "~~~"].iter().any(|mark| line.starts_with(mark));
+    let lines = (1..).zip(lines(text).map(|line| without_list_mark(line.trim())));
+    lines.filter(move |(_, line)| !is_remark(line)).flat_map(|(number, line)| {
         let before = |code, mark| split_outside_brackets(code, mark).first().copied().unwrap_or_default();
-        let code = [" # ", "\t#"].into_iter().fold(line.trim_end_matches(" #"), before);
-        split_outside_brackets(code, ";")
-            .into_iter()
-            .flat_map(|it| split_outside_brackets(it, ", then "))
-            .map(move |statement| (number, statement))
+        let code = [" # ", "\t#", " // "].into_iter().fold(line.trim_end_matches(" #"), before);
+        split_outside_brackets(code, ";").into_iter().map(move |statement| (number, statement))
     })
+}
+
+/// Removes `1.`, `2)`, `Step 3:`, `-` or `•` from the start of a line, and backticks from around it.
+fn without_list_mark(line: &str) -> &str {
+    let step = line.get(..5).filter(|it| it.eq_ignore_ascii_case("step ")).map_or(line, |_| &line[5..]);
+    let number = step.trim_start_matches('(');
+    let numbered = Some(number.trim_start_matches(|c: char| c.is_ascii_digit()))
+        .filter(|rest| rest.len() < number.len())
+        .and_then(|rest| rest.strip_prefix(['.', ')', ':']))
+        .filter(|rest| !rest.starts_with(|c: char| c.is_ascii_digit()));
+    let bulleted = || {
+        line.strip_prefix(['-', '*', '+', '>', '•', '–', '—', '·', '◦'])
+            .filter(|it| it.starts_with(char::is_whitespace))
+    };
+
+    let rest = numbered.or_else(bulleted).unwrap_or(line).trim_start();
+    rest.strip_prefix('`').and_then(|it| it.strip_suffix('`')).filter(|it| !it.contains('`')).unwrap_or(rest)
 }
 
 fn version(line: &str) -> Option<u32> {
@@ -129,6 +156,7 @@ pub fn is_moves(name: &str, text: &str, registry: &[ProtocolEntry]) -> bool {
         // Protocol names are matched without punctuation, so the sketch line `A -> B: d` would otherwise match `abd`.
         head.starts_with(char::is_alphanumeric)
             && !words.contains([':', '>'])
+            && !head.eq_ignore_ascii_case(&format!("{words}:"))
             && entry.is_some_and(|entry| ![recorded::SKETCH, recorded::NAME].contains(&entry.name))
     };
     // Other texts can begin with a protocol's name too. A name alone is treated as a link, and a text with sequence
@@ -149,7 +177,7 @@ pub fn is_moves(name: &str, text: &str, registry: &[ProtocolEntry]) -> bool {
 
 /// Divides a first line into the protocol's name and its settings.
 pub(crate) fn split_head(line: &str) -> (String, String) {
-    let line = plain(line);
+    let line = plain(line.trim_end_matches(':'));
     let lower = line.to_ascii_lowercase();
     let joint = [" with ", ","].into_iter().filter_map(|joint| Some((lower.find(joint)?, joint.len()))).min();
     let (at, length) = joint.unwrap_or((line.len(), 0));
@@ -157,7 +185,7 @@ pub(crate) fn split_head(line: &str) -> (String, String) {
 }
 
 /// A line with single spaces and straight apostrophes, and without a full stop.
-fn plain(line: &str) -> String {
+pub(crate) fn plain(line: &str) -> String {
     line.split_whitespace().collect::<Vec<_>>().join(" ").replace('’', "'").trim_end_matches('.').to_owned()
 }
 
@@ -187,34 +215,6 @@ pub(crate) fn split_outside_brackets<'a>(text: &'a str, separator: &str) -> Vec<
 
     parts.push(&text[start..]);
     parts.into_iter().map(str::trim).filter(|part| !part.is_empty()).collect()
-}
-
-/// Turns `five` into `5`.
-pub(crate) fn in_digits(number: &str) -> String {
-    const WORDS: [&str; 10] = ["one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten"];
-    WORDS.iter().position(|word| *word == number).map_or(number.to_owned(), |place| (place + 1).to_string())
-}
-
-pub(crate) fn duration(text: &str) -> Result<Ns, String> {
-    let short =
-        text.to_ascii_lowercase().replace("milli", "m").replace("seconds", "s").replace("second", "s");
-    let time = short.parse().ok().filter(|_| short.ends_with('s'));
-    time.ok_or_else(|| format!("{} is no duration, such as `150 ms` or `2 s`", quoted(text)))
-}
-
-/// Formats a duration without rounding.
-pub(crate) fn exact(time: Ns) -> String {
-    let usual = time.to_string();
-    if usual.parse() == Ok(time) { usual } else { format!("{} ms", decimal(time.0, 6)) }
-}
-
-/// `number` divided by ten to the power of `digits`.
-fn decimal(number: u64, digits: usize) -> String {
-    let scale = 10u64.pow(digits as u32);
-    format!("{}.{:0digits$}", number / scale, number % scale)
-        .trim_end_matches('0')
-        .trim_end_matches('.')
-        .to_owned()
 }
 
 /// Quotes a user's words for an error message, shortened to 60 characters.

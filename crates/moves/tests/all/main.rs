@@ -2,9 +2,12 @@
 
 #![allow(clippy::unwrap_used)]
 
+mod advice;
 mod demos;
+mod playhead;
 mod random;
 mod text;
+mod told;
 
 use lightcone_protocols::{all, find};
 use lightcone_sim::order::Key;

@@ -13,7 +13,7 @@ use rand_xoshiro::SplitMix64;
 
 use crate::{read, run, write};
 
-fn pick<T: Clone>(random: &mut SplitMix64, choices: &[T]) -> Option<T> {
+pub fn pick<T: Clone>(random: &mut SplitMix64, choices: &[T]) -> Option<T> {
     choices.get(random.next_u32() as usize % choices.len().max(1)).cloned()
 }
 
@@ -46,12 +46,12 @@ fn gesture(
 }
 
 /// Also asserts that a gesture after the last move leaves all earlier events as they were.
-fn improvise(entry: &ProtocolEntry, seed: u64) -> Scenario {
+pub fn improvise(entry: &ProtocolEntry, seed: u64, gestures: usize) -> Scenario {
     let random = &mut SplitMix64::seed_from_u64(seed);
     let mut scenario = read(&format!("{} with seed {seed}", entry.name));
     let mut now = Key::end_of(scenario.until);
 
-    for _ in 0..20 {
+    for _ in 0..gestures {
         let before = run(&scenario);
         let Some(gesture) = gesture(random, entry, &*before, now) else { continue };
         let is_appended = now.at == scenario.until && matches!(gesture, Gesture::Call(..) | Gesture::Act(_));
@@ -69,7 +69,7 @@ fn improvise(entry: &ProtocolEntry, seed: u64) -> Scenario {
 }
 
 fn check(entry: &ProtocolEntry, seed: u64) -> Result<usize, String> {
-    let made = improvise(entry, seed);
+    let made = improvise(entry, seed, 20);
     let text = write(&made);
     let typed = lightcone_moves::read(&text, all()).map_err(|bad| format!("{bad}\n{text}"))?;
     if write(&typed) != text || typed.script != made.script {

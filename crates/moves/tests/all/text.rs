@@ -102,7 +102,7 @@ fn an_error_names_its_line_and_what_is_possible() {
             "line 2: `A's accepts` is no message of this move, which has `A's vote?`",
         ),
         ("raft\nA times out, quickly", "line 2: `quickly` cannot follow a move"),
-        ("raft\nA wins", "line 2: `A wins` is no move. Moves read like `put x 1 at A`"),
+        ("raft\nA wins", "line 2: `A wins` is no move"),
         ("raft\npropose tea at A", "line 2: `propose tea` is no call of raft"),
         ("raft\nthe late messages arrive", "line 2: no message is late"),
         ("raft\nA times out\nA crashes after round 9", "line 3: the move before ends after round 4"),
@@ -169,7 +169,7 @@ fn a_call_has_one_name_in_its_title_its_bar_and_the_text() {
 fn arrows_and_headings_have_the_spoken_calls_and_the_lanes_names() {
     let run = crate::run(&read("single_writer; transfer 1 from x to y at B"));
     assert!(run.trace().messages().any(|(id, _)| run.message(id).unwrap().label == "transfer 1 from x to y"));
-    assert_eq!(crate::titles(&read("raft; A times out; get x at A"))[1], "read x is committed");
+    assert_eq!(crate::titles(&read("raft; A times out; get x at A"))[1], "read x → nil");
     assert_eq!(crate::titles(&read("spanner"))[1], "y2 leads ballot 1.y2");
 }
 

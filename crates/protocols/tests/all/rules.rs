@@ -136,11 +136,10 @@ fn a_timeout_leads_to_its_fault_and_a_heartbeat_to_none() {
     };
     let (mut crash, mut cut) = (led_by_c(), led_by_c());
     crash.act(400, Action::Crash { node: C });
-    crash.fire(520, A, "election timeout");
+    crash.act(400, Action::Crash { node: B });
     cut.partition(400, &[A], &[C], 900);
-    cut.fire(520, A, "election timeout");
     for (script, kind) in [(&crash, EventKind::Crash), (&cut, EventKind::Cut)] {
-        let story = script.play(600);
+        let story = script.play(800);
         let reason = why::timeout(story.session(), event(&story, A, 400, "election timeout")).unwrap();
         assert_eq!(story.session().trace().event(reason.event).unwrap().kind, kind);
     }
@@ -152,13 +151,12 @@ fn a_timeout_leads_to_its_fault_and_a_heartbeat_to_none() {
 fn a_timeout_that_was_set_at_boot_leads_to_a_crash_only_if_no_other_server_is_up() {
     let mut script = script("raft", 3);
     script.act(10, Action::Crash { node: C });
-    script.fire(50, A, "election timeout");
     let reason = |story: Played| why::timeout(story.session(), event(&story, A, 50, "election timeout"));
-    assert_eq!(reason(script.play(100)), None);
+    assert_eq!(reason(script.play(400)), None);
 
     script.act(20, Action::Pause { node: B, vm: false });
     assert_eq!(
-        reason(script.play(100)).unwrap().text,
+        reason(script.play(400)).unwrap().text,
         "A heard nothing from B: B was paused. Nor from C: C had crashed"
     );
 }

@@ -9,7 +9,7 @@ use serde_json::{Map, Value, json};
 
 use crate::ids::MsgId;
 use crate::rules::{VARIANT, sign, variant};
-use crate::scenario::moves::MOVES;
+use crate::scenario::moves::{MOVES, SPOKEN_CALLS};
 use crate::scenario::{Action, Entry, Scenario, located};
 use crate::session::Session;
 use crate::words::{Names, clock, list, name};
@@ -241,6 +241,7 @@ fn describe_changed_setting(old: &Scenario, new: &Scenario) -> Option<String> {
     all.retain(|key, _| REPLACED_FIELDS.contains(&key.as_str()));
     all.extend(changes(&old.params, &new.params));
     all.remove(MOVES);
+    all.remove(SPOKEN_CALLS);
 
     let (key, value) = all.iter().next().filter(|_| all.len() == 1)?;
     let key = key.replace('_', " ");

@@ -88,6 +88,19 @@ fn explain_concurrent(session: &dyn Session, (one, a): &Named, (other, b): &Name
         return verdict;
     }
 
+    // A sketch that shows Lamport times shows no vectors.
+    if session.scenario().params.get("clocks").is_some_and(|it| it == "lamport") {
+        let [first, second] = [one, other].map(|&id| trace.event(id).map_or(0, |it| it.lamport));
+        return match first == second {
+            true => format!("{verdict} Both have the Lamport time {first}."),
+            false => format!(
+                "{verdict} {} < {}, yet they are concurrent: a smaller Lamport time does not mean earlier.",
+                first.min(second),
+                first.max(second)
+            ),
+        };
+    }
+
     let ahead = |own: EventId, rival: EventId| {
         let is_ahead = |node: &NodeId| trace.vector_entry(own, *node) > trace.vector_entry(rival, *node);
         let nodes: Vec<NodeId> = trace.nodes().iter().filter(is_ahead).collect();

@@ -22,7 +22,7 @@ use crate::promise::Promises;
 use crate::protocol::any::{NewColumn, Text, Value, cast, cast_mut, cast_some, column, push, shared};
 use crate::protocol::any_ctx::AnyCtx;
 use crate::protocol::{Awaited, Ctx, Event, LogView, MsgView, Protocol, Status, View, Weight};
-use crate::scenario::moves::MOVES;
+use crate::scenario::moves::{MOVES, SPOKEN_CALLS};
 use crate::scenario::params;
 use crate::stretch::STRETCH;
 use crate::time::Ns;
@@ -128,6 +128,7 @@ fn remove_engine_params(params: &mut Option<Json>) {
     if let Some(Json::Object(params)) = params {
         params.remove(STRETCH);
         params.remove(MOVES);
+        params.remove(SPOKEN_CALLS);
     }
 }
 

@@ -8,6 +8,7 @@
 //! stores the nodes' states and messages.
 
 mod adapter;
+mod growing;
 mod line;
 mod machine;
 mod memory;
@@ -25,6 +26,7 @@ mod untraced;
 mod watched;
 
 pub(crate) use self::adapter::{Adapter, AnyProtocol, BadParams, Factory, configure};
+pub use self::growing::Growing;
 pub(crate) use self::line::Form;
 pub(crate) use self::machine::Machine;
 use self::node::LiveNode;
@@ -127,10 +129,7 @@ impl Engine {
         for node in self.trace.nodes.iter() {
             self.enqueue(Key::boot((Ns::ZERO, 0), node));
         }
-        let environment =
-            self.plan.environment.keys().map(|&(at, node, entry)| Key::environment(at, node, entry));
-        let ops = self.plan.ops.iter().map(|(&entry, op)| Key::op(op.at, op.client, OpSource::Entry(entry)));
-        let script: Vec<Key> = environment.chain(ops).collect();
+        let script: Vec<Key> = self.script_keys().collect();
         #[cfg(feature = "planted")]
         let script = crate::planted::by_list(self.flaw, script, &self.scenario);
         script.into_iter().for_each(|key| self.enqueue(key));
@@ -138,6 +137,14 @@ impl Engine {
             self.ask_at(client, self.scenario.workload.first_call(self.chance, &self.plan, client));
         }
         self.queue.plan();
+    }
+
+    /// The keys of the script's faults and calls.
+    fn script_keys(&self) -> impl Iterator<Item = Key> {
+        let environment =
+            self.plan.environment.keys().map(|&(at, node, entry)| Key::environment(at, node, entry));
+        let ops = self.plan.ops.iter().map(|(&entry, op)| Key::op(op.at, op.client, OpSource::Entry(entry)));
+        environment.chain(ops)
     }
 
     #[cfg(not(feature = "planted"))]
@@ -197,19 +204,25 @@ impl Engine {
                 self.trace.reached = self.trace.reached.max(until);
                 return Progress::Done;
             };
-            self.trace.reached = key.at;
-            self.happen(key);
-            if self.trace.order.len() >= self.snapshots.next {
-                self.take_snapshot(key);
-            }
-            if self.queue.has_grown() {
-                self.forget_ended_timers();
-            }
-            if self.trace.order.len() as u64 >= self.guard.due && self.runs_away(key) {
+            if !self.process(key) {
                 break;
             }
         }
         Progress::More
+    }
+
+    /// Processes a key that was taken from the queue. Returns `false` if the run must stop as a runaway.
+    #[inline(always)]
+    fn process(&mut self, key: Key) -> bool {
+        self.trace.reached = key.at;
+        self.happen(key);
+        if self.trace.order.len() >= self.snapshots.next {
+            self.take_snapshot(key);
+        }
+        if self.queue.has_grown() {
+            self.forget_ended_timers();
+        }
+        (self.trace.order.len() as u64) < self.guard.due || !self.runs_away(key)
     }
 
     fn runs_away(&mut self, last: Key) -> bool {

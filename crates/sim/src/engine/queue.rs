@@ -28,6 +28,10 @@ impl<T: Copy + Ord> Queue<T> {
         self.planned = std::mem::take(&mut self.added).into_sorted_vec();
     }
 
+    pub fn least(&self) -> Option<T> {
+        self.planned.last().max(self.added.peek()).map(|&Reverse(item)| item)
+    }
+
     pub fn pop_if(&mut self, is_due: impl FnOnce(T) -> bool) -> Option<T> {
         let (planned, added) = (self.planned.last(), self.added.peek());
         // With `Reverse`, the earlier item compares greater, and `None` is less than any item.

@@ -221,7 +221,7 @@ impl Session for Engine {
 
     fn op(&self, id: OpId) -> Option<(String, Option<String>)> {
         let (index, place) = self.find_call(id)?;
-        let (request, answer) = self.machine.op(index, place, self.trace().has_moves())?;
+        let (request, answer) = self.machine.op(index, place, self.scenario.has_spoken_calls())?;
         Some((self.scenario.with_spoken_calls(request), answer))
     }
 

@@ -222,6 +222,21 @@ impl Decider<'_> {
         record
     }
 
+    /// Applies the script to a message that has been decided before, and also returns the entries that act on it.
+    /// `None` if chance may have lost the message, or the script forges it.
+    pub fn decide_again(&mut self, id: MsgId, old: &MessageRecord) -> Option<(MessageRecord, Vec<EntryId>)> {
+        let link = self.links.get(id.node, old.to);
+        let is_forged = touches(self.plan, id).iter().any(|touch| touch.what == TouchKind::Rewrite);
+        if link.loss_ppm > 0 || link.corrupt_ppm > 0 || is_forged {
+            return None;
+        }
+
+        let sending = Sending { id, to: old.to, link_count: 0, sent: old.sent, left: None, event: old.event };
+        let mut decided = SendResult::default();
+        let record = self.travel(sending, Transit::new(old.sent, old.natural, false), &mut decided);
+        Some((record, decided.acted))
+    }
+
     /// Applies the sender's Byzantine behaviour and random corruption to an outgoing message.
     fn leaves(&mut self, link: &Link, sending: Sending, decided: &mut SendResult) -> Outgoing {
         let Sending { id, to, sent, link_count: n, .. } = sending;
@@ -280,8 +295,11 @@ impl Decider<'_> {
         let Sending { id, to, sent, event, .. } = sending;
         let natural = way.natural;
         let is_untouched = self.plan.held.is_empty() && touches(self.plan, id).is_empty();
-        let by_hand = !is_untouched && self.change(sending, &mut way, decided);
+        let is_changed = !is_untouched && self.change(sending, &mut way, decided);
         let mut fate = way.fate();
+        // A message that only arrives at a later rank of its own time has merely let a move go first.
+        let is_on_time = fate.kind == FateKind::InFlight && fate.at.0 == natural.0 && fate.at > natural;
+        let by_hand = is_changed && !is_on_time;
         if fate.kind != FateKind::Dropped {
             let watched_from = match self.links.cut_rule {
                 CutRule::InFlight => sent,

@@ -130,6 +130,13 @@ impl<'a, P: Protocol> Teller<'a, P> {
         self.declare(None, Role::End, topic, || Phrase::new(me, "stops", "waiting"));
     }
 
+    /// Like [`Teller::stops_waiting`], with the reason that *Why?* gives for a call which has waited for `topic`: `A has
+    /// deleted x=1`.
+    #[inline(always)]
+    pub fn abandons(&mut self, topic: impl Hash, reason: impl FnOnce() -> Phrase) {
+        self.declare(None, Role::End, topic, reason);
+    }
+
     /// Reports that this node denies a vote or acknowledgement to another node, which is counting them for `topic`.
     /// Word the reason so that it also fits several refusing nodes: `A's log is behind`.
     #[inline(always)]

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::ids::{EntryId, OpId, OpSource};
+use crate::order::Key;
 use crate::scenario::Scenario;
 use crate::time::Ns;
 use crate::trace::Trace;
@@ -16,6 +17,10 @@ use crate::validate::{BadScenario, MAX_UNTIL};
 /// because a new field would break other crates that build that struct with a literal. A saved file stores the record
 /// beside its scenario.
 pub const MOVES: &str = "played-moves";
+
+/// The parameter with which a timed run words its calls as a run of moves does: a list of pairs, each a written and a
+/// spoken form.
+pub const SPOKEN_CALLS: &str = "spoken-calls";
 
 pub const MAX_MOVES: usize = 300;
 
@@ -32,6 +37,9 @@ pub struct PlayedMove {
     /// the script holds all messages.
     pub title: String,
     pub at: Ns,
+    /// For a move that acts between two events of one time, its rank. Otherwise 0.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub rank: u32,
     /// The time by which the messages of this move, and of all moves that overlap it, have arrived or been lost.
     pub end: Ns,
     /// Whether the move only lets time pass.
@@ -41,6 +49,27 @@ pub struct PlayedMove {
     /// two differ.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub call: Option<[String; 2]>,
+}
+
+fn is_zero(rank: &u32) -> bool {
+    *rank == 0
+}
+
+impl PlayedMove {
+    /// The moment from which the move has begun.
+    pub fn start(&self) -> Key {
+        Key::before((self.at, self.rank))
+    }
+
+    /// The last moment at which the move has not begun.
+    pub fn just_before(&self) -> Key {
+        self.rank.checked_sub(1).map_or(Key::end_of(self.at.since(Ns(1))), |rank| Key::after((self.at, rank)))
+    }
+
+    /// The moment at which the move has acted, and nothing else has happened since.
+    pub fn acted(&self) -> Key {
+        if self.rank == 0 { Key::end_of(self.at) } else { Key::after((self.at, self.rank)) }
+    }
 }
 
 impl Scenario {
@@ -55,7 +84,7 @@ impl Scenario {
         let moves: Vec<PlayedMove> = serde_json::from_value(record.clone())
             .map_err(|error| BadScenario(format!("the moves are invalid: {error}")))?;
 
-        let is_in_order = moves.is_sorted_by_key(|it| it.at)
+        let is_in_order = moves.is_sorted_by_key(PlayedMove::start)
             && moves.iter().all(|it| Ns::ZERO < it.at && it.at <= it.end && it.end <= MAX_UNTIL);
         if !is_in_order || moves.len() > MAX_MOVES {
             return Err(BadScenario(format!("a run has at most {MAX_MOVES} moves, in the order of time")));
@@ -66,9 +95,9 @@ impl Scenario {
     /// Replaces the written form of each move's call in `text` by its spoken form. A call of one word, such as `run`,
     /// may also be an ordinary word of a sentence, so it is replaced only if it is the whole of `text`.
     pub(crate) fn with_spoken_calls(&self, text: String) -> String {
-        let moves = self.params.get(MOVES).and_then(Value::as_array).into_iter().flatten();
-        let calls: Vec<(&str, &str)> = moves
-            .filter_map(|one| one["call"][0].as_str().zip(one["call"][1].as_str()))
+        let list = |name| self.params.get(name).and_then(Value::as_array).into_iter().flatten();
+        let calls: Vec<(&str, &str)> = (list(MOVES).map(|one| &one["call"]).chain(list(SPOKEN_CALLS)))
+            .filter_map(|forms| forms[0].as_str().zip(forms[1].as_str()))
             .filter(|&(written, spoken)| !written.is_empty() && spoken.len() <= MAX_SPOKEN_BYTES)
             .filter(
                 |&(written, _)| if written.contains(' ') { text.contains(written) } else { text == written },
@@ -94,6 +123,11 @@ impl Scenario {
         result
     }
 
+    /// Whether the run's calls have their spoken forms.
+    pub fn has_spoken_calls(&self) -> bool {
+        self.params.contains_key(MOVES) || self.params.contains_key(SPOKEN_CALLS)
+    }
+
     /// Removes the record of the moves. The script stays, so the run has the same events.
     pub fn forget_moves(&mut self) {
         self.params.remove(MOVES);
@@ -109,6 +143,11 @@ impl Trace {
         self.moves.as_deref().unwrap_or_default()
     }
 
+    /// The moves that have begun by `now`.
+    pub fn moves_until(&self, now: Key) -> &[PlayedMove] {
+        &self.moves()[..self.moves().partition_point(|it| it.start() <= now)]
+    }
+
     /// The protocol's own text for a call, if the move that made it has a different spoken form. Labs may quote either
     /// form.
     pub fn written_call(&self, id: OpId) -> Option<&str> {
@@ -116,11 +155,11 @@ impl Trace {
         Some(&self.moves().iter().find(|it| it.entries.first() == Some(&entry))?.call.as_ref()?[0])
     }
 
-    /// Groups consecutive moves that share one column and heading. A move joins the previous one if they overlap in
-    /// time, if it has no title, or if the previous one sent no messages (a crash, for example).
+    /// Groups consecutive moves that share one column and heading. A move joins the previous one if both start at
+    /// once, if it has no title, or if the previous one sent no messages (a crash, for example).
     pub fn move_columns(&self) -> impl Iterator<Item = &[PlayedMove]> {
         self.moves().chunk_by(|one, next| {
-            next.at <= one.end || next.title.is_empty() || one.at == one.end && !one.title.is_empty()
+            next.start() == one.start() || next.title.is_empty() || one.at == one.end && !one.title.is_empty()
         })
     }
 }

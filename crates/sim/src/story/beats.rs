@@ -57,7 +57,10 @@ impl Story {
 
         beats.sort();
         beats.dedup();
-        beats.extend(beats.last().and_then(|&last| self.last_consequence(session, last)));
+        let last = beats.last().copied();
+        beats.extend(
+            last.and_then(|last| rest(session, last).or_else(|| self.last_consequence(session, last))),
+        );
 
         if self.is_empty() {
             beats.extend(trace.plain_beats());
@@ -128,6 +131,18 @@ impl Story {
         let settled = outcome.map(|at| steps.iter().filter(changes_role).filter_map(key).fold(at, Key::max));
         settled.or_else(|| steps.iter().filter(|&&step| is_news(trace, step)).filter_map(key).max())
     }
+}
+
+/// The run's last event, if a timer fires after `now` and the run soon comes to rest, with no timer left. A queue may
+/// still have to hand on its last message, for example.
+fn rest(session: &dyn Session, now: Key) -> Option<Key> {
+    let trace = session.trace();
+    let later = Some(&trace.order()[trace.count_until(now)..]).filter(|it| it.len() <= MAX_CONSEQUENCES)?;
+    let hands_on = |&id: &EventId| {
+        trace.event(id).is_some_and(|it| it.kind == EventKind::Timer) && !trace.sends(id).is_empty()
+    };
+    let is_at_rest = later.iter().any(hands_on) && session.pending(Key::end_of(trace.reached())).is_empty();
+    Some(trace.event(*later.last()?)?.key).filter(|_| is_at_rest)
 }
 
 /// The events that handle the messages which `step` sends, including the events in which those handlers continue after

@@ -33,7 +33,7 @@ struct StoryBuilder<'a> {
     /// The number of moves that have begun.
     moves: usize,
     /// The index of the first outcome of the current move. Later outcomes cannot join an episode before this index, so
-    /// each move gets its own episodes. A move that has no title, or overlaps the previous one, does not advance it.
+    /// each move gets its own episodes. A move that has no title, or starts with the previous one, does not advance it.
     since_move: usize,
     /// Whether there has been a call, a fault or a move. Outcomes before that get the rank `Setup`. True from the start
     /// in a run without clients, where the servers' own activity is what the reader came to see.
@@ -95,8 +95,8 @@ impl StoryBuilder<'_> {
 
     fn begin_moves(&mut self, now: Key) {
         let moves = self.trace.moves();
-        while let Some(next) = moves.get(self.moves).filter(|it| it.at <= now.at) {
-            let is_apart = moves[..self.moves].last().is_none_or(|last| last.end < next.at);
+        while let Some(next) = moves.get(self.moves).filter(|it| it.start() <= now) {
+            let is_apart = moves[..self.moves].last().is_none_or(|last| last.start() < next.start());
             if is_apart && !next.title.is_empty() {
                 self.since_move = self.story.outcomes.len();
             }
@@ -409,10 +409,11 @@ impl StoryBuilder<'_> {
     /// `outcome` is the answer that `earlier` led to.
     fn follows(&self, earlier: &Outcome, outcome: &Outcome) -> bool {
         match (earlier.kind, outcome.kind) {
-            // A stalled call joins an outcome of the same instant, unless the call's answer was lost. The stall would
-            // then take over the heading, and hide the commit that the lost answer was to report.
+            // A stalled call joins an outcome of the same instant, unless that is another call's answer, or the call's
+            // own answer was lost. The stall would then take over the heading, and hide a commit.
             (_, Kind::Stall { call: call @ Some(_), .. }) => {
                 earlier.at.instant() == outcome.at.instant()
+                    && !matches!(earlier.kind, Kind::Answer(_))
                     && !is_answer_lost(self.trace, call, &outcome.messages, outcome.at)
             }
             _ if earlier.event == outcome.event => true,

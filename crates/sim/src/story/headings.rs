@@ -6,8 +6,9 @@
 use std::fmt;
 
 use super::{Declaration, Episode, Kind, Outcome, Story};
+use crate::call::{CallStatus, Request};
 use crate::fact::Phrase;
-use crate::ids::NodeId;
+use crate::ids::{NodeId, OpId, OpSource};
 use crate::order::Key;
 use crate::protocol::headline::Role;
 use crate::protocol::{Joint, Rank};
@@ -83,6 +84,10 @@ impl Story {
         let decision = |outcome| &episode.phrase(session, outcome).decision;
         let mut declared = episode.outcomes.iter().filter(|it| matches!(it.kind, Kind::Declared(_)));
 
+        if let Kind::Violation(place) = lead.kind {
+            let text = format!("{}. {}", heading.title, session.trace().violations()[place].text);
+            return Some(words::dated(session, at.at, &text));
+        }
         Some(match episode.decision(session) {
             Some(text)
                 if declared.all(|it| decision(it) == decision(lead))
@@ -155,7 +160,7 @@ impl Story {
 
 impl<'a> Episode<'a> {
     pub fn heading(self, session: &dyn Session) -> Heading {
-        let phrase = self.joined(session).0;
+        let phrase = self.with_result(session).0;
         match self.named_clock(session) {
             Some(skew) => self.named(session, with_appended_detail(phrase, skew.in_short())),
             None => self.named(session, phrase),
@@ -182,7 +187,7 @@ impl<'a> Episode<'a> {
     /// The moment by which everything that the heading says has happened. The episode may end later, for example when
     /// the client gets its answer.
     pub fn moment(self, session: &dyn Session) -> Key {
-        self.joined(session).1
+        self.with_result(session).1
     }
 
     /// The protocol's sentence about the decision behind the lead outcome. `None` for a stall: its sentence would
@@ -194,6 +199,35 @@ impl<'a> Episode<'a> {
 
     pub(super) fn phrase(self, session: &dyn Session, outcome: &'a Outcome) -> &'a Phrase {
         outcome.phrase.get_or_init(|| self.story.words(session, outcome).unwrap_or_default())
+    }
+
+    /// Like [`Episode::joined`]. But that a log has committed a read, or a compare-and-set that fails, is not what its
+    /// caller wants to know. So once a scripted call of those kinds has its answer, the heading gives that.
+    fn with_result(self, session: &dyn Session) -> (Phrase, Key) {
+        let lead = self.lead();
+        let result = |outcome: &'a Outcome| {
+            let Kind::Answer(call @ OpId { source: OpSource::Entry(_), .. }) = outcome.kind else {
+                return None;
+            };
+            let typed = session.typed_call(call)?;
+            let why = match (&typed.request, typed.status()) {
+                (Request::Get { .. }, CallStatus::Ok) => self.phrase(session, lead).title(),
+                (Request::Cas { key, old, .. }, CallStatus::Failed) => {
+                    format!("{key} is not {}", old.as_str().unwrap_or("nil"))
+                }
+                _ => return None,
+            };
+            let answer = self.phrase(session, outcome).title();
+            let is_told = session.scenario().named_of_all(why.clone()) == answer || why == answer;
+            (!is_told).then(|| (Phrase::titled(answer).because(why), outcome.at))
+        };
+
+        let is_commit =
+            matches!(lead.kind, Kind::Declared(_)) && lead.rank == Rank::Step && self.calls().count() == 1;
+        let result = self.outcomes.iter().filter(|_| is_commit).find_map(result);
+        result
+            .filter(|_| session.log(lead.event.node, lead.at, 0, 0).is_some())
+            .unwrap_or_else(|| self.joined(session))
     }
 
     /// Merges the lead's phrase with the other outcomes of the same event, or else with those of other nodes that did

@@ -4,8 +4,8 @@
 use super::{Episode, Kind, Story};
 use crate::ids::MsgId;
 use crate::order::Key;
+use crate::protocol::Rank;
 use crate::session::Session;
-use crate::time::Ns;
 use crate::words;
 
 impl Episode<'_> {
@@ -28,27 +28,36 @@ impl Episode<'_> {
 
 impl Story {
     /// The beats of a run of moves: each episode of a move, the start of each further move that overlaps it, and its
-    /// end. The beat of the last episode is merged with the move's end, unless that episode informs other servers.
+    /// end. The beat of the last episode is merged with the move's end, unless that episode informs other servers. A
+    /// violation's beat is at its very event.
     pub(super) fn beats_of_moves(&self, session: &dyn Session) -> Vec<Key> {
         let mut beats = Vec::new();
         for overlapping in session.trace().moves().chunk_by(|one, next| next.at <= one.end) {
             let first = &overlapping[0];
-            let outcomes: Vec<Ns> =
-                self.between(first.at, first.end).map(|it| it.moment(session).at).collect();
+            // A beat ends with its time, or just before a move that acts between two events of that time.
+            let beat = |at: Key| {
+                let next = overlapping.iter().find(|it| it.at == at.at && it.start() > at);
+                next.map_or(Key::end_of(at.at), |next| next.just_before())
+            };
+            let episodes = || self.between(first.start(), Key::end_of(first.end));
+            let (violations, others): (Vec<_>, Vec<_>) =
+                episodes().partition(|it| it.rank() == Rank::Violation);
+            let outcomes: Vec<Key> = others.iter().map(|it| beat(it.moment(session))).collect();
+            let is_followed =
+                |at: &&Key| Some(*at) < outcomes.last() || overlapping.iter().any(|it| it.start() > **at);
 
-            beats.extend(outcomes.iter().filter(|&at| Some(at) < outcomes.last()));
+            beats.extend(violations.iter().map(|it| it.lead().at));
+            beats.extend(outcomes.iter().filter(is_followed));
             beats.extend(
-                self.between(first.at, first.end)
-                    .filter(|it| it.informs_other_servers(session))
-                    .map(|it| it.lead().at.at),
+                others.iter().filter(|it| it.informs_other_servers(session)).map(|it| beat(it.lead().at)),
             );
-            beats.extend(overlapping.iter().map(|it| it.at).filter(|&at| at > first.at));
-            beats.push(first.end);
+            beats.extend(overlapping.iter().filter(|it| it.start() > first.start()).map(|it| it.acted()));
+            beats.push(Key::end_of(first.end));
         }
 
         beats.sort();
         beats.dedup();
-        beats.into_iter().map(Key::end_of).collect()
+        beats
     }
 
     /// The caption for the beat of a move at `now`. It describes the outcome behind the beat, because the last event
@@ -63,18 +72,22 @@ impl Story {
     }
 
     /// The episode that the beat at `now` presents: the current move's latest episode, if it happens at `now`, or if
-    /// the move has ended and the episode informed no other servers.
+    /// the move has ended and the episode informed no other servers. A move that has broken an invariant ends on that.
     pub fn outcome_of_move(&self, session: &dyn Session, now: Key) -> Option<Episode<'_>> {
-        let last =
-            session.trace().moves().iter().rfind(|it| it.at <= now.at && now == Key::end_of(now.at))?;
-        let episodes = self.between(last.at, now.at);
-        let episode = episodes.max_by_key(|it| (it.moment(session).at, it.bare_answer().is_none()))?;
+        let last = session.trace().moves_until(now).last().filter(|_| now == Key::after(now.instant()))?;
+        let has_ended = Key::end_of(last.end) <= now;
+        let mut episodes = self.between(last.start(), now);
+        if let Some(violation) = episodes.find(|it| it.rank() == Rank::Violation).filter(|_| has_ended) {
+            return Some(violation);
+        }
 
-        let is_conclusion = last.end <= now.at && !episode.informs_other_servers(session);
+        let episodes = self.between(last.start(), now);
+        let episode = episodes.max_by_key(|it| (it.moment(session).at, it.bare_answer().is_none()))?;
+        let is_conclusion = has_ended && !episode.informs_other_servers(session);
         (is_conclusion || episode.moment(session).at == now.at).then_some(episode)
     }
 
-    fn between(&self, from: Ns, to: Ns) -> impl Iterator<Item = Episode<'_>> {
-        self.episodes(Key::end_of(to)).into_iter().filter(move |it| it.first().at >= from)
+    fn between(&self, from: Key, to: Key) -> impl Iterator<Item = Episode<'_>> {
+        self.each_episode(to).filter(move |it| it.first() >= from)
     }
 }

@@ -17,9 +17,9 @@ impl Story {
     pub fn is_routine(&self, session: &dyn Session, id: EventId) -> bool {
         let trace = session.trace();
         let is_move = |first: &EventId| {
-            trace
-                .event(*first)
-                .is_some_and(|event| trace.moves().iter().any(|it| !it.is_wait && it.at == event.at()))
+            trace.event(*first).is_some_and(|event| {
+                trace.moves().iter().any(|it| !it.is_wait && (it.start()..=it.acted()).contains(&event.key))
+            })
         };
         self.changes_nothing(session, id)
             && !self.origin(id).filter(is_move).is_some_and(|first| self.changes_nothing(session, first))

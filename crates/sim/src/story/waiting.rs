@@ -4,7 +4,7 @@ use super::Story;
 use super::exchange::is_cut;
 use super::headings::nodes;
 use crate::ask::{Question, Subject};
-use crate::ids::{EventId, NodeId};
+use crate::ids::{EventId, NodeId, OpId};
 use crate::order::Key;
 use crate::protocol::{Rank, Weight};
 use crate::session::{Condition, PendingItem, Session};
@@ -26,29 +26,41 @@ impl Story {
             let event = EventId { node: call?.id.client, index: call?.invoked };
             Some(Question::Why(Subject::Event(event)).answer(session, self, end)?.sentence)
         };
+        if trace.has_moves() {
+            return words::abridged("Your move. ", &self.lesson(session, end, call.map(|call| call.id)));
+        }
+
         let text = match waiting_servers(session, end) {
             Some(servers) => Some(format!("{servers}. {}", unanswered.unwrap_or_default())),
-            None if let Some((call, text)) = call.zip(unanswered.as_ref()).filter(|_| trace.has_moves()) => {
-                let last = self
-                    .episodes(end)
-                    .into_iter()
-                    .rfind(|it| it.calls().any(|own| own == call.id))
-                    .map(|it| words::with_full_stop(&it.heading(session).to_string()));
-                let client = words::name(session.scenario(), call.id.client);
-                let has_timer = session
-                    .pending(end)
-                    .iter()
-                    .any(|it| matches!(it.what, PendingItem::Timer(id) if id.node == call.id.client));
-                let until = if has_timer { "waits until you let it time out" } else { "still waits" };
-                Some(format!("{} {client} {until}.", last.as_ref().unwrap_or(text)))
-            }
             None => why_not()
                 .or(unanswered)
                 .or_else(|| self.idle_skew(session, end))
                 .or_else(|| self.result(session, end)),
         };
-        let start = if trace.has_moves() { "Your move. " } else { "The end. " };
-        words::abridged(start, text.as_deref().unwrap_or("No call waits."))
+        words::abridged("The end. ", text.as_deref().unwrap_or("No call waits."))
+    }
+
+    /// The conclusion of a run of moves: a violation, or the servers that wait, or the last outcome. A call that waits is
+    /// mentioned after that, because its stall may be long past.
+    fn lesson(&self, session: &dyn Session, end: Key, open: Option<OpId>) -> String {
+        let is_violated = !session.trace().violations().is_empty();
+        let waiting = waiting_servers(session, end).filter(|_| !is_violated).map(|servers| servers + ".");
+        let skew = || self.idle_skew(session, end).filter(|_| !is_violated && open.is_none());
+        let outcome = waiting.or_else(skew).or_else(|| self.result(session, end));
+
+        let call =
+            open.filter(|call| !is_violated && !holds(session.trace(), call.client, end)).and_then(|call| {
+                let mut pending = session.pending(end).into_iter();
+                let has_timer =
+                    pending.any(|it| matches!(it.what, PendingItem::Timer(id) if id.node == call.client));
+                let client = words::name(session.scenario(), call.client);
+                Some(match has_timer {
+                    true => format!("{client} waits until you let it time out."),
+                    false => format!("“{}” has no answer yet.", session.op(call)?.0),
+                })
+            });
+        let sentences: Vec<String> = outcome.into_iter().chain(call).collect();
+        if sentences.is_empty() { "No call waits.".to_owned() } else { sentences.join(" ") }
     }
 
     /// Describes how the run ended: its last violation, or else its last outcome, together with the wrong clock that
@@ -85,6 +97,11 @@ impl Story {
             format!("{outcome} {are_down}.")
         })
     }
+}
+
+/// Whether a client holds something, such as a lease, and so does not wait although its call is open.
+fn holds(trace: &Trace, client: NodeId, now: Key) -> bool {
+    trace.status(client, now).is_some_and(|it| it.weight == Weight::Thick)
 }
 
 /// Whether a server is in a waiting role (a dashed lane, like a candidate's) at `end`, and had the same status at

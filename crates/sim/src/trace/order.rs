@@ -44,6 +44,21 @@ impl Key {
         Key { at, rank: u32::MAX, node: u16::MAX, kind: u8::MAX, id: [u32::MAX; 3], sub: u8::MAX }
     }
 
+    /// The key before all events at this time and rank, but after those of a lower rank.
+    pub const fn before((at, rank): (Ns, u32)) -> Key {
+        Key { at, rank, ..Key::START }
+    }
+
+    /// The key after all events at this time and rank, but before those of a higher rank.
+    pub const fn after((at, rank): (Ns, u32)) -> Key {
+        Key { rank, ..Key::end_of(at) }
+    }
+
+    /// The key after a message's fate, the event that it causes, and that event's immediate consequence.
+    pub fn after_arrival(at: (Ns, u32), to: NodeId, id: MsgId) -> Key {
+        Key { sub: u8::MAX, ..Key::message(at, to, id) }
+    }
+
     fn new(at: (Ns, u32), node: NodeId, kind: u8, id: [u32; 3]) -> Key {
         Key { at: at.0, rank: at.1, node: node.raw(), kind, id, sub: 1 }
     }

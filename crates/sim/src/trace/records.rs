@@ -241,6 +241,11 @@ impl MessageRecord {
         self.fate.kind == FateKind::Dropped && self.fate.lost == self.sent
     }
 
+    /// Whether the message is held, or arrives at a later time than it would by itself.
+    pub fn is_late(&self) -> bool {
+        self.fate.at.0.min(self.arrived) > self.natural.0
+    }
+
     /// Whether the message is held, with no release in the script.
     pub fn is_held(&self) -> bool {
         self.fate.kind == FateKind::InFlight && self.fate.at == NEVER

@@ -16,6 +16,7 @@ pub(super) const CORE_TESTS: &[&str] = &[
     "hunted::sweep_every_protocol_keeps_its_promises",
     "untimed::sweep_every_protocol_keeps_its_promises_in_any_order",
     "random::sweep_random_moves_read_back_and_break_no_promise",
+    "playhead::sweep_in_every_protocol_a_move_after_a_random_message_is_the_next_thing_to_happen",
     // The engine. The stage `sample` tries the light-cone law and resumed runs on every protocol.
     "network::slow_on_every_network_an_edit_stays_in_its_cone_and_reuse_is_exact",
     "planted_engines::slow_every_planted_flaw_is_caught",

@@ -97,12 +97,23 @@ pub fn Call(CallProps { run, verb }: &CallProps) -> Html {
         let op = op.setter();
         Callback::from(move |event: InputEvent| op.set(dom::written(&event)))
     };
+    let is_chosen_by_client = use_memo((*op).clone(), |op| ignores_server(scenario, op));
+    let caller = use_state_eq(|| None);
     let onchoose = if error.is_some() {
         Callback::noop()
     } else {
         let actions = run.actions.clone();
         let op = op.trim().to_owned();
-        Callback::from(move |server| actions.call(op.clone(), server))
+        let caller = caller.clone();
+        let needs_server = !*is_chosen_by_client && scenario.nodes > 1;
+        Callback::from(move |node: NodeId| match *caller {
+            _ if node.is_client() && needs_server => caller.set(Some(node).filter(|_| *caller != Some(node))),
+            Some(client) if !node.is_client() => {
+                actions.pop.set(None);
+                actions.act(Intervention::Now(Action::Op { client, op: op.clone(), node: Some(node) }));
+            }
+            _ => actions.call(op.clone(), node),
+        })
     };
 
     let no_vote = |(node, name): (NodeId, String)| {
@@ -122,13 +133,12 @@ pub fn Call(CallProps { run, verb }: &CallProps) -> Html {
     let choices: Vec<_> = run.servers().chain(callers).collect();
     let participants = run.servers().filter(|(node, _)| *node != NodeId::server(0));
 
-    let is_chosen_by_client = use_memo((*op).clone(), |op| ignores_server(scenario, op));
     let advice =
         if *is_chosen_by_client { "click any server (the client picks its own)" } else { "click a server" };
 
     html! {
         <Sheet title={format!("{}: {advice}", verb.name)} name="call" aims=true>
-            <Nodes run={run.clone()} {choices} {onchoose} />
+            <Nodes run={run.clone()} {choices} {onchoose} chosen={*caller} />
             <input type="text" list="operations" aria-label="Operation" value={(*op).clone()} {oninput} />
             <>{ for participants.filter_map(no_vote) }</>
             <datalist id="operations">{ for suggestions(scenario).into_iter().map(|op| html! { <option value={op} /> }) }</datalist>

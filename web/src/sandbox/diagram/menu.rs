@@ -5,8 +5,9 @@ use std::rc::Rc;
 use lightcone_sim::ask::Question;
 use lightcone_sim::ids::{EntryId, NodeId};
 use lightcone_sim::order::Key;
+use lightcone_sim::promise::Hazard;
 use lightcone_sim::recorded::is_recorded;
-use lightcone_sim::scenario::{Action, Scenario};
+use lightcone_sim::scenario::{Action, Entry, How, Scenario};
 use lightcone_sim::session::{Condition, Session};
 use lightcone_sim::time::Ns;
 use yew::prelude::*;
@@ -23,7 +24,7 @@ use crate::sandbox::parts::unfold::explore_here;
 use crate::sandbox::top::options::moved;
 use crate::state::actions::{Actions, Pop, use_actions};
 use crate::state::calls::suggestions;
-use crate::state::doc::Intervention;
+use crate::state::doc::{Editing, Intervention};
 use crate::state::run::{Run, protocol};
 use crate::state::view_state::ViewAction;
 use crate::state::{gesture, words};
@@ -60,16 +61,24 @@ pub fn LaneMenu(props: &LaneMenuProps) -> Html {
     };
     let crash = || act(Sign::Cross, "Crash", Action::Crash { node });
     let amnesia = || act(Sign::Disk, "Crash and lose disk", Action::Amnesia { node });
-    let (likely, rare) = match condition {
+    let (mut likely, rare) = match condition {
         Condition::Up => (
-            vec![crash(), act(Sign::Pause, "Pause", Action::Pause { node, vm: false })],
-            vec![amnesia(), act(Sign::Hold, "Suspend the machine", Action::Pause { node, vm: true })],
+            vec![crash(), amnesia(), act(Sign::Pause, "Pause", Action::Pause { node, vm: false })],
+            Some(act(Sign::Hold, "Suspend the machine", Action::Pause { node, vm: true })),
         ),
         Condition::Paused => {
-            (vec![act(Sign::Play, "Resume", Action::Resume { node }), crash()], vec![amnesia()])
+            (vec![act(Sign::Play, "Resume", Action::Resume { node }), crash(), amnesia()], None)
         }
-        Condition::Down => (vec![act(Sign::Play, "Recover", Action::Recover { node })], Vec::new()),
+        Condition::Down => {
+            let recover = act(Sign::Play, "Recover", Action::Recover { node });
+            ([recover].into_iter().chain(disk_loss(&actions, &props.scenario, node, now)).collect(), None)
+        }
     };
+    if condition == Condition::Up && !node.is_client() && tolerates_lies(&*props.run.session()) {
+        let lie = |how| Action::Byzantine { node, how, to: None, field: None, value: None, until: None };
+        likely.push(act(Sign::Alert, "Lie: tell nodes different things", lie(How::Equivocate)));
+        likely.push(act(Sign::Hold, "Be silent", lie(How::Silent)));
+    }
     let sees = Button::new(Sign::Eye, format!("As {name} sees it"), actions.asking(Question::AsSeenBy(node)));
     let sees = html! { <div class="menu-life" hidden={actions.has_open_question()}>{ sees.worded().hint("hide all that it cannot know").html() }</div> };
     if is_recorded(&props.scenario) {
@@ -105,7 +114,7 @@ pub fn LaneMenu(props: &LaneMenuProps) -> Html {
             <details class="menu-rest" open={actions.config.arranges_views && !actions.config.fills_window}>
                 <summary>{ "More" }</summary>
                 <div class="menu-life">
-                    <>{ for rare }</>
+                    { rare }
                     { Button::new(Sign::Split, "Partition…", actions.popping(Some(Pop::Partition(Some(node), when)))).worded().html() }
                     { Button::new(Sign::Link, "Heal all links", heal).text("Heal all").html() }
                 </div>
@@ -120,6 +129,31 @@ pub fn LaneMenu(props: &LaneMenuProps) -> Html {
             </details>
         </Sheet>
     }
+}
+
+fn tolerates_lies(session: &dyn Session) -> bool {
+    let promises = session.promises().map(|it| it.list).unwrap_or_default();
+    promises.iter().filter_map(|it| it.under).any(|under| under.has(Hazard::Lie))
+}
+
+/// The button with which a node that is down loses its disk. That changes the crash which took it down.
+fn disk_loss(actions: &Actions, scenario: &Scenario, node: NodeId, now: Key) -> Option<Html> {
+    let amnesia = Action::Amnesia { node };
+    let crashes =
+        scenario.script.iter().filter(|it| it.action == Action::Crash { node } || it.action == amnesia);
+    let crash =
+        crashes.filter(|it| it.at <= now.at).max_by_key(|it| it.at).filter(|it| it.action != amnesia)?;
+    let loss = match Editing::of(scenario).has_times {
+        true => Intervention::Change(Entry { action: amnesia, ..crash.clone() }),
+        false => Intervention::Now(amnesia),
+    };
+
+    let actions = actions.clone();
+    let onclick = Callback::from(move |_| {
+        actions.pop.set(None);
+        actions.act(loss.clone());
+    });
+    Some(html! { <key="disk">{ Button::new(Sign::Disk, "Lose its disk", onclick).worded().html() }</> })
 }
 
 fn explore_from(actions: &Actions, when: Option<Ns>) -> Html {

@@ -13,6 +13,7 @@ use crate::sandbox::moves::menus::{crash_with_messages, late, time_out};
 use crate::sandbox::top::more::{More, more};
 use crate::sandbox::top::options::{Options, options};
 use crate::sandbox::top::servers::servers_menu;
+use crate::sandbox::top::switches::switches;
 
 #[derive(Clone, PartialEq)]
 pub enum Menu {
@@ -30,6 +31,7 @@ pub enum Menu {
     More(More),
     Load(RunProps),
     Servers(RunProps),
+    Switches(RunProps),
 }
 
 lazy::chunk! {
@@ -47,6 +49,7 @@ lazy::chunk! {
         Menu::Skew(nodes) => html! { <Skew ..nodes.clone() /> },
         Menu::Load(run) => html! { <LoadMenu ..run.clone() /> },
         Menu::Servers(run) => servers_menu(run),
+        Menu::Switches(run) => switches(run),
         Menu::More(shown) => more(shown),
     };
 }

@@ -36,22 +36,17 @@ pub fn MessageMenu(props: &MessageMenuProps) -> Html {
     let session = doc.run.session();
     let Some(record) = session.trace().message(id).copied() else { return html! { <span /> } };
     let wrong = use_state_eq(String::new);
-    let under_way = record.is_under_way(doc.now.instant());
     let does = {
         let actions = actions.clone();
+        let at = doc.time_to_change(id);
         move |action: Action| {
             actions.pop.set(None);
-            actions.act(if under_way {
-                Intervention::Now(action)
-            } else {
-                Intervention::At(record.sent.0 + Ns(1), action)
-            });
+            actions.act(Intervention::at(at, action));
         }
     };
-    let act = |sign: Sign, word: &'static str, action: Action| {
+    let duplicate = {
         let does = does.clone();
-        let onclick = Callback::from(move |_| does(action.clone()));
-        html! { <key={word}>{ Button::new(sign, word, onclick).worded().html() }</> }
+        Callback::from(move |_| does(Action::Duplicate { message: id }))
     };
     let onchange = {
         let (actions, wrong, sent) = (actions.clone(), wrong.setter(), record.sent.0);
@@ -67,11 +62,6 @@ pub fn MessageMenu(props: &MessageMenuProps) -> Html {
     let hidden = doc.hides() && record.fate.at > doc.now.instant();
     let arrives =
         if hidden || record.fate.at.0 == Ns::NEVER { String::new() } else { record.fate.at.0.to_string() };
-    let hold = if record.is_held() {
-        act(Sign::Play, "Release", Action::Release { message: id })
-    } else {
-        act(Sign::Hold, "Hold", Action::Hold { message: id })
-    };
     if is_recorded(&doc.scenario) {
         let title = words::message(id, &doc.scenario, &*session);
         return html! { <Sheet key={id.to_string()} {title} name="message" at={props.at}><p>{ words::unchangeable(&doc.scenario) }</p></Sheet> };
@@ -84,25 +74,18 @@ pub fn MessageMenu(props: &MessageMenuProps) -> Html {
             actions.asking(Question::Why(Subject::Message(id))),
         )
     });
-    if !doc.editing().has_times {
-        return html! {
-            <Sheet key={id.to_string()} title={Names(&*session).message(id)} name="message" at={props.at}>
-                { fate_buttons(&actions, doc, id) }
-                <div class="menu-life">{ act(Sign::Copy, "Duplicate", Action::Duplicate { message: id }) }{ why }</div>
-            </Sheet>
-        };
-    }
+    let has_times = doc.editing().has_times;
+    let title =
+        if has_times { words::message(id, &doc.scenario, &*session) } else { Names(&*session).message(id) };
     html! {
-        <Sheet key={id.to_string()} title={words::message(id, &doc.scenario, &*session)} name="message" at={props.at}>
-            <label class="value-row"><span>{ "arrives at" }</span><input type="text" value={arrives} {onchange} /></label>
-            <p class="wrong" role="alert" hidden={wrong.is_empty()}>{ (*wrong).clone() }</p>
-            <div class="menu-life" role="group" aria-label="What happens to it">
-                { act(Sign::Cross, "Drop", Action::Drop { message: id }) }
-                { act(Sign::Copy, "Duplicate", Action::Duplicate { message: id }) }
-                { hold }
-                { why }
-            </div>
-            { for rewrite_rows(&*session, id, does.clone()) }
+        <Sheet key={id.to_string()} {title} name="message" at={props.at}>
+            { fate_buttons(&actions, doc, id) }
+            if has_times {
+                <label class="value-row"><span>{ "arrives at" }</span><input type="text" value={arrives} {onchange} /></label>
+                <p class="wrong" role="alert" hidden={wrong.is_empty()}>{ (*wrong).clone() }</p>
+            }
+            <div class="menu-life">{ Button::new(Sign::Copy, "Duplicate", duplicate).worded().html() }{ why }</div>
+            if has_times { <>{ for rewrite_rows(&*session, id, does) }</> }
         </Sheet>
     }
 }

@@ -12,7 +12,7 @@ use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
 use crate::sandbox::parts::pop::Sheet;
 use crate::state::actions::use_actions;
-use crate::state::doc::{Fault, Intervention};
+use crate::state::doc::{Editing, Fault, Intervention};
 use crate::state::words;
 
 #[derive(Clone, Properties, PartialEq)]
@@ -28,7 +28,11 @@ pub struct SpanMenuProps {
 #[component]
 pub fn SpanMenu(props: &SpanMenuProps) -> Html {
     let actions = use_actions();
-    let (from, to) = (use_state_eq(|| props.from.to_string()), use_state_eq(|| props.to.to_string()));
+    // A move begins at the playhead, so only its length counts.
+    let has_times = Editing::of(&props.scenario).has_times;
+    let start = if has_times { props.from } else { Ns::ZERO };
+    let from = use_state_eq(|| start.to_string());
+    let to = use_state_eq(|| (start + props.to.since(props.from)).to_string());
     let span = parse_span(&from, &to);
     let field = |name: &'static str, text: &UseStateHandle<String>| {
         let set = text.setter();
@@ -50,8 +54,8 @@ pub fn SpanMenu(props: &SpanMenuProps) -> Html {
     let name = words::name(&props.scenario, props.node);
     html! {
         <Sheet key="span" title={format!("{name}, for a while")} name="span" at={props.at}>
-            { field("from", &from) }
-            { field("to", &to) }
+            if has_times { { field("from", &from) } }
+            { field(if has_times { "to" } else { "for" }, &to) }
             <p class="wrong" role="alert" hidden={span.is_ok()}>{ span.as_ref().err().cloned().unwrap_or_default() }</p>
             <div class="menu-life" role="group" aria-label="What happens to it">
                 { choice(Sign::Cross, "Crash", Fault::Crash) }

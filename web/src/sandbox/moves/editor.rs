@@ -1,11 +1,14 @@
 //! An editor for the run's moves as text. The run is recomputed as the reader types.
 
 use gloo::timers::callback::Timeout;
-use lightcone_moves::{BadMoves, has_random_delays, read_over, with_random_delays, write};
+use lightcone_moves::{BadMoves, check, has_random_delays, with_random_delays, write};
+use lightcone_protocols::chunk;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
+use yew::platform::spawn_local;
 use yew::prelude::*;
 
+use super::advice::Advice;
 use crate::base::hooks::store::use_store;
 use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
@@ -30,18 +33,20 @@ const EXAMPLES: &[(&str, &str)] = &[
     ("the late messages arrive", ""),
     ("D times out at once", "a rival"),
     ("A crashes", "or recovers"),
-    ("A crashes after round 2", ""),
+    ("… after B's yes arrives", "in mid-move"),
     ("partition A B | C", "or heal"),
     ("A's clock is 1 s ahead", ""),
     ("time passes", "or 2 s pass"),
 ];
 
 /// The text as the reader typed it. The editor shows it for as long as the run's own text equals `of`.
-#[derive(Clone, PartialEq)]
+#[derive(Clone, Default, PartialEq)]
 struct Draft {
     text: String,
     of: String,
-    error: Option<BadMoves>,
+    /// The errors and warnings stay from one check to the next, so that they do not flicker while the reader types.
+    errors: Vec<BadMoves>,
+    warnings: Vec<BadMoves>,
 }
 
 #[component]
@@ -53,27 +58,29 @@ pub fn Editor() -> Html {
     let has_storage = actions.config.has_storage;
     let state = use_state_eq(|| {
         let text = keep::draft(doc.number, &written).filter(|_| has_storage)?;
-        Some(Draft { text, of: (*written).clone(), error: None })
+        Some(Draft { text, of: (*written).clone(), ..Draft::default() })
     });
     let draft = (*state).clone().filter(|draft| draft.of == *written);
 
-    use_effect_with(draft.as_ref().map(|draft| draft.text.clone()), {
-        let actions = actions.clone();
-        let state = state.setter();
-        move |text| {
-            let timer =
-                text.clone().map(|text| Timeout::new(TYPING_MS, move || play(&actions, text, &state)));
+    let fetched = use_state_eq(String::new);
+    use_effect_with((draft.as_ref().map(|draft| draft.text.clone()), (*fetched).clone()), {
+        let player = Player { actions: actions.clone(), draft: state.setter(), fetched: fetched.setter() };
+        move |(text, _)| {
+            let timer = text.clone().map(|text| Timeout::new(TYPING_MS, move || player.play(text)));
             move || drop(timer)
         }
     });
+
+    let lit = draft.is_none().then(|| doc.run.session().trace().moves_until(doc.now).len() + 1);
+    let shown = draft.unwrap_or_else(|| Draft { text: (*written).clone(), ..Draft::default() });
     let ontext = {
         let number = doc.number;
-        let of = written.clone();
+        let draft = Draft { of: (*written).clone(), ..shown.clone() };
         Callback::from(move |text: String| {
             if has_storage {
-                keep::keep_draft(number, &of, &text);
+                keep::keep_draft(number, &draft.of, &text);
             }
-            state.set(Some(Draft { text, of: (*of).clone(), error: None }));
+            state.set(Some(Draft { text, ..draft.clone() }));
         })
     };
 
@@ -88,9 +95,8 @@ pub fn Editor() -> Html {
             .pressed(is_on)
             .html()
     });
-    let begun = doc.run.session().trace().moves().partition_point(|it| it.at <= doc.now.at);
-    let lit = draft.is_none().then_some(begun + 1);
-    let (text, error) = draft.map_or(((*written).clone(), None), |draft| (draft.text, draft.error));
+    let Draft { text, errors, warnings, .. } = shown;
+    let lines = |all: &[BadMoves]| all.iter().map(|it| it.line).collect::<Vec<_>>();
 
     style::adopt_file("sketch.css");
     html! {
@@ -99,8 +105,9 @@ pub fn Editor() -> Html {
                 { delays }
                 { Button::new(Sign::Cross, "Close the text", actions.on_view_action(ViewAction::Text(false))).class("quiet").html() }
             </div>
-            <Lines label="Text of the moves" examples={EXAMPLES} {field} {text} {ontext} {lit} wrong={error.as_ref().map(|bad| bad.line)} />
-            <p role="status" class="wrong">{ error.map(|bad| format!("Line {}: {}.", bad.line, bad.text)) }</p>
+            <Lines label="Text of the moves" examples={EXAMPLES} field={field.clone()} text={text.clone()} ontext={ontext.clone()}
+                {lit} wrong={lines(&errors)} doubtful={lines(&warnings)} />
+            <Advice {field} {text} {ontext} {errors} {warnings} base={doc.scenario.clone()} />
         </section>
     }
 }
@@ -110,24 +117,47 @@ fn text_of(scenario: &Scenario) -> String {
     text.map(|text| text.unwrap_or_else(|why| format!("# {why}"))).unwrap_or_default()
 }
 
-/// Parses the text, and replaces the run with its moves. If the text has an error, the run is left unchanged.
-fn play(actions: &Actions, text: String, draft: &UseStateSetter<Option<Draft>>) {
-    let old = actions.doc.get().scenario.clone();
-    match read_over(&text, &protocols(), Some(&old)) {
-        Err(bad) => draft.set(Some(Draft { text, of: text_of(&old), error: Some(bad) })),
-        Ok(new) if new.protocol != old.protocol || !Editing::of(&new).has_text => {
-            actions.open.emit(Opening::Moves(text))
-        }
-        Ok(new) if new == *old => {}
-        Ok(new) => {
-            let end = Key::end_of(new.until);
-            let of = text_of(&new);
-            if actions.config.has_storage {
-                keep::keep_draft(actions.doc.get().number, &of, &text);
+struct Player {
+    actions: Actions,
+    draft: UseStateSetter<Option<Draft>>,
+    /// Takes the name of a protocol whose code has arrived. The text is then played again.
+    fetched: UseStateSetter<String>,
+}
+
+impl Player {
+    /// Replaces the run with the text's moves. If the text has an error, the run is left unchanged.
+    fn play(self, text: String) {
+        let actions = &self.actions;
+        let old = actions.doc.get().scenario.clone();
+        let checked = check(&text, &protocols(), Some(&old));
+
+        match checked.scenario {
+            Some(new) if !chunk::is_here(&new) => return self.fetch(new),
+            Some(new) if new.protocol != old.protocol || !Editing::of(&new).has_text => {
+                actions.open.emit(Opening::Moves(text.clone()))
             }
-            draft.set(Some(Draft { text, of, error: None }));
-            actions.apply(new);
-            actions.go(end);
+            Some(new) if new != *old => {
+                let end = Key::end_of(new.until);
+                actions.apply(new);
+                actions.go(end);
+            }
+            _ => {}
         }
+
+        let doc = actions.doc.get();
+        let of = text_of(&doc.scenario);
+        if actions.config.has_storage {
+            keep::keep_draft(doc.number, &of, &text);
+        }
+        self.draft.set(Some(Draft { text, of, errors: checked.errors, warnings: checked.warnings }));
+    }
+
+    fn fetch(self, wanted: Scenario) {
+        spawn_local(async move {
+            match chunk::fetch(&wanted).await {
+                Ok(()) => self.fetched.set(wanted.protocol),
+                Err(_) => self.actions.complain("This protocol could not be loaded: a download failed."),
+            }
+        });
     }
 }

@@ -3,9 +3,10 @@
 use lightcone_moves::{Fate, Gesture};
 use lightcone_sim::ids::{MsgId, NodeId, TimerId};
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Action;
+use lightcone_sim::scenario::{Action, Words};
 use lightcone_sim::session::{PendingItem, Session};
 use lightcone_sim::time::Ns;
+use lightcone_sim::words::Names;
 use yew::prelude::*;
 
 use crate::base::icons::Sign;
@@ -13,11 +14,14 @@ use crate::base::parts::button::Button;
 use crate::sandbox::diagram::aim::{Nodes, RunProps};
 use crate::sandbox::parts::pop::Sheet;
 use crate::state::actions::Actions;
-use crate::state::doc::{Intervention, OpenDocument};
+use crate::state::doc::{DocumentAction, Intervention, OpenDocument};
 use crate::state::words;
 
 /// A menu offers at most this many timers of one node.
 const MAX_TIMERS: usize = 4;
+
+/// The most late messages that get a row of their own.
+const MAX_LATE_MESSAGES: usize = 40;
 
 /// A node's timers with their descriptions, time-outs first.
 fn timers(session: &dyn Session, node: NodeId, now: Key) -> Vec<(TimerId, String)> {
@@ -91,32 +95,68 @@ pub fn time_out(run: &RunProps) -> Html {
 
 pub fn crash_with_messages(run: &RunProps, node: NodeId) -> Html {
     let title = format!("{} crashes. And its messages under way?", words::name(&run.doc.scenario, node));
-    arrive_or_lose(&run.actions, title, Gesture::Act(Action::Crash { node }), Gesture::CrashAndLose(node))
-}
-
-pub fn late(run: &RunProps) -> Html {
-    arrive_or_lose(
-        &run.actions,
-        "All late messages".to_owned(),
-        Gesture::Late(Fate::Arrives),
-        Gesture::Late(Fate::Lost),
-    )
-}
-
-fn arrive_or_lose(actions: &Actions, title: String, arrive: Gesture, lose: Gesture) -> Html {
+    let arrive = run.actions.moving(Gesture::Act(Action::Crash { node }));
     html! {
         <Sheet {title} name="fate" aims=true>
-            { Button::new(Sign::Go, "They arrive", actions.moving(arrive)).worded().html() }
-            { Button::new(Sign::Cross, "They are lost", actions.moving(lose)).worded().html() }
+            { arrive_or_lose(arrive, run.actions.moving(Gesture::CrashAndLose(node))) }
         </Sheet>
+    }
+}
+
+/// The list of the late messages. They can arrive or be lost all together, or one by one.
+pub fn late(RunProps { actions, doc, .. }: &RunProps) -> Html {
+    let late = doc.late_messages();
+    let session = doc.run.session();
+    let row = |&id: &MsgId| {
+        let name = Names(&*session).message(id);
+        let button = |sign, word, fate| {
+            Button::new(sign, word, deciding(actions, doc.change_of_fate(id, fate))).worded().html()
+        };
+        html! {
+            <li key={id.to_string()}>
+                <div class="row" role="group" aria-label={name.clone()}>
+                    <span>{ name }</span>
+                    { button(Sign::Go, "Arrives", Fate::Arrives) }
+                    { button(Sign::Cross, "Lost", Fate::Lost) }
+                </div>
+            </li>
+        }
+    };
+    let all = |fate| {
+        let actions = actions.clone();
+        Callback::from(move |_| {
+            actions.pop.set(None);
+            actions.doc.dispatch(DocumentAction::EndLateMessages(fate));
+        })
+    };
+
+    html! {
+        <Sheet title="Late messages" name="late">
+            <div class="row">{ arrive_or_lose(all(Fate::Arrives), all(Fate::Lost)) }</div>
+            <ul class="late-messages">{ for late.iter().take(MAX_LATE_MESSAGES).map(row) }</ul>
+        </Sheet>
+    }
+}
+
+fn arrive_or_lose(arrive: Callback<MouseEvent>, lose: Callback<MouseEvent>) -> Html {
+    html! {
+        <>
+            { Button::new(Sign::Go, "They arrive", arrive).worded().html() }
+            { Button::new(Sign::Cross, "They are lost", lose).worded().html() }
+        </>
     }
 }
 
 pub fn fate_buttons(actions: &Actions, doc: &OpenDocument, id: MsgId) -> Html {
     let button = |(sign, word, fate)| {
         let is_chosen = doc.fate_of(id) == fate;
-        let onclick = if is_chosen { actions.popping(None) } else { actions.moving(Gesture::Fate(id, fate)) };
-        Button::new(sign, word, onclick).worded().pressed(is_chosen).html()
+        let change = doc.change_of_fate(id, fate).filter(|_| !is_chosen);
+        let is_possible = is_chosen || change.is_some();
+        Button::new(sign, word, deciding(actions, change))
+            .worded()
+            .pressed(is_chosen)
+            .disabled(!is_possible)
+            .html()
     };
     let fates = [
         (Sign::Go, "Arrives", Fate::Arrives),
@@ -124,4 +164,13 @@ pub fn fate_buttons(actions: &Actions, doc: &OpenDocument, id: MsgId) -> Html {
         (Sign::Cross, "Lost", Fate::Lost),
     ];
     html! { <div class="row" role="group" aria-label="What happens to it">{ for fates.map(button) }</div> }
+}
+
+/// A click handler that closes the menu, and makes the change.
+fn deciding(actions: &Actions, change: Option<Intervention>) -> Callback<MouseEvent> {
+    let actions = actions.clone();
+    Callback::from(move |_| {
+        actions.pop.set(None);
+        change.iter().for_each(|change| actions.act(change.clone()));
+    })
 }

@@ -1,5 +1,6 @@
 //! The parts that a run of moves adds to the sandbox: its menus, and the editor of its text. The editor is a chunk.
 
+mod advice;
 mod editor;
 pub mod menus;
 

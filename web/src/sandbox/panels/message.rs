@@ -68,7 +68,7 @@ pub fn message(actions: &Actions, doc: &OpenDocument, id: MsgId) -> Html {
             </div>
             <div class="row message-acts">
                 <span hidden={!can_move}>{ Button::new(Sign::Go, deliver_label, actions.acting(deliver)).worded().html() }</span>
-                <span hidden={is_lost}>{ Button::new(Sign::Cross, "Drop", actions.acting(drop)).worded().html() }</span>
+                <span hidden={is_lost}>{ Button::new(Sign::Cross, "Lost", actions.acting(drop)).worded().html() }</span>
                 <span hidden={undo.is_none()}>{ undo.unwrap_or_default() }</span>
             </div>
             <div class="message-acts" hidden={!can_move}>

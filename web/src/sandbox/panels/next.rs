@@ -217,7 +217,7 @@ impl ActsProps {
                     .text("Deliver")
                     .disabled(self.cut)
                     .html(),
-                quiet(Sign::Cross, "Drop", actions.now(Action::Drop { message: id })).html(),
+                quiet(Sign::Cross, "Lost", actions.now(Action::Drop { message: id })).html(),
                 quiet(Sign::Later, "Delay, copy, hold", self.toggle()).expanded(self.is_open).html(),
             ],
             PendingWhat::Timer(timer) => vec![
@@ -243,7 +243,7 @@ pub(super) fn more_message_at(actions: &Actions, id: MsgId, held: bool, at: Opti
             <button key={by.0.to_string()} type="button" class="button small-button" title={format!("Arrive {} later", words::span(by))} onclick={actions.acting(Intervention::Delay(id, by))}>{ words }</button>
         }
     };
-    let (sign, word) = if held { (Sign::Play, "Release") } else { (Sign::Hold, "Hold") };
+    let (sign, word) = if held { (Sign::Play, "Arrives") } else { (Sign::Hold, "Late") };
     let hold = if held { Action::Release { message: id } } else { Action::Hold { message: id } };
     html! {
         <div class="row">

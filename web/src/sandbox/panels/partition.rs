@@ -71,7 +71,7 @@ fn Partition(props: &PartitionProps) -> Html {
         })
     };
     use_request(&actions.requests, Request::Cut, cuts.then(|| cut.clone()));
-    use_clicked_lanes(&actions, &props.scenario, &grouping);
+    let names = use_names(&actions, props, &grouping);
 
     let row = |node: NodeId| {
         let grouping = grouping.clone();
@@ -101,33 +101,63 @@ fn Partition(props: &PartitionProps) -> Html {
     html! {
         <>
             <p class="in-force" role="status">{ now }</p>
+            { names }
             { places(&props.scenario, &grouping) }
-            <div class="groups">{ for props.scenario.node_set().iter().map(row) }</div>
-            <label class="tick"><input type="checkbox" checked={*one_way} onchange={onway} /><span>{ "one way: only what group 1 sends is lost" }</span></label>
-            <PickList label="It lasts" choices={spans} value={(*span).clone()} onpick={Callback::from({ let span = span.setter(); move |value| span.set(value) })} />
             <p class="summary">{ summary }</p>
             <div class="row">
                 { Button::new(Sign::Split, "Cut", cut.reform(drop)).worded().hint("Enter").class("strong").disabled(!cuts).html() }
                 { Button::new(Sign::Link, "Heal all links", actions.at_and_close(props.when, Action::Heal { from: None, to: None })).text("Heal all").disabled(links.is_empty()).html() }
             </div>
-            { one_link }
+            // Start expanded in a lab, whose text may mention the groups.
+            <details class="menu-rest" open={actions.config.arranges_views && !actions.config.fills_window}>
+                <summary>{ "More groups, one way, one link" }</summary>
+                <div class="groups">{ for props.scenario.node_set().iter().map(row) }</div>
+                <label class="tick"><input type="checkbox" checked={*one_way} onchange={onway} /><span>{ "one way: only what group 1 sends is lost" }</span></label>
+                <PickList label="It lasts" choices={spans} value={(*span).clone()} onpick={Callback::from({ let span = span.setter(); move |value| span.set(value) })} />
+                { one_link }
+            </details>
         </>
     }
 }
 
-/// The first click on a lane sets that node apart, and each further one moves a node to the other side.
+/// Renders a button for each node. The first click, on a button or a lane, sets that node apart in place of the proposed
+/// ones. Each further click moves a node to the other side.
 #[hook]
-fn use_clicked_lanes(actions: &Actions, scenario: &Rc<Scenario>, grouping: &UseStateHandle<Grouping>) {
-    let is_first = use_mut_ref(|| true);
-    let (scenario, grouping) = (scenario.clone(), grouping.clone());
+fn use_names(actions: &Actions, props: &PartitionProps, grouping: &UseStateHandle<Grouping>) -> Html {
+    let is_chosen = use_state_eq(|| props.first.is_some());
+    let toggle = {
+        let scenario = props.scenario.clone();
+        let grouping = grouping.clone();
+        let is_chosen = is_chosen.clone();
+        Callback::from(move |node: NodeId| {
+            let other_side = if node.is_client() { NONE } else { 1 };
+            let mut changed = (*grouping).clone();
+            changed.insert(node, if grouping.get(&node) == Some(&0) { other_side } else { 0 });
+            grouping.set(if *is_chosen { changed } else { proposal(&scenario, Some(node), None) });
+            is_chosen.set(true);
+        })
+    };
+    let aim = toggle.clone();
     let handler = move |request| {
         let Request::Aim(node) = request else { return false };
-        let mut changed = (*grouping).clone();
-        changed.insert(node, usize::from(grouping.get(&node) == Some(&0)));
-        grouping.set(if is_first.replace(false) { proposal(&scenario, Some(node), None) } else { changed });
+        aim.emit(node);
         true
     };
     use_requests(&actions.requests, Rc::new(handler));
+
+    let button = |node: NodeId| {
+        let is_apart = *is_chosen && grouping.get(&node) == Some(&0);
+        html! {
+            <button key={node.to_string()} type="button" class="group-choice" translate="no" aria-pressed={is_apart.to_string()}
+                onclick={toggle.reform(move |_| node)}>{ words::name(&props.scenario, node) }</button>
+        }
+    };
+    html! {
+        <>
+            <p id="nodes-to-cut">{ "Click the nodes to cut off:" }</p>
+            <div class="row partition-names" role="group" aria-labelledby="nodes-to-cut">{ for props.scenario.node_set().iter().map(button) }</div>
+        </>
+    }
 }
 
 /// Renders a button for each network location, which puts its servers and clients in a group of their own.

@@ -16,8 +16,11 @@ pub struct LinesProps {
     pub ontext: Callback<String>,
     /// The line to highlight.
     pub lit: Option<usize>,
-    /// The line with an error.
-    pub wrong: Option<usize>,
+    /// The lines with errors.
+    pub wrong: Vec<usize>,
+    /// The lines with warnings.
+    #[prop_or_default]
+    pub doubtful: Vec<usize>,
 }
 
 #[component]
@@ -32,21 +35,22 @@ pub fn Lines(props: &LinesProps) -> Html {
             scroller.scroll_by_with_x_and_y(0.0, line.top() - outer.top() - line.height());
         }
     });
-    let lines = props.text.split('\n').count();
-    let number = |line| {
+    // Each number has an invisible copy of its line, so that it is as high as the line when that wraps.
+    let number = |(line, text): (usize, &str)| {
         let class = classes!(
             (props.lit == Some(line)).then_some("lit"),
-            (props.wrong == Some(line)).then_some("bad")
+            props.wrong.contains(&line).then_some("bad"),
+            props.doubtful.contains(&line).then_some("doubtful")
         );
-        html! { <div {class}>{ line }</div> }
+        html! { <div {class} data-text={text.to_owned()}>{ line }</div> }
     };
     let oninput = props.ontext.reform(|event: InputEvent| dom::written(&event));
     html! {
         <>
             <div class="sketch-text" ref={scroller}>
-                <div class="sketch-numbers" aria-hidden="true">{ for (1..=lines).map(number) }</div>
-                <textarea ref={props.field.clone()} aria-label={props.label} value={props.text.clone()} rows={(lines + 1).to_string()}
-                    aria-invalid={props.wrong.map(|_| "true")} wrap="off" spellcheck="false" autocapitalize="off" autocomplete="off" {oninput} />
+                <div class="sketch-numbers" aria-hidden="true">{ for (1..).zip(props.text.split('\n')).map(number) }</div>
+                <textarea ref={props.field.clone()} aria-label={props.label} value={props.text.clone()} rows="1"
+                    aria-invalid={props.wrong.first().map(|_| "true")} spellcheck="false" autocapitalize="off" autocomplete="off" {oninput} />
             </div>
             <details class="small sketch-help">
                 <summary>{ "What to type" }</summary>

@@ -5,9 +5,11 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use lightcone_hunt::{Fixed, judge_history};
+use lightcone_moves::with_spoken_calls;
 use lightcone_sim::order::Key;
-use lightcone_sim::rules::{self, VARIANT};
+use lightcone_sim::rules;
 use lightcone_sim::scenario::Scenario;
+use lightcone_sim::validate::is_common_param;
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
@@ -160,6 +162,10 @@ impl Finder {
 
     /// Opens another run at its violation, as an undoable edit.
     fn open(&self, scenario: Scenario, key: Key, breaks: &str) -> Note {
+        let own = self.actions.doc.get().scenario.clone();
+        let entry = protocol(&own.protocol).filter(|_| own.has_spoken_calls());
+        let scenario = entry.iter().fold(scenario, |scenario, entry| with_spoken_calls(scenario, entry));
+
         self.actions.pick.set(None);
         self.actions.apply(scenario.clone());
         self.actions.go(key);
@@ -190,7 +196,9 @@ fn own_violation(doc: &OpenDocument) -> Option<(Key, Option<String>)> {
 /// violation's moment and description. A hunt would need thousands of runs to find a case like Raft's Figure 8.
 fn failing_example(own: &Scenario) -> Option<(Scenario, Key, String)> {
     let examples = (protocol(&own.protocol)?.examples)().into_iter().map(|(_, example)| example);
-    examples.filter(|example| rules::variant(example) == rules::variant(own)).find_map(|example| {
+    let examples = examples.filter(|example| rules::variant(example) == rules::variant(own));
+    // An example's script names messages by their ids, which other parameters may change.
+    examples.flat_map(|example| [with_params_of(own, example.clone()), example]).find_map(|example| {
         let run = Run::whole(&example).ok()?;
         let session = run.session();
         let violation = session.trace().violations().first()?;
@@ -203,12 +211,21 @@ fn breaks(scenario: &Scenario, guarantee: &str, text: &str) -> String {
     format!("breaks “{guarantee}”. {}", scenario.named(text.to_owned()))
 }
 
-/// Builds a hunt from the protocol's default scenario and the variant of `own`. The reader's own calls and parameters
-/// are left out, because with them the missing rule may never matter.
+/// `other` with the protocol's parameters and the nodes' names of the reader's `own` run.
+fn with_params_of(own: &Scenario, mut other: Scenario) -> Scenario {
+    let params = own.params.iter().filter(|(name, _)| !is_common_param(name));
+    other.params.extend(params.map(|(name, value)| (name.clone(), value.clone())));
+    let nodes = other.node_set();
+    let names = own.names.iter().filter(|(node, _)| nodes.iter().any(|it| it == **node));
+    other.names.extend(names.map(|(&node, name)| (node, name.clone())));
+    other
+}
+
+/// Builds a hunt from the protocol's default scenario and the parameters of `own`. The reader's own calls are left out,
+/// because with them the missing rule may never matter.
 fn search(own: &Scenario) -> Option<Search> {
     let entry = protocol(&own.protocol)?;
-    let mut scenario = (entry.scenario)(None);
-    scenario.params.insert(VARIANT.to_owned(), rules::variant(own).into());
+    let scenario = with_params_of(own, (entry.scenario)(Some(own.nodes)));
 
     let setup = HuntSetup { fixed: Fixed::changed(entry, &scenario), scenario, is_beyond: false };
     setup.hunt().is_ok().then(|| Search::new(setup))

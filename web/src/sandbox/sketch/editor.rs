@@ -162,7 +162,7 @@ pub fn Editor(props: &EditorProps) -> Html {
             <p class="small sketch-how">{ how }</p>
             <Pen tool={*tool} run={doc.run.clone()} shown={props.shown.clone()} {onstroke} />
             <Lines label="Text of the sketch" examples={EXAMPLES} remark="You can also paste a sequence diagram of Mermaid or PlantUML."
-                {field} {text} {ontext} lit={picked_line.or(drawn_line).or(first_line)} wrong={(*read).as_ref().err().map(|bad| bad.line)} />
+                {field} {text} {ontext} lit={picked_line.or(drawn_line).or(first_line)} wrong={Vec::from_iter((*read).as_ref().err().map(|bad| bad.line))} />
             <p role="status" class={if status.is_ok() { "unseen" } else { "wrong" }}>{ status.unwrap_or_else(|why| why) }</p>
             <ul class="small sketch-warnings" aria-label="Skipped lines" tabindex="0" hidden={(*read).iter().all(|sketch| sketch.warnings.is_empty())}>{ warnings }</ul>
         </section>

@@ -11,4 +11,5 @@ mod scenarios;
 pub mod servers;
 pub mod share;
 pub mod state;
+pub mod switches;
 pub mod teach;

@@ -36,7 +36,8 @@ impl Health {
         if let Some(flaw) = flaws().find(|flaw| flaw.key <= doc.now) {
             return Health::Violated(flaw.clone());
         }
-        if let Some(flaw) = flaws().next().filter(|_| !is_hidden) {
+        // In a run of moves, the violation is the reader's reward, and must not be given away.
+        if let Some(flaw) = flaws().next().filter(|_| !is_hidden && doc.editing().has_times) {
             let label = format!("violation ahead, at {}", words::moment(session.trace(), flaw.key.at));
             return Health::Ahead(Flaw { label, text: "Go there".to_owned(), ..*flaw });
         }

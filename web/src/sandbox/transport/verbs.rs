@@ -12,7 +12,6 @@ use crate::sandbox::diagram::menu::crash_or_recover;
 use crate::state::actions::{Actions, Pop, use_actions};
 use crate::state::calls::{self, Verb};
 use crate::state::doc::{DocumentAction, Intervention, OpenDocument};
-use crate::state::lecture::PlayerCommand;
 use crate::state::run::is_program;
 use crate::state::view_state::ViewAction;
 use crate::state::{gesture, words};
@@ -48,7 +47,7 @@ impl Switches {
             is_holding: gesture::holds_all(&*session, doc.now),
             is_parted: gesture::cuts(trace, doc.now).next().is_some(),
             has_traffic: doc.has_traffic(),
-            has_late_messages: doc.has_late_messages(),
+            has_late_messages: !doc.late_messages().is_empty(),
             awaits_call: doc.awaits_call(),
             awaits_time_out: doc.awaits_time_out(),
             down: trace.nodes().iter().filter(is_down).take(MAX_RECOVERIES).collect(),
@@ -130,14 +129,15 @@ fn row(actions: &Actions, doc: &OpenDocument, pop: &Option<Pop>, rest: Html) -> 
     };
     // A lab's author chooses which buttons it shows, so add no *Recover* buttons there.
     let down = if actions.config.arranges_views { Vec::new() } else { down };
+    let has_all_verbs = doc.editing().has_text || !actions.config.arranges_views;
 
     html! {
         <div class="verbs" role="group" aria-label="Change the run" data-pops="">
             <>{ for offered_calls(actions, doc).into_iter().enumerate().map(call) }</>
-            if doc.editing().has_text {
+            if has_all_verbs {
                 { verb(Sign::Hourglass, "Time out", "fire a node's timer", Pop::TimeOut).class(if awaits_time_out { MAIN_CALL } else { "call-key" }).html() }
             }
-            if has_late_messages {
+            if has_all_verbs && has_late_messages {
                 { verb(Sign::Go, "Late messages", "let them arrive, or lose them", Pop::Late).class("recover-key").html() }
             }
             if has_traffic && matches!(doc.scenario.workload.mode, WorkloadMode::Poisson(_)) {
@@ -155,16 +155,12 @@ fn row(actions: &Actions, doc: &OpenDocument, pop: &Option<Pop>, rest: Html) -> 
     }
 }
 
-/// The button that toggles the text of the moves. A click also ends a presentation, which has no room for the text.
+/// The button that toggles the text of the moves.
 fn text_button(actions: &Actions) -> Option<Html> {
     let actions = Some(actions.clone()).filter(|it| !it.config.is_hosted)?;
     let onclick = Callback::from(move |_| {
-        let is_presenting = actions.lecture.get().on;
-        if is_presenting {
-            actions.command(PlayerCommand::Present);
-        }
         actions.pop.set(None);
-        actions.view_state.dispatch(ViewAction::Text(is_presenting || !actions.view_state.get().has_text));
+        actions.view_state.dispatch(ViewAction::Text(!actions.view_state.get().has_text));
     });
     Some(Button::new(Sign::Book, "As text", onclick).worded().hint("read and edit the moves").html())
 }

@@ -51,7 +51,11 @@ impl OpenDocument {
         }
 
         let from = self.now;
-        if from >= Key::end_of(self.scenario.until) {
+        let is_at_end = from >= Key::end_of(self.scenario.until);
+        if is_at_end && self.owes_turn() {
+            return self.notify_of_end();
+        }
+        if is_at_end || self.playback.has_offered_turn && self.beats().last() <= Some(&from) {
             (self.editing().let_time_pass)(self);
         }
 
@@ -76,7 +80,14 @@ impl OpenDocument {
         self.record_press(from);
     }
 
+    /// Whether the reader must first be told that it is their move, before a step lets time pass.
+    pub(super) fn owes_turn(&self) -> bool {
+        let is_held = gesture::holds_all(&*self.run.session(), self.now);
+        self.editing().ends_with_edits && !self.playback.has_offered_turn && !self.is_untouched() && !is_held
+    }
+
     pub(super) fn notify_of_end(&mut self) {
+        self.playback.has_offered_turn = true;
         let text = if self.awaits_call() || self.presenting.quiz || is_recorded(&self.scenario) {
             "That was the last beat.".to_owned()
         } else {

@@ -45,6 +45,7 @@ impl OpenDocument {
         self.touched = touch(self, &scenario, &run, back);
         self.banners.left = None;
         self.playback.presses.clear();
+        self.playback.has_offered_turn = false;
         self.scenario = scenario;
         self.run = run;
     }
@@ -216,9 +217,10 @@ impl OpenDocument {
 /// Returns the timed script actions that implement a temporary fault.
 fn fault_actions(scenario: &Scenario, node: NodeId, fault: Fault, (from, to): (Ns, Ns)) -> Vec<(Ns, Action)> {
     match fault {
-        Fault::Crash => vec![(from, Action::Crash { node }), (to, Action::Recover { node })],
-        Fault::Amnesia => vec![(from, Action::Amnesia { node }), (to, Action::Recover { node })],
-        Fault::Pause => vec![(from, Action::Pause { node, vm: false }), (to, Action::Resume { node })],
+        Fault::Crash | Fault::Amnesia => {
+            vec![(from, fault.action(scenario, node)), (to, Action::Recover { node })]
+        }
+        Fault::Pause => vec![(from, fault.action(scenario, node)), (to, Action::Resume { node })],
         Fault::CutOff => vec![(from, gesture::cut_off(scenario, node, Some(to)))],
     }
 }

@@ -1,8 +1,10 @@
 //! The edits that a user can make to a run.
 
 use lightcone_sim::ids::{EntryId, MsgId, NodeId, TimerId};
-use lightcone_sim::scenario::{Action, Entry};
+use lightcone_sim::scenario::{Action, Entry, Scenario};
 use lightcone_sim::time::Ns;
+
+use crate::gesture;
 
 /// A user's edit to a run.
 #[derive(Clone, Debug, PartialEq)]
@@ -45,4 +47,16 @@ pub enum Fault {
     Pause,
     /// The node is partitioned from all other servers.
     CutOff,
+}
+
+impl Fault {
+    /// The action with which this fault begins.
+    pub(super) fn action(self, scenario: &Scenario, node: NodeId) -> Action {
+        match self {
+            Fault::Crash => Action::Crash { node },
+            Fault::Amnesia => Action::Amnesia { node },
+            Fault::Pause => Action::Pause { node, vm: false },
+            Fault::CutOff => gesture::cut_off(scenario, node, None),
+        }
+    }
 }

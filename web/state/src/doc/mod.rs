@@ -12,6 +12,7 @@ pub mod computing;
 mod editing;
 mod edits;
 mod episodes;
+mod fates;
 mod intervention;
 mod lesson;
 mod moves;
@@ -23,7 +24,7 @@ mod trials;
 use std::rc::Rc;
 
 use implicit_clone::unsync::IString;
-use lightcone_moves::Gesture;
+use lightcone_moves::{Fate, Gesture};
 use lightcone_sim::cone::Cone;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
@@ -118,6 +119,8 @@ pub enum DocumentAction {
     Do(Intervention),
     /// Makes or changes a move, in a run of moves.
     Move(Gesture),
+    /// Lets all late messages arrive, or loses them.
+    EndLateMessages(Fate),
     /// Has a client, preferably an idle one, make a call. The story view plays to the call's first beat, and other
     /// views to its outcome.
     Call {
@@ -342,14 +345,20 @@ impl Reducer for OpenDocument {
                 {
                     doc.edit((*doc.origin).clone());
                 }
-                doc.restart();
+                if doc.editing().ends_with_edits && doc.is_untouched() {
+                    doc.finish_at(doc.quiet_start());
+                } else {
+                    doc.restart();
+                }
                 doc.say("The run is back as you opened it.");
             }
+            DocumentAction::EndLateMessages(fate) => doc.end_late_messages(fate),
             DocumentAction::Restart => doc.restart(),
             DocumentAction::Trace => doc.toggle_trace(),
             DocumentAction::Presenting(action) => doc.present(action),
             DocumentAction::Banner(action) => doc.banners.apply(action),
         }
+        doc.playback.has_offered_turn &= doc.now >= base.now;
         let has_changed = doc.now != base.now || !doc.run.is_of(&base.run);
         doc.notice = doc.notice.or(old_notice.filter(|_| !has_changed));
         doc.playback.stop = doc.playback.stop.filter(|_| doc.playback.playing);

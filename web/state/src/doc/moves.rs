@@ -8,7 +8,6 @@ use lightcone_sim::rules::{self, VARIANT};
 use lightcone_sim::scenario::moves::MOVES;
 use lightcone_sim::scenario::{Action, Scenario, Target};
 use lightcone_sim::time::Ns;
-use lightcone_sim::trace::FateKind;
 use serde_json::Value;
 
 use crate::doc::{Intervention, OpenDocument};
@@ -82,6 +81,9 @@ impl OpenDocument {
             Intervention::Deliver(message) => Some(Gesture::Fate(message, Fate::Arrives)),
             Intervention::Fire(timer) => Some(Gesture::Act(Action::Fire { timer })),
             Intervention::Remove(entry) => Some(Gesture::Remove(entry)),
+            Intervention::Span(node, fault, from, to) => {
+                Some(Gesture::ActFor(fault.action(&self.scenario, node), to.since(from)))
+            }
             Intervention::Change(entry)
                 if self.run.session().trace().moves().iter().any(|it| it.entries.contains(&entry.id)) =>
             {
@@ -137,7 +139,7 @@ impl OpenDocument {
         let end = Key::end_of(self.scenario.until);
         if self.now < end {
             self.arrive(end);
-        } else if self.wait_after_moves() {
+        } else if !self.owes_turn() && self.wait_after_moves() {
             self.step();
         } else {
             self.notify_of_end();
@@ -154,6 +156,7 @@ impl OpenDocument {
         if !self.presenting.quiz && !holds_all(&*self.run.session(), self.now) {
             self.make_move(Gesture::Wait);
         }
+        self.playback.has_offered_turn = true;
         self.scenario.until > until
     }
 
@@ -189,29 +192,6 @@ impl OpenDocument {
     /// The messages of a move that will arrive unless the reader steps in.
     pub fn messages_under_way(&self) -> Vec<MsgId> {
         if self.editing().has_times { Vec::new() } else { under_way(&*self.run.session(), self.now) }
-    }
-
-    /// Whether any message that a move has held back as late is still undelivered.
-    pub fn has_late_messages(&self) -> bool {
-        let session = self.run.session();
-        let waits =
-            |message| session.trace().message(message).is_some_and(|it| it.is_under_way(self.now.instant()));
-        !self.editing().has_times
-            && self
-                .scenario
-                .script
-                .iter()
-                .any(|entry| matches!(entry.action, Action::Hold { message } if waits(message)))
-    }
-
-    pub fn fate_of(&self, id: MsgId) -> Fate {
-        match self.run.session().trace().message(id) {
-            Some(message) if message.fate.kind == FateKind::Dropped => Fate::Lost,
-            Some(message) if message.fate.at > message.natural && message.waits_from().is_none() => {
-                Fate::Late
-            }
-            _ => Fate::Arrives,
-        }
     }
 
     /// A hint on what the reader can click, while the first or second move is paused with messages under way.

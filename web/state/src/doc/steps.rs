@@ -39,6 +39,8 @@ pub struct Playback {
     pub wants_story: bool,
     /// The presses of *Next* since the last edit, for *Back* to undo.
     pub(super) presses: Vec<Press>,
+    /// Whether the caption has said "Your move" since the last move, so that *Next* may let time pass.
+    pub(super) has_offered_turn: bool,
 }
 
 impl OpenDocument {

@@ -6,7 +6,8 @@ use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
 use lightcone_test_data::input_text;
-use lightcone_web_state::doc::{DocumentAction, Intervention};
+use lightcone_web_state::calls::verbs;
+use lightcone_web_state::doc::{DocumentAction, Fault, Intervention};
 use lightcone_web_state::link;
 use lightcone_web_state::opening::Opening;
 use lightcone_web_state::run::protocol;
@@ -67,7 +68,7 @@ fn clicks_give_the_same_run_as_the_text() {
             "time-out A, next, put x 1 A, lane C, next, crash A, time-out C, next, time-out B",
         ),
         ("split-vote", "time-out A, lane C, lane D, time-out D, lane A, lane B, next, time-out A"),
-        ("leader-crash", "time-out A, next, put x 1 A, next, crash A, next"),
+        ("leader-crash", "time-out A, next, put x 1 A, next, crash A, next, next"),
         (
             "figure-8",
             "time-out A, next, put x 1 A, lane C, lane D, lane E, next, crash A, time-out E, next, put y 2 E, lane B, lane C, \
@@ -206,4 +207,102 @@ fn each_message_travels_once_also_a_lost_one() {
     };
     assert_eq!(step(), ["A#1", "A#2"]);
     assert_eq!(step(), ["B#1"]);
+}
+
+#[test]
+fn a_crash_acts_between_two_votes() {
+    let mut reader = Reader::of_moves("2pc");
+    reader.does("run A");
+    (0..3).for_each(|_| reader.press(DocumentAction::Step));
+    reader.does("crash A");
+    assert_eq!(reader.text(), "2pc with 3 servers\nrun at A\nA crashes after B's yes arrives\n");
+}
+
+#[test]
+fn next_says_your_move_before_it_lets_time_pass() {
+    let mut reader = Reader::of_moves("raft; A times out; A crashes");
+    let until = reader.doc.scenario.until;
+    reader.does("next");
+    assert_says(&reader.caption(), "Your move");
+    assert_eq!(reader.doc.scenario.until, until);
+
+    reader.does("next");
+    assert!(reader.doc.scenario.until > until);
+}
+
+#[test]
+fn next_stops_at_a_violation_whose_caption_names_it() {
+    let text =
+        input_text("moves/figure-8.moves").replacen("servers", "servers, variant = commit-older-term", 1);
+    let mut reader = Reader::of_moves(&text);
+    let session = reader.doc.run.session();
+    let violation = session.trace().event(session.trace().violations()[0].event).unwrap().key;
+    drop(session);
+
+    reader.press(DocumentAction::ToStart);
+    while reader.doc.now < violation {
+        reader.does("next");
+    }
+    let caption = reader.doc.caption_at(reader.doc.now);
+    assert!(reader.doc.now == violation && caption.is_wrong, "{caption:?}");
+}
+
+#[test]
+fn after_a_reset_the_first_call_is_invited_again() {
+    let mut reader = Reader::of_moves("paxos");
+    reader.does("propose tea A, next");
+    reader.press(DocumentAction::Reset);
+    assert_eq!(reader.doc.invitation().unwrap().advice, "Press Propose and click a server.");
+}
+
+#[test]
+fn both_endings_name_the_difference() {
+    for (text, change, difference) in [
+        (
+            "lww; A's clock is 1 s ahead; put x 1 at A; put x 2 at B; get x at C",
+            "A's clock is 1 s ahead",
+            "x=2",
+        ),
+        (
+            "raft; A times out, reaching B; B loses its disk; B recovers; C times out",
+            "B crashes and loses its disk",
+            "C has not won",
+        ),
+        ("raft; A times out; C's clock is 1 s ahead; put x 1 at A", "C's clock is 1 s ahead", "are the same"),
+    ] {
+        let mut reader = Reader::of_moves(text);
+        reader.press(DocumentAction::Reach(Ns::s(2)));
+        let (name, patch) = reader.doc.changes().swap_remove(0);
+        assert_eq!(name, change);
+        assert_says(&reader.doc.run.endings(&patch).unwrap().sentence, difference);
+    }
+}
+
+#[test]
+fn a_fault_for_a_while_has_a_line() {
+    let mut reader = Reader::of_moves("raft; A times out");
+    reader.press(DocumentAction::Do(Intervention::Span(B, Fault::Pause, Ns::ZERO, Ns::ms(20))));
+    assert_says(&reader.text(), "B pauses for 20 ms");
+}
+
+#[test]
+fn a_message_of_a_timed_run_is_late_or_lost_and_arrives_after_all() {
+    let mut reader = Reader::at("raft");
+    let (id, _) = reader.doc.run.session().trace().messages().next().unwrap();
+    reader.step_until(|reader| reader.doc.time_to_change(id).is_none());
+
+    for (fate, late) in [(Fate::Lost, 0), (Fate::Arrives, 0), (Fate::Late, 1)] {
+        reader.press(DocumentAction::Do(reader.doc.change_of_fate(id, fate).unwrap()));
+        assert_eq!((reader.doc.fate_of(id), reader.doc.late_messages().len()), (fate, late));
+    }
+    reader.press(DocumentAction::EndLateMessages(Fate::Arrives));
+    assert_eq!(reader.doc.late_messages(), []);
+}
+
+#[test]
+fn a_read_keeps_the_key_of_the_last_write() {
+    let reader = Reader::of_moves("dynamo; put cart milk at A");
+    let ops: Vec<_> =
+        verbs(&reader.doc.scenario).iter().map(|it| it.fresh_op(&*reader.doc.run.session())).collect();
+    assert!(ops.contains(&"get cart".to_owned()), "{ops:?}");
 }

@@ -122,7 +122,10 @@ impl Client {
             format!("{quorum} histories agree up to {op}, so {me} learns it, and computes its result.")
         });
         ctx.headline(Rank::Step, topic, || {
-            format!("{me} learns {}: it has {quorum} of {all} matching histories", name(op))
+            // Without a reason, the story gives the call's result in its place.
+            let has_result = matches!(op, Op::Get { .. } | Op::Cas { .. });
+            let why = format!(": it has {quorum} of {all} matching histories");
+            format!("{me} learns {}{}", name(op), if has_result { "" } else { &why })
         });
 
         self.learned = chosen.beginning(place + 1);

@@ -346,7 +346,7 @@ impl Fact<Paxos> for LearnerFact<'_> {
                 to.condition("accepts", true, || format!("{have} ≥ {}", paxos.quorum())).line("learn");
                 to.decision(|| {
                     let all = paxos.acceptors.len();
-                    let outcome = if is_final { "it is chosen, for good" } else { "it counts as chosen" };
+                    let outcome = if is_final { "it is chosen" } else { "it counts as chosen" };
                     format!("{me} knows that {have} of {all} acceptors accepted {value} in {ballot}: {outcome}.")
                 });
                 to.settling(value).outcome(Rank::Turn, ("chosen", value), || {

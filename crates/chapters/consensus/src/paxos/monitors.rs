@@ -110,7 +110,9 @@ impl Monitor<Paxos> for Agreement {
     fn observe(&mut self, seen: Seen<'_, Paxos>, report: &mut Report<'_>) {
         if let Some(decision) = self.newly_chosen(&seen) {
             // A given state is no outcome of the run.
-            if self.first.is_none() && learned(&seen).is_none() && seen.at > Ns::ZERO {
+            let is_news =
+                self.first.as_ref().is_none_or(|first| first.value != decision.value && !self.broken);
+            if is_news && learned(&seen) != Some(&decision.value) && seen.at > Ns::ZERO {
                 let heading =
                     Phrase::new(&decision.value, "is", "chosen").clause("and no server knows it yet");
                 report.outcome(("chosen", &decision.value), heading, decision.evidence.clone());

@@ -72,9 +72,11 @@ impl Step<'_, '_> {
     /// "A candidate only increments its term if it first learns from a majority of the cluster that they would be willing to
     /// grant the candidate their votes" (§9.6).
     fn count_pre_votes(&mut self) {
-        if let Role::PreCandidate { votes } = &self.server.role
-            && self.config().vote(|server| votes.contains(&server).then_some(true)) == Vote::Won
-        {
+        let Role::PreCandidate { votes } = &self.server.role else { return };
+        let config = &self.config().clone();
+        let has_won = config.vote(|server| votes.contains(&server).then_some(true)) == Vote::Won;
+        self.ctx.report(Fact::CountsPreVotes { config, votes, has_won });
+        if has_won {
             self.call_election(false);
         }
     }

@@ -209,6 +209,7 @@ impl Step<'_, '_> {
         });
 
         if self.server.replica.leads().is_some() {
+            self.ctx.note(|| "In this model, each server waits by its own clock. In the paper, only the coordinator does (§4.2.1).".to_owned());
             self.ctx.headline(Rank::Step, ("commit wait", txn), || {
                 format!("{me} is in commit wait: until {} has passed", ms(at))
             });

@@ -105,6 +105,9 @@ impl TwoPhaseCommit {
             TxnPhase::Working { op, missing }
         };
         coordinator.open.insert(txn, phase);
+        if no.contains(&ctx.me()) {
+            return self.decide(coordinator, txn, Decision::Abort, Grounds::VotedNo(ctx.me()), ctx);
+        }
 
         for node in self.participants() {
             ctx.send(node, Msg::Work { txn, breaks_a_rule: no.contains(&node) });

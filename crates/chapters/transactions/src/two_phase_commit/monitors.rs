@@ -27,8 +27,8 @@ impl Reading {
 
 /// AC1 and AC2: *all processes that reach a decision reach the same one*, and none reverses its own.
 ///
-/// A decision counts from the moment it is logged, even if the disk is later lost. An unlogged decision is detected
-/// through the logs of the processes that received it.
+/// A decision counts from the moment it is logged, even if the disk is later lost. An unlogged decision of the
+/// coordinator counts as soon as it contradicts a logged one.
 #[derive(Clone, Debug, Default)]
 pub struct Atomicity {
     reading: Reading,
@@ -42,7 +42,19 @@ impl Monitor<TwoPhaseCommit> for Atomicity {
     }
 
     fn observe(&mut self, seen: Seen<'_, TwoPhaseCommit>, report: &mut Report<'_>) {
-        for record in self.reading.new_records(&seen) {
+        let mut records = self.reading.new_records(&seen);
+        if let Some(State::Coordinator(coordinator)) =
+            seen.state.filter(|_| seen.protocol.params.variant == Variant::DecisionNotForced)
+        {
+            let logged = coordinator.open.keys().filter(|txn| self.first.contains_key(txn));
+            records.extend(
+                logged.filter_map(|&txn| {
+                    Some(Record::Decided { txn, decision: *coordinator.decided.get(&txn)? })
+                }),
+            );
+        }
+
+        for record in records {
             let Record::Decided { txn, decision } = record else { continue };
             let &mut (first, event) = self.first.get_or_insert(txn, (decision, seen.event));
             if first == decision || self.broken {

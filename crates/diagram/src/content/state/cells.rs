@@ -1,12 +1,13 @@
 //! Converts a state picture into drawable pieces and a text description.
 
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::pictures::{Deadline, Form, Item, Picture, Standing};
-use lightcone_sim::protocol::{self, LogItem};
+use lightcone_sim::protocol::{self, LogItem, Weight};
 use lightcone_sim::session::Session;
 use lightcone_sim::skew::{Skew, timestamp};
 use lightcone_sim::time::Ns;
+use lightcone_sim::trace::{OpRecord, Trace};
 
 use crate::base::palette::{hue, ordinal};
 use crate::base::text::brief;
@@ -332,9 +333,10 @@ pub(crate) fn deleted(session: &dyn Session, node: NodeId, before: Key, now: Key
     Some(cell(session, (node, now), &picture, Some(&picture)))
 }
 
-/// The status of a client's latest call after `count` of its events.
-pub(crate) fn call(session: &dyn Session, node: NodeId, count: u32) -> Option<Cell> {
+/// The status of a client's latest call at `now`.
+pub(crate) fn call(session: &dyn Session, node: NodeId, now: Key) -> Option<Cell> {
     let trace = session.trace();
+    let count = trace.node_count_until(node, now);
     let ops = &trace.lane(node)?.ops;
     let op = ops[..ops.partition_point(|op| op.invoked <= count)].last()?;
     let (request, answer) = session.op(op.id)?;
@@ -345,10 +347,29 @@ pub(crate) fn call(session: &dyn Session, node: NodeId, count: u32) -> Option<Ce
     let (words, order) = match result.as_deref() {
         Some("ok") => (format!("{request}: ok"), Order::Flow),
         Some(result) => (format!("{request}: {result}"), Order::Call(format!("{request} → {result}"))),
-        None => (format!("{request} waits"), Order::Flow),
+        None => match granted(trace, op, now) {
+            Some(role) => (format!("{request}: {role}"), Order::Flow),
+            None => (format!("{request} waits"), Order::Flow),
+        },
     };
     let title = format!("{}: {words}", name_of(session.scenario(), node));
     Some(Cell { pieces: vec![Piece::new(Sign::Text(words, CALL_CLASS), None, false)], order, title })
+}
+
+/// The role of the node that holds a lock or a lease for an open call. That is the client itself, or the server whose lane
+/// the call has made dashed, and which has got a thick one since.
+fn granted(trace: &Trace, call: &OpRecord, now: Key) -> Option<&'static str> {
+    let client = call.id.client;
+    let with = |weight, node, at| trace.status(node, at).filter(|it| it.weight == weight);
+    let server = || {
+        let request = trace.sends(EventId { node: client, index: call.invoked }).next()?;
+        let request = trace.message(MsgId::new(client, request))?;
+        let asked = trace.event(EventId { node: request.to, index: request.fate.event })?.key;
+        with(Weight::Thin, request.to, trace.step_back(asked)?)?;
+        let waiting = with(Weight::Dashed, request.to, asked)?;
+        with(Weight::Thick, request.to, now).filter(|it| it.epoch.is_some() && it.epoch == waiting.epoch)
+    };
+    Some(with(Weight::Thick, client, now).or_else(server)?.role)
 }
 
 fn in_words(pieces: &[Piece], order: &Order) -> String {

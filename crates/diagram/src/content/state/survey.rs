@@ -184,8 +184,9 @@ impl Survey {
             survey.subjects.push(subject);
         }
         let within = samples.iter().filter(|&&(.., is_within)| is_within);
-        survey.calls =
-            within.filter_map(|&(node, count, _)| Some((node, call(session, node, count)?))).collect();
+        survey.calls = within
+            .filter_map(|&(node, count, _)| Some((node, call(session, node, after(trace, node, count))?)))
+            .collect();
         survey.own_logs = has_own_logs(session);
         survey
     }

@@ -3,6 +3,7 @@
 //! A move is one action of a person who plays a run by hand, such as "A times out". It can have several outcomes, and
 //! its title then spans several columns.
 
+use lightcone_sim::order::Key;
 use lightcone_sim::scenario::moves::PlayedMove;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Trace;
@@ -30,22 +31,21 @@ impl Part {
         if self.fold() == Fold::Strip {
             &[]
         } else {
-            &trace.moves()[begun(trace, self.after.at)..begun(trace, self.end.at)]
+            &trace.moves()[begun(trace, self.after)..begun(trace, self.end)]
         }
     }
 
     /// The moves whose title belongs over this column: those that begin in it, or else the latest earlier move.
     fn titled_moves<'a>(&self, trace: &'a Trace) -> &'a [PlayedMove] {
-        match (self.moves(trace), begun(trace, self.after.at)) {
+        match (self.moves(trace), begun(trace, self.after)) {
             ([], count @ 1..) if self.fold() != Fold::Strip => &trace.moves()[count - 1..count],
             (moves, _) => moves,
         }
     }
 }
 
-/// The number of moves that have begun by the time `at`.
-fn begun(trace: &Trace, at: Ns) -> usize {
-    trace.moves().partition_point(|it| it.at <= at)
+fn begun(trace: &Trace, now: Key) -> usize {
+    trace.moves_until(now).len()
 }
 
 impl Writer<'_> {
@@ -55,7 +55,7 @@ impl Writer<'_> {
         let has_rivals = part
             .moves(self.session.trace())
             .windows(2)
-            .any(|pair| pair[0].at == pair[1].at && pair[0].at < pair[0].end);
+            .any(|pair| pair[0].start() == pair[1].start() && pair[0].at < pair[0].end);
         if has_rivals && part.width <= Width::Tight { 2.0 } else { 1.0 }
     }
 
@@ -66,12 +66,15 @@ impl Writer<'_> {
         let trace = self.session.trace();
         let moves = if self.telling.move_lines(trace) > 0 { part.titled_moves(trace) } else { &[] };
         let Some((first, last)) = moves.first().zip(moves.last()) else { return length };
-        let title = title(moves, Ns::NEVER);
+        let title = title(moves, Key::end_of(Ns::NEVER));
 
         match self.stage.view.flow {
             Flow::LeftToRight => {
-                let next = trace.moves().get(begun(trace, last.at)).map_or(Ns::NEVER, |it| it.at);
-                let columns = self.episodes.iter().filter(|it| (first.at..next).contains(&it.first().at));
+                let next = trace
+                    .moves()
+                    .get(begun(trace, last.start()))
+                    .map_or(Key::end_of(Ns::NEVER), PlayedMove::start);
+                let columns = self.episodes.iter().filter(|it| (first.start()..next).contains(&it.first()));
                 let even = widest(&wrap_into(&title, MOVE_LINES));
                 let at_clause =
                     at_clauses(&title).map(|halves| widest(&halves)).filter(|&it| it < 1.5 * even);
@@ -79,7 +82,7 @@ impl Writer<'_> {
                     (at_clause.reduce(f64::min).unwrap_or(even) * BOLD).min(WIDEST) + 2.0 * INSET + 0.1;
                 length.max(whole / columns.count().max(1) as f64)
             }
-            Flow::TopToBottom if part.after.at < first.at => {
+            Flow::TopToBottom if part.after < first.start() => {
                 length + in_margin(&title).len() as f64 * LEADING
             }
             Flow::TopToBottom => length,
@@ -103,14 +106,14 @@ impl Layout {
                 && next.moves(trace).iter().all(|it| it.title.is_empty())
         }) {
             let moves = own[0].titled_moves(trace);
-            let title = title(moves, telling.now.at);
+            let title = title(moves, telling.now);
             let end = parts.get(place + own.len()).map_or(self.room() / self.view.text_px, |next| next.from);
 
             let columns = &mut columns[place..place + own.len()];
             if self.view.flow == Flow::LeftToRight {
                 columns.iter_mut().for_each(|column| column.move_lines = vec![String::new(); MOVE_LINES]);
                 columns[0].move_lines = above_lanes(&title, end.max(own[0].to) - own[0].from - 2.0 * INSET);
-            } else if moves.first().is_some_and(|first| own[0].after.at < first.at) {
+            } else if moves.first().is_some_and(|first| own[0].after < first.start()) {
                 columns[0].move_lines = in_margin(&title);
             }
             columns.iter_mut().for_each(|column| column.move_goes_on = true);
@@ -120,8 +123,8 @@ impl Layout {
     }
 }
 
-fn title(moves: &[PlayedMove], now: Ns) -> String {
-    let begun = moves.iter().filter(|it| it.at <= now && !it.title.is_empty());
+fn title(moves: &[PlayedMove], now: Key) -> String {
+    let begun = moves.iter().filter(|it| it.start() <= now && !it.title.is_empty());
     begun.map(|it| it.title.as_str()).collect::<Vec<_>>().join(". ")
 }
 

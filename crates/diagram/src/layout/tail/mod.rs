@@ -383,7 +383,7 @@ impl Tail {
             .map(|(own, before)| Some(cell(session, (node, now), own.as_ref()?, before.as_ref())))
             .collect();
         self.read.borrow_mut().insert(node, read);
-        (cells, call(session, node, count))
+        (cells, call(session, node, now))
     }
 }
 

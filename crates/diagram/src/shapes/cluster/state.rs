@@ -50,7 +50,7 @@ fn cells(session: &dyn Session, view: &View, node: NodeId, now: Key) -> Vec<(&'s
         let before = before.iter().find(|before| before.name == picture.name);
         (picture.name, cell(session, (node, now), picture, before))
     });
-    pictures.chain(call(session, node, count).map(|call| ("", call))).collect()
+    pictures.chain(call(session, node, now).map(|call| ("", call))).collect()
 }
 
 impl Painter<'_> {

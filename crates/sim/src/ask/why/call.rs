@@ -63,6 +63,7 @@ impl Inquiry<'_> {
             }
             return Some(
                 self.awaited_count(call, &steps)
+                    .or_else(|| self.abandoned(&request, &steps))
                     .unwrap_or_else(|| self.ends(&format!("“{request}” waits"), &steps)),
             );
         };
@@ -246,22 +247,68 @@ impl Inquiry<'_> {
     }
 
     /// If a leader accepted the call and has lost its role since, says so: `A took the call, and then crashed`. That is
-    /// the real cause, and the refusals that the client gets afterward are only its consequence.
-    fn add_deposed(self, answer: &mut Answer, steps: &[EventId]) -> Option<()> {
+    /// the real cause, and the refusals that the client gets afterward are only its consequence. Returns the step in which
+    /// the leader accepted the call.
+    fn add_deposed(self, answer: &mut Answer, steps: &[EventId]) -> Option<EventId> {
         let client = steps.first()?.node;
-        let leads = |node, at| self.trace.status(node, at).is_some_and(|it| it.weight == Weight::Thick);
+        let epoch =
+            |node, at| Some(self.trace.status(node, at).filter(|it| it.weight == Weight::Thick)?.epoch);
         let &taken = steps.iter().rfind(|&&step| {
             input(self.trace, step).is_some_and(|id| id.node == client)
-                && self.key(step).is_some_and(|at| leads(step.node, at))
+                && self.key(step).is_some_and(|at| epoch(step.node, at).is_some())
                 && headlines_at(self.trace, step).iter().any(|it| it.is_progress())
         })?;
 
-        if !leads(taken.node, self.now) {
-            let since = if self.has_crashed_since(taken) { "crashed" } else { "stepped down" };
-            answer.add_sentence(&format!("{} took the call, and then {since}", self.name(taken.node)));
-            answer.events.push(taken);
+        let has_crashed = self.has_crashed_since(taken);
+        if !has_crashed && epoch(taken.node, self.now) == epoch(taken.node, self.key(taken)?) {
+            return None;
         }
-        Some(())
+        let since = if has_crashed { "crashed" } else { "stepped down" };
+        answer.add_sentence(&format!("{} took the call, and then {since}", self.name(taken.node)));
+        answer.events.push(taken);
+        Some(taken)
+    }
+
+    /// Explains a call that nobody works on, because its leader is gone and its client has not asked again. What became of
+    /// that leader's messages is then no longer the reason.
+    fn abandoned(self, request: &str, steps: &[EventId]) -> Option<Answer> {
+        let client = steps.first()?.node;
+        let mut answer = Answer::why_not(&format!("“{request}” waits"));
+        let taken = self.add_deposed(&mut answer, steps)?;
+        let has_retried = steps.iter().any(|step| step.node == client && self.key(*step) > self.key(taken));
+        if has_retried || self.results(steps).next().is_some() {
+            return None;
+        }
+
+        let topic = headlines_at(self.trace, taken).iter().rfind(|it| it.is_progress())?.topic;
+        let known = self.trace.node_count_until(taken.node, self.now);
+        let mut later = self
+            .trace
+            .lane(taken.node)?
+            .headlines
+            .iter()
+            .filter(|it| (taken.index..=known).contains(&it.event));
+        let end = later
+            .rfind(|it| it.topic == topic && it.role == Role::End)
+            .map(|it| EventId { index: it.event, ..taken });
+        let void = end.and_then(|end| {
+            let place = headlines_at(self.trace, end)
+                .iter()
+                .position(|it| it.topic == topic && it.role == Role::End)?;
+            Some(self.named(self.session.phrases(end).get(place)?.title()))
+        });
+
+        answer.events.extend(end);
+        answer.add_sentence(void.as_deref().unwrap_or_default());
+        answer.add_sentence(&format!("{} has not asked again", self.name(client)));
+        answer.add_lane(
+            taken.node,
+            Tone::Failed,
+            void.unwrap_or_else(|| "took the call, and has lost its role".to_owned()),
+        );
+        answer.add_lane(client, Tone::Plain, "has not asked again".to_owned());
+        answer.messages.extend(input(self.trace, taken));
+        Some(answer)
     }
 
     fn sent_at(self, step: EventId) -> impl DoubleEndedIterator<Item = MsgId> {

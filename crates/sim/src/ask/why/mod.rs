@@ -52,7 +52,11 @@ pub(super) fn answer(session: &dyn Session, story: &Story, subject: Subject, now
             }
             None => None,
         },
-        Subject::Event(id) => inquiry.event(id),
+        Subject::Event(id) => {
+            let violation = inquiry.trace.violations().iter().find(|it| it.event == id);
+            let explain = |violation| Some(inquiry.at(inquiry.key(id)?).violation(violation));
+            violation.and_then(explain).or_else(|| inquiry.event(id))
+        }
         Subject::Message(id) => inquiry.message(id),
     }?;
 

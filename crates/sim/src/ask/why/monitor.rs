@@ -6,10 +6,12 @@ use super::step::MAX_EVENTS;
 use crate::ask::{Answer, Tone};
 use crate::ids::EventId;
 use crate::monitor::Violation;
+use crate::order::Key;
 use crate::protocol::headline::Observed;
 use crate::story::round::{latest_headlines, progress};
 use crate::story::{Heading, input};
-use crate::words;
+use crate::trace::EventKind;
+use crate::{rules, words};
 
 impl Inquiry<'_> {
     /// Explains an outcome that only a monitor sees, such as a Paxos value being chosen before any node has learned it.
@@ -54,8 +56,41 @@ impl Inquiry<'_> {
             answer.add_sentence(&self.note(violation.event).unwrap_or_default());
             self.add_fault(&mut answer, violation.event);
         }
+        self.add_root(&mut answer, violation);
         self.add_evidence(&mut answer, violation.event, &violation.evidence, Inquiry::deed);
         answer
+    }
+
+    /// Names what made a violation possible: the rule that is off, or else the latest fault that no protocol tolerates
+    /// for sure, on a node whose steps have led to the violation.
+    fn add_root(self, answer: &mut Answer, violation: &Violation) {
+        if let Some(rule) = self.session.missing_rule(rules::variant(self.session.scenario())) {
+            return answer.sentence += &format!(" The rule “{rule}” is off.");
+        }
+
+        let effects = || violation.evidence.iter().chain([&violation.event]);
+        let fault = |&(_, id): &(Key, EventId)| {
+            let (weight, words) = match self.trace.event(id)?.kind {
+                EventKind::Amnesia => (2, "lost its disk"),
+                EventKind::Byzantine => (2, "began to lie"),
+                EventKind::Pause => (1, "was paused"),
+                _ => return None,
+            };
+            let step = (id.index + 1..)
+                .map(|index| EventId { index, ..id })
+                .map_while(|it| Some((it, self.trace.event(it)?)));
+            let (next, _) = step.into_iter().find(|(_, event)| event.kind.is_activation())?;
+            effects()
+                .any(|&it| it == next || self.trace.happens_before(next, it))
+                .then_some((weight, id, words))
+        };
+        if let Some((_, id, words)) =
+            self.story.faults(self.now).iter().filter_map(fault).max_by_key(|it| it.0)
+        {
+            answer.sentence += &format!(" Before that, {} {words}.", self.name(id.node));
+            answer.add_lane(id.node, Tone::Failed, words.to_owned());
+            answer.events.push(id);
+        }
     }
 
     /// Highlights `event` and the steps that the monitor cites as evidence. Each node's lane describes the last of its

@@ -161,6 +161,9 @@ fn refuses_vote(to: &mut Teller<'_>, rpc: &RequestVote, objection: Objection) {
     to.refusal(("election", candidate, term), || match objection {
         Objection::OldTerm => format!("term {term} is over"),
         Objection::VotedFor(other) => format!("the vote went to {other}"),
+        Objection::OldLog if last_log_index > disk.log.last_index() => {
+            format!("{candidate}'s log is longer, but ends in an older term")
+        }
         Objection::OldLog => format!("{candidate}'s log is behind"),
     });
 }

@@ -6,7 +6,7 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Rank;
 use lightcone_sim::sorted::Set;
 
-use super::{Teller, share, steps_down};
+use super::{Teller, count, share, steps_down};
 use crate::raft::messages::RequestVote;
 use crate::raft::{Raft, Variant};
 
@@ -15,6 +15,7 @@ pub(crate) enum ExtensionFact<'a> {
     IgnoresCandidate { rpc: &'a RequestVote, is_leader: bool },
 
     AsksForPreVotes,
+    CountsPreVotes { config: &'a Config, votes: &'a Set<NodeId>, has_won: bool },
     AnswersPreVote { rpc: &'a RequestVote, has_vote: bool, up_to_date: bool, variant: Variant },
 
     ReadsByLease { index: Index },
@@ -58,6 +59,13 @@ impl Fact<Raft> for ExtensionFact<'_> {
             Self::AsksForPreVotes => to.decision(|| {
                 format!("{me}'s election timer fires: it first asks who would vote for it in term {} (dissertation, §9.6).", term.next())
             }),
+            Self::CountsPreVotes { has_won: true, .. } => to.stops_waiting(("election", me, term.next())),
+            Self::CountsPreVotes { config, votes, .. } => {
+                let would_vote = |voter: &NodeId| votes.contains(voter);
+                to.count(("election", me, term.next()), || count(config, would_vote), || {
+                    Phrase::new(me, "begins", "no term").because(format!("it has {} pre-votes", share(config, would_vote)))
+                });
+            }
             Self::AnswersPreVote { rpc, has_vote, up_to_date, variant } => {
                 let RequestVote { term, candidate_id: candidate, .. } = rpc;
                 to.decision(|| match (has_vote, up_to_date) {
@@ -74,6 +82,12 @@ impl Fact<Raft> for ExtensionFact<'_> {
                         format!("{me} would not vote for {candidate}: its own log is more up to date (Raft paper, §5.4.1).")
                     }
                 });
+                if !(has_vote && up_to_date) {
+                    to.refusal(("election", *candidate, *term), || match has_vote {
+                        true => format!("{candidate}'s log is behind"),
+                        false => format!("term {term} has begun"),
+                    });
+                }
             }
 
             Self::ReadsByLease { index } => to.line("request").decision(|| {

@@ -92,4 +92,9 @@ fn deletes(to: &mut Teller<'_>, first: Index, why: impl FnOnce() -> String) {
         };
         Phrase::new(me, "deletes", what).because(why())
     });
+    for (index, entry) in (first.0..).map(Index).zip(&deleted).filter(|(_, it)| it.command != Command::NoOp) {
+        to.abandons(("entry", entry.term, index), || {
+            Phrase::new(me, "has", format!("deleted {}", named::command(&entry.command)))
+        });
+    }
 }

@@ -1,0 +1,146 @@
+//! Helps a person who types a text of moves: finds all its bad lines with the nearest ones that apply, warns of what has
+//! no effect, and offers the moves that apply at a line.
+//!
+//! Nothing here decides what a text means. A suggestion is a guess, and is shown only after it has been played.
+
+mod calls;
+mod head;
+mod messages;
+mod nearest;
+mod offers;
+mod sentence;
+mod warnings;
+
+use std::cell::Cell;
+
+use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::scenario::Scenario;
+
+pub use self::offers::offers;
+use crate::play::Player;
+use crate::text::{Lines, lines, statements};
+use crate::{BadMoves, compile, setup};
+
+/// The most bad lines that one check reports. Each makes the text play again.
+const MAX_ERRORS: usize = 20;
+
+/// The most events in all the runs that try the suggestions for one text.
+const MAX_TRIAL_EVENTS: usize = 300_000;
+
+/// The result of [`check`].
+#[derive(Debug, Default)]
+#[non_exhaustive]
+pub struct Checked {
+    /// `None` if there are errors. As with [`read`](crate::read), it has no moves if its protocol's code is not loaded.
+    pub scenario: Option<Scenario>,
+    pub errors: Vec<BadMoves>,
+    /// The lines, clauses and settings that have no effect, or another than they seem to have.
+    pub warnings: Vec<BadMoves>,
+}
+
+/// Like [`read_over`](crate::read_over), but goes on after a bad line as if its first suggestion stood there.
+pub fn check(text: &str, registry: &[ProtocolEntry], base: Option<&Scenario>) -> Checked {
+    let mut checked = Checked::default();
+    let Some(Mended { player, lines }) = mend(text, registry, base, &mut checked) else { return checked };
+    let warnings = warnings::of(&player).into_iter().map(|(number, why)| BadMoves::new(lines[number], why));
+    checked.warnings = warnings.filter(|it| checked.errors.iter().all(|bad| bad.line != it.line)).collect();
+    checked.scenario = checked.errors.is_empty().then(|| player.scenario());
+    checked
+}
+
+/// A text's run, after its bad lines have been replaced or left out.
+struct Mended<'a> {
+    player: Player<'a>,
+    /// The line of the head, and then that of each statement.
+    lines: Vec<usize>,
+}
+
+/// Adds the text's errors to `checked`. `None` if no run starts, or the protocol's code is not loaded.
+fn mend<'a>(
+    text: &str,
+    registry: &'a [ProtocolEntry],
+    base: Option<&Scenario>,
+    checked: &mut Checked,
+) -> Option<Mended<'a>> {
+    let Lines { head, moves } = Lines::of(text).map_err(|bad| checked.errors.push(bad)).ok()?;
+    let (entry, scenario) = match head::started(head.1, registry, base) {
+        Ok(started) => started,
+        Err(why) => {
+            let nearest = head::nearest(head.1, registry, base);
+            checked.errors.push(error(text, head, why, nearest.iter().cloned()));
+            setup::read(&nearest?, registry, base).ok()?
+        }
+    };
+    if !entry.carried(&scenario.params).is_loaded() {
+        checked.scenario = checked.errors.is_empty().then_some(scenario);
+        return None;
+    }
+
+    let trials = Trials { events: Cell::new(MAX_TRIAL_EVENTS) };
+    // Each statement to play, and the one of the text that it stands for.
+    let mut own: Vec<(String, (usize, &str))> = moves.into_iter().map(|it| (it.1.to_owned(), it)).collect();
+    while checked.errors.len() < MAX_ERRORS {
+        let words: Vec<&String> = own.iter().map(|(words, _)| words).collect();
+        let stuck = match compile::play(entry, &scenario, &words) {
+            Ok(player) => {
+                checked.errors.sort_by_key(|bad| bad.line);
+                let lines = [head.0].into_iter().chain(own.iter().map(|(_, typed)| typed.0)).collect();
+                return Some(Mended { player, lines });
+            }
+            Err(stuck) => stuck,
+        };
+
+        let place = stuck.number.checked_sub(1)?;
+        let typed = own[place].1;
+        let mut nearest = Vec::new();
+        if own[place].0 == typed.1 {
+            let before = compile::play_beginning(entry, &scenario, &words[..place]).ok();
+            nearest.extend(before.iter().flat_map(|player| nearest::lines(player, typed.1, &trials)));
+            checked.errors.push(error(text, typed, stuck.why, nearest.iter().cloned()));
+        }
+        let replacement = nearest.first().into_iter().flat_map(|line| statements(line));
+        own.splice(
+            place..=place,
+            replacement.map(|(_, words)| (words.to_owned(), typed)).collect::<Vec<_>>(),
+        );
+    }
+    None
+}
+
+/// An error whose suggestions are whole lines, so that they keep a line's other statements.
+fn error(
+    text: &str,
+    (line, typed): (usize, &str),
+    why: String,
+    nearest: impl Iterator<Item = String>,
+) -> BadMoves {
+    let whole = lines(text).nth(line - 1).unwrap_or_default();
+    let is_alone = statements(whole).count() == 1;
+    let in_line = |nearest: String| match nearest.starts_with('#') {
+        _ if is_alone => Some(nearest),
+        true => None,
+        false => Some(whole.trim().replacen(typed, &nearest, 1)),
+    };
+    BadMoves { line, text: why, suggestions: nearest.filter_map(in_line).collect() }
+}
+
+/// Tries lines after the moves of a player, within a budget.
+struct Trials {
+    events: Cell<usize>,
+}
+
+impl Trials {
+    /// The player after these statements, if they all apply.
+    fn after<'a>(&self, before: &Player<'a>, text: &str) -> Option<Player<'a>> {
+        let language = before.language();
+        let parsed = statements(text).map(|(_, words)| compile::parse(language, words, usize::MAX).ok());
+        let moves: Vec<_> = parsed.collect::<Option<_>>()?;
+
+        let cost = before.session().trace().order().len() + before.made.len();
+        self.events.set(self.events.get().checked_sub(cost)?);
+        let mut player = before.reopened().ok()?;
+        moves.into_iter().try_for_each(|moves| compile::push(&mut player, moves)).ok()?;
+        player.finish().and_then(|()| player.check_expected(usize::MAX)).ok()?;
+        Some(player)
+    }
+}

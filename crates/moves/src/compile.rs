@@ -1,0 +1,102 @@
+//! Plays the lines of a text, and refuses those that name a node which the run does not have.
+
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::scenario::Scenario;
+use lightcone_sim::time::Ns;
+use lightcone_sim::validate::MAX_UNTIL;
+
+use crate::model::{Deed, Move, Start};
+use crate::play::{Player, Stuck, too_long};
+use crate::text::{Language, quoted, split_outside_brackets};
+
+/// Plays a whole text's statements. A `Stuck` names one by its place in the list, counted from 1.
+pub(crate) fn play<'a>(
+    entry: &'a ProtocolEntry,
+    scenario: &Scenario,
+    statements: &[impl AsRef<str>],
+) -> Result<Player<'a>, Stuck> {
+    let player = play_beginning(entry, scenario, statements)?;
+    player.check_expected(0).map(|()| player)
+}
+
+/// Like `play`, but a line may still wait for the messages of a later one.
+pub(crate) fn play_beginning<'a>(
+    entry: &'a ProtocolEntry,
+    scenario: &Scenario,
+    statements: &[impl AsRef<str>],
+) -> Result<Player<'a>, Stuck> {
+    let language = Language { entry, scenario };
+    let parsed: Vec<_> =
+        (1..).zip(statements).map(|(number, it)| parse(language, it.as_ref(), number)).collect();
+    check_duration(parsed.iter().flatten().flatten())?;
+
+    let mut player = Player::resume(entry, scenario.clone(), &[Move::of(Deed::Boot)], 0)?;
+    for moves in parsed {
+        // An error in an earlier line comes first, and some are found only when its move ends.
+        let moves = moves.or_else(|stuck| player.finish().and(Err(stuck)))?;
+        push(&mut player, moves)?;
+    }
+    player.finish()?;
+    Ok(player)
+}
+
+pub(crate) fn push(player: &mut Player<'_>, moves: Vec<Move>) -> Result<(), Stuck> {
+    for one in moves {
+        let language = player.language();
+        if let Some(node) =
+            named_nodes(language, &one).into_iter().find(|&it| !it.is_client() && !language.has_node(it))
+        {
+            let why = format!("there is no node {node}. {}", language.all_nodes());
+            return player.finish().and(Err(Stuck { number: one.number, why }));
+        }
+        player.push(one)?;
+    }
+    Ok(())
+}
+
+/// Parses a statement. In `B times out, then get x`, ", then" separates two moves.
+pub(crate) fn parse(language: Language<'_>, statement: &str, number: usize) -> Result<Vec<Move>, Stuck> {
+    let parts = split_outside_brackets(statement, ", then ");
+    let is_one_call = |moves: Vec<Move>| matches!(moves[0].deed, Deed::Call { .. });
+    if parts.len() > 1
+        && !language.takes_any_text()
+        && language.moves(&parts.join(", ")).is_ok_and(is_one_call)
+    {
+        return Err(Stuck { number, why: format!("{} may be one call, or two", quoted(statement)) });
+    }
+
+    let moves = parts.into_iter().map(|part| language.moves(part)).collect::<Result<Vec<_>, _>>();
+    Ok(moves.map_err(Stuck::at(number))?.into_iter().flatten().map(|one| Move { number, ..one }).collect())
+}
+
+/// Refuses waits that are too long together, without playing them.
+fn check_duration<'m>(moves: impl Iterator<Item = &'m Move>) -> Result<(), Stuck> {
+    let mut total = 0_u64;
+    for one in moves {
+        if let Deed::Wait(Some(time)) = one.deed {
+            total = total.saturating_add(time.0);
+        }
+        if Ns(total) >= MAX_UNTIL {
+            return Err(Stuck { number: one.number, why: too_long() });
+        }
+    }
+    Ok(())
+}
+
+/// The nodes in a move's call and in its descriptions of messages. The player checks the others.
+fn named_nodes(language: Language<'_>, one: &Move) -> Vec<NodeId> {
+    let mut filters: Vec<_> = one.exceptions.iter().map(|(which, _)| which).collect();
+    let mut nodes = Vec::new();
+    match &one.deed {
+        Deed::Call { op, .. } => nodes = language.servers_in(op),
+        Deed::Late(which, _) | Deed::About(which, ..) => filters.push(which),
+        Deed::Fault(lightcone_sim::scenario::Action::Byzantine { to, .. }) => nodes.extend(to),
+        _ => {}
+    }
+    if let Start::After(which, _) = &one.start {
+        filters.push(which);
+    }
+    nodes.extend(filters.into_iter().flat_map(|which| which.from.iter().chain(&which.to)));
+    nodes
+}

@@ -1,0 +1,53 @@
+//! Finds out how long "time passes" takes, by letting it pass in a trial run.
+
+use lightcone_sim::order::Key;
+use lightcone_sim::story::Story;
+use lightcone_sim::time::Ns;
+
+use super::{Player, later};
+use crate::model::{Deed, Move};
+
+/// The durations that the trial tries in turn, until one contains an outcome.
+const HORIZONS: [Ns; 3] = [Ns::ms(400), Ns::s(2), Ns::s(10)];
+
+/// The number of a server's log entries that are compared to detect a change of state.
+const MAX_ENTRIES: u64 = 512;
+
+impl Player<'_> {
+    /// The time from the next move's start to the next outcome, rounded up to whole ms. If no outcome comes, the time
+    /// to the next event that is not routine (as a heartbeat is), provided that some node's state changes.
+    pub fn time_to_news(&mut self) -> Result<Option<Ns>, String> {
+        let moves = [self.moves(), vec![Move::of(Deed::Wait(Some(HORIZONS[0])))]].concat();
+        let mut trial = self.with_moves(&moves, self.made.len()).map_err(|stuck| stuck.why)?;
+        let place = self.made.len();
+        let start = trial.made[place].record.at;
+        let now = Key::end_of(self.now.at);
+
+        let mut time = None;
+        for horizon in HORIZONS {
+            trial.made[place].until = later(start, horizon)?;
+            trial.finish().map_err(|stuck| stuck.why)?;
+            // The story needs the record of the moves to tell new outcomes from repeats.
+            let records = trial.records();
+            trial.run.conclude(trial.now.at, records);
+
+            let session = trial.session();
+            let story = Story::of(session.trace());
+            let outcome = story.main_beats().into_iter().find(|&beat| beat > now);
+            // Retries go on for ever, so stop at an event without an outcome only if some node's state changes.
+            let state = |node, at| (session.pictures(node, at), session.log(node, at, 0, MAX_ENTRIES));
+            let has_changed =
+                || session.trace().nodes().iter().any(|node| state(node, now) != state(node, trial.now));
+            let news = outcome.or_else(|| story.step(session, now).filter(|_| has_changed()));
+            time = news.map(|news| Ns::ms(news.at.since(start).0.div_ceil(Ns::ms(1).0).max(1)));
+            if outcome.is_some() {
+                break;
+            }
+        }
+
+        self.lookahead = self.lookahead.checked_sub(trial.work()).ok_or(
+            "it takes too long to find out how much time should pass here. Write a duration, such as `1 s passes`",
+        )?;
+        Ok(time)
+    }
+}
