@@ -135,5 +135,6 @@ test("a violation that is found elsewhere keeps the words and the buttons of the
   await page.getByRole("button", { name: "Return to my run" }).waitFor();
   await page.getByRole("button", { name: "Time out…" }).waitFor();
   const words = await page.locator("svg.body").first().textContent();
-  assert.doesNotMatch(words, /\b(run|work|prepared)\b/);
+  assert.match(words, /c1 calls transact/);
+  assert.doesNotMatch(words, /\b(work|prepared)\b/);
 });

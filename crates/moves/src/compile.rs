@@ -31,7 +31,12 @@ pub(crate) fn play_beginning<'a>(
         (1..).zip(statements).map(|(number, it)| parse(language, it.as_ref(), number)).collect();
     check_duration(parsed.iter().flatten().flatten())?;
 
-    let mut player = Player::resume(entry, scenario.clone(), &[Move::of(Deed::Boot)], 0)?;
+    // A client that joins later must leave the past as it is. One that synchronises its clock would not.
+    let mut system = scenario.clone();
+    let has_call = parsed.iter().flatten().flatten().any(|one| matches!(one.deed, Deed::Call { .. }));
+    system.workload.clients = system.workload.clients.max(has_call.into());
+
+    let mut player = Player::resume(entry, system, &[Move::of(Deed::Boot)], 0)?;
     for moves in parsed {
         // An error in an earlier line comes first, and some are found only when its move ends.
         let moves = moves.or_else(|stuck| player.finish().and(Err(stuck)))?;

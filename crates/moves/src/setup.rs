@@ -126,11 +126,11 @@ pub(crate) fn read<'a>(
     Ok((entry, scenario))
 }
 
-/// Whether a setting such as `servers = 3` gives one of the protocol's parameters.
+/// Whether a setting such as `servers = 3` or `3 replicas` gives one of the protocol's parameters.
 fn is_parameter(entry: &ProtocolEntry, setting: &str) -> bool {
-    setting
-        .split_once('=')
-        .is_some_and(|(key, _)| entry.params.iter().any(|(name, _)| key.trim().eq_ignore_ascii_case(name)))
+    let key =
+        setting.split_once('=').map(|(key, _)| key).or(setting.ends_with("replicas").then_some("replicas"));
+    key.is_some_and(|key| entry.params.iter().any(|(name, _)| key.trim().eq_ignore_ascii_case(name)))
 }
 
 /// Reads `5 servers`, `nodes = 5` or `5`. `None` unless the setting counts servers.
@@ -138,7 +138,9 @@ fn server_count(setting: &str) -> Option<Result<u16, String>> {
     let setting = setting.to_ascii_lowercase();
     let words: Vec<&str> = setting.split([' ', '=']).filter(|word| !word.is_empty()).collect();
     let number = match words[..] {
-        [number, "server" | "servers" | "node" | "nodes"] | ["servers" | "nodes", number] => number,
+        [number, "server" | "servers" | "node" | "nodes" | "replicas"] | ["servers" | "nodes", number] => {
+            number
+        }
         [number] if number.parse::<u64>().is_ok() => number,
         _ => return None,
     };

@@ -148,7 +148,14 @@ pub(super) fn lines(player: &Player<'_>, sentence: &Sentence) -> Vec<String> {
         let names = if reach.is_empty() { "nobody".to_owned() } else { language.names(reach) };
         format!("{op}{}, reaching {names}", place(at))
     };
-    let is_reach = |nodes| sentence.nodes_after("only reaches reaching reach") == Some(nodes);
+    let is_reach = |nodes| {
+        let after = if sentence.find("only just").is_some() {
+            "only just reaches reach to"
+        } else {
+            "reaches reaching"
+        };
+        sentence.nodes_after(after) == Some(nodes)
+    };
     let lines = |op: String| match (first, second) {
         (_, Some(reach)) if is_reach(reach) || sentence.nodes_after("to") == Some(reach) => {
             vec![with_reach(&op, first.first(), reach)]

@@ -203,8 +203,9 @@ pub(super) fn crash_within(player: &Player<'_>, sentence: &Sentence) -> Option<S
     let own = |&&id: &&MsgId| if is_receipt { receiver(session, id) == Some(node) } else { id.node == node };
     let pool: Vec<MsgId> = player.recent.iter().filter(own).copied().collect();
     let (id, which) = best(player, &rest, &pool)?;
+    let alike = Messages { from: which.from.filter(|_| rest.groups().next().is_some()), ..which.clone() };
     let last =
-        pool.iter().rfind(|&&it| is_receipt && !is_before && which.describes(session, it)).unwrap_or(&id);
+        pool.iter().rfind(|&&it| is_receipt && !is_before && alike.describes(session, it)).unwrap_or(&id);
     let step = match trace.message(*last)? {
         message if is_receipt => lightcone_sim::ids::EventId { node, index: message.fate.event },
         _ => trace.sender(id)?,
@@ -220,15 +221,21 @@ pub(super) fn crash_within(player: &Player<'_>, sentence: &Sentence) -> Option<S
     let (_, start) = player.start_at(now.max(last_move.start()));
     let crash = player.language().line(&Move { start, ..Move::of(Deed::Fault(Action::Crash { node })) });
 
-    // "After sending it to B" says that the others do not get it.
-    let alike = pool.iter().filter(|&&it| trace.sender(it) == Some(step));
-    let others: Vec<NodeId> = alike
-        .filter_map(|&it| receiver(session, it))
-        .filter(|it| !it.is_client() && !which.to.contains(it))
-        .collect();
-    if !is_unsent && (is_before || is_receipt || which.to.is_empty()) || others.is_empty() {
-        return Some(crash);
+    // "After sending it to B" says that the others do not get it. "After it gets the votes" leaves no time to send anything.
+    let stays_unsent = |to: NodeId| match (is_receipt, is_before) {
+        (true, _) => !is_before,
+        (false, true) => is_unsent && (!to.is_client() || receiver(session, id) == Some(to)),
+        (false, false) => !which.to.is_empty() && !which.to.contains(&to) && !to.is_client(),
+    };
+    let mut lost: Vec<Messages> = Vec::new();
+    for sent in trace.sends(step).map(|seq| MsgId::new(node, seq)) {
+        let Some(to) = receiver(session, sent).filter(|&to| stays_unsent(to)) else { continue };
+        let like = Messages { to: vec![to], ..Messages::like(session, sent) };
+        match lost.iter_mut().find(|it| it.kind == like.kind) {
+            Some(same) => same.to.push(to),
+            None => lost.push(like),
+        }
     }
-    let lost = Messages { to: others, ..Messages::like(session, id) };
-    Some(format!("{} was lost; {crash}", player.language().messages(&lost, None)))
+    let losses = lost.iter().map(|it| format!("{} was lost; ", player.language().messages(it, None)));
+    Some(losses.collect::<String>() + &crash)
 }

@@ -50,6 +50,7 @@ const INTENTS: &[(&str, Intent)] = &[
         Intent::Lines(&["{n} loses its disk"]),
     ),
     ("lose + connection connectivity contact network", Intent::Lines(SPLITS)),
+    ("message link + take slow", Intent::Fate("late")),
     ("fall lag + behind", Intent::Lines(&["{n} is cut off"])),
     (
         "link network connection + heal restore repair back fix recover up",
@@ -59,6 +60,7 @@ const INTENTS: &[(&str, Intent)] = &[
     ("crash kill die fail down + before after during while mid midway", Intent::CrashWithin),
     ("reach get arrive deliver receive accept + only just nobody", Intent::Reach),
     ("late delay hold stale old + arrive deliver land release", Intent::Arrival),
+    ("finally eventually + receive get see", Intent::Arrival),
     ("release flush + message all everything", Intent::Arrival),
     ("in + flight transit", Intent::Fate("late")),
     ("release unlock leave exit + lock section lease", Intent::Call),
@@ -119,14 +121,14 @@ pub(super) fn lines(player: &Player<'_>, typed: &str, trials: &Trials) -> Vec<St
     let mut found: Vec<(bool, String)> = Vec::new();
     for guess in guesses(player, &plain(typed), trials, MAX_PARTS) {
         let is_new = guess != plain(typed) && found.iter().all(|(_, other)| *other != guess);
-        if is_new && found.len() + 1 < MAX_SUGGESTIONS {
+        if is_new && found.iter().filter(|(is_idle, _)| !is_idle).count() + 1 < MAX_SUGGESTIONS {
             found.extend(trials.after(player, &guess).map(|after| (has_idle_reach(&after), guess)));
         }
     }
 
     // A guessed reach that leaves nobody out is a poor guess.
     found.sort_by_key(|&(is_idle, _)| is_idle && !typed.contains("reaching"));
-    let mut found: Vec<String> = found.into_iter().map(|(_, line)| line).collect();
+    let mut found: Vec<String> = found.into_iter().map(|(_, line)| line).take(MAX_SUGGESTIONS - 1).collect();
     found.push(format!("# {typed}"));
     found
 }
@@ -142,6 +144,7 @@ fn guesses(player: &Player<'_>, line: &str, trials: &Trials, parts: usize) -> Ve
     let mut all = Vec::new();
     all.extend(line.contains(", then ").then(|| line.replace(", then ", ", ")));
     all.extend(one_reach(line));
+    all.extend(sentence.find("split partition").map(|_| line.replacen(" and ", " | ", 1)));
     all.extend((!line.contains(',')).then(|| sentence.text(player)));
     all.extend(sentence.split_wait().filter(|_| parts > 1).and_then(|(time, rest)| {
         let wait = format!("{} pass", exact(time));
@@ -149,8 +152,14 @@ fn guesses(player: &Player<'_>, line: &str, trials: &Trials, parts: usize) -> Ve
         Some(format!("{wait}; {rest}"))
     }));
     all.extend((parts > 1).then(|| in_two(player, line, trials, parts)).flatten());
+    all.extend(utterance(player, &sentence, line));
     all.extend(intents(player, &sentence).into_iter().flat_map(|intent| lines_of(player, &sentence, intent)));
-    all.extend(sentence.time().map(|time| format!("{} pass", exact(time))));
+    all.extend(
+        sentence
+            .time()
+            .filter(|_| sentence.groups().next().is_none())
+            .map(|it| format!("{} pass", exact(it))),
+    );
     all
 }
 
@@ -159,6 +168,13 @@ fn sentence(player: &Player<'_>, line: &str) -> Sentence {
     let words = keywords.flat_map(|words| words.split(' '));
     let vocabulary: Vec<&str> = player.language().verbs().into_iter().chain(words).collect();
     Sentence::of(player, line, &vocabulary)
+}
+
+/// The call in `B replies "yes"`, where a call is any text.
+fn utterance(player: &Player<'_>, sentence: &Sentence, line: &str) -> Option<String> {
+    let language = player.language();
+    let text = line.split(['"', '“', '”']).nth(1).filter(|_| language.takes_any_text())?;
+    Some(format!("{text} at {}", language.name(sentence.groups().next()?[0])))
 }
 
 /// Joins the reaches of `reaching B, reaching C`.
@@ -271,7 +287,10 @@ fn in_two(player: &Player<'_>, line: &str, trials: &Trials, parts: usize) -> Opt
             opening.groups().next().filter(|_| !matches!(rest.tokens.first(), Some(Token::Nodes(..))));
         let subject = subject.filter(|_| !matches!(intent, Intent::Reach | Intent::Arrival));
         let end = subject.map_or(end.to_owned(), |nodes| format!("{} {end}", player.language().names(nodes)));
-        let (rest, _) = first(&after, &end, trials, parts - 1)?;
+        let Some((rest, _)) = first(&after, &end, trials, parts - 1) else {
+            // In "C times out and wins", the protocol does the rest.
+            return matches!(intent, Intent::Election).then_some(begun);
+        };
         let moves = |line| player.language().moves(line);
         Some(if moves(&rest) == moves(&begun) || rest == "time passes" && begun.ends_with(" out") {
             begun

@@ -1,12 +1,12 @@
 //! Takes a free sentence apart into its nodes, durations and other words, with the help of the run.
 
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::protocol::Weight;
 use lightcone_sim::session::Condition;
 use lightcone_sim::time::Ns;
 
 use crate::play::Player;
-use crate::text::{duration, is_one_of, plain, stem};
+use crate::text::{duration, is_one_of, kind_of, plain, stem};
 
 /// Roles that mean the server which leads, or else the first one.
 const LEADERS: &str = "leader primary coordinator master orchestrator head proposer sender";
@@ -32,6 +32,10 @@ impl Sentence {
     /// `vocabulary` has the words into which a misspelt one is corrected.
     pub fn of(player: &Player<'_>, line: &str, vocabulary: &[&str]) -> Sentence {
         let spaced = plain(line)
+            .replace("this time", "")
+            .replace("times out", "timeout")
+            .replace("timed out", "timeout")
+            .replace("time out", "timeout")
             .replace('|', " | ")
             .replace("->", " to ")
             .replace('→', " to ")
@@ -50,7 +54,7 @@ impl Sentence {
                 .find_map(|count| Some((Token::Time(duration(&lower(count)?).ok()?), count)));
             let nodes = || {
                 [3, 2, 1].into_iter().find_map(|count| {
-                    let text = lower(count)?;
+                    let text = lower(count)?.replace('?', "");
                     let owner = text.strip_suffix("'s");
                     let is_article = text == "a" && words[place] == "a"
                         || text.ends_with(" a") && words[place + count - 1] == "a";
@@ -132,7 +136,9 @@ impl Sentence {
             _ => None,
         })?;
         let tokens = [&self.tokens[..place], &self.tokens[place + 2..]].concat();
-        (!tokens.is_empty()).then_some((time, Sentence { tokens }))
+        // In "A crashes and restarts 2 s later", the wait belongs to the second part.
+        let is_of_whole = !self.tokens[..place].iter().any(|it| is(it, "and then but"));
+        (!tokens.is_empty() && is_of_whole).then_some((time, Sentence { tokens }))
     }
 
     /// The sentence with the nodes' own names, and its words corrected.
@@ -199,6 +205,13 @@ fn by_role(player: &Player<'_>, text: &str) -> Option<Vec<NodeId>> {
         .clone()
         .filter_map(|node| Some((status(node).filter(|it| it.weight == Weight::Thick)?.epoch, node)));
     let leader = thick.max_by_key(|&(epoch, node)| (epoch, std::cmp::Reverse(node))).map(|(_, node)| node);
+
+    // "The abort" is a message, although a server may have aborted.
+    let is_named_so =
+        |&id: &MsgId| kind_of(player.session(), id).is_some_and(|kind| stem(&kind) == stem(role));
+    if player.recent.iter().any(is_named_so) && !is_one_of(role, LEADERS) {
+        return None;
+    }
 
     let is_title = text.starts_with("the ") || text.starts_with("all ");
     let mut nodes: Vec<NodeId> = servers.clone().filter(has_role).collect();

@@ -33,17 +33,11 @@ pub(super) fn of(player: &Player<'_>) -> Vec<(usize, String)> {
 /// Warns if the first line gives a number of servers, of which one only watches the others, as in chain replication.
 fn counted_master(player: &Player<'_>) -> Option<String> {
     let language = player.language();
-    let count = language.scenario.nodes;
-    let is_master = |&node: &NodeId| {
-        player.session().trace().status(node, Key::end_of(Ns::ZERO)).is_some_and(|it| it.role == "master")
-    };
-    let master =
-        language.servers().find(is_master).filter(|_| count != (language.entry.scenario)(None).nodes)?;
-    Some(format!(
-        "{} is the master, so only {} of the {count} servers hold data",
-        language.name(master),
-        count - 1
-    ))
+    let count = Some(language.scenario.nodes).filter(|&it| it != (language.entry.scenario)(None).nodes)?;
+    let with_role = |node| Some((node, player.session().trace().status(node, Key::end_of(Ns::ZERO))?.role));
+    let mut servers = language.servers().filter_map(with_role);
+    let (node, role) = servers.find(|(_, role)| ["master", "controller"].contains(role))?;
+    Some(format!("{} is the {role}, and counts as one of the {count} servers", language.name(node)))
 }
 
 /// Warns if the same script gives the same run with all rules.

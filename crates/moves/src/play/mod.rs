@@ -248,7 +248,7 @@ impl<'a> Player<'a> {
 
         let mut record = PlayedMove::default();
         record.at = start.0.max(Ns(1));
-        record.rank = if is_between { start.1 } else { 0 };
+        record.rank = if is_between || one.start == Start::Afterwards { start.1 } else { 0 };
         // The entries made since the previous move's end belong to this move, so that undoing it removes them.
         let previous = self.made.last_mut().filter(|_| one.start == Start::Afterwards);
         let on_the_way: Vec<EntryId> = previous

@@ -40,8 +40,8 @@ const FAULTS: &[(&str, &str)] = &[
     (r#""do":"hold-all","on":false"#, "messages are on time again"),
     (
         r#""do":"clock""#,
-        "{node}'s clock is {offset}|{node}'s clock runs {offset}|{node}'s clock is set {offset}\
-         |set {node}'s clock {offset}|the clock of {node} is {offset}|{node}'s clock lags {offset}",
+        "{node}'s clock is {offset}|{node}'s clock runs {offset}\
+         |the clock of {node} is {offset}|{node}'s clock lags {offset}",
     ),
     (r#""do":"clock","offset":0"#, "{node}'s clock is right again|{node}'s clock is correct again"),
     (r#""do":"clock""#, "{node}'s clock runs {drift_ppm}|{node}'s clock is {drift_ppm}"),
@@ -152,6 +152,11 @@ impl Language<'_> {
                 "this may cut {} off from the others, or from each other",
                 self.names(pair).replace(' ', " and ")
             )),
+            [_] if line.contains(" into ")
+                || line.split_once(" and ").is_some_and(|it| it.1.contains(',')) =>
+            {
+                Err("write `|` between the sides of a partition".to_owned())
+            }
             _ => Ok(Action::Partition { groups, until: None, one_way }),
         })
     }

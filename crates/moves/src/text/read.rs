@@ -19,7 +19,7 @@ const TIME_OUTS: &str = "{node} times out|{node} timeout|{node} retries|{node} s
     |{node} starts a new election|{node} calls an election|timeout at {node}|timeout on {node}";
 const RESTARTS: &str = "{node} restarts|{node} reboots";
 const JUMPS: &str = "{node}'s clock jumps {offset}|{node}'s clock goes {offset}|{node}'s clock moves {offset}\
-    |{node}'s clock leaps {offset}|{node}'s clock steps {offset}";
+    |{node}'s clock leaps {offset}|{node}'s clock steps {offset}|{node}'s clock is set {offset}|set {node}'s clock {offset}";
 const WAITS: &str = "{time} pass|{time} later|{time} go by|{time} elapse|wait {time}|sleep {time}|let {time} pass\
     |advance time by {time}|advance {time}";
 const OPEN_WAITS: &str = "time passes|wait|some time passes|let time pass|wait a while";
@@ -150,8 +150,9 @@ impl Language<'_> {
     fn about_messages(self, line: &str) -> Option<Deed> {
         let says_late = line.split(' ').rev().skip(1).any(|word| ["late", "delayed", "held"].contains(&word));
         // A kind of several words is more likely a sentence.
-        let is_short =
-            |(which, ..): &(Messages, _, _)| which.kind.as_ref().is_none_or(|it| it.matches(' ').count() < 3);
+        let is_short = |(which, ..): &(Messages, _, _)| {
+            which.kind.as_ref().is_none_or(|it| it.matches(' ').count() < 3 && !it.contains('%'))
+        };
         Some(match self.exception(line, None).filter(is_short)? {
             (which, Treatment::Fate(fate @ (Fate::Arrives | Fate::Lost)), _) if says_late => {
                 Deed::Late(which, fate)

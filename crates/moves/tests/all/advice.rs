@@ -29,7 +29,14 @@ const MISTAKES: &[(&str, &str, &str)] = &[
     ("raft; B crashes; after 500ms B reboots", "is no move", "500 ms pass; B reboots"),
     ("crdt; A removes milk while B adds milk", "is no move", "A removes milk; B adds milk at once"),
     ("abd; client 2 reads x from B and C", "is no move", "read x at B by c2, reaching C"),
-    ("2pc; a client runs a transaction", "is no move", "transact at A"),
+    ("2pc; a client runs a transaction", "is no move", "transact by c1"),
+    ("raft; C times out and becomes leader", "is no move", "C times out"),
+    ("chat; B replies \"yes\"", "is no move", "yes at B"),
+    (
+        "raft with 4 servers; the network splits into A, B and C, D",
+        "between the sides",
+        "the network splits into A, B | C, D",
+    ),
     ("2pc; transact (D against) at A", "there is no node D", "transact at A"),
     ("txn_store; read x, then write y=2 at c2", "one call, or two", "read x, write y=2 at c2"),
     (
@@ -159,9 +166,12 @@ fn lists_fences_and_other_tenses_read_like_plain_lines() {
     let kinds = |text| read(text).script.iter().map(|entry| entry.action.name()).collect::<Vec<_>>();
     assert_eq!(kinds("raft; A restarts"), ["crash", "recover"]);
     assert_eq!(kinds("raft; A crashes; A loses its disk; A recovers"), ["amnesia", "recover"]);
-    assert!(
-        write(&read("lww; B's clock jumps 1 s ahead; B's clock jumps 1 s ahead")).ends_with("2 s ahead\n")
-    );
+    for jumps in [
+        "B's clock jumps 1 s ahead; B's clock jumps 1 s ahead",
+        "B's clock is 3 s ahead; set B's clock back by 1 s",
+    ] {
+        assert!(write(&read(&format!("lww; {jumps}"))).ends_with("2 s ahead\n"), "{jumps}");
+    }
 }
 
 #[test]
@@ -194,4 +204,12 @@ fn the_offers_have_this_protocol_s_calls_timers_and_messages() {
         }
     }
     assert_eq!(offers("raft", "A recov", all(), None), [""; 0]);
+}
+
+#[test]
+fn a_listed_call_works_in_a_protocol_that_starts_without_clients() {
+    for text in ["bully; 100 ms pass; who at A", "cristian; 500 ms pass; time at B", "berkeley; time at B"] {
+        let run = run(&read(text));
+        assert_eq!(run.trace().ops().filter(|call| call.returned.is_some()).count(), 1, "{text}");
+    }
 }

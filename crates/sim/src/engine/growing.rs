@@ -18,6 +18,9 @@ use crate::time::Ns;
 use crate::trace::{FateKind, MessageRecord, NEVER};
 use crate::validate::BadScenario;
 
+/// The messages that have arrived are forgotten this often, so that a long wait does not slow down later moves.
+const STEPS_BETWEEN_SWEEPS: usize = 256;
+
 /// A run that its caller computes step by step, and to whose script it adds entries on the way.
 pub struct Growing {
     engine: Box<Engine>,
@@ -55,6 +58,10 @@ impl Growing {
     /// Processes the next key. It has no event if, for example, a message arrives at a node that is down.
     pub fn step(&mut self) {
         let Some(key) = self.peek() else { return };
+        if self.session().trace().order().len().is_multiple_of(STEPS_BETWEEN_SWEEPS) {
+            self.forget_arrivals();
+        }
+
         let engine = &mut *self.engine;
         engine.queue.pop_if(|_| true);
 
@@ -105,9 +112,7 @@ impl Growing {
     /// Adds an entry to the script, or replaces the one with the same id.
     pub fn put(&mut self, entry: Entry) -> Result<(), BadScenario> {
         entry.action.check("the move", entry.at)?;
-        let last = self.last;
-        let trace = &self.engine.trace;
-        self.flying.retain(|&id| trace.message(id).is_some_and(|it| is_pending(id, it, last)));
+        self.forget_arrivals();
 
         let script = &self.engine.scenario.script;
         let place = script.iter().rposition(|it| it.id == entry.id);
@@ -121,7 +126,12 @@ impl Growing {
         if is_ahead && self.decide_again().is_some() {
             return Ok(());
         }
-        self.compute_again(self.engine.scenario.clone(), last)
+        self.compute_again(self.engine.scenario.clone(), self.last)
+    }
+
+    fn forget_arrivals(&mut self) {
+        let trace = &self.engine.trace;
+        self.flying.retain(|&id| trace.message(id).is_some_and(|it| is_pending(id, it, self.last)));
     }
 
     /// Replaces the scenario, and computes its run up to `now`.

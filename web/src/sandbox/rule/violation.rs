@@ -104,7 +104,7 @@ impl Finder {
                     self.actions.go(key);
                     self.note.set(text.map(|text| Note { scenario: doc.scenario.clone(), text, next }));
                 }
-                None => match failing_example(&doc.scenario) {
+                None => match failing_example(&doc.scenario, |it| with_params_of(&doc.scenario, it)) {
                     Some((example, key, text)) => self.note.set(Some(self.open(example, key, &text))),
                     None => self.clone().hunt(search(&doc.scenario)),
                 },
@@ -152,7 +152,13 @@ impl Finder {
                 note(Next::Cancel, format!("Your run shows no violation. Tried {runs} so far…"))
             }
             Stage::Shrinking(_) => note(Next::Cancel, "Another run fails. Making it shorter…".to_owned()),
-            Stage::Nothing { .. } => note(Next::Resume, nothing),
+            // An example's script names messages by their ids, so it may fail only with its own parameters.
+            Stage::Nothing { .. } => match failing_example(own, |example| example) {
+                Some((example, key, text)) => {
+                    self.open(example, key, &format!("{text} It has other settings."))
+                }
+                None => note(Next::Resume, nothing),
+            },
             Stage::Found(found) => {
                 let text = breaks(&found.scenario, &found.guarantee, &found.text);
                 self.open(found.scenario.clone(), Key::end_of(found.at), &text)
@@ -194,11 +200,10 @@ fn own_violation(doc: &OpenDocument) -> Option<(Key, Option<String>)> {
 
 /// Finds one of the protocol's examples that has the same variant and violates an invariant. Returns it with the
 /// violation's moment and description. A hunt would need thousands of runs to find a case like Raft's Figure 8.
-fn failing_example(own: &Scenario) -> Option<(Scenario, Key, String)> {
+fn failing_example(own: &Scenario, adapt: impl Fn(Scenario) -> Scenario) -> Option<(Scenario, Key, String)> {
     let examples = (protocol(&own.protocol)?.examples)().into_iter().map(|(_, example)| example);
     let examples = examples.filter(|example| rules::variant(example) == rules::variant(own));
-    // An example's script names messages by their ids, which other parameters may change.
-    examples.flat_map(|example| [with_params_of(own, example.clone()), example]).find_map(|example| {
+    examples.map(adapt).find_map(|example| {
         let run = Run::whole(&example).ok()?;
         let session = run.session();
         let violation = session.trace().violations().first()?;
