@@ -11,8 +11,9 @@ use std::collections::BTreeSet;
 use super::cut::leadership;
 use super::{Kind, Outcome, Story};
 use crate::fact::Phrase;
-use crate::ids::{EventId, OpId};
+use crate::ids::{EventId, OpId, OpSource};
 use crate::order::Key;
+use crate::scenario::Action;
 use crate::session::Session;
 use crate::time::Ns;
 
@@ -29,7 +30,9 @@ const MAX_TO_TAKEOVER: usize = 8;
 #[derive(Clone)]
 pub(crate) struct Deed {
     pub at: Key,
-    pub call: Option<OpId>,
+    call: Option<OpId>,
+    /// The id that the same call has in the other run.
+    pub twin: Option<OpId>,
     pub phrase: Phrase,
     event: EventId,
     kind: Kind,
@@ -94,14 +97,15 @@ impl Deed {
         own.subject == other.subject && own.verb == other.verb && own.object == other.object
     }
 
+    /// `other` belongs to the other run, here and in `is_rival`.
     fn is_same(&self, other: &Deed) -> bool {
         let both_wait = self.call.is_some() && self.is_stall() && other.is_stall();
-        self.call == other.call && (both_wait || self.has_title_of(&other.phrase))
+        self.twin == other.call && (both_wait || self.has_title_of(&other.phrase))
     }
 
     /// Whether both deeds concern the same call or the same topic, and so are alternative results of one thing.
     fn is_rival(&self, other: &Deed) -> bool {
-        self.call.is_some() && self.call == other.call
+        self.twin.is_some() && self.twin == other.call
             || self.topic().is_some() && self.topic() == other.topic()
     }
 
@@ -130,7 +134,7 @@ impl Deed {
 impl Story {
     /// The outcomes up to `until`. Leaves out stalls that the run gets past, and repeats: a second outcome with the
     /// same topic and title, or a second stall of one call. Answers and changes of leader always stay.
-    fn deeds(&self, session: &dyn Session, until: Ns) -> Vec<Deed> {
+    fn deeds(&self, session: &dyn Session, other: &dyn Session, until: Ns) -> Vec<Deed> {
         let is_passing = |place: usize, outcome: &Outcome| {
             let mut later = self.outcomes[place + 1..].iter();
             match outcome.kind {
@@ -143,7 +147,9 @@ impl Story {
         let deeds =
             known.filter(|&(place, outcome)| !is_passing(place, outcome)).filter_map(|(_, outcome)| {
                 let Outcome { at, event, kind, .. } = *outcome;
-                Some(Deed { at, event, kind, call: outcome.call(), phrase: self.words(session, outcome)? })
+                let call = outcome.call();
+                let twin = call.map(|call| twin(call, session, other).unwrap_or(call));
+                Some(Deed { at, event, kind, call, twin, phrase: self.words(session, outcome)? })
             });
 
         let mut identities = BTreeSet::new();
@@ -156,12 +162,25 @@ impl Story {
     }
 }
 
+/// The call of `other` that has the same place among its scripted calls, if both are runs of moves. Without one move, the
+/// later ones get other script entries, and so their calls get other ids.
+fn twin(call: OpId, own: &dyn Session, other: &dyn Session) -> Option<OpId> {
+    fn calls(run: &dyn Session) -> impl Iterator<Item = OpId> {
+        let entries = run.trace().moves().iter().filter_map(|it| it.entries.first());
+        entries.filter_map(|&id| match run.scenario().script.iter().find(|entry| entry.id == id)?.action {
+            Action::Op { client, .. } => Some(OpId { client, source: OpSource::Entry(id) }),
+            _ => None,
+        })
+    }
+    calls(other).nth(calls(own).position(|it| it == call)?)
+}
+
 impl Contrast {
     pub fn of(sessions: [&dyn Session; 2], stories: &[Story; 2]) -> Contrast {
         let limits = stories.iter().filter_map(|story| Some(story.outcomes.get(MAX_OUTCOMES)?.at.at));
         let until = limits.chain(sessions.map(|it| it.trace().reached())).fold(Ns::NEVER, Ns::min);
 
-        let mut own = [0, 1].map(|run| stories[run].deeds(sessions[run], until));
+        let mut own = [0, 1].map(|run| stories[run].deeds(sessions[run], sessions[1 - run], until));
         let common = take_common(&mut own);
         for (run, deeds) in own.iter_mut().enumerate() {
             deeds.retain(|deed| !deed.also_happens_in(sessions[1 - run], &stories[1 - run]));
@@ -243,7 +262,7 @@ fn first_difference(run: usize, own: &[Vec<Deed>; 2], common: &[[Deed; 2]]) -> D
         return both(first, rival);
     }
     let Some(next) = others.first().filter(|it| is_near(1 - run, it)) else {
-        let is_surplus = common.iter().any(|[it, _]| it.is_same(first));
+        let is_surplus = common.iter().any(|pair| pair[1 - run].is_same(first));
         let overtaken = common
             .iter()
             .find(|pair| pair[1 - run].at.at + Ns::ms(1) < first.at.at && first.at < pair[run].at);

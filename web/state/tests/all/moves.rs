@@ -82,8 +82,8 @@ fn clicks_give_the_same_run_as_the_text() {
         ),
         ("adoption", "propose tea A, lane C, next, next, crash A, propose coffee C"),
         ("overtaken", "propose tea A, next, late B, late C, propose coffee C, lane A, next, next, arrive"),
-        ("blocked", "run A, next, next, crash-and-lose A, next, recover A"),
-        ("fast-clock", "time-out A, next, fast C, next"),
+        ("blocked", "run A, next, next, crash-and-lose A, next, next, recover A"),
+        ("fast-clock", "time-out A, next, fast C, next, next"),
         ("lww-offset", "ahead A, put x 1 A, next, put x 2 B"),
     ] {
         let text = input_text(&format!("moves/{name}.moves"));

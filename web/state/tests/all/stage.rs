@@ -124,8 +124,8 @@ fn a_call_or_a_fault_from_the_quiet_start_yields_an_episode() {
                 || !crashed.iter().chain([&quiet]).any(|doc| declares(doc))
         } else {
             // An answer alone would be an episode of any protocol.
-            let called = call(&quiet, 0, A);
-            !declares(&called.reduce(DocumentAction::Beat(true)).reduce(DocumentAction::Beat(true)))
+            // One of the presses may only say "Your move".
+            !declares(&(0..3).fold(call(&quiet, 0, A), |doc, _| doc.reduce(DocumentAction::Beat(true))))
         }
     };
 
