@@ -56,7 +56,7 @@ for (const [place, viewport] of [["laptop", LAPTOP], ["phone", PHONE]]) {
     await shot(`calm-${place}`);
     const words = await controls(page);
     assert.ok(words.length <= 28, `${words.length} controls`);
-    for (const word of ["Write", "Read", "Traffic", "Partition", "Crash", "Skew a clock", "Choose the next message", "Present", "Servers", "Share"]) {
+    for (const word of ["Write", "Read", "Time out", "Traffic", "Partition", "Crash", "Skew a clock", "Choose the next message", "Present", "Servers", "Share"]) {
       assert.ok(words.includes(word), word);
     }
     const [bar, diagram] = [await page.locator(".bar").boundingBox(), await page.locator(".scroll").boundingBox()];

@@ -128,7 +128,7 @@ test("Continue does not scroll past an open question to the challenge below it",
   }
 });
 
-test("the keyboard's focus survives Check, the next step, and Drop", async (t) => {
+test("the keyboard's focus survives Check, the next step, and Lost", async (t) => {
   const { page } = await lab(t, "net/two-generals", { context });
   await wholeStep(page);
   await page.getByLabel("Your answer").selectOption("A#2");
@@ -141,9 +141,9 @@ test("the keyboard's focus survives Check, the next step, and Drop", async (t) =
   await page.locator(".continue:focus").waitFor();
 
   await page.locator('svg.body [data-target="message A#2"]').first().dispatchEvent("click");
-  await page.locator(".look-message").getByRole("button", { name: /^Drop/ }).press("Enter");
+  await page.locator(".look-message").getByRole("button", { name: /^Los[te]/ }).press("Enter");
   await verdict(page, "done");
-  await page.locator(".sandbox :focus").filter({ hasNotText: /^Drop/ }).waitFor();
+  await page.locator(".sandbox :focus").filter({ hasNotText: /^Los[te]/ }).waitFor();
 });
 
 test("on a phone the picture has half the screen, and controls come on request and cover nothing", async (t) => {

@@ -41,7 +41,7 @@ async function solve(page) {
   const sandbox = await sandboxOf(page);
   await verdict(page, "not-yet");
   await sandbox.locator("svg.body [data-target='message B#2']").first().dispatchEvent("click");
-  await sandbox.getByRole("button", { name: /^Drop/ }).first().click();
+  await sandbox.getByRole("button", { name: /^Los[te]/ }).first().click();
   await verdict(page, "done");
 }
 

@@ -37,7 +37,7 @@ test("a duel at the lanes takes one click a message, and a cross loses one", asy
   await button("Deliver promise 1.C").hover();
   await page.locator(".inbox-way path").waitFor();
   await shot("paxos-lanes");
-  await click("Drop promise 1.C");
+  await click("Lose promise 1.C");
   assert.equal(await button("promise 1.C").count(), 0);
   await button("Time out").click();
   await click("Fire retry at A");

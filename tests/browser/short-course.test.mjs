@@ -74,7 +74,7 @@ test("an edit removes the author's remarks, and a reload does not bring them bac
   const remark = page.locator("text.remark").first();
   await remark.waitFor();
   await arrow(page, "A#1").click({ force: true });
-  await page.getByRole("button", { name: /^Drop/ }).first().click();
+  await page.getByRole("button", { name: /^Los[te]/ }).first().click();
   await remark.waitFor({ state: "detached" });
   await page.reload();
   await sandboxOf(page);
@@ -87,7 +87,7 @@ test("a heading in a lab's picture outlasts an edit that leaves its outcome alon
   const heading = page.locator("text.remark", { hasText: "rejects" }).first();
   await heading.waitFor();
   await arrow(page, "C#2").click({ force: true });
-  await page.getByRole("button", { name: /^Drop/ }).first().click();
+  await page.getByRole("button", { name: /^Los[te]/ }).first().click();
   await page.locator(".missing em", { hasText: "prepare" }).waitFor();
   await page.getByRole("button", { name: "Keep editing" }).click();
   await page.reload();

@@ -186,7 +186,7 @@ test("a call is typed and aimed by keys, and a lane's menu begins short", async 
   const { page, shot, button } = await stage(t, "#raft?quiet&t=500ms&view.story=true", { colorScheme: "dark" });
   await page.locator('.head-name[data-target="lane B"]').click();
   await button("Cut it off").waitFor();
-  assert.deepEqual(await page.locator(".sheet-body").getByRole("button").allInnerTexts(), ["Crash", "Pause", "Cut it off", "For a while…", "Fire “election timeout”", "As B sees it"]);
+  assert.deepEqual(await page.locator(".sheet-body").getByRole("button").allInnerTexts(), ["Crash", "Crash and lose disk", "Pause", "Cut it off", "For a while…", "Fire “election timeout”", "As B sees it"]);
   await shot("stage-menu");
 
   await button("Read…").press("Enter");

@@ -85,7 +85,7 @@ pub enum Fate {
     Lost,
 }
 
-/// What an exception does to a message.
+/// The effect of an exception on a message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Treatment {
     Fate(Fate),

@@ -58,7 +58,7 @@ test("a leader that is cut off gets a rival, and the address opens the same run"
   await openRun("#raft?t=1s");
   const leader = await (await find('article[data-role="leader"]')).getAttribute("data-node");
   await click("Partition…");
-  for (const node of "ABCDE") await click(`${node} in group ${node === leader ? 1 : 2}`);
+  await (await findText(".partition-names button", leader)).click();
   await (await findText('[data-sheet="partition"] .strong', "Cut")).click();
   await findText(".script-words", "Partition");
   await drawn();

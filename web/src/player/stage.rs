@@ -107,7 +107,8 @@ pub fn over_all(lecture: Lecture) -> Html {
 #[hook]
 fn use_trouble(doc: &OpenDocument, on: bool) -> Option<AttrValue> {
     let since = use_mut_ref(|| None);
-    let (here, count) = ((on, doc.now), doc.banners.trouble.as_ref().map(|trouble| trouble.count));
+    let here = (on, doc.now);
+    let count = doc.banners.trouble.as_ref().map(|trouble| trouble.count);
     let mut since = since.borrow_mut();
     if since.is_none_or(|(moment, _)| moment != here) {
         *since = Some((here, count));

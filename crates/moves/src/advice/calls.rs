@@ -136,7 +136,8 @@ pub(super) fn lines(player: &Player<'_>, sentence: &Sentence) -> Vec<String> {
     let nodes: Vec<NodeId> = sentence.groups().flatten().copied().collect();
     let client = nodes.iter().find(|it| it.is_client()).map(|&it| language.name(it));
     let mut servers = sentence.groups().filter(|it| !it[0].is_client());
-    let (first, second) = (servers.next().unwrap_or_default(), servers.next());
+    let first = servers.next().unwrap_or_default();
+    let second = servers.next();
 
     let place = |server: Option<&NodeId>| match (server.map(|&it| language.name(it)), &client) {
         (Some(server), Some(client)) => format!(" at {server} by {client}"),

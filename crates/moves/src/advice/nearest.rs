@@ -260,7 +260,8 @@ fn filled(player: &Player<'_>, sentence: &Sentence, line: &str) -> Option<String
 fn in_two(player: &Player<'_>, line: &str, trials: &Trials, parts: usize) -> Option<String> {
     let joints = JOINTS.iter().flat_map(|joint| line.match_indices(joint));
     joints.take(MAX_PARTS).find_map(|(at, joint)| {
-        let (begin, end) = (&line[..at], &line[at + joint.len()..]);
+        let begin = &line[..at];
+        let end = &line[at + joint.len()..];
         let opening = sentence(player, begin);
         // In "A and B time out", the joint stands within a list.
         let is_list = matches!(opening.tokens.last(), Some(Token::Nodes(..)))

@@ -34,7 +34,7 @@ impl Made {
         among.iter().copied().filter(move |&id| which.includes(session, id, among))
     }
 
-    /// What the reach and exceptions of `one` do to a message of this move.
+    /// The effect of the reach and exceptions of `one` on a message of this move.
     pub fn treatment(&self, one: &Move, session: &dyn Session, id: MsgId, is_meanwhile: bool) -> Treatment {
         let applies = |which: &Messages| {
             which.is_meanwhile == is_meanwhile && which.includes(session, id, self.among(which))

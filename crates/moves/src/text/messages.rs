@@ -54,7 +54,7 @@ pub(crate) fn kind_of(session: &dyn Session, id: MsgId) -> Option<String> {
         .find(is_free)
 }
 
-/// What a verb such as "drop" or "delayed" does to messages.
+/// The treatment that a verb such as "drop" or "delayed" names.
 fn treatment(word: &str) -> Option<Treatment> {
     let fates = [
         ("lose drop discard", Treatment::Fate(Fate::Lost)),

@@ -385,7 +385,7 @@ fn card(actions: &Actions, doc: &OpenDocument, message: &Message, onpoint: &Call
             <button type="button" class="inbox-choice" aria-label={format!("Deliver {name}")} {title} disabled={message.is_cut} onclick={intervention_callback(actions, Intervention::Deliver(id))}>
                 <span>{ &message.route }</span>{ " " }<b>{ &message.label }</b>
             </button>
-            { Button::new(Sign::Cross, format!("Drop {name}"), lose).class("quiet").html() }
+            { Button::new(Sign::Cross, format!("Lose {name}"), lose).class("quiet").html() }
         </li>
     }
 }

@@ -59,7 +59,10 @@ pub fn Bar(props: &BarProps) -> Html {
             <span class="bar-gap"></span>
             <div class="bar-group" role="group" aria-label="History">
                 { undo(&actions, props.can_undo) }
-                { Button::new(Sign::Redo, "Redo", actions.on_document_action(DocumentAction::Redo)).hint("Ctrl+Shift+Z").disabled(!props.can_redo).html() }
+                // Redo comes with the first edit, and stays, so that Undo keeps its place while it is pressed.
+                if props.can_undo || props.can_redo {
+                    { Button::new(Sign::Redo, "Redo", actions.on_document_action(DocumentAction::Redo)).hint("Ctrl+Shift+Z").disabled(!props.can_redo).html() }
+                }
             </div>
             <div class="bar-group bar-page" role="group" aria-label="Page" data-pops="">
                 { crate::sandbox::program::button(&actions, props.chrome.has_editor) }
