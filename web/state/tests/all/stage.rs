@@ -125,7 +125,8 @@ fn a_call_or_a_fault_from_the_quiet_start_yields_an_episode() {
         } else {
             // An answer alone would be an episode of any protocol.
             // One of the presses may only say "Your move".
-            !declares(&(0..3).fold(call(&quiet, 0, A), |doc, _| doc.reduce(DocumentAction::Beat(true))))
+            let called = (0..3).fold(call(&quiet, 0, A), |doc, _| doc.reduce(DocumentAction::Beat(true)));
+            !declares(&called)
         }
     };
 
