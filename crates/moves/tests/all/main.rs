@@ -6,8 +6,8 @@ mod advice;
 mod demos;
 mod playhead;
 mod random;
+mod story;
 mod text;
-mod told;
 
 use lightcone_protocols::{all, find};
 use lightcone_sim::order::Key;
