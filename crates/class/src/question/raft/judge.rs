@@ -142,9 +142,9 @@ fn contradiction(one: &Server<Raft>, other: &Server<Raft>) -> Option<String> {
 
 /// Explains why the leader of the latest term cannot have won it (§5.4.1).
 ///
-/// That leader was elected with the entries that precede its own. Since their vote, its voters have taken entries only
-/// from it, which would leave their logs a prefix of its log. So a log that has no entry of the latest term, yet is more
-/// up to date than the one that was elected, has not changed since the election. Its server did not vote for the leader.
+/// The leader's log at its election was its present log without the entries of its own term. Since then, a voter can have
+/// taken entries only from that leader. So if a server has no entry of the latest term, and its log is more up to date than
+/// the leader's was, the server had that log at the election, and did not vote for the leader.
 fn lack_of_votes(servers: &[Server<Raft>]) -> Option<String> {
     let term = servers.iter().map(|it| it.disk.current_term).max()?;
     let log = servers.iter().map(|it| &it.disk.log).find(|log| log.last_term() == term)?;
