@@ -1,6 +1,6 @@
 //! Finds the nodes whose clocks are wrong, measures their errors, and describes them in words.
 
-use crate::ids::NodeId;
+use crate::ids::{EventId, NodeId};
 use crate::order::Key;
 use crate::time::LocalNs;
 use crate::trace::Trace;
@@ -25,7 +25,16 @@ impl Skew {
     /// A node's clock error at `now`. `None` if the clock's drift is below 1 %, and its reading is within 10 ms of true
     /// time or within the clock's own error bound.
     pub fn of(trace: &Trace, node: NodeId, now: Key) -> Option<Skew> {
-        let ahead = reading(trace, node, now)?.saturating_sub_unsigned(now.at.0);
+        Skew::with_reading(trace, node, now, reading(trace, node, now)?)
+    }
+
+    /// The error that a node's clock had before the events at `now` corrected it.
+    pub(crate) fn before(trace: &Trace, node: NodeId, now: Key) -> Option<Skew> {
+        Skew::with_reading(trace, node, now, reading_before(trace, node, now)?)
+    }
+
+    fn with_reading(trace: &Trace, node: NodeId, now: Key, reading: LocalNs) -> Option<Skew> {
+        let ahead = reading.saturating_sub_unsigned(now.at.0);
         let clock = &trace.lane(node)?.clock;
         let skew = Skew { node, ahead, drift_ppm: clock.drift_ppm(now.at, now.rank) };
         let bound = clock.read(now.at, now.rank).uncertainty.0;
@@ -93,6 +102,15 @@ pub fn reading(trace: &Trace, node: NodeId, now: Key) -> Option<LocalNs> {
             .wall(now.at, now.rank)
             .saturating_add(trace.correction(node, now).unwrap_or(0)),
     )
+}
+
+/// The reading that a node gets in its step at `now`, before that step changes the correction.
+pub(crate) fn reading_before(trace: &Trace, node: NodeId, now: Key) -> Option<LocalNs> {
+    let events = (1..=trace.node_count_until(node, now))
+        .rev()
+        .filter_map(|index| trace.event(EventId { node, index }));
+    let correction = events.map(|it| it.key).find(|&at| at < now).and_then(|at| trace.correction(node, at));
+    Some(trace.lane(node)?.clock.wall(now.at, now.rank).saturating_add(correction.unwrap_or(0)))
 }
 
 /// A clock's reading in whole ms: `1018 ms`.

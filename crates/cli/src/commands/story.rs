@@ -12,6 +12,7 @@ use lightcone_sim::promise::Guarantee;
 use lightcone_sim::protocol::Rank;
 use lightcone_sim::session::Session;
 use lightcone_sim::story::{Episode, Story};
+use lightcone_sim::time::Ns;
 use lightcone_sim::words::{clock, earliness, name, title};
 use serde_json::{Value, json};
 
@@ -77,7 +78,7 @@ fn lines(simulation: &Simulation<'_>, story: &Story, why: bool) -> Vec<Line> {
     lines.extend(run.trace().ops().filter(|call| call.returned.is_none()).filter_map(|call| {
         let event = EventId { node: call.id.client, index: call.invoked };
         let why = Some(ask(Subject::Event(event), end)?);
-        let text = format!("{} has no answer", run.op(call.id)?.0);
+        let text = format!("{}'s {} has no answer", name(run.scenario(), call.id.client), run.op(call.id)?.0);
         Some(Line { at: end, event, kind: ("waiting", '?'), text, why })
     }));
     lines.sort_by_key(|line| line.at);
@@ -88,7 +89,9 @@ fn moves(run: &dyn Session, end: Key) -> impl Iterator<Item = Line> {
     let trace = run.trace();
     trace.moves().iter().filter(move |it| it.at <= end.at && !it.title.is_empty()).filter_map(|played| {
         let event = trace.last_event(played.acted())?;
-        Some(Line { at: played.start(), event, kind: ("move", '>'), text: played.title.clone(), why: None })
+        // The record of a run's start has the time 1 ns, but its title stands above all that the nodes do at 0.
+        let at = if played.at > Ns(1) { played.start() } else { Key::START };
+        Some(Line { at, event, kind: ("move", '>'), text: played.title.clone(), why: None })
     })
 }
 

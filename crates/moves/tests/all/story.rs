@@ -68,3 +68,25 @@ fn the_conclusion_keeps_the_lesson() {
         assert!(said.starts_with("Your move.") && said.contains(lesson), "{said}");
     }
 }
+
+#[test]
+fn a_call_that_only_its_client_holds_up_says_so() {
+    let calls = |trace: &lightcone_sim::trace::Trace| {
+        trace.ops().map(|it| EventId { node: it.id.client, index: it.invoked }).collect()
+    };
+    assert_eq!(answers("lease; write by c1; c1 pauses", calls), "“write” waits. c1 is paused.\n");
+    assert!(answers("lease; write by c1", calls).contains("c1 waits for its timer “write prepared”"));
+}
+
+#[test]
+fn a_correction_is_explained_by_the_reading_before_it() {
+    let scenario = read("cristian; B's clock runs 10% slow; set C's clock back by 2 s; 1 s passes");
+    let run = run(&scenario);
+    let story = Story::of(run.trace());
+    let why = |it: &lightcone_sim::story::Episode<'_>| {
+        Some(Question::Why(Subject::Episode(it.first())).answer(&*run, &story, it.end())?.sentence)
+    };
+    let said: Vec<String> = story.episodes(Key::end_of(scenario.until)).iter().filter_map(why).collect();
+    assert!(said.iter().any(|it| it.contains("+2000 ms") && it.contains("is 2029 ms behind")), "{said:?}");
+    assert!(!said.iter().any(|it| it.contains("timer ran out")), "{said:?}");
+}

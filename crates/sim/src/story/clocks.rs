@@ -176,7 +176,7 @@ impl Episode<'_> {
         let now = lead.at.at;
         self.story.true_runs(session).iter().filter(|run| (run.from..run.until).contains(&now)).find_map(
             |run| {
-                let skew = Skew::of(session.trace(), run.node, lead.at)?;
+                let skew = Skew::before(session.trace(), run.node, lead.at)?;
                 let title = self.phrase(session, lead).title();
                 let same = run
                     .titles

@@ -251,8 +251,8 @@ fn headings_tell_of_corrections_and_of_a_silent_time_server() {
     assert_eq!(
         story.headings(),
         [
-            "B corrects by −150 ms: its error bound is 20 ms",
-            "C corrects by +70 ms: its error bound is 50 ms; C's clock is behind",
+            "B corrects by −150 ms: its error bound is 20 ms; B's clock is ahead",
+            "C corrects by +70 ms: its error bound is 50 ms",
             "B and C time out: no answer from A"
         ]
     );

@@ -13,6 +13,7 @@ use crate::ask::{Answer, Tone};
 use crate::ids::{EventId, MsgId, NodeId, OpId};
 use crate::protocol::Weight;
 use crate::protocol::headline::Role;
+use crate::session::PendingItem;
 use crate::sorted::{Map, Set};
 use crate::story::exchange::{Exchange, Leg, causes, receiver};
 use crate::story::round::progress;
@@ -350,7 +351,9 @@ impl Inquiry<'_> {
             self.add_part(&mut answer, exchange);
         }
 
-        let has_summary = result.is_some() || self.add_summary(&mut answer, &exchanges);
+        let has_summary = result.is_some()
+            || self.add_summary(&mut answer, &exchanges)
+            || self.add_own_delay(&mut answer, steps).is_some();
         if result.is_none() {
             self.add_outage(&mut answer, &exchanges);
         }
@@ -361,6 +364,34 @@ impl Inquiry<'_> {
             answer.events.push(last);
         }
         answer
+    }
+
+    /// Says so if the call waits for nobody but its client, which is paused, or has set a timer that is no time-out.
+    fn add_own_delay(self, answer: &mut Answer, steps: &[EventId]) -> Option<()> {
+        let client = steps.first()?.node;
+        let last = *steps.last().filter(|step| step.node == client)?;
+        let own_timer = |item| match item {
+            PendingItem::Timer(id) if id.node == client && self.session.awaited(id).is_none() => self
+                .session
+                .timer(id)
+                .filter(|_| self.trace.timer(id).is_some_and(|it| it.event == last.index)),
+            _ => None,
+        };
+
+        let timer = self.session.pending(self.now).into_iter().find_map(|it| own_timer(it.what))?;
+        let state = if self.is_paused(client) {
+            "is paused".to_owned()
+        } else {
+            format!("waits for its timer “{timer}”")
+        };
+        let server = steps.iter().rfind(|step| !step.node.is_client());
+        answer.add_sentence(&format!("{} {state}", self.name(client)));
+        if let Some(&refusal) = server.filter(|&&step| self.refuses(step)) {
+            answer.add_sentence(&self.decision(refusal));
+        }
+        answer.add_lane(client, Tone::Open, state);
+        answer.events.push(last);
+        Some(())
     }
 
     /// Whether the client has received a later message from the server that sent `result`. The fate of `result` then

@@ -9,7 +9,7 @@ use super::step::MAX_EVENTS;
 use crate::ask::{Answer, Tone};
 use crate::ids::{EventId, NodeId, TimerId};
 use crate::order::Key;
-use crate::skew::{Skew, reading, timestamp};
+use crate::skew::{Skew, reading, reading_before, timestamp};
 use crate::story::clocks::Blame;
 use crate::story::exchange::causes;
 use crate::story::{Episode, Kind, input};
@@ -34,7 +34,7 @@ impl Inquiry<'_> {
     ///
     /// `otherwise` is the time of the same outcome in a second run with that clock corrected, or `None` if it has not
     /// happened there 1 s later.
-    fn blame_clock(self, answer: &mut Answer, episode: Episode<'_>, Blame { skew, otherwise }: Blame) {
+    fn blame_clock(self, answer: &mut Answer, episode: Episode<'_>, Blame { mut skew, otherwise }: Blame) {
         let now = episode.lead().at;
         let mut faults = self.story.faults(now).iter().copied().filter(|(_, id)| id.node == skew.node);
         let setting =
@@ -55,6 +55,10 @@ impl Inquiry<'_> {
             },
         )];
 
+        // The size of a correction follows from the clock's error, whichever timer has asked for the time.
+        if reading_before(self.trace, skew.node, now) != reading(self.trace, skew.node, now) {
+            skew.drift_ppm = 0;
+        }
         let timeout = self.deciding_timeout(episode, skew.node).filter(|_| skew.drifts());
         if let Some(timeout) = timeout {
             let how = match skew.drift_ppm {
@@ -131,13 +135,14 @@ impl Inquiry<'_> {
     fn wrong_reading(self, node: NodeId, effect: EventId) -> Option<(EventId, String)> {
         let count = self.trace.node_count_until(node, self.key(effect)?);
         let steps = (1..=count).rev().take(MAX_LOOKBACK).map(|index| EventId { node, index });
-        let is_wrong = |&id: &EventId| self.key(id).and_then(|at| Skew::of(self.trace, node, at)).is_some();
+        let is_wrong =
+            |&id: &EventId| self.key(id).and_then(|at| Skew::before(self.trace, node, at)).is_some();
         let readings =
             steps.filter(|&id| (id == effect || self.concludes(id)) && self.session.reads_clock(id));
         let step = readings.filter(is_wrong).min_by_key(|&id| input(self.trace, id).is_none())?;
 
         let at = self.key(step)?;
-        let [own, real] = [reading(self.trace, node, at)?, at.at.0 as i64].map(timestamp);
+        let [own, real] = [reading_before(self.trace, node, at)?, at.at.0 as i64].map(timestamp);
         (own != real).then(|| (step, format!("{} read {own} when it was {real}", self.name(node))))
     }
 

@@ -110,7 +110,7 @@ impl Inquiry<'_> {
         Some(answer)
     }
 
-    fn refuses(self, step: EventId) -> bool {
+    pub(super) fn refuses(self, step: EventId) -> bool {
         let asker = input(self.trace, step).map(|id| id.node);
         let is_no = |id| self.trace.message(id).map(|it| it.to) == asker && self.is_refusal_by_label(id);
         headlines_at(self.trace, step).iter().any(|it| it.role == Role::Refusal)
