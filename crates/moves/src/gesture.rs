@@ -11,7 +11,7 @@ use lightcone_sim::time::Ns;
 use lightcone_sim::trace::FateKind;
 
 use crate::model::{CrashInStep, Deed, Fate, Messages, Move, Start, Treatment};
-use crate::play::{Made, Player, Stuck, late_messages, records, timer_deed, timer_words};
+use crate::play::{Made, Player, Stuck, late_messages, records, timer_deed, timer_words, too_long};
 use crate::setup::bare;
 use crate::text::Language;
 
@@ -27,6 +27,8 @@ pub enum Gesture {
     /// The node crashes, and its messages that are under way are lost.
     CrashAndLose(NodeId),
     Fate(MsgId, Fate),
+    /// The message arrives at this time.
+    Arrival(MsgId, Ns),
     /// All late messages arrive, or are lost.
     Late(Fate),
     /// Takes a server out of the last move's reach, or puts it back.
@@ -141,6 +143,7 @@ impl<'a> Demo<'a> {
             Gesture::Late(fate) => Deed::Late(Messages::default(), fate),
             Gesture::CrashAndLose(node) => return self.crash_and_lose(node, now).map(Some),
             Gesture::Fate(message, fate) => return self.set_fate(message, fate, now),
+            Gesture::Arrival(message, at) => return self.set_arrival(message, at),
             Gesture::Reach(server) => return self.toggle_reach(server, now),
             Gesture::Wait => return self.wait(),
             Gesture::Remove(entry) => return self.take_back(entry),
@@ -303,6 +306,15 @@ impl<'a> Demo<'a> {
         self.treat(message, Treatment::Fate(fate))
     }
 
+    fn set_arrival(self, message: MsgId, at: Ns) -> Result<Option<Edit>, String> {
+        let whole = self.player_of(self.moves.len())?;
+        let Some(record) = whole.session().trace().message(message) else { return Ok(None) };
+        match at.0.checked_signed_diff(record.natural.0.0).ok_or_else(too_long)? {
+            0 => self.treat(message, Treatment::Fate(Fate::Arrives)),
+            by => self.treat(message, Treatment::Delayed(by)),
+        }
+    }
+
     fn treat(mut self, message: MsgId, treatment: Treatment) -> Result<Option<Edit>, String> {
         let Some(place) = self.except(message, treatment)? else { return Ok(None) };
         self.play(place, place + 1).map(Some)
@@ -451,6 +463,9 @@ impl<'a> Demo<'a> {
             | Action::Rewrite { message, .. }
                 if entry.at != self.played[place].at =>
             {
+                self.treat(message, Treatment::Fate(Fate::Arrives))
+            }
+            Action::Deliver { message } if !matches!(self.moves[place].deed, Deed::Late(..)) => {
                 self.treat(message, Treatment::Fate(Fate::Arrives))
             }
             Action::CrashInside { event, .. } => {

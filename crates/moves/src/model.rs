@@ -90,6 +90,9 @@ pub enum Fate {
 pub(crate) enum Treatment {
     Fate(Fate),
     Duplicated,
+    /// The message arrives so many ns later than it would, or sooner if the number is negative. Its move does not wait
+    /// for it any longer than for a late one.
+    Delayed(i64),
     /// The message arrives with another value in one of its numbers.
     Forged {
         field: String,

@@ -20,7 +20,8 @@ pub(super) fn of(player: &Player<'_>) -> Vec<(usize, String)> {
         let own = of_deed(player, made)
             .into_iter()
             .chain(of_reach(player, made))
-            .chain(of_exceptions(player, made));
+            .chain(of_exceptions(player, made))
+            .chain(of_delays(player, made));
         all.extend(own.map(|why| (made.own.number, why)));
     }
     all.extend(
@@ -188,4 +189,15 @@ fn of_exceptions(player: &Player<'_>, made: &Made) -> Vec<String> {
         )
     };
     (0..made.own.exceptions.len()).filter(is_idle).map(words).collect()
+}
+
+/// Warns if the run ends before a delayed message arrives.
+fn of_delays(player: &Player<'_>, made: &Made) -> Option<String> {
+    let session = player.session();
+    let mut delayed = made.own.exceptions.iter().filter(|(_, it)| matches!(it, Treatment::Delayed(_)));
+    let is_under_way =
+        |id| session.trace().message(id).is_some_and(|it| it.is_under_way(player.now.instant()));
+    let (which, _) = delayed.find(|(which, _)| made.selected(session, which).any(is_under_way))?;
+    let messages = player.language().messages(which, made.own.deed.node());
+    Some(format!("the run ends before {} can arrive. Add `time passes`", quoted(&messages)))
 }

@@ -5,13 +5,13 @@ use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Entry};
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
-use lightcone_sim::trace::{Cause, EventRecord, Instant};
+use lightcone_sim::trace::{Cause, EventRecord, Instant, MessageRecord};
 use lightcone_sim::validate::MAX_UNTIL;
 
 use super::deeds::is_time_out;
 use super::{Made, Player, too_long};
 use crate::model::{Fate, Messages, Move, Treatment};
-use crate::text::quoted;
+use crate::text::{exact, quoted};
 
 /// The most rounds of messages that belong to one move. Some exchanges never end, such as a token's trip around a ring.
 pub(super) const MAX_ROUNDS: u32 = 20;
@@ -66,7 +66,8 @@ impl Player<'_> {
     /// The time at which a message ends. For a lost or late message, that is when it would have arrived.
     pub fn end_of(&self, id: MsgId) -> Ns {
         let Some(message) = self.session().trace().message(id) else { return Ns::ZERO };
-        if message.fate.at.0 == Ns::NEVER { message.natural.0 } else { message.fate.at.0 }
+        let is_late = self.delayed.contains(&id) && message.fate.at.0 > self.now.at;
+        if is_late || message.fate.at.0 == Ns::NEVER { message.natural.0 } else { message.fate.at.0 }
     }
 
     /// The highest round among the open moves' messages that have ended by `at`.
@@ -206,16 +207,24 @@ impl Player<'_> {
         let session = self.session();
         let made = &self.made[owner];
         let Some(&record) = session.trace().message(message) else { return Ok(()) };
+        let on_the_way = record.sent.0 + Ns(record.natural.0.since(record.sent.0).0.div_ceil(5));
 
         let action = match made.treatment(&made.own, session, message, is_meanwhile) {
             Treatment::Fate(Fate::Arrives) => return Ok(()),
             Treatment::Fate(Fate::Lost) => Action::Drop { message },
             Treatment::Fate(Fate::Late) => Action::Hold { message },
             Treatment::Duplicated => Action::Duplicate { message },
+            Treatment::Delayed(by) => {
+                self.add((arrival(&record, by)?, 0), Action::Deliver { message })?;
+                if by < 0 {
+                    return Ok(());
+                }
+                self.delayed.push(message);
+                Action::Hold { message }
+            }
             Treatment::Forged { field, value } => self.forgery(message, field, value)?,
         };
         let makes_copy = matches!(action, Action::Duplicate { .. });
-        let on_the_way = record.sent.0 + Ns(record.natural.0.since(record.sent.0).0.div_ceil(5));
         self.add((on_the_way, 0), action)?;
 
         if let Some(&flight) = self.flights.get(&message).filter(|_| makes_copy) {
@@ -254,5 +263,17 @@ impl Player<'_> {
             }
         }
         Ok(())
+    }
+}
+
+/// The time at which a message arrives if it is delayed by so many ns.
+fn arrival(message: &MessageRecord, by: i64) -> Result<Ns, String> {
+    match Ns(message.natural.0.0.saturating_add_signed(by)) {
+        at if at > MAX_UNTIL => Err(too_long()),
+        at if at > message.sent.0 => Ok(at),
+        _ => Err(format!(
+            "that message takes only {}, and cannot arrive before it is sent",
+            exact(message.natural.0.since(message.sent.0))
+        )),
     }
 }

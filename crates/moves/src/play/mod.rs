@@ -53,6 +53,8 @@ pub(crate) struct Player<'a> {
     flights: BTreeMap<MsgId, Flight>,
     /// All messages that have been in flight since the first open move began.
     pub recent: Vec<MsgId>,
+    /// The messages that an exception makes late for a given time.
+    delayed: Vec<MsgId>,
     /// All events up to this moment have happened.
     pub now: Key,
     /// The number of events that the player has gone through.
@@ -156,6 +158,7 @@ impl<'a> Player<'a> {
             open: kept,
             flights: BTreeMap::new(),
             recent: Vec::new(),
+            delayed: Vec::new(),
             now: end.unwrap_or(Key::START),
             entered: 0,
             expected: Vec::new(),

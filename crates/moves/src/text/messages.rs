@@ -2,10 +2,11 @@
 
 use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::session::Session;
+use lightcone_sim::time::Ns;
 
 use super::Language;
 use super::patterns::tokens;
-use super::words::{as_ordinal, is_one_of, ordinal};
+use super::words::{as_ordinal, duration, exact, is_one_of, ordinal};
 use crate::model::{Fate, Messages, Tense, Treatment};
 
 /// Words in a description of messages that do not name a kind of message.
@@ -65,6 +66,35 @@ fn treatment(word: &str) -> Option<Treatment> {
     fates.into_iter().find(|(verbs, _)| is_one_of(word, verbs)).map(|(_, treatment)| treatment)
 }
 
+/// Splits `its append late by 5 ms`, `its append arrives 5 ms late` or `delay its append by 5 ms` into the words for the
+/// messages, and the delay in ns.
+fn split_delay<'w, 't>(words: &'w [&'t str]) -> Option<(&'w [&'t str], i64)> {
+    let ns = |words: &[&str]| i64::try_from(duration(&words.join(" ")).ok()?.0).ok().filter(|&ns| ns > 0);
+    let sign = |word: &str| match word {
+        "late" | "later" | "delayed" => Some(1),
+        "early" | "sooner" => Some(-1),
+        _ => None,
+    };
+
+    let (rest, delay) = match words.iter().rposition(|word| *word == "by") {
+        Some(at) => match (&words[..at], ns(&words[at + 1..])?) {
+            (["delay", rest @ ..], time) => (rest, time),
+            ([rest @ .., last], time) => (rest, sign(last)? * time),
+            _ => return None,
+        },
+        None => {
+            let (last, before) = words.split_last()?;
+            let with_time = |count| {
+                let (rest, time) = before.split_at(before.len().checked_sub(count)?);
+                Some((rest, sign(last)? * ns(time)?))
+            };
+            with_time(2).or_else(|| with_time(1))?
+        }
+    };
+    let verbs = rest.last().filter(|word| is_one_of(word, "arrive come")).into_iter().count();
+    Some((&rest[..rest.len() - verbs], delay))
+}
+
 impl Language<'_> {
     /// Reads messages and what happens to them: `its accepts are late`, `drop A's accept to B`. `its` stands for the
     /// `actor`.
@@ -85,6 +115,10 @@ impl Language<'_> {
         let treatment = if let Some((at, forged)) = forgery {
             words.truncate(at);
             forged
+        } else if let Some((rest, by)) = split_delay(&words) {
+            words = rest.to_vec();
+            drop_auxiliaries(&mut words);
+            Treatment::Delayed(by)
         } else if let Some(stated) = treatment(words.last()?).filter(|_| words.len() > 1) {
             words.pop();
             stated
@@ -159,6 +193,9 @@ impl Language<'_> {
             Treatment::Fate(Fate::Late) => "late".to_owned(),
             Treatment::Fate(Fate::Lost) => "lost".to_owned(),
             Treatment::Duplicated => "duplicated".to_owned(),
+            &Treatment::Delayed(by) => {
+                format!("{} by {}", if by > 0 { "late" } else { "early" }, exact(Ns(by.unsigned_abs())))
+            }
             Treatment::Forged { field, value } => format!("says {field} is {value}"),
         };
         let meanwhile = if messages.is_meanwhile { "meanwhile " } else { "" };

@@ -20,6 +20,8 @@ const MISTAKES: &[(&str, &str, &str)] = &[
     ("raft; A times out; put x 3 at A, reaching B, reaching C", "one reach", "put x 3 at A, reaching B C"),
     ("raft; A times out; B's clock runs 100% slow", "less than 100% slow", "B's clock runs 30% slow"),
     ("raft; A times out; 18446744073709551615 ns pass", "at most 3600 s", "time passes"),
+    ("raft; A times out, its vote? to B early by 1 s", "before it is sent", "A times out"),
+    ("2pc; transact at A; A crashes before it decides", "is no move", "A crashes after B's yes arrives"),
     ("raft; A becomes leader", "is no move", "A times out"),
     ("leases without fencing", "no protocol", "lease with fencing = false"),
     ("abd with 3 servers, no write-back", "no parameter", "abd with 3 servers, write_back = false"),
@@ -113,6 +115,7 @@ fn a_line_a_clause_or_a_variant_without_effect_gets_a_warning() {
         ("raft; A times out; put x 1 at A, its message to B arrives", 3, "changes nothing"),
         ("raft; partition A | B C; partition A B | C", 3, "A–B stays cut"),
         ("raft; A times out; isolate A B C", 3, "this cuts nothing"),
+        ("raft; A times out, its vote? to B late by 1 s", 2, "the run ends before"),
         ("chain with 3 servers", 1, "C is the master"),
         ("raft; A times out; A's clock is 1 s ahead; put x 1", 3, "does not read its wall clock"),
         (

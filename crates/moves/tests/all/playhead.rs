@@ -222,3 +222,25 @@ fn any_message_can_be_lost_by_a_line() {
         }
     }
 }
+
+#[test]
+fn a_run_that_takes_its_entries_while_it_grows_is_the_run_of_the_whole_script() {
+    let whole = read(&lightcone_test_data::input_text("moves/figure-8.moves"));
+    let mut empty = Scenario { script: Vec::new(), ..whole.clone() };
+    empty.forget_moves();
+    let mut growing = lightcone_sim::Growing::start(find("raft").unwrap(), empty).unwrap();
+
+    let mut entries = whole.script.clone();
+    entries.sort_by_key(|entry| (entry.at, entry.rank));
+    for entry in entries {
+        while growing.peek().is_some_and(|key| key.instant() < (entry.at, entry.rank)) {
+            growing.step();
+        }
+        growing.put(entry).unwrap();
+    }
+    let end = Key::end_of(whole.until);
+    while growing.peek().is_some_and(|key| key <= end) {
+        growing.step();
+    }
+    assert_eq!(growing.session().hash(end), run(&whole).hash(end));
+}

@@ -180,3 +180,22 @@ fn a_call_without_a_server_ends_before_its_comma_and_may_name_its_client() {
         read("abd\nput x 2 reaching A B\nget x at c2")
     );
 }
+
+#[test]
+fn a_message_that_is_late_by_some_time_is_overtaken_and_then_arrives_by_itself() {
+    let with = |delay| read(&format!("raft; A times out; put x 1 at A{delay}; put y 2 at A; 30 ms pass"));
+    let scenario = with(", its append to C late by 20 ms");
+    let run = crate::run(&scenario);
+    let (_, late) = run.trace().messages().find(|(_, it)| it.by_hand).unwrap();
+    assert_eq!(late.fate.at.0, late.natural.0 + lightcone_sim::time::Ns::ms(20));
+    assert!(late.fate.event > 0 && run.trace().moves()[2].end < late.fate.at.0);
+    assert_eq!(read(&write(&scenario)), scenario);
+
+    for wording in [
+        ", its append to C arrives 20 ms late",
+        "; A's append to C was delayed by 20ms",
+        ", delay its append to C by 0.02 seconds",
+    ] {
+        assert_eq!(with(wording), scenario, "{wording}");
+    }
+}

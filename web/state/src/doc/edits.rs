@@ -118,12 +118,7 @@ impl OpenDocument {
             }
             Intervention::Fire(timer) => Some((self.next_instant(here), Action::Fire { timer })),
             Intervention::Delay(message, by) => {
-                let due = match session.trace().message(message) {
-                    Some(record) if record.fate.at.0 != Ns::NEVER => record.fate.at.0,
-                    Some(held) => held.natural.0.max(self.now.at),
-                    None => self.now.at,
-                };
-                self.reschedule(&mut scenario, message, due + by);
+                self.reschedule(&mut scenario, message, self.arrival_of(message) + by);
                 None
             }
             Intervention::Arrive(message, at) => {

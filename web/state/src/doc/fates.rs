@@ -39,6 +39,16 @@ impl OpenDocument {
         (!message.is_under_way(self.now.instant())).then(|| message.sent.0 + Ns(1))
     }
 
+    /// The time at which a message is due. One that is held with no such time could arrive at the playhead.
+    pub(super) fn arrival_of(&self, message: MsgId) -> Ns {
+        let delivery = self.scenario.script.iter().rfind(|it| it.action == Action::Deliver { message });
+        match self.run.session().trace().message(message) {
+            Some(record) if record.fate.at.0 != Ns::NEVER => record.fate.at.0,
+            Some(held) => delivery.map_or(held.natural.0, |entry| entry.at).max(self.now.at),
+            None => self.now.at,
+        }
+    }
+
     /// The edit that gives a message this fate. `None` if no single edit does, as for one that the network has lost.
     pub fn change_of_fate(&self, message: MsgId, fate: Fate) -> Option<Intervention> {
         let at = self.time_to_change(message);

@@ -79,6 +79,10 @@ impl OpenDocument {
                 Some(Gesture::Act(action))
             }
             Intervention::Deliver(message) => Some(Gesture::Fate(message, Fate::Arrives)),
+            Intervention::Delay(message, by) => {
+                Some(Gesture::Arrival(message, self.arrival_of(message) + by))
+            }
+            Intervention::Arrive(message, at) => Some(Gesture::Arrival(message, at)),
             Intervention::Fire(timer) => Some(Gesture::Act(Action::Fire { timer })),
             Intervention::Remove(entry) => Some(Gesture::Remove(entry)),
             Intervention::Span(node, fault, from, to) => {

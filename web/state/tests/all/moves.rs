@@ -141,10 +141,31 @@ fn a_move_in_the_past_replaces_the_later_moves_and_says_so() {
 }
 
 #[test]
+fn a_time_of_arrival_has_a_line() {
+    let mut reader = Reader::of_moves("raft");
+    reader.does("time-out A");
+    let [to_b, to_c] = [B, C].map(|node| reader.message_to(node));
+    reader.press(DocumentAction::Do(Intervention::Delay(to_b, Ns::ms(20))));
+    reader.press(DocumentAction::Do(Intervention::Delay(to_b, Ns::ms(100))));
+    let sent = reader.doc.run.session().trace().message(to_c).unwrap().sent.0;
+    reader.press(DocumentAction::Do(Intervention::Arrive(to_c, sent + Ns(40_000))));
+
+    let text =
+        "raft with 3 servers\nA times out, its vote? to B late by 120 ms, its vote? to C early by 60 µs\n";
+    assert_eq!(reader.text(), text);
+    assert_eq!(reader.hash(), Reader::of_moves(text).hash());
+
+    let delivery =
+        reader.doc.scenario.script.iter().find(|it| it.action == Action::Deliver { message: to_b });
+    reader.press(DocumentAction::Do(Intervention::Remove(delivery.unwrap().id)));
+    assert_eq!(reader.text(), "raft with 3 servers\nA times out, its vote? to C early by 60 µs\n");
+}
+
+#[test]
 fn a_replay_removes_an_edit_that_is_no_move_and_says_so() {
     let mut reader = Reader::of_moves("raft");
     reader.does("time-out A");
-    reader.press(DocumentAction::Do(Intervention::Delay(reader.message_to(B), Ns::ms(5))));
+    reader.act(Action::Note { event: "A:2".parse().unwrap(), text: "Who votes?".to_owned() });
     reader.does("next, put x 1 A");
     assert_says(&reader.text(), "# This text lacks the edits that are no moves");
 
