@@ -138,3 +138,33 @@ test("a violation that is found elsewhere keeps the words and the buttons of the
   assert.match(words, /c1 calls transact/);
   assert.doesNotMatch(words, /\b(work|prepared)\b/);
 });
+
+test("late messages are decided one by one, and a switch under What if… replays the moves", async (t) => {
+  const { page, press, text } = await board(t, `#moves?text=${encodeURIComponent("2pc\ntransact at A, its vote? late")}`);
+  await press("Present", "Late messages…");
+  await page.locator(".late-messages li", { hasText: /\bC\b/ }).getByRole("button", { name: "Lost" }).click();
+  await idle(page);
+  await press("What if…");
+  await page.getByRole("checkbox", { name: "cooperative" }).click();
+  await idle(page);
+
+  await press("As text");
+  assert.deepEqual((await text.inputValue()).trim().split("\n"), [
+    "2pc with 3 servers, cooperative = true",
+    "run at A, its vote? late",
+    "A's vote? to C lost",
+  ]);
+});
+
+test("a call takes a click on its client, and then on its server", async (t) => {
+  const { press, text } = await board(t, `#moves?text=${encodeURIComponent("abd\nput x 1 by c1\nget x by c2")}`);
+  await press("Read…", /^by c2/, "B server", "As text");
+  assert.match(await text.inputValue(), /get x at B by c2\n$/);
+});
+
+test("As text starts a timed run again with moves", async (t) => {
+  const { page, press, text } = await board(t, "#chat?quiet");
+  await press("As text");
+  await text.fill(`${await text.inputValue()}hello at B`);
+  await page.locator(".move-title", { hasText: "hello at B" }).waitFor();
+});

@@ -86,7 +86,7 @@ pub fn Views(props: &ViewsProps) -> Html {
         is_presented: props.is_bare,
     };
     let has_room = !props.is_bare && beside.is_none();
-    let editor = if beside.is_none() && view_state.has_text && doc.editing().has_text {
+    let editor = if beside.is_none() && view_state.has_text && !is_recorded(&doc.scenario) {
         super::moves::editor()
     } else {
         // A sketch with logical clocks keeps its editor in a presentation, because a lecturer draws such sketches in

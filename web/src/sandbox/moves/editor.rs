@@ -1,7 +1,7 @@
 //! An editor for the run's moves as text. The run is recomputed as the reader types.
 
 use gloo::timers::callback::Timeout;
-use lightcone_moves::{BadMoves, check, has_random_delays, with_random_delays, write};
+use lightcone_moves::{BadMoves, check, has_random_delays, tidy, with_random_delays, write};
 use lightcone_protocols::chunk;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
@@ -23,6 +23,9 @@ use crate::state::view_state::ViewAction;
 
 /// The delay from the last keystroke to replaying the moves. Each replay is one undo step.
 const TYPING_MS: u32 = 400;
+
+const NO_MOVES_YET: &str =
+    "# This run has times in place of moves. Type a move to start it again with moves.\n";
 
 const EXAMPLES: &[(&str, &str)] = &[
     ("A times out", ""),
@@ -113,7 +116,13 @@ pub fn Editor() -> Html {
 }
 
 fn text_of(scenario: &Scenario) -> String {
-    let text = protocol(&scenario.protocol).map(|entry| write(scenario, entry));
+    let text = protocol(&scenario.protocol).map(|entry| {
+        if Editing::of(scenario).has_text {
+            write(scenario, entry)
+        } else {
+            Ok(write(&tidy(scenario.clone(), entry)?, entry)? + NO_MOVES_YET)
+        }
+    });
     text.map(|text| text.unwrap_or_else(|why| format!("# {why}"))).unwrap_or_default()
 }
 

@@ -75,10 +75,12 @@ pub fn verbs(actions: &Actions, doc: &OpenDocument, pop: &Option<Pop>) -> Html {
             if !doc.editing().has_text || is_holding || *pop == Some(Pop::WhatIf) {
                 { switch("Choose the next message", "Nothing arrives, no timer fires and no client calls until you say so (C)", is_holding, onhold) }
             }
-            if doc.editing().has_text {
-                { text_button(actions) }
-            } else if !offered_calls(actions, doc).is_empty() {
+            if !doc.editing().has_only_own_calls && !offered_calls(actions, doc).is_empty() {
                 { switch("Traffic", "Clients call by themselves", has_traffic, actions.on_document_action(DocumentAction::ToggleTraffic)) }
+            }
+            // Moves cannot say what a workload does.
+            if !has_traffic {
+                { text_button(actions) }
             }
         </>
     };
