@@ -65,7 +65,7 @@ test("on a phone, a warning moves nothing, and a participant votes no", async (t
   assert.equal(await height(), before);
 
   await click("Dismiss", "Transact…", "C votes no");
-  assert.equal(await page.getByLabel("Operation", { exact: true }).inputValue(), "run no=C");
+  assert.equal(await page.getByLabel("Operation", { exact: true }).inputValue(), "transact (C against)");
   await shot("at-hand-no-vote");
   await telling(page, () => page.locator(".aim-nodes button").first().click());
   await click("Present");

@@ -21,7 +21,7 @@ const marks = (page) => page.locator("svg.body [data-target]").evaluateAll((all)
 
 test("a detour has the sandbox's tools, and one press brings the beat back", async (t) => {
   const { page, button } = await present(t, "answer");
-  await page.locator(".now-time", { hasText: "2.190" }).waitFor();
+  await page.evaluate(() => globalThis.LIGHTCONE_IDLE());
   const before = await marks(page);
   await button("What if…").click();
   for (const name of ["Write…", "All messages", "Why?", "All rules"]) await button(name).waitFor();

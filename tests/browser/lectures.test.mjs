@@ -241,12 +241,16 @@ test("the outline names the lines that a sketch skips", async (t) => {
   await shot("lecture-warning");
 });
 
-test("an answer that plays into its scene ends with the whole time label in sight", async (t) => {
-  const { page } = await open(t, { url: "labs/#lecture/course-15/3.3", viewport: { width: 1280, height: 720 } });
-  await page.locator(".now-time", { hasText: "0.200 s" }).waitFor();
+test("a question has the whole time label in sight, and its answer ends without a playhead", async (t) => {
+  const { page } = await open(t, { url: "labs/#lecture/course-15/3.2", viewport: { width: 1280, height: 720 } });
+  await page.locator(".now-time", { hasText: "0.100 s" }).waitFor();
   await until(async () => {
     const label = await page.locator(".now-pill").boundingBox();
     const states = await page.locator("svg.tail").boundingBox();
     return label.x + label.width <= states.x + 3;
   }, "a time label before the state pictures");
+
+  await page.keyboard.press("PageDown");
+  await page.locator("svg.body").getByText("vote? 1").first().waitFor();
+  await page.locator(".now-pill").waitFor({ state: "detached" });
 });

@@ -181,7 +181,7 @@ test("in the cluster arrows go round the ring, and Enter opens what can be done 
     told.push((await heard(page)).active);
   }
   assert.deepEqual(told.map((words) => words.split(",")[0]), ["A", "B", "C", "D", "E", "c1", "A"]);
-  assert.match(told[0], /^A, \w+ \d/);
+  assert.match(told[0], /^A, \w+, term \d/);
   assert.equal(await page.locator(".node-chosen").count(), 1);
   await shot("cluster-keys");
   await page.keyboard.press("Enter");

@@ -45,7 +45,7 @@ test("clicks on lanes and messages, and a line between lanes, become moves", asy
     "raft with 3 servers",
     "A times out, reaching B, its vote? to B late",
     "the late messages arrive",
-    "put x 1 at A, its append to B C lost",
+    "write x=1 at A, its append to B C lost",
     "A crashes",
     "partition A B | C",
   ]);
@@ -151,7 +151,7 @@ test("late messages are decided one by one, and a switch under What if… replay
   await press("As text");
   assert.deepEqual((await text.inputValue()).trim().split("\n"), [
     "2pc with 3 servers, cooperative = true",
-    "run at A, its vote? late",
+    "transact at A, its vote? late",
     "A's vote? to C lost",
   ]);
 });
@@ -159,7 +159,7 @@ test("late messages are decided one by one, and a switch under What if… replay
 test("a call takes a click on its client, and then on its server", async (t) => {
   const { press, text } = await board(t, `#moves?text=${encodeURIComponent("abd\nput x 1 by c1\nget x by c2")}`);
   await press("Read…", /^by c2/, "B server", "As text");
-  assert.match(await text.inputValue(), /get x at B by c2\n$/);
+  assert.match(await text.inputValue(), /read x at B by c2\n$/);
 });
 
 test("As text starts a timed run again with moves", async (t) => {

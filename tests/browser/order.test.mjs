@@ -54,7 +54,7 @@ test("a second event gets a verdict without a panel, and a link keeps it with it
   const again = await visit(t, await shared(page));
   await again.locator(".pane.story svg.body").getByText("[2 0 2 2]").waitFor();
   assert.deepEqual(await again.locator(".event-letter").allTextContents(), ["a", "b"]);
-  assert.equal(await again.locator(".cone.future").count(), 4);
+  assert.equal(await again.locator(".cone.future").count(), 1);
 });
 
 test("a finger asks in two taps under Present", async (t) => {

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { firstScreen, idle, openLesson, press, renderSlowly, toNode, until } from "./hands.mjs";
+import { firstScreen, idle, openLesson, playhead, press, renderSlowly, toNode, until } from "./hands.mjs";
 import { open, turnStoryOff } from "./harness.mjs";
 
 turnStoryOff();
@@ -81,6 +81,6 @@ test("a link plays to a moment, stops there and marks the event, also without mo
     await firstScreen(page);
     await page.locator("svg.body .selected").waitFor({ state: "attached" });
     await page.getByRole("button", { name: "Play", exact: true }).waitFor();
-    assert.match(await page.locator("svg.body .layer-now").textContent(), /0\.450 s/);
+    assert.match((await playhead(page)).now, /^450000000\./);
   }
 });

@@ -122,5 +122,5 @@ test("a clock that was behind is named beside its host", async (t) => {
   const row = page.locator(".event-row", { hasText: "write" });
   assert.equal(await row.locator(".moved-clock").textContent(), "clock −4.995 s");
   await row.click();
-  await page.locator(".look").getByText("by shop#1").waitFor();
+  await page.locator(".look").getByText("(shop#1)").waitFor();
 });

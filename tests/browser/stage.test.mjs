@@ -74,7 +74,7 @@ test("in a quiet run, Raft's old leader deletes its entry within 14 clicks, and 
   await goTo(/cannot commit/, 2);
   await goTo(/[BDE] wins/);
   await at("Write", (await sentence()).match(/([BDE]) wins/)[1]);
-  await goTo(/put x 2 → ok/, 3);
+  await goTo(/write x=2 → ok/, 3);
   await click("Heal");
   await goTo(/\bC\b[^.]* deletes/);
   await shot("stage-raft");
@@ -90,7 +90,7 @@ test("a protocol opens ready for calls, and leads to its lab and to the runs of 
   const lab = page.getByRole("link", { name: "Open its lab" });
   assert.match(await lab.getAttribute("href"), /labs\/#txn\/spanner$/);
   await at("Transfer", "A");
-  await goTo(/→ r x nil.* for c1/, 20);
+  await goTo(/→ committed for c1/, 20);
   assert.equal(await lab.count(), 0);
 
   await openProtocol(page, "raft");

@@ -247,7 +247,7 @@ detail("a quiz shows nothing of what comes after its moment, until it is reveale
       const now = document.querySelector("svg.body .now-line").getBoundingClientRect();
       const selector = 'svg.body [data-target^="event "], svg.body [data-target^="message "], svg.body [data-target^="op "]';
       const marks = [...document.querySelectorAll(selector)];
-      const far = marks.filter((mark) => mark.tagName !== "text" && mark.getBoundingClientRect().right > now.right + 8);
+      const far = marks.filter((mark) => !mark.matches("text, .ghost") && mark.getBoundingClientRect().right > now.right + 8);
       return far.map((mark) => mark.dataset.target);
     });
   await shot("quiz");

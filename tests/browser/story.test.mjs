@@ -135,7 +135,7 @@ test("a heading, a count, a waiting call and a key each ask why not, and the boa
   for (const ask of [
     () => page.getByRole("button", { name: /^C cannot commit x=1/ }).click(),
     () => page.locator("svg.body .state-cell").last().click(),
-    () => page.locator('svg.tail [data-target^="op c1"]').click(),
+    () => page.locator('svg.body [data-target^="op c1"]').last().click(),
     () => page.keyboard.press("y"),
   ]) {
     await ask();

@@ -42,8 +42,10 @@ const letters = (page) => page.evaluate(() => [...document.body.textContent.toUp
 const isUntranslated = (page, selector) => page.locator(selector).evaluateAll((all) => all.length > 0 && all.every((it) => it.closest('[translate="no"]')));
 
 test("a translated sandbox says the same as an untranslated one, step by step", async (t) => {
-  const { page } = await open(t, { url: "#paxos?t=5ms" });
-  const { page: english } = await open(t, { url: "#paxos?t=5ms" });
+  // Capitals must not wrap the row of buttons, or else the diagram has room for other labels.
+  const viewport = { width: 1800, height: 900 };
+  const { page } = await open(t, { url: "#paxos?t=5ms", viewport });
+  const { page: english } = await open(t, { url: "#paxos?t=5ms", viewport });
   await ready(page);
   await ready(english);
 

@@ -94,7 +94,7 @@ test("in the cluster messages move with the playhead, and a step shows what has 
   await page.keyboard.press("Space");
   await until(async () => (await ends()).join() !== before.join(), "messages that move");
   await page.keyboard.press("Space");
-  await until(async () => (await press(page, "ArrowRight"), await page.locator(".cluster-picture .arrow.delivered").count()) === 1, "an arrival");
+  await until(async () => (await press(page, "ArrowRight"), await page.locator(".cluster-picture .arrow.delivered[data-target]").count()) === 1, "an arrival");
   await shot("views-cluster-step");
 });
 
@@ -159,7 +159,7 @@ test("logs show what conflicts and how far each is committed, and an entry leads
   assert.equal(await row("C").locator(".conflicts").count(), 1);
   assert.equal(await row("D").locator(".conflicts").count(), 0);
   assert.equal(await row("C").locator(".commit-line").getAttribute("data-entry-at"), "5");
-  assert.match(await row("D").innerText(), /leader 2\s*committed 8/);
+  assert.match(await row("D").innerText(), /leader, term 2\s*committed 8/);
   await shot("views-logs-conflict");
   await row("C").locator(".conflicts").click();
   assert.match(await picked(page), /^C:/);

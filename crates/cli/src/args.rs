@@ -93,7 +93,7 @@ pub(crate) enum Command {
         #[command(flatten)]
         budget: Budget,
         #[command(flatten)]
-        picture: Picture,
+        picture: Box<Picture>,
     },
     /// Write a run for other tools: as a sequence diagram, LaTeX, a log, a trace or a Rust test.
     Export {

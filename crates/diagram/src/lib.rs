@@ -39,6 +39,7 @@ mod svg;
 
 pub use audit::flaws::{Flaw, flaws};
 pub use base::classes::{Class, LayerKind};
+pub use base::ink::Ink;
 pub use base::markup::escape_markup;
 pub use base::palette::{Theme, css, rules, variables};
 pub use base::scene::{Anchor, Geometry, Layer, Scene, Shape, Target, shapes};

@@ -86,7 +86,7 @@ pub(crate) fn unanswered(
         let end = EventId { node: client, index: call.returned? };
         let at = trace.event(end).map(|event| event.at()).filter(|&at| at <= scenario.until)?;
 
-        let (op, answer) = session.op(call.id)?;
+        let (op, answer) = session.call_words(call.id)?;
         let is_interim = |answer: &String| {
             let earlier = trace
                 .ops()

@@ -102,7 +102,7 @@ fn unserved(
     })?;
     let (call, began, _) =
         calls(trace, client).find(|&(_, _, ended)| ended.is_none_or(|ended| ended > from))?;
-    let (op, answer) = session.op(call.id)?;
+    let (op, answer) = session.call_words(call.id)?;
     let fate = answer.map_or_else(|| "is still open".to_owned(), |answer| format!("got “{answer}”"));
     let text = format!(
         "{client} is not served for {}, although {although}. Its call “{op}” at {began} {fate}.",

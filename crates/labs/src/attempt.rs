@@ -6,6 +6,7 @@ use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Entry, Scenario};
 use lightcone_sim::session::Session;
+use lightcone_sim::sorted::Set;
 use lightcone_sim::story::Story;
 use lightcone_sim::time::Ns;
 
@@ -109,7 +110,8 @@ impl Scenes<'_> {
 
         let focus = focus_of(if is_board { MAX_ON_BOARD } else { MOST_GROUPS });
         let mut scene = Scene {
-            view: View { focus, marked, ..opening.view },
+            view: View { focus, marked, unfolded: Set::new(), ..opening.view },
+            is_open: !is_solved,
             playhead,
             plays_from: Some(start).filter(|&start| start < playhead),
             select: marked.filter(|_| is_solved).map(Selection::Event),

@@ -136,7 +136,7 @@ impl Judge<'_> {
             calls = self.calls(&wanted.whatever_the_answer(), fact.now);
         }
         let call = calls.last()?;
-        let (client, (text, answer)) = (call.id.client, self.session.op(call.id)?);
+        let (client, (text, answer)) = (call.id.client, self.session.call_words(call.id)?);
         let returned =
             call.returned.and_then(|index| self.session.trace().event(EventId { node: client, index }));
         Some(match returned.filter(|event| event.key <= fact.now).zip(answer) {

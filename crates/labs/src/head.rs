@@ -62,6 +62,8 @@ pub(crate) struct LookBlock {
     pub ask: Option<Question>,
     pub without: Option<Vec<u32>>,
     pub crowded: Option<String>,
+    #[serde(default)]
+    pub ink: Vec<String>,
     pub sign: Option<bool>,
     #[serde(default)]
     pub headings: bool,

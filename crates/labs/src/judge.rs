@@ -1,7 +1,7 @@
 //! Evaluates predicates on a run.
 
 use lightcone_check::{Question, runs};
-use lightcone_diagram::focus::label_contains;
+use lightcone_diagram::focus::has_label;
 use lightcone_sim::ids::{EntryId, EventId, MsgId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::View;
@@ -166,10 +166,7 @@ impl<'a> Judge<'a> {
             }
             self.session.message(id).is_some_and(|view| {
                 sent.kind.as_ref().is_none_or(|kind| *kind == view.kind)
-                    && sent
-                        .label
-                        .as_ref()
-                        .is_none_or(|part| label_contains(self.session.scenario(), &view.label, part))
+                    && sent.label.as_ref().is_none_or(|part| has_label(self.session, id, part))
             })
         };
         messages.map(|(id, _)| id).filter(|&id| says(id)).collect()
@@ -189,12 +186,16 @@ impl<'a> Judge<'a> {
             let Some((text, answer)) = self.session.op(op.id) else { return false };
             let at = |index| trace.event(EventId { node: op.id.client, index }).map(|event| event.at());
             let lasted = || Some(at(op.returned?)?.since(at(op.invoked)?));
-            let names = [text.as_str(), trace.written_call(op.id).unwrap_or(&text)];
+            let (spoken, result) = self.session.call_words(op.id).unwrap_or_default();
+            let names = [text.as_str(), &spoken, trace.written_call(op.id).unwrap_or(&text)];
             wanted.is.as_deref().is_none_or(|is| names.contains(&is))
                 && wanted.contains.as_deref().is_none_or(|part| names.iter().any(|it| it.contains(part)))
                 && wanted.within.is_none_or(|most| answered && lasted().is_some_and(|lasted| lasted <= most))
                 && wanted.answered.is_none_or(|wanted| wanted == answered)
-                && wanted.answer.as_ref().is_none_or(|is| answered && answer.as_ref() == Some(is))
+                && wanted
+                    .answer
+                    .as_ref()
+                    .is_none_or(|is| answered && [&answer, &result].contains(&&Some(is.clone())))
         })
         .collect()
     }

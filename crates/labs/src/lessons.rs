@@ -2,13 +2,14 @@
 
 use std::sync::OnceLock;
 
-use lightcone_diagram::Focus;
+use lightcone_diagram::{Focus, Ink};
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 use serde::Deserialize;
 
 use crate::blocks::written;
+use crate::mentions::Mentions;
 use crate::predicate::Predicate;
 use crate::scenario;
 
@@ -59,6 +60,11 @@ pub struct Stop {
 }
 
 impl Stop {
+    /// The kinds of marks that the caption speaks of.
+    pub fn ink(&self) -> Ink {
+        Mentions::of(&self.says).ink() | Ink::ROLES
+    }
+
     pub fn focus(&self) -> Focus {
         Focus { on: self.subjects.clone(), from: Some(self.from), to: Some(self.at) }
     }

@@ -40,6 +40,7 @@ mod glossary;
 mod head;
 mod history;
 mod idle;
+mod ink;
 mod judge;
 mod lab;
 mod lanes;

@@ -4,6 +4,7 @@
 //! alone must answer [`Look::question`], and must carry every setting from `read` to `check`. So this crate works with
 //! two types of its own, `Picture` and `Flags`, and this module converts them to and from the released fields.
 
+use lightcone_diagram::Ink;
 use lightcone_sim::ask::Question;
 use lightcone_sim::time::Ns;
 use serde::Serialize;
@@ -92,7 +93,7 @@ impl Look {
     }
 }
 
-/// The boolean keys of a `look` block.
+/// The keys of a `look` block for which [`Look`] has no field.
 #[derive(Clone, Copy)]
 pub(crate) struct Flags {
     /// Whether to draw the board in place of a time axis. `None` if the author has not said.
@@ -101,6 +102,7 @@ pub(crate) struct Flags {
     pub shows_headings: bool,
     /// Whether to hide the sign that names a rule that is switched off.
     pub hides_sign: bool,
+    pub ink: Ink,
 }
 
 // The flags' entries in `Look::panels`. No panel has such a name.
@@ -108,6 +110,7 @@ const BOARD: &str = "board";
 const NO_BOARD: &str = "no-board";
 const HEADINGS: &str = "headings";
 const NO_SIGN: &str = "no-sign";
+const INK: &str = "ink-";
 
 impl Step {
     pub(crate) fn flags(&self) -> Flags {
@@ -116,6 +119,13 @@ impl Step {
             board: has(BOARD).then_some(true).or(has(NO_BOARD).then_some(false)),
             shows_headings: has(HEADINGS),
             hides_sign: has(NO_SIGN),
+            ink: self
+                .look
+                .panels
+                .iter()
+                .flatten()
+                .filter_map(|name| Ink::named(name.strip_prefix(INK)?).ok())
+                .collect(),
         }
     }
 
@@ -123,10 +133,11 @@ impl Step {
         let board = flags.board.map(|is_on| if is_on { BOARD } else { NO_BOARD });
         let entries = [board, flags.shows_headings.then_some(HEADINGS), flags.hides_sign.then_some(NO_SIGN)];
 
-        for entry in entries.into_iter().flatten() {
+        let ink = flags.ink.names().into_iter().map(|name| [INK, name].concat());
+        for entry in entries.into_iter().flatten().map(str::to_owned).chain(ink) {
             // A list replaces the default panels, so it must begin with them.
             let default = self.panels().into_iter().map(str::to_owned).collect();
-            self.look.panels.get_or_insert(default).push(entry.to_owned());
+            self.look.panels.get_or_insert(default).push(entry);
         }
     }
 }

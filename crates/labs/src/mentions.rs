@@ -26,6 +26,30 @@ impl Mentions {
         Mentions(padded_lowercase_words(&texts.join(" ")))
     }
 
+    /// All that the step says.
+    pub fn of_all(step: &Step) -> Mentions {
+        let of_task = step.task.iter().flat_map(|task| [task.question(), task.because()]).flatten();
+        let rest = Mentions::of(&of_task.collect::<Vec<_>>().join(" "));
+        Mentions([Mentions::at_opening(step).0, Mentions::after_answer(step).0, rest.0].concat())
+    }
+
+    pub fn of(text: &str) -> Mentions {
+        Mentions(padded_lowercase_words(text))
+    }
+
+    /// Whether a number has a unit of time. The `s` of `c1's` is none.
+    pub fn has_time(&self) -> bool {
+        const UNITS: [&str; 9] =
+            ["ns", "µs", "us", "ms", "s", "second", "seconds", "millisecond", "milliseconds"];
+        let words: Vec<&str> = self.0.split_whitespace().chain([""]).collect();
+        words.windows(2).filter(|pair| pair[0].starts_with(|it: char| it.is_ascii_digit())).any(|pair| {
+            match pair[0].trim_start_matches(|it: char| it.is_ascii_digit()) {
+                "" => UNITS.contains(&pair[1]),
+                unit => UNITS.contains(&unit),
+            }
+        })
+    }
+
     pub fn has_clients(&self) -> bool {
         self.0.contains(" client")
     }

@@ -2,6 +2,7 @@
 
 use std::ops::Range;
 
+use lightcone_diagram::Ink;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::{KINDS, Scenario};
 use lightcone_sim::session::{Progress, Session};
@@ -281,6 +282,8 @@ impl<'a> Reader<'a> {
             board: block.board,
             shows_headings: block.headings,
             hides_sign: block.sign == Some(false),
+            ink: (block.ink.iter().map(|name| Ink::named(name)).collect::<Result<_, _>>())
+                .map_err(|why| TextError::new(why).near(source, "ink"))?,
         };
         if let Some(step) = self.step() {
             let LookBlock { at, from, to, select, focus, state, panels, crowded, .. } = block;

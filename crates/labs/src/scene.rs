@@ -6,7 +6,7 @@ use std::fmt;
 use std::rc::Rc;
 
 use lightcone_diagram::focus::{MOST_GROUPS, find, split_remark};
-use lightcone_diagram::{Flow, Focus, Frame, Layout, MIN_TEXT_PX, Selected, View, illustrate};
+use lightcone_diagram::{Flow, Focus, Frame, Ink, Layout, MIN_TEXT_PX, Selected, View, illustrate};
 use lightcone_measure::Example;
 use lightcone_sim::ask::{Answer, Knowledge, Question, WholeRun};
 use lightcone_sim::ids::NodeId;
@@ -15,7 +15,7 @@ use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::rules;
 use lightcone_sim::scenario::{Entry, Scenario};
 use lightcone_sim::session::Session;
-use lightcone_sim::sorted::Map;
+use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::story::Story;
 use lightcone_sim::time::Ns;
 
@@ -53,6 +53,10 @@ pub struct Scene {
     pub is_board: bool,
     /// Whether the board has headings. They could give an answer away.
     pub has_headings: bool,
+    /// The kinds of marks that the picture draws beside its subjects.
+    pub ink: Ink,
+    /// Whether a task or a pointing question is open.
+    pub(crate) is_open: bool,
     /// The time range in which the focus's subjects, such as `RequestVote from B`, are matched against the run.
     pub(crate) span: (Ns, Ns),
 }
@@ -143,8 +147,11 @@ impl Scene {
     /// Lays the scene out in `room`, and frames its focus.
     pub fn framed(&self, room: Room) -> (Layout, Frame) {
         let (view, space) = self.sized(room);
-        let layout =
-            self.board(room).ok().flatten().unwrap_or_else(|| Layout::framed(&*self.run, &view, space));
+        let layout = self
+            .board(room)
+            .ok()
+            .flatten()
+            .unwrap_or_else(|| Layout::framed_with(&*self.run, &view, space, self.ink_in_page()));
         let selected = self.select.map(|select| match select {
             Selection::Event(id) => Selected::Event(id),
             Selection::Message(id) => Selected::Message(id),
@@ -200,7 +207,7 @@ impl<'a> Scenes<'a> {
         }
         let scene = self.at(0, StepBeat::Tell)?;
         let last = scene.view.focus.as_ref().and_then(|focus| focus.to);
-        Ok(Scene { playhead: last.map_or(scene.playhead, Key::end_of), ..scene })
+        Ok(Scene { playhead: last.map_or(scene.playhead, Key::end_of), is_open: false, ..scene })
     }
 
     /// Returns a step's opening scene. `scenario` is the step's own, or the reader's edited copy.
@@ -221,6 +228,7 @@ impl<'a> Scenes<'a> {
                 illustration: None,
                 question: own.look.question(),
                 is_board: own.flags().board.unwrap_or(scene.is_board),
+                ink: scene.ink | own.ink(),
                 ..scene
             };
             return Ok(self.without_idle_clients(step, scene));
@@ -255,8 +263,13 @@ impl<'a> Scenes<'a> {
         }
         let focus = Some(focus_including_playhead(&*run, within(on, span), look.to.is_some(), playhead.at));
         let state = own.look.state.clone().or_else(|| look.state.clone());
-        let view = View { focus, state, order, hide_future: hides_future, ..view_of(&own.look) };
+        let is_board = own.flags().board.or(aimed.flags().board) == Some(true);
+        let linked = own.linked_events(&*run, &within(Vec::new(), span), !asks);
+        let unfolded = if is_board { Set::new() } else { linked };
+        let view = View { focus, state, order, unfolded, hide_future: hides_future, ..view_of(&own.look) };
         let scene = Scene {
+            ink: own.ink() | aimed.flags().ink,
+            is_open: own.lets_pick(),
             run,
             view,
             playhead,
@@ -264,7 +277,7 @@ impl<'a> Scenes<'a> {
             select,
             illustration: None,
             question: own.look.question(),
-            is_board: own.flags().board.or(aimed.flags().board) == Some(true),
+            is_board,
             has_headings: !hides_future || own.opens_with_headings(),
             span,
         };
@@ -419,7 +432,10 @@ impl<'a> Scenes<'a> {
         }
         let state = outcome.state.clone().or(opening.view.state);
         let marked = decisive.filter(|&(_, key)| key <= stop).map(|(id, _)| id);
-        let view = View { focus: Some(within(on, span)), state, marked, ..opening.view };
+        let is_board = outcome.board.unwrap_or(opening.is_board);
+        let linked = self.step(step)?.linked_events(&*run, &within(Vec::new(), span), true);
+        let unfolded = if is_board { Set::new() } else { linked };
+        let view = View { focus: Some(within(on, span)), state, marked, unfolded, ..opening.view };
         let select = marked.map(Selection::Event);
         let scene = Scene {
             run,
@@ -429,7 +445,9 @@ impl<'a> Scenes<'a> {
             select,
             illustration: None,
             question: outcome.question,
-            is_board: outcome.board.unwrap_or(opening.is_board),
+            is_board,
+            ink: opening.ink,
+            is_open: false,
             has_headings: true,
             span,
         };

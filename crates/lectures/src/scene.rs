@@ -1,7 +1,7 @@
 //! Converts the scene of a lab's step into a document that the page can open.
 
-use lightcone_diagram::Focus;
 use lightcone_diagram::focus::find;
+use lightcone_diagram::{Focus, Ink};
 use lightcone_formats::link::Document;
 use lightcone_labs::{Lab, Scene, Step};
 use lightcone_sim::order::Key;
@@ -11,6 +11,7 @@ use serde_json::Value;
 /// Returns the document that shows one of the step's scenes, with the step's view and panels.
 pub fn scene_document(step: &Step, scene: Scene) -> Document {
     let named_view = step.look.view_name().map(str::to_owned);
+    let ink = scene.ink_in_page();
     let view = [
         ("scale", step.look.scale.clone().map(Value::from)),
         ("stamps", step.look.clocks.clone().map(Value::from)),
@@ -20,6 +21,11 @@ pub fn scene_document(step: &Step, scene: Scene) -> Document {
         ("focus", scene.view.focus.and_then(|focus| serde_json::to_value(focus).ok())),
         ("board", scene.is_board.then_some(Value::Bool(true))),
         ("headings", (scene.is_board && !scene.has_headings).then_some(Value::Bool(false))),
+        ("ink", Some(Value::from(ink.names())).filter(|_| ink != Ink::NONE)),
+        (
+            "unfolded",
+            serde_json::to_value(&scene.view.unfolded).ok().filter(|_| !scene.view.unfolded.is_empty()),
+        ),
         ("order", serde_json::to_value(scene.view.order).ok()),
         (
             "hidden_nodes",

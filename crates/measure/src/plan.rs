@@ -32,7 +32,7 @@ pub(crate) struct Case {
     pub variant: usize,
     pub x: f64,
     pub scenario: Scenario,
-    entry: ProtocolEntry,
+    pub(crate) entry: ProtocolEntry,
     /// One entry per query.
     windows: Vec<Windows>,
 }

@@ -7,9 +7,10 @@ use lightcone_sim::time::Ns;
 
 use crate::chart::Kind;
 use crate::histogram::{Example, Histogram, ms};
-use crate::plan::Plan;
+use crate::plan::{Case, Plan};
 use crate::query::{Quantity, name_of};
 use crate::recorder::{Readings, Sample, Series};
+use lightcone_sim::registry::ProtocolEntry;
 
 const TARGET_BIN_COUNT: f64 = 40.0;
 /// A line with fewer time windows than this is drawn as a step chart.
@@ -153,9 +154,9 @@ fn empty_plot(plan: &Plan) -> Plot {
         let to = plan.queries.iter().map(|query| query.keys.to.unwrap_or(until).min(until)).max();
         plot.x = Axis::linear("time", "s");
         plot.range = from.map(Ns::as_secs_f64).zip(to.map(Ns::as_secs_f64));
-        for scenario in plan.cases.iter().map(|case| &case.scenario) {
+        for Case { scenario, entry: protocol, .. } in &plan.cases {
             let mut own: Vec<Span> =
-                scenario.script.iter().filter_map(|entry| mark(entry, scenario)).collect();
+                scenario.script.iter().filter_map(|entry| mark(entry, scenario, protocol)).collect();
             own.sort_by(|one, other| one.from.total_cmp(&other.from));
             merge_fault_spans(own).into_iter().for_each(|mark| _ = place_of(&mut plot.marks, mark));
         }
@@ -168,12 +169,13 @@ fn empty_plot(plan: &Plan) -> Plot {
 }
 
 /// A script entry as a mark: `crash web 2`, `load 300 %`, `deploy web 2`. Notes get none.
-fn mark(entry: &Entry, scenario: &Scenario) -> Option<Span> {
+fn mark(entry: &Entry, scenario: &Scenario, protocol: &ProtocolEntry) -> Option<Span> {
     let kind = Some(entry.action.name()).filter(|kind| *kind != "note")?;
     let fields = serde_json::to_value(entry).ok()?;
     if kind == "op" {
         let calls = scenario.script.iter().filter(|entry| entry.action.name() == kind).count();
-        let (name, at) = (fields["op"].as_str()?.to_owned(), entry.at.as_secs_f64());
+        let name = protocol.spoken_call(fields["op"].as_str()?);
+        let at = entry.at.as_secs_f64();
         return (calls <= MARKED_CALLS).then_some(Span { name, from: at, to: at });
     }
     let node = fields["node"].as_str().and_then(|node| node.parse().ok()).map(|node| name_of(scenario, node));

@@ -24,9 +24,6 @@ use std::fmt;
 
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
-use lightcone_sim::scenario::moves::SPOKEN_CALLS;
-use lightcone_sim::sorted::Set;
-use serde_json::Value;
 
 pub use self::advice::{Checked, check, offers};
 pub use self::gesture::{Demo, Edit, Gesture, under_way};
@@ -111,27 +108,6 @@ pub fn write(scenario: &Scenario, entry: &ProtocolEntry) -> Result<String, Strin
 pub fn replay(scenario: &Scenario, entry: &ProtocolEntry) -> Result<Scenario, String> {
     let Edit { scenario, obstacle, .. } = Demo::of(scenario, entry)?.replay()?;
     obstacle.map_or(Ok(scenario), Err)
-}
-
-/// Makes a timed run word its calls as a run of moves does, such as "transact" for `run`.
-pub fn with_spoken_calls(mut scenario: Scenario, entry: &ProtocolEntry) -> Scenario {
-    const MAX_EVENTS: u64 = 20_000;
-    const MAX_CALLS: usize = 50;
-
-    scenario.params.insert(SPOKEN_CALLS.to_owned(), Value::Array(Vec::new()));
-    let Ok(mut run) = (entry.start)(scenario.clone()) else { return scenario };
-    run.run_until(scenario.until, MAX_EVENTS);
-
-    let language = Language { entry, scenario: &scenario };
-    let made = run.trace().ops().filter_map(|call| Some(run.op(call.id)?.0));
-    let calls: Set<String> = made.take(MAX_CALLS).chain(entry.ops.iter().map(|&op| op.to_owned())).collect();
-    let forms = calls
-        .iter()
-        .map(|op| [op.clone(), language.spoken(op)])
-        .filter(|[written, spoken]| written != spoken);
-    let forms = forms.map(Value::from).collect();
-    scenario.params.insert(SPOKEN_CALLS.to_owned(), forms);
-    scenario
 }
 
 /// The number of script entries that belong to no move.

@@ -2,7 +2,7 @@
 //! writes the first line of a text, which changes these settings.
 
 use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::moves::{MOVES, SPOKEN_CALLS};
+use lightcone_sim::scenario::moves::MOVES;
 use lightcone_sim::scenario::{CutRule, Latency, Network, Scenario, spelling};
 use lightcone_sim::time::Ns;
 use lightcone_sim::validate::MAX_SERVERS;
@@ -44,7 +44,6 @@ pub(crate) fn bare(mut scenario: Scenario) -> Scenario {
     scenario.faults.clear();
     scenario.workload.count = Some(0);
     scenario.forget_moves();
-    scenario.params.remove(SPOKEN_CALLS);
     scenario
 }
 

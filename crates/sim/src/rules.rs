@@ -25,6 +25,7 @@
 use crate::ids::EventId;
 use crate::scenario::Scenario;
 use crate::session::Session;
+use crate::sorted;
 use crate::why::{self, Reason};
 
 /// The longest section, in lines, that an excerpt shows whole.
@@ -155,10 +156,10 @@ impl Card {
     pub fn excerpt(&self) -> Vec<Section> {
         let mut lit: Vec<Section> = self.sections.iter().filter(|it| it.order().is_some()).cloned().collect();
         if !matches!(&lit[..], [only] if only.lines().count() <= SHORT_SECTION) {
-            lit.sort_by_key(Section::order);
+            sorted::sort_by_key(&mut lit, Section::order);
             for section in &mut lit {
                 section.rules.retain(|rule| order(rule).is_some());
-                section.rules.sort_by_key(|rule| order(rule));
+                sorted::sort_by_key(&mut section.rules, |rule| order(rule));
             }
         }
         lit
@@ -179,7 +180,9 @@ pub(crate) fn deciding_field<'a>(
 /// `decision`.
 fn marks_behind(session: &dyn Session, event: EventId, decision: &str) -> Vec<Mark> {
     let mut marks = session.marks(event);
-    marks.retain(|mark| mark.decision.clone().is_none_or(|own| session.scenario().named(own) == decision));
+    marks.retain(|mark| {
+        mark.decision.clone().is_none_or(|own| session.scenario().named(session.in_words(own)) == decision)
+    });
     marks
 }
 

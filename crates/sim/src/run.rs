@@ -14,7 +14,7 @@ use crate::order::Key;
 use crate::pictures::{Legend, Picture};
 use crate::promise::Promises;
 use crate::protocol::any::{cast, cast_some};
-use crate::protocol::{Awaited, LogView, MsgView, Protocol, Status};
+use crate::protocol::{Awaited, LogView, MsgView, Protocol};
 use crate::rules::Mark;
 use crate::runaway::Runaway;
 use crate::scenario::Scenario;
@@ -243,6 +243,18 @@ impl<P: Protocol> Session for Run<P> {
         self.engine.op(id)
     }
 
+    fn call_words(&self, id: OpId) -> Option<(String, Option<String>)> {
+        self.engine.call_words(id)
+    }
+
+    fn written_label(&self, id: MsgId) -> Option<String> {
+        self.engine.written_label(id)
+    }
+
+    fn in_words(&self, text: String) -> String {
+        self.engine.in_words(text)
+    }
+
     fn typed_call(&self, id: OpId) -> Option<TypedCall> {
         self.engine.typed_call(id)
     }
@@ -259,8 +271,8 @@ impl<P: Protocol> Session for Run<P> {
         self.engine.promises()
     }
 
-    fn role_words(&self, status: Status) -> String {
-        self.engine.role_words(status)
+    fn epoch_noun(&self) -> &'static str {
+        self.engine.epoch_noun()
     }
 
     fn hash_of(&self, event: EventId) -> [u8; 32] {

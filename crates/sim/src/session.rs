@@ -120,7 +120,10 @@ pub trait Session {
 
     /// Each of [`Session::phrases`] as one text, with the scenario's names.
     fn headlines(&self, event: EventId) -> Vec<String> {
-        self.phrases(event).iter().map(|phrase| self.scenario().named_of_all(phrase.text())).collect()
+        self.phrases(event)
+            .iter()
+            .map(|phrase| self.scenario().named_of_all(self.in_words(phrase.text())))
+            .collect()
     }
 
     /// Whether an event's handler read the node's wall clock.
@@ -168,6 +171,16 @@ pub trait Session {
 
     fn message(&self, id: MsgId) -> Option<MsgView>;
 
+    /// A message's label with its calls in the protocol's syntax, as JSON and saved labs have it.
+    fn written_label(&self, id: MsgId) -> Option<String> {
+        Some(self.message(id)?.label)
+    }
+
+    /// Puts the run's calls within a protocol's text into [words](Session::call_words).
+    fn in_words(&self, text: String) -> String {
+        text
+    }
+
     /// Whether a sketch draws this message with dashes.
     fn is_dashed(&self, _id: MsgId) -> bool {
         false
@@ -194,6 +207,12 @@ pub trait Session {
     /// The text of an operation, and of its result if it has returned.
     fn op(&self, id: OpId) -> Option<(String, Option<String>)>;
 
+    /// A call and its result as a reader gets them: `write x=1` for `put x 1`, or the call's
+    /// [name](crate::scenario::CALL_NAMES).
+    fn call_words(&self, id: OpId) -> Option<(String, Option<String>)> {
+        self.op(id)
+    }
+
     /// A call's request, status and value. Verdicts and measurements read these, and not the texts of [`Session::op`].
     fn typed_call(&self, id: OpId) -> Option<TypedCall> {
         let (request, answer) = self.op(id)?;
@@ -203,13 +222,20 @@ pub trait Session {
     /// An epoch as the protocol's paper writes it.
     fn epoch_name(&self, epoch: u64) -> String;
 
-    /// Formats a role with its epoch, if any: `leader 2`.
+    /// See [`Protocol::EPOCH`](crate::protocol::Protocol::EPOCH).
+    fn epoch_noun(&self) -> &'static str {
+        ""
+    }
+
+    /// Formats a role with its epoch, if any: `leader, term 2`.
     fn role_words(&self, status: Status) -> String {
         let epoch = status.epoch.map(|epoch| self.epoch_name(epoch)).filter(|name| !name.is_empty());
-        epoch.map_or_else(
-            || status.role.to_owned(),
-            |epoch| [status.role, " ", &self.scenario().named_of_all(epoch)].concat(),
-        )
+        match (epoch.map(|epoch| self.scenario().named_of_all(epoch)), self.epoch_noun()) {
+            (None, _) => status.role.to_owned(),
+            (Some(epoch), "") if epoch.parse::<u64>().is_ok() => format!("{}, epoch {epoch}", status.role),
+            (Some(epoch), "") => format!("{} {epoch}", status.role),
+            (Some(epoch), noun) => format!("{}, {noun} {epoch}", status.role),
+        }
     }
 
     /// Names of the invariants that are watched.

@@ -23,9 +23,12 @@ pub(crate) const SVG: &str = "http://www.w3.org/2000/svg";
 /// clipped at either end of the span.
 pub type Edges = Store<Option<(Flow, (f64, f64))>>;
 
-/// Whether a layer of the diagram or of the cluster shows the nodes' state.
+/// Whether a layer of the diagram or of the cluster shows the nodes' state, or the outcomes that it leads to.
 fn shows_state(kind: Option<LayerKind>) -> bool {
-    matches!(kind, Some(LayerKind::Heads | LayerKind::Tail | LayerKind::Nodes | LayerKind::State))
+    matches!(
+        kind,
+        Some(LayerKind::Heads | LayerKind::Tail | LayerKind::Nodes | LayerKind::State | LayerKind::Headings)
+    )
 }
 
 /// Freezes or unfreezes the layers that show the nodes' state. They are frozen while a message's animation travels to

@@ -50,11 +50,33 @@ pub fn verbs(scenario: &Scenario) -> Vec<Verb> {
     verbs
 }
 
+/// An operation in the protocol's words, if those read back as the same operation.
+pub fn in_words(scenario: &Scenario, op: &str) -> String {
+    let words = protocol(&scenario.protocol).map(|entry| entry.spoken_call(op));
+    let reads_back = |words: &String| {
+        protocol(&scenario.protocol).is_some_and(|entry| {
+            let read = as_op(scenario, words);
+            !entry.is_program() && (entry.check_op)(&read).is_ok() && entry.spoken_call(&read) == *words
+        })
+    };
+    words.filter(reads_back).unwrap_or_else(|| op.to_owned())
+}
+
+/// The operation for what a reader has typed, in words or in the protocol's syntax.
+pub fn as_op(scenario: &Scenario, typed: &str) -> String {
+    let typed = typed.trim();
+    let Some(entry) = protocol(&scenario.protocol).filter(|entry| !entry.is_program()) else {
+        return typed.to_owned();
+    };
+    let mut ops = [typed.to_owned()].into_iter().chain(entry.written_calls(typed));
+    ops.find(|op| (entry.check_op)(op).is_ok()).unwrap_or_else(|| typed.to_owned())
+}
+
 /// The operations to suggest in a text field.
 pub fn suggestions(scenario: &Scenario) -> Vec<String> {
     match samples(scenario) {
-        [] => scenario.workload.ops.iter().map(|op| fill_template(&op.op, 9)).collect(),
-        samples => samples.iter().map(|&op| op.to_owned()).collect(),
+        [] => scenario.workload.ops.iter().map(|op| in_words(scenario, &fill_template(&op.op, 9))).collect(),
+        samples => samples.iter().map(|op| in_words(scenario, op)).collect(),
     }
 }
 

@@ -7,6 +7,7 @@ use lightcone_sim::session::{Pending, PendingWhat, Session};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{CutSpan, FateKind, Instant, Trace};
 
+use lightcone_sim::sorted;
 /// The delay before a held message arrives once it is chosen, so that its arrow slants.
 const HELD_MESSAGE_DELAY: Ns = Ns::ms(10);
 
@@ -56,7 +57,7 @@ pub fn holds_all(session: &dyn Session, now: Key) -> bool {
 pub fn pending(session: &dyn Session, now: Key) -> Vec<Pending> {
     let mut pending = session.pending(now);
     if holds_all(session, now) {
-        pending.sort_by_key(|pending| matches!(pending.what, PendingWhat::Timer(_)));
+        sorted::sort_by_key(&mut pending, |pending| matches!(pending.what, PendingWhat::Timer(_)));
     }
     pending
 }

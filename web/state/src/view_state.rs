@@ -3,9 +3,10 @@
 use std::rc::Rc;
 
 use lightcone_diagram::focus::split_remark;
-use lightcone_diagram::{Flow, Focus, IllustrationView, Labels, Stamps, TimeScale, View};
+use lightcone_diagram::{Flow, Focus, IllustrationView, Ink, Labels, Stamps, TimeScale, View};
 use lightcone_formats::evidence::Evidence;
 use lightcone_formats::link::{Document, STORY_STAMPS};
+use lightcone_formats::picture::ink_of;
 use lightcone_sim::ask::Question;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::illustration::Kind;
@@ -114,6 +115,8 @@ pub struct ViewState {
     /// Whether a focus is drawn in the style of a story's board. `headings` says whether that board shows headings.
     pub board: bool,
     pub headings: bool,
+    /// The further kinds of marks that a scene or a story draws.
+    pub ink: Ink,
     /// Whether the reader has toggled the panels away from the default of the document or the hosting page.
     pub other_panels: bool,
     /// Whether the moves are also shown as text beside the diagram. Not saved in links.
@@ -165,6 +168,7 @@ impl Default for ViewState {
             sign: true,
             board: false,
             headings: true,
+            ink: Ink::NONE,
             other_panels: false,
             has_text: false,
             lesson: None,
@@ -363,6 +367,9 @@ impl ViewState {
         if let Some(rule) = self.rule {
             map.insert(RULE_OPTION.to_owned(), Value::Bool(rule));
         }
+        if self.ink != Ink::NONE {
+            map.insert("ink".to_owned(), self.ink.names().into());
+        }
         if self.board {
             map.insert(BOARD_OPTION.to_owned(), Value::Bool(true));
             map.extend((!self.headings).then(|| (HEADINGS.to_owned(), Value::Bool(false))));
@@ -443,6 +450,7 @@ impl ViewState {
             rule: map.get(RULE_OPTION).and_then(Value::as_bool),
             board: map.get(BOARD_OPTION) == Some(&Value::Bool(true)),
             headings: map.get(HEADINGS) != Some(&Value::Bool(false)),
+            ink: ink_of(map),
             sign: map.get(SIGN_OPTION).and_then(Value::as_bool).unwrap_or(true),
             other_panels: false,
             has_text: false,
@@ -552,6 +560,7 @@ impl Reducer for ViewState {
             ViewAction::Picked if view_state.opens.pick.is_some() => view_state.opens.pick = None,
             ViewAction::Scene(beat) => {
                 view_state.board = beat.as_ref().is_some_and(|beat| beat.is_board);
+                view_state.ink = beat.as_ref().map_or(Ink::NONE, |beat| beat.ink);
                 view_state.view.state = beat.as_ref().and_then(|beat| beat.state.clone());
                 view_state.view.focus = beat.map(|beat| beat.focus);
                 view_state.zoom = 1.0;

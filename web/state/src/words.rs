@@ -133,6 +133,10 @@ impl Words for Named<'_> {
         name(self.scenario, node)
     }
 
+    fn call(&self, written: &str) -> String {
+        self.session.in_words(written.to_owned())
+    }
+
     fn message(&self, message: MsgId) -> String {
         if self.has_message_ids {
             return self::message(message, self.scenario, self.session);
@@ -230,6 +234,9 @@ pub fn target(entry: &Entry) -> Option<crate::pick::Pick> {
         _ => None,
     }
 }
+
+/// Says what the two shaded regions around a selected event mean.
+pub const LIGHT_CONE: &str = "This event's light cone: the blue past could have influenced it, and it can influence the orange future.";
 
 #[cfg(test)]
 mod tests {

@@ -265,6 +265,7 @@ impl Protocol for BenOr {
     type Ret = &'static str;
     const NAME: &'static str = "benor";
     const TITLE: &'static str = "Ben-Or's consensus";
+    const EPOCH: &'static str = "value";
     const CHAPTER: &'static str = "Consensus";
     const SUMMARY: &'static str =
         "Lets processes agree on 0 or 1 with no leader and no timeout, by flipping coins to break ties";

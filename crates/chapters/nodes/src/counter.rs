@@ -143,10 +143,12 @@ impl Protocol for Counter {
 
     const NAME: &'static str = "counter";
     const TITLE: &'static str = "Counter";
+    const EPOCH: &'static str = "value";
     const SUMMARY: &'static str = "A server adds what clients ask it to add, one message at a time";
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
     const OPENS_WITH: &'static [&'static str] = &["tidy"];
+    const SPOKEN: &'static [(&'static str, &'static str)] = &[("get", "read")];
     const OPS: &'static [&'static str] = &["add 3", "get"];
 
     fn new(params: Params, _: Nodes) -> Result<Counter, String> {

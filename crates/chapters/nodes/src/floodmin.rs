@@ -72,6 +72,7 @@ impl Protocol for FloodMin {
     type Ret = &'static str;
     const NAME: &'static str = "floodmin";
     const TITLE: &'static str = "FloodMin";
+    const EPOCH: &'static str = "value";
     const SUMMARY: &'static str =
         "Agreement in rounds despite crashes: each node sends all others the smallest value it knows";
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;

@@ -222,6 +222,7 @@ impl Protocol for PaxosTla {
     type Ret = &'static str;
     const NAME: &'static str = "paxos_tla";
     const TITLE: &'static str = "Paxos (Paxos.tla)";
+    const EPOCH: &'static str = "ballot";
     const CHAPTER: &'static str = super::CHAPTER;
     const SUMMARY: &'static str =
         "The specification of Paxos: ballots may begin at any moment, yet no two choose different values";

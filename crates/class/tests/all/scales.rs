@@ -104,7 +104,7 @@ fn slow_the_reading_finds_a_server_that_stays_prepared() {
 #[test]
 #[ignore = "slow"]
 fn slow_the_last_write_finds_a_primary_that_waits_for_a_dead_backup() {
-    assert_found(changed("backup", "isAlone = true;", "isAlone = me === 'B';"), "A does not answer “put");
+    assert_found(changed("backup", "isAlone = true;", "isAlone = me === 'B';"), "A does not answer “write");
 }
 
 #[test]

@@ -253,9 +253,16 @@ pub(crate) struct Picture {
     #[arg(long, value_name = "TIME")]
     pub(crate) to: Option<Ns>,
     /// What the picture is about, such as `RequestVote from B`, `call c1` or `violation`; `auto` for what happened last. It
-    /// fills the picture, and the rest is dim. It is looked for between --from and --to. Can be repeated.
+    /// fills the picture, and the rest is left out. It is looked for between --from and --to. Can be repeated.
     #[arg(long, value_name = "SUBJECT", conflicts_with = "overview")]
     pub(crate) focus: Vec<String>,
+    /// Shade the past and the future of this event, such as `B:12`. `lightcone run` lists the events.
+    #[arg(long, value_name = "EVENT")]
+    pub(crate) light_cone: Option<lightcone_sim::ids::EventId>,
+    /// Further kinds of marks for a focus or a story: background, axis, ticks, playhead, bars, lanes, roles, changes, timers,
+    /// or all.
+    #[arg(long, value_name = "KIND,…", value_delimiter = ',', value_parser = lightcone_diagram::Ink::named)]
+    pub(crate) ink: Vec<lightcone_diagram::Ink>,
     /// Draw a chart of this quantity over time instead: `p99`, `goodput:within=1s`. Can be repeated. Or a whole chart, as JSON or
     /// a .json file.
     #[arg(long, value_name = "QUANTITY", conflicts_with_all = ["frames", "focus", "overview"])]

@@ -4,7 +4,7 @@ use std::fs;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
-use lightcone_diagram::{Focus, focus};
+use lightcone_diagram::{Focus, Selected, focus};
 use lightcone_formats::drawing::file::{with_attributes, without_ground};
 use lightcone_formats::export::Format;
 use lightcone_formats::link::Document;
@@ -252,6 +252,13 @@ pub(super) fn screen(simulation: &Simulation<'_>, picture: &Picture) -> Result<S
                 "--view {name}: this run has no such view. Every run has space-time, cluster and table"
             ));
         }
+    }
+    screen.ink = picture.ink.iter().copied().chain([screen.ink]).collect();
+    if let Some(event) = picture.light_cone {
+        if simulation.session.trace().event(event).is_none() {
+            return Failure::bad(format!("--light-cone {event}: the run has no such event"));
+        }
+        screen.selected = Some(Selected::Event(event));
     }
     let drawing = &mut screen.picture;
     drawing.size = picture.size.or(picture.width.map(Size::Wide)).unwrap_or_default();

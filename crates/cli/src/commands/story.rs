@@ -78,7 +78,11 @@ fn lines(simulation: &Simulation<'_>, story: &Story, why: bool) -> Vec<Line> {
     lines.extend(run.trace().ops().filter(|call| call.returned.is_none()).filter_map(|call| {
         let event = EventId { node: call.id.client, index: call.invoked };
         let why = Some(ask(Subject::Event(event), end)?);
-        let text = format!("{}'s {} has no answer", name(run.scenario(), call.id.client), run.op(call.id)?.0);
+        let text = format!(
+            "{}'s {} has no answer",
+            name(run.scenario(), call.id.client),
+            run.call_words(call.id)?.0
+        );
         Some(Line { at: end, event, kind: ("waiting", '?'), text, why })
     }));
     lines.sort_by_key(|line| line.at);

@@ -110,7 +110,7 @@ fn scenario(words: &[&str], change: impl FnOnce(&mut Value)) -> String {
 fn a_client_at_the_end_of_a_queue_that_drains_is_no_failure() {
     // A burst of 29 transactions on two keys. That of c1 has waited for 12 s when the run ends, and others still commit.
     let queue = lightcone_test_data::input_text("cockroach-queue.json");
-    assert!(lightcone_reading(&queue, &["story", "-", "--why"]).out.contains("append y 12 has no answer"));
+    assert!(lightcone_reading(&queue, &["story", "-", "--why"]).out.contains("append 12 to y has no answer"));
 
     let said = lightcone_reading(&queue, &["hunt", "--replay", "-"]);
     assert_eq!(said.code, 0, "{}", said.out);

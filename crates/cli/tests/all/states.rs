@@ -11,14 +11,20 @@ fn figure_8_has_its_leaders_its_crashes_and_its_deleted_entries() {
     let svg =
         lightcone(&["draw", FIGURE_8, "--view", "states", "--at", "2330ms", "--width", "3000", "-o", "-"])
             .out;
-    for title in
-        ["A: leader 1", "E: leader 2", "B: leader 4", "E: leader 5", "A: down", "B: down", "C, log: y=2"]
-    {
+    for title in [
+        "A: leader, term 1",
+        "E: leader, term 2",
+        "B: leader, term 4",
+        "E: leader, term 5",
+        "A: down",
+        "B: down",
+        "C, log: y=2",
+    ] {
         assert!(svg.contains(title), "{title}");
     }
 
     assert_eq!(svg.matches(", deleted: x=1").count(), 2);
-    assert_eq!(svg.matches("class=\"state-leader").count(), svg.matches(": leader ").count());
+    assert_eq!(svg.matches("class=\"state-leader").count(), svg.matches(": leader, ").count());
     assert!(!svg.contains("class=\"arrow") && !svg.contains("class=\"tail-ground"));
 }
 
@@ -37,5 +43,8 @@ fn each_slide_of_a_deck_has_the_states() {
     let (slides, warnings) = deck("states", "", &["draw", "#raft?until=1s", "--view", "states"]);
     assert_eq!(warnings, "");
     assert!(slides.len() > 1);
-    assert!(slides.iter().all(|slide| slide.shows("leader 1") && !slide.shows("follower 1")), "{slides:?}");
+    assert!(
+        slides.iter().all(|slide| slide.shows("leader, term 1") && !slide.shows("follower, term 1")),
+        "{slides:?}"
+    );
 }

@@ -80,7 +80,7 @@ fn a_deck_has_a_slide_for_each_heading_and_each_fault() {
     let mut lines = story(file.path());
     lines[1]["text"] = json!("A partition separates C and E from A, B and D");
     // By the time of this answer, B counts more copies than the heading says.
-    lines.insert(lines.len() - 1, json!({ "text": "c1's call “put x 1” returns: ok" }));
+    lines.insert(lines.len() - 1, json!({ "text": "c1's call “write x=1” returns: ok" }));
 
     let (slides, warnings) = deck("story", "", &["draw", file.path()]);
     let titles: Vec<&str> = slides.iter().map(|slide| slide.title.as_str()).collect();
@@ -104,7 +104,12 @@ fn a_deck_reveals_its_arrows_in_place_and_each_is_one_connector() {
             assert!(between("<a:ln ", "</a:ln>").contains("<a:tailEnd "));
             (between("name=\"", "\"").to_owned(), between("<a:off x=\"", "\"").parse().unwrap())
         };
-        slide.split("<p:cxnSp>").skip(1).map(arrow).collect()
+        slide
+            .split("<p:cxnSp>")
+            .skip(1)
+            .map(arrow)
+            .filter(|(name, _): &(String, _)| name != "ghost")
+            .collect()
     };
 
     let [first, second] = [0, 1].map(|index| arrows(slides(&parts)[index]));
@@ -209,4 +214,21 @@ fn a_hunted_failure_opens_as_a_story_that_ends_in_its_violation() {
     }
     let said = lightcone(&["story", link]);
     assert!(said.code == 1 && said.out.contains(" s ! "), "{said:?}");
+}
+
+#[test]
+fn a_picture_has_the_ink_and_the_light_cone_that_are_asked_for() {
+    let svg = |flags: &[&str]| printed(&[&["draw", "#raft?until=300ms", "-o", "-"], flags].concat());
+    assert!(!svg(&[]).contains("class=\"cone"));
+    let cone = svg(&["--light-cone", "C:4"]);
+    for part in ["class=\"cone past", "class=\"cone-edge future", "past: may have caused it"] {
+        assert!(cone.contains(part), "{part}");
+    }
+
+    let has_playhead = |flags| svg(flags).contains(">0.300 s<");
+    assert!(
+        has_playhead(&["--view", "story", "--ink", "playhead,axis"]) && !has_playhead(&["--view", "story"])
+    );
+    let wrong = lightcone(&["draw", "#raft?until=300ms", "-o", "-", "--light-cone", "C:400"]);
+    assert!(wrong.code == 2 && wrong.err.contains("C:400"), "{wrong:?}");
 }

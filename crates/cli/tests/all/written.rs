@@ -234,7 +234,8 @@ fn the_state_of_a_moment_has_roles_logs_timers_and_messages() {
     let scenario =
         raft(json!({ "script": [fire("20ms", "B"), { "at": "35ms", "do": "crash", "node": "A" }] }));
     let text = command("state", &scenario, &["--at", "40ms"]).out;
-    for part in ["A: down", "B: up, leader 1", "\n  log 1 ", ": heartbeat, due at", " to C: AppendEntries ("]
+    for part in
+        ["A: down", "B: up, leader, term 1", "\n  log 1 ", ": heartbeat, due at", " to C: AppendEntries ("]
     {
         assert!(text.contains(part), "{part} in {text}");
     }

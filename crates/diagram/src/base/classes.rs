@@ -109,6 +109,7 @@ named! {
         IllustrationBox = "il-box",
         IllustrationKey = "il-key",
         WitnessHead = "witness-head",
+        InStory = "in-story",
     }
 }
 

@@ -1,6 +1,7 @@
 //! The values that every stage uses: view settings, places, text widths, colours, and the scene as plain data.
 
 pub(crate) mod classes;
+pub(crate) mod ink;
 pub(crate) mod markup;
 pub mod palette;
 pub(crate) mod place;

@@ -11,6 +11,8 @@ use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::session::Session;
 use lightcone_sim::sorted::Set;
 
+use crate::base::ink::Ink;
+
 /// The number of epoch hues. Later epochs reuse them.
 pub const EPOCHS: u64 = 8;
 
@@ -33,7 +35,8 @@ pub fn hue(epoch: u64) -> u8 {
 pub fn ordinal(session: &dyn Session, epoch: Option<u64>) -> Option<u64> {
     const STATUSES: usize = 64;
     let trace = session.trace();
-    if !trace.has_moves() || epoch? == 0 || session.epoch_name(epoch?) == epoch?.to_string() {
+    if !Ink::of_run(trace).has(Ink::RIVALS) || epoch? == 0 || session.epoch_name(epoch?) == epoch?.to_string()
+    {
         return epoch;
     }
 

@@ -7,6 +7,7 @@ use lightcone_sim::session::Session;
 use lightcone_sim::story::{Episode, Story};
 use lightcone_sim::trace::{EventKind, Trace};
 
+use crate::base::ink::Ink;
 use crate::content::cast::{NEVER, events_between, is_by_hand, key_of, sent};
 
 /// The number of events after an outcome in which to look for its late messages.
@@ -17,12 +18,13 @@ const MAX_AFTERMATH_EVENTS: usize = 80;
 pub(crate) fn after_outcome(
     session: &dyn Session,
     story: &Story,
+    ink: Ink,
     episode: Episode<'_>,
     next: Option<Episode<'_>>,
 ) -> Key {
     let trace = session.trace();
     let end_of_move = end_of_move(trace, episode.end());
-    if trace.has_moves() && next.is_none_or(|next| next.first() > end_of_move) {
+    if ink.has(Ink::MOVE_COLUMNS) && next.is_none_or(|next| next.first() > end_of_move) {
         return end_of_move.min(Key::end_of(trace.reached()));
     }
 

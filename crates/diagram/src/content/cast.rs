@@ -13,6 +13,7 @@ use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{EventKind, Trace};
 use lightcone_sim::words::earliness;
 
+use crate::base::ink::Ink;
 use crate::content::focus::phases;
 use crate::content::rivals::is_split_vote;
 use crate::content::state;
@@ -50,6 +51,8 @@ pub(crate) struct Cast {
     pub events: Map<Key, (EventId, Reason)>,
     /// The messages that get labels. All others are faint.
     pub strong: Set<MsgId>,
+    /// The messages of all-to-all phases for which a band stands.
+    pub meshed: Set<MsgId>,
 }
 
 /// The messages that led to an episode.
@@ -60,10 +63,12 @@ pub(crate) struct Thread {
     faint: Vec<MsgId>,
     /// The nodes that take part in an all-to-all phase. Empty if the episode has none.
     pub mesh: Vec<NodeId>,
+    /// The messages of that phase.
+    meshed: Vec<MsgId>,
 }
 
 impl Thread {
-    pub fn of(session: &dyn Session, episode: Episode<'_>) -> Thread {
+    pub fn of(session: &dyn Session, episode: Episode<'_>, ink: Ink) -> Thread {
         let trace = session.trace();
         let mut strong: Vec<MsgId> =
             episode.messages().skip(episode.messages().count().saturating_sub(MESSAGES)).collect();
@@ -76,7 +81,7 @@ impl Thread {
         }));
 
         // In a split vote, each vote matters.
-        if trace.has_moves() && is_split_vote(trace, episode) {
+        if ink.has(Ink::RIVALS) && is_split_vote(trace, episode) {
             let voters: Vec<EventId> = strong.iter().filter_map(|&id| handler(trace, id, NEVER)).collect();
             strong.extend(voters.into_iter().flat_map(|id| sent(trace, id)));
             strong.retain(|&id| !refuses(id));
@@ -86,7 +91,7 @@ impl Thread {
         let broadcasts = senders.into_iter().flat_map(|id| sent(trace, id));
         let faint = broadcasts.filter(|id| !strong.contains(id)).take(MESSAGES).collect();
 
-        let mut thread = Thread { strong, faint, mesh: Vec::new() };
+        let mut thread = Thread { strong, faint, ..Thread::default() };
         thread.thin_meshes(session, episode.event().node);
         thread
     }
@@ -112,6 +117,7 @@ impl Thread {
         for id in all.into_iter().filter(|phase| phase.is_mesh()).flat_map(|phase| phase.messages) {
             let Some(message) = trace.message(id) else { continue };
             self.mesh.extend([id.node, message.to]);
+            self.meshed.push(id);
             if message.to != node && !message.by_hand {
                 self.faint.extend(self.strong.extract_if(.., |own| *own == id));
             }
@@ -122,9 +128,15 @@ impl Thread {
 impl Cast {
     /// A cast of the faults, and of the reader's calls, notes and edits. Also adds the `unfolded` events, the messages
     /// between them, and the messages that they sent and no node handled.
-    pub fn kept(session: &dyn Session, story: &Story, unfolded: &Set<EventId>, after: Key, end: Key) -> Cast {
+    pub fn kept(
+        session: &dyn Session,
+        story: &Story,
+        (unfolded, ink): (&Set<EventId>, Ink),
+        after: Key,
+        end: Key,
+    ) -> Cast {
         let trace = session.trace();
-        let mut cast = Cast { after, end, events: Map::new(), strong: Set::new() };
+        let mut cast = Cast { after, end, events: Map::new(), strong: Set::new(), meshed: Set::new() };
         for &(_, id) in story.faults(end).iter().rev().take(MAX_KEPT_MARKS) {
             cast.add(trace, id, Reason::Kept);
         }
@@ -137,8 +149,8 @@ impl Cast {
             match entry.action.target() {
                 // A move that limits whom a node reaches also drops later heartbeats. Do not draw those as edits.
                 Target::Message(id)
-                    if trace.has_moves() && session.message(id).is_some_and(|it| it.routine) => {}
-                Target::Timer(id) if trace.has_moves() => {
+                    if ink.has(Ink::MOVE_COLUMNS) && session.message(id).is_some_and(|it| it.routine) => {}
+                Target::Timer(id) if ink.has(Ink::MOVE_COLUMNS) => {
                     let Some(timer) = trace.timer(id).filter(|it| it.fired) else { continue };
                     let event = EventId { node: id.node, index: timer.over };
                     cast.add(trace, event, Reason::Kept);
@@ -180,6 +192,7 @@ impl Cast {
         let outcomes = episode.events().skip(episode.events().count().saturating_sub(OUTCOMES));
         outcomes.chain([episode.event()]).for_each(|id| self.add(trace, id, Reason::Episode));
         thread.strong.iter().for_each(|&id| self.add_strong(trace, id, Reason::Episode));
+        self.meshed.extend(thread.meshed.iter().copied());
         thread.faint.iter().for_each(|&id| self.add_message(trace, id, Reason::Episode));
     }
 
@@ -293,6 +306,10 @@ pub(crate) fn events_between(trace: &Trace, after: Key, end: Key) -> &[EventId] 
 /// An event's moment, or the start if the run lacks the event.
 pub(crate) fn key_of(trace: &Trace, id: EventId) -> Key {
     trace.event(id).map_or(Key::START, |event| event.key)
+}
+
+pub(crate) fn is_call(trace: &Trace, event: EventId) -> bool {
+    trace.event(event).is_some_and(|it| it.kind == EventKind::Op)
 }
 
 pub(crate) fn is_by_hand(trace: &Trace, event: EventId) -> bool {

@@ -9,16 +9,18 @@
 
 use std::ops::RangeInclusive;
 
-use lightcone_sim::ids::{EventId, MsgId, NodeId};
+use lightcone_sim::ids::{EventId, MsgId, NodeId, OpId};
+use lightcone_sim::order::Key;
 use lightcone_sim::protocol::MsgView;
 use lightcone_sim::scenario::Action;
 use lightcone_sim::session::Session;
-use lightcone_sim::sorted::Map;
+use lightcone_sim::sorted::{self, Map, Set};
 use lightcone_sim::trace::{Cause, EventKind, FateKind, Instant, Lane, MessageRecord};
 
 use crate::base::palette::{host_hue, ordinal};
 use crate::base::scene::Target;
 use crate::base::view::View;
+use crate::content::calls::ToldCall;
 use crate::content::focus::Marks;
 use crate::content::locals::{FoldedEvents, bunches};
 use crate::content::meshes::inked_kinds;
@@ -79,6 +81,12 @@ pub(crate) struct Folds {
     pub ends: Vec<Instant>,
     /// The message kinds whose arrow shafts use the text colour.
     pub inked: Vec<&'static str>,
+    /// The calls that their arrows tell, wholly or in part. Any other call has a bar with its whole text.
+    pub told_calls: Map<OpId, ToldCall>,
+    /// The messages whose label would repeat the text of a call's bar.
+    pub unlabelled: Set<MsgId>,
+    /// Whether a message in sight is left out, and is no routine.
+    pub has_left_out: bool,
 }
 
 /// The folds of another run in the same view. Both runs send the same messages before `until`.
@@ -154,6 +162,21 @@ impl Folds {
     /// Whether there is a focus that excludes `target`.
     pub fn is_aside(&self, target: Target) -> bool {
         self.focus.as_ref().is_some_and(|focus| !focus.contains(target))
+    }
+
+    /// Whether a mark is dimmed: it is neither a subject nor their context.
+    pub fn is_faint(&self, target: Target) -> bool {
+        let is_context = |focus: &Marks| match target {
+            Target::Event(id) => focus.context_events.contains(&id),
+            Target::Message(id) => focus.context.contains(&id),
+            _ => false,
+        };
+        self.is_aside(target) && !self.focus.as_ref().is_some_and(is_context)
+    }
+
+    /// Whether a story's mark led to no outcome, and belongs to a column that ended by `border`.
+    pub fn is_spent(&self, target: Target, border: Key) -> bool {
+        self.focus.as_ref().and_then(|focus| focus.fleeting.get(&target)).is_some_and(|&end| end <= border)
     }
 
     /// The indices in `events` of a lane's events that are not folded away. In a long run's story, only one event in
@@ -277,7 +300,7 @@ fn pinned(session: &dyn Session, folds: &Folds) -> Vec<EventId> {
         _ => None,
     }));
     pinned.extend(folds.focus.iter().flat_map(|focus| &focus.events));
-    pinned.sort();
+    sorted::sort(&mut pinned);
     pinned
 }
 

@@ -1,6 +1,8 @@
 //! Stage 1, content: derives the data and text to show from a run and a view. Nothing here has a position.
 
+pub(crate) mod background;
 pub(crate) mod borders;
+pub(crate) mod calls;
 pub(crate) mod cast;
 pub mod critical;
 pub mod differences;

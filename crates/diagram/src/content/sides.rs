@@ -3,7 +3,7 @@
 use lightcone_sim::ids::{EntryId, NodeId};
 use lightcone_sim::scenario::Action;
 use lightcone_sim::session::Session;
-use lightcone_sim::sorted::{Map, Set};
+use lightcone_sim::sorted::{self, Map, Set};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{FateKind, Instant, Trace};
 
@@ -186,7 +186,7 @@ fn contiguous_order(nodes: &[NodeId], partitions: &[Sides]) -> Option<Vec<NodeId
         return None;
     }
     // Put the clients at the outer edge, so that the servers face each other across the partition.
-    classes.first_mut()?.nodes.sort_by_key(|node| !node.is_client());
+    sorted::sort_by_key(&mut classes.first_mut()?.nodes, |node| !node.is_client());
     Some(classes.into_iter().flat_map(|class| class.nodes).collect())
 }
 

@@ -12,6 +12,7 @@ use crate::base::scene::Anchor;
 use crate::base::text::{BOLD, wrap};
 use crate::base::view::{Flow, TimeScale};
 use crate::layout::Layout;
+use lightcone_sim::sorted;
 
 /// The height of a line of text, in text sizes.
 const LINE_HEIGHT_EM: f64 = 1.3;
@@ -53,7 +54,7 @@ impl Layout {
             _ => None,
         });
         let mut frames: Vec<_> = frames.collect();
-        frames.sort_by_key(|&(from, to, _)| (from, Reverse(to)));
+        sorted::sort_by_key(&mut frames, |&(from, to, _)| (from, Reverse(to)));
         let (text, mut room, mut placed) = (self.view.text_px, 0.0_f64, Vec::new());
         // For each frame that encloses the current one: its end time, and the across coordinate at which its name ends.
         let mut around: Vec<(Ns, f64)> = Vec::new();

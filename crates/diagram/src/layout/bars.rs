@@ -4,10 +4,12 @@ use lightcone_sim::ids::{EventId, OpId};
 use lightcone_sim::trace::{Instant, Trace};
 
 use crate::base::scene::Target;
+use crate::content::calls::ToldCall;
 use crate::content::fold::Folds;
 use crate::layout::event_layout::EventLayout;
 use crate::layout::lanes::Lanes;
 use crate::layout::measures::CHUNK;
+use lightcone_sim::sorted;
 
 /// The bounds of an operation's bar in the body, in px. `from` and `to` run along the time axis.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -30,6 +32,8 @@ pub(crate) struct Bar {
     pub to: f64,
     /// Whether there is a focus that excludes the operation and its call and return events.
     pub is_aside: bool,
+    /// Whether the call's arrow has its text, so that the bar only says that it waits.
+    pub only_waits: bool,
     /// `near` and `far` are the bar's edges across the lanes.
     pub near: f64,
     pub far: f64,
@@ -81,7 +85,11 @@ pub(crate) fn bars(
                 .chain([op.invoked])
                 .map(|index| Target::Event(EventId { node, index }));
             let is_aside = ends.chain([Target::Op(op.id)]).all(|target| folds.is_aside(target));
-            bars.push(Bar { id: op.id, called, returned, from, to, is_aside, near, far: near });
+            let only_waits = match folds.told_calls.get(&op.id) {
+                Some(ToldCall::Nothing | ToldCall::Result(_)) => continue,
+                told => told.is_some(),
+            };
+            bars.push(Bar { id: op.id, called, returned, from, to, is_aside, only_waits, near, far: near });
         }
         let room = (near, room - below - text * 0.3);
         // If not all bars fit in labelled rows, reserve those rows for the bars in focus.
@@ -128,7 +136,7 @@ pub(crate) struct Bars {
 
 impl Bars {
     pub fn of(mut list: Vec<Bar>) -> Bars {
-        list.sort_by(|one, other| one.from.total_cmp(&other.from));
+        sorted::sort_by(&mut list, |one, other| one.from < other.from);
         let reach = list.iter().scan(f64::NEG_INFINITY, |reach, bar| {
             *reach = bar.to.max(*reach);
             Some(*reach)

@@ -9,10 +9,12 @@ use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
-use lightcone_sim::trace::{Instant, Trace};
+use lightcone_sim::trace::{Instant, Lane, Trace};
 
+use crate::base::ink::Ink;
 use crate::base::scene::Target;
 use crate::base::view::{Flow, Space, TimeScale, View};
+use crate::content::background::remove_background;
 use crate::content::flights::ending;
 use crate::content::focus::Marks as InFocus;
 use crate::content::fold::Folds;
@@ -23,6 +25,7 @@ use crate::layout::placer::costs::{FLAW, TOO_MUCH_IF_REQUIRED};
 use crate::layout::scale::Axis;
 use crate::layout::slots::{Marks, Slot, axis, collect_slots};
 use crate::layout::{Layout, longest, room};
+use lightcone_sim::sorted;
 
 /// The time axis, and the position of each lane's events on it.
 type Positions = (Axis, Vec<Vec<f64>>);
@@ -35,6 +38,8 @@ const MARGIN: (f64, f64) = (2.2, 4.0);
 
 /// If the focus window has more dimmed messages than this, none of them is drawn.
 const MAX_DIM: usize = 240;
+/// Dotted rests lengthen a picture by at most this part of its focus.
+const MAX_REST: f64 = 0.7;
 
 /// The number of times that a focus is laid out again to make room for cramped texts.
 const RETRIES: usize = 2;
@@ -48,9 +53,20 @@ impl Layout {
     /// Builds a layout in which the view's focus fills `space.along_px`, minus the heads and state pictures. Ignores
     /// the given zoom, and uses the default focus if the view has none. `Layout::window` returns the range to show.
     pub fn framed(session: &dyn Session, view: &View, space: Space) -> Layout {
+        Layout::framed_with(session, view, space, Ink::NONE)
+    }
+
+    /// Like [`Layout::framed`], with the kinds of marks that an author asks for.
+    pub fn framed_with(session: &dyn Session, view: &View, space: Space, ink: Ink) -> Layout {
         let focus = Some(view.focus.clone().unwrap_or_default());
         let view = View { focus, stretch: 1.0, overview: false, ..view.clone() };
-        let plain = Layout::new(session, &view, Space { px_per_s: natural_zoom(session), ..space });
+        let plain = Layout::whole(
+            None,
+            None,
+            session,
+            (&view, ink),
+            Space { px_per_s: natural_zoom(session), ..space },
+        );
         let Some(marks) = &plain.folds.focus else { return plain };
 
         let mut claims = Vec::new();
@@ -102,7 +118,7 @@ impl Layout {
         let widest = if view.flow == Flow::TopToBottom { MARGIN.0 } else { MARGIN.1 };
         let margin = (room / 12.0).clamp(MARGIN.0 * view.text_px, widest * view.text_px).min(room / 4.0);
         let factor = framing.factor(room, margin);
-        let (placed, (first, last)) = framing.place(factor);
+        let (mut placed, (first, last)) = framing.place(factor);
 
         // Put most of the spare room before the focus. If the future is hidden, leave only the margin after the focus.
         let long = room.max(last - first + 2.0 * margin - 0.5);
@@ -111,7 +127,14 @@ impl Layout {
         let from = (first - before.max(spare / 2.0)).max(0.0).round();
         let window = (from, from + long);
         let mut folds = Folds::clone(&plain.folds);
-        framing.leave_out(&placed.0, &mut folds);
+        if plain.ink.has(Ink::BACKGROUND) {
+            framing.leave_out(&placed.0, &mut folds);
+        } else {
+            let is_in_sight = |from, to| placed.0.x_of(from) <= window.1 && window.0 <= placed.0.x_of(to);
+            remove_background(session, view, &mut folds, &is_in_sight);
+        }
+        folds.tell_calls(session, plain.ink, Key::end_of(framing.span.1));
+        placed.0.mark_longest_breaks(window);
         let measures = scaled(session, view, factor);
         let mut event_layout = EventLayout::on_axis(trace, view, (&plain.lanes, &folds), placed, measures);
         (event_layout.window, event_layout.length) = (Some(window), event_layout.length.max(window.1));
@@ -119,7 +142,11 @@ impl Layout {
         let sized = (view.clone(), Space { px_per_s: framing.zoom(factor), ..plain.space });
         let folding = (Rc::new(folds), plain.stales.clone());
         let framed = Layout::assemble(session, sized, plain.lanes.clone(), folding, event_layout);
-        Layout { is_folded: false, tail: plain.tail.clone(), ..framed }
+        // A dimmed bar would be empty.
+        let bars = framed.bars.filter_map(|bar| {
+            (!bar.is_aside || plain.ink.has(Ink::BACKGROUND | Ink::BARS)).then(|| bar.clone())
+        });
+        Layout { ink: plain.ink, bars, is_folded: false, tail: plain.tail.clone(), ..framed }
     }
 
     /// The range of the body that contains the focus, in px along the time axis. `None` unless built by
@@ -128,17 +155,16 @@ impl Layout {
         self.event_layout.window
     }
 
-    /// Whether to draw clock ticks on the lanes. A story has none. A focus has them only on the true scale, where they
-    /// measure time, or if a clock is wrong, to compare the clocks.
-    pub(crate) fn has_ticks(&self, trace: &Trace) -> bool {
-        let mut segments = trace.lanes().flat_map(|(_, lane)| lane.clock.segments());
-        match self.view.focus {
-            _ if self.told.is_some() => false,
-            Some(_) => {
-                self.view.scale == TimeScale::True || segments.any(|it| it.pace() != 1.0 || it.offset != 0)
-            }
-            None => true,
-        }
+    /// Whether to draw the ticks of a lane's clock. A story has none.
+    pub(crate) fn has_ticks(&self, lane: &Lane) -> bool {
+        let is_wrong = lane.clock.segments().iter().any(|it| it.pace() != 1.0 || it.offset != 0);
+        self.told.is_none() && (self.ink.has(Ink::TICKS) || is_wrong && self.ink.has(Ink::AXIS))
+    }
+
+    /// Whether to draw the playhead at `now`: if the picture has it, or stops before its last mark.
+    pub(crate) fn has_playhead(&self, trace: &Trace, now: Key) -> bool {
+        let is_later = |&id: &EventId| trace.event(id).is_some_and(|event| event.key > now);
+        self.ink.has(Ink::PLAYHEAD) || self.folds.focus.iter().flat_map(|focus| &focus.events).any(is_later)
     }
 
     /// The room for the body along the time axis.
@@ -155,6 +181,8 @@ struct Framing<'a> {
     focus: &'a InFocus,
     /// The time span of the focus window.
     span: (Ns, Ns),
+    /// The time by which the messages in focus that land soon after `span` have landed.
+    landed: Ns,
     /// The zoom at a factor of 1.
     px_per_s: f64,
     marks: Marks,
@@ -197,7 +225,7 @@ impl<'a> Framing<'a> {
         let claims: Vec<Slot> =
             claims.iter().map(|claim| Slot::claim(claim.at.max((earliest, 0)), claim.room)).collect();
         slots.extend(&claims);
-        slots.sort_by_key(|slot| slot.at);
+        sorted::sort_by_key(&mut slots, |slot| slot.at);
         room::claim(session, view, (&plain.lanes, &plain.folds), &mut slots);
         let marks = Marks::of_slots(trace, view, &plain.lanes, slots);
         Framing {
@@ -206,6 +234,7 @@ impl<'a> Framing<'a> {
             space: plain.space,
             focus,
             span,
+            landed: end,
             px_per_s: USUAL / usual as f64,
             marks,
             claims,
@@ -236,9 +265,16 @@ impl<'a> Framing<'a> {
             reach.1 = reach.1.max(axis.x_of(claim.at) + claim.room - 2.0 * self.view.text_px);
         }
         // Lost and held messages have no receive event, but their arrows still need room.
+        let farthest_rest = reach.1 + (reach.1 - reach.0) * MAX_REST;
         for &id in &self.focus.messages {
             let way = match trace.message(id) {
                 Some(record) if record.is_held() => 2.0,
+                // The dotted rest of a message in flight.
+                Some(record) if self.span.1 < record.fate.at.0 && record.fate.at.0 <= self.landed => {
+                    let arrival = axis.x_of(record.fate.at) - MARGIN.0 * self.view.text_px;
+                    reach.1 = reach.1.max(arrival.min(farthest_rest));
+                    continue;
+                }
                 Some(record) if record.fate.event == 0 && ending(record).0.0 <= self.span.1 => {
                     ending(record).1
                 }

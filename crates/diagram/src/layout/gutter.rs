@@ -52,7 +52,10 @@ pub(crate) fn gutter(session: &dyn Session, lanes: &Lanes, view: &View) -> f64 {
         let statuses = session.trace().lane(node).into_iter().flat_map(|lane| &lane.statuses);
         let bare = statuses.filter_map(|&(_, status)| Some(width(status?.role, text))).fold(0.0, f64::max);
         let name = if head_lines(lanes.gap, text) < 3 { name + bare } else { name };
-        name.max(clock).max(roles(session, node).map(|role| width(&role, text)).fold(0.0, f64::max))
+        let widest_row = |role: String| {
+            role_rows(&role, lanes.gap, text).map(|row| width(row, text)).into_iter().fold(0.0, f64::max)
+        };
+        name.max(clock).max(roles(session, node).map(widest_row).fold(0.0, f64::max))
     });
     let wide = widest.fold(0.0, f64::max) + text * 2.0;
     // Round up in large steps, so that a slightly longer word does not shift the diagram.
@@ -78,9 +81,15 @@ pub(crate) fn role_lines(gutter: f64, text: f64) -> usize {
     ((gutter / text - HEAD_HEIGHT_EM) / LINE).round() as usize + 1
 }
 
-/// Splits off a role's last word, which is the epoch if there is one.
+/// Splits off a role's epoch, or else its last word.
 pub(crate) fn parts(role: &str) -> (&str, &str) {
-    role.rsplit_once(' ').unwrap_or((role, ""))
+    role.split_once(", ").or(role.rsplit_once(' ')).unwrap_or((role, ""))
+}
+
+/// The lines of a role in the head of a horizontal lane. Its epoch has a line of its own if lanes are `gap` px apart,
+/// and that leaves room for it.
+pub(crate) fn role_rows(role: &str, gap: f64, text: f64) -> [&str; 2] {
+    role.split_once(", ").filter(|_| head_lines(gap, text) >= 4).map_or([role, ""], Into::into)
 }
 
 fn roles(session: &dyn Session, node: NodeId) -> impl Iterator<Item = String> {

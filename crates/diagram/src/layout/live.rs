@@ -4,6 +4,7 @@ use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 
+use crate::base::ink::Ink;
 use crate::base::scene::Target;
 use crate::base::view::{Flow, Frame, View};
 use crate::layout::Layout;
@@ -69,6 +70,7 @@ impl Layout {
         let ends_move = trace.moves().iter().any(|it| it.at < it.end && Key::end_of(it.end) == frame.now);
         let applies = !ends_move
             && self.view.is_live()
+            && self.ink.has(Ink::PLAYHEAD)
             && !trace.is_sketch()
             && self.related(session, frame.selected).is_none();
         let is_drawn = |id| self.event_at(id).is_some() && !self.folds.is_aside(Target::Event(id));

@@ -51,6 +51,7 @@ use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Instant, Trace};
 
+use crate::base::ink::Ink;
 use crate::base::place::at;
 use crate::base::view::{Flow, MIN_TEXT_PX, Selected, Space, View};
 use crate::content::focus::gather;
@@ -83,6 +84,7 @@ use crate::layout::through::{IndirectArrow, throughs};
 #[derive(Debug)]
 pub struct Layout {
     pub(crate) view: View,
+    pub(crate) ink: Ink,
     pub(crate) space: Space,
     pub(crate) nodes: Nodes,
     pub(crate) lanes: Lanes,
@@ -113,14 +115,14 @@ impl UnwindSafe for Layout {}
 
 impl Layout {
     pub fn new(session: &dyn Session, view: &View, space: Space) -> Layout {
-        Layout::whole(None, None, session, view, space)
+        Layout::whole(None, None, session, (view, Ink::ALL), space)
     }
 
     /// Lays out the same run for another view or viewport. The session must not have advanced. Reuses the results that
     /// depend only on the run, since querying each message costs more than placing it.
     #[must_use]
     pub fn again(&self, session: &dyn Session, view: &View, space: Space) -> Layout {
-        Layout::whole(Some(self), None, session, view, space)
+        Layout::whole(Some(self), None, session, (view, Ink::ALL), space)
     }
 
     /// Like `Layout::new`, but faster if `session` is an edit or a continuation of `old`. `self` must be the layout of
@@ -132,17 +134,18 @@ impl Layout {
             folds: &self.folds,
             until: self.nodes.iter().filter_map(|node| cone.from(node)).min().unwrap_or((Ns::NEVER, 0)),
         });
-        Layout::whole(None, earlier, session, view, space)
+        Layout::whole(None, earlier, session, (view, Ink::ALL), space)
     }
 
     fn whole(
         known: Option<&Layout>,
         earlier: Option<Earlier<'_>>,
         session: &dyn Session,
-        view: &View,
+        (view, ink): (&View, Ink),
         space: Space,
     ) -> Layout {
-        Layout::reusing(known, earlier, session, view, space).with_tail(known, session)
+        let layout = Layout::reusing(known, earlier, session, view, space);
+        Layout { ink: ink.decided(session, view), ..layout }.with_tail(known, session)
     }
 
     fn reusing(
@@ -216,6 +219,7 @@ impl Layout {
         event_layout: EventLayout,
     ) -> Layout {
         Layout {
+            ink: Ink::ALL.decided(session, &view),
             view,
             space,
             nodes: session.trace().nodes(),
@@ -277,6 +281,11 @@ impl Layout {
             && self.view.fold_local == view.fold_local
             && self.view.unfolded == view.unfolded
             && self.view.focus == view.focus
+    }
+
+    /// Whether a scene leaves out messages of its span that are no routine.
+    pub fn has_left_out(&self) -> bool {
+        self.folds.has_left_out
     }
 
     pub fn is_overview(&self) -> bool {

@@ -140,7 +140,7 @@ fn middle(gap: &Break) -> f64 {
 fn break_room(gap: &Break, view: &View) -> f64 {
     let half = (gap.to - gap.from) / 2.0;
     match view.flow {
-        Flow::LeftToRight => half.max(view.text_px * 5.8),
+        Flow::LeftToRight => half.max(view.text_px * if gap.is_marked { 5.8 } else { 2.0 }),
         Flow::TopToBottom => half.max(view.text_px * 1.4),
     }
 }

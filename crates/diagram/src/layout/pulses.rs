@@ -7,6 +7,7 @@ use crate::content::fold::{Folds, Stretch};
 use crate::layout::event_layout::EventLayout;
 use crate::layout::lanes::Lanes;
 use crate::layout::measures::CHUNK;
+use lightcone_sim::sorted;
 
 /// The mark for a series of folded messages, or for one part of a long series.
 #[derive(Clone, Debug)]
@@ -81,7 +82,7 @@ pub(crate) fn pulses(folds: &Folds, trace: &Trace, lanes: &Lanes, event_layout: 
             pulse.x = middle + side * (middle - pulse.x).abs().max((gap.to - gap.from) * 0.28);
         }
     }
-    pulses.sort_by(|one, other| one.x.total_cmp(&other.x));
+    sorted::sort_by(&mut pulses, |one, other| one.x < other.x);
     pulses
 }
 

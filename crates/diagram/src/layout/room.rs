@@ -19,6 +19,7 @@ use crate::layout::gutter::APART;
 use crate::layout::lanes::Lanes;
 use crate::layout::slots::Slot;
 use crate::layout::{SQUEEZE, bars};
+use lightcone_sim::sorted;
 
 /// The space around a text, both sides together, in em.
 const TEXT_PADDING_EM: f64 = 1.8;
@@ -119,7 +120,7 @@ pub(crate) fn spread(lanes: Lanes, session: &dyn Session, view: &View) -> Lanes 
 
 /// The length of a bar that holds its whole label, in px.
 fn bar_length(session: &dyn Session, id: OpId, view: &View) -> f64 {
-    width(&bars::words(session.op(id).as_ref(), false), view.text_px) + view.text_px
+    width(&bars::words(session.call_words(id).as_ref(), false), view.text_px) + view.text_px
 }
 
 /// Lengthens the bars of operations until their labels fit.
@@ -213,7 +214,7 @@ pub(crate) fn claim(
 
     if !claims.is_empty() {
         slots.append(&mut claims);
-        slots.sort_by_key(|slot| slot.at);
+        sorted::sort_by_key(slots, |slot| slot.at);
     }
 }
 

@@ -3,6 +3,7 @@
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Instant;
 
+use lightcone_sim::sorted;
 /// A monotone, piecewise linear map from time to px.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Curve {
@@ -91,6 +92,21 @@ pub(crate) struct Break {
     /// simultaneous marks.
     pub clear: f64,
     pub span: Ns,
+    /// Whether the break has a mark and a label. The numbers beside it show the skip anyway.
+    pub is_marked: bool,
+}
+
+impl Axis {
+    /// Keeps the marks of at most two breaks within `window`: the longest, if they skip a fifth of its time.
+    pub fn mark_longest_breaks(&mut self, (from, to): (f64, f64)) {
+        let least = self.time_at(to).since(self.time_at(from)).0 / 5;
+        let mut within: Vec<&mut Break> =
+            self.breaks.iter_mut().filter(|gap| from < gap.to && gap.from < to).collect();
+        sorted::sort_by_key(&mut within, |gap| std::cmp::Reverse(gap.span));
+        for (place, gap) in within.into_iter().enumerate() {
+            gap.is_marked = place < 2 && gap.span.0 >= least && from < gap.from && gap.to < to;
+        }
+    }
 }
 
 /// An item that needs its own position along the axis.
@@ -206,7 +222,7 @@ pub(crate) fn warp(
             let mut to = x + true_gap.max(gaps.neighbours);
             if true_gap > gaps.idle {
                 to = x + gaps.broken;
-                breaks.push(Break { from: x, to, clear: to, span });
+                breaks.push(Break { from: x, to, clear: to, span, is_marked: true });
             }
             x = to;
             now = at;

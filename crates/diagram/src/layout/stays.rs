@@ -6,6 +6,7 @@ use lightcone_sim::time::Ns;
 use crate::base::text::{bold_width, brief};
 use crate::content::focus::Stay;
 use crate::layout::Layout;
+use lightcone_sim::sorted::Set;
 
 /// The preferred height of a row of bars (`ROW_HEIGHT_EM`) and the minimum that fits text (`MIN_ROW_HEIGHT_EM`), in em.
 const ROW_HEIGHT_EM: f64 = 1.55;
@@ -46,6 +47,11 @@ impl Layout {
             let together = self.lanes.together(node);
             let here = focus.stays.iter().filter(|stay| together.contains(&stay.begin.node));
             let mut placed: Vec<PlacedStay<'_>> = here.filter_map(|stay| self.along(stay)).collect();
+            // A label that does not fit into its bar stands once on a lane.
+            let mut said = Set::new();
+            for stay in &mut placed {
+                stay.labels.retain(|label| label.is_on_work || said.insert(label.text.clone()));
+            }
             self.stack(node, &mut placed);
             all.extend(placed);
         }

@@ -12,6 +12,7 @@ use crate::base::view::Selected;
 use crate::content::names::name_of;
 use crate::content::titles::describe_message;
 use crate::layout::Layout;
+use lightcone_sim::sorted;
 
 /// A direction for keyboard navigation. `On` and `Back` follow time, and `Up` and `Down` cross lanes, whichever way
 /// time runs on the screen.
@@ -105,7 +106,7 @@ impl Layout {
         let all =
             self.lanes.together(node).into_iter().flat_map(|node| self.marks_of_one(trace, node, until));
         let mut marks: Vec<(f64, Selected)> = all.collect();
-        marks.sort_by(|one, other| one.0.total_cmp(&other.0));
+        sorted::sort_by(&mut marks, |one, other| one.0 < other.0);
         marks
     }
 

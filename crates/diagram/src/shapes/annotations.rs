@@ -8,6 +8,7 @@ use lightcone_sim::scenario::Action;
 use lightcone_sim::trace::Instant;
 
 use crate::base::classes::Class;
+use crate::base::ink::Ink;
 use crate::base::place::{Place, at};
 use crate::base::scene::Target;
 use crate::layout::Layout;
@@ -203,7 +204,10 @@ impl<'a> PresentLine<'a> {
             (is_in_chunk && own == depth && moment.shows_event(event)).then_some(place)
         };
         for (number, violation) in moment.trace.violations().iter().enumerate() {
-            if let Some(place) = here(violation.event) {
+            let is_left_out = layout.folds.is_faint(Target::Event(violation.event))
+                && layout.told.is_none()
+                && !layout.ink.has(Ink::BACKGROUND);
+            if let Some(place) = here(violation.event).filter(|_| !is_left_out) {
                 pen.circle(format!("ring-{number}"), Class::Violation, place, 10.0 * unit)
                     .target(Target::Event(violation.event))
                     .title(format!("{} is broken: {}", violation.monitor, violation.text));

@@ -16,6 +16,7 @@ use crate::layout::shaft::Shaft;
 use crate::shapes::fog::question_mark;
 use crate::shapes::moment::Moment;
 use crate::shapes::pen::{ALTERED, LOST, PAUSE, Pen};
+use lightcone_sim::sorted;
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Style<'a> {
@@ -138,7 +139,8 @@ pub(crate) fn whole(pen: &mut Pen, moment: &Moment<'_>, lanes: &Lanes, arrow: &A
         let glyph = if moment.trace.replaced_by(arrow.id).is_some() { ALTERED } else { LOST };
         end_mark(pen, &key, arrow, (end, glyph), style);
     }
-    if arrow.by_hand && lands {
+    // Where each delivery is chosen, a scene would have a grip on every arrow.
+    if arrow.by_hand && lands && (moment.focus.is_none() || moment.trace.held_spans().is_empty()) {
         grip(pen, &key, arrow, shaft, tip, style);
     }
 }
@@ -193,16 +195,22 @@ pub(crate) fn under_way(
         }
         return pause_mark(pen, &key, arrow, end, style);
     }
-    if !moment.hides_future {
-        let tip = arrow.wall.unwrap_or(1.0 - shaft.part(4.0 * unit));
-        let outlook = if arrow.wall.is_some() {
+    // The dotted rest. If the future is hidden, it must not tell of a cut, and may have to be steeper to stay in sight.
+    let edge = event_layout.window.map_or(event_layout.length, |window| window.1) - 6.0 * unit;
+    let goal = at(shaft.to.along.min(edge).max(end.along), shaft.to.across);
+    let rest = if moment.hides_future { Shaft { from: end, to: goal } } else { shaft };
+    let wall = arrow.wall.filter(|_| !moment.hides_future);
+    let tip = wall.unwrap_or(1.0 - rest.part(4.0 * unit));
+    if arrow.from != arrow.to && tip > 0.0 {
+        let outlook = if wall.is_some() {
             "gets no further: its link is cut"
         } else {
             "lands here unless a fault stops it"
         };
-        pen.line(format!("{key}g"), format!("{}{more}", Class::Ghost), end, shaft.after(tip))
-            .hue(arrow.epoch);
-        head(pen, &format!("{key}h"), &format!("{} ghost-head{more}", Class::ArrowHead), shaft, tip, unit)
+        pen.line(format!("{key}g"), format!("{}{more}", Class::Ghost), end, rest.after(tip))
+            .hue(arrow.epoch)
+            .target(Target::Message(arrow.id));
+        head(pen, &format!("{key}h"), &format!("{} ghost-head{more}", Class::ArrowHead), rest, tip, unit)
             .hue(arrow.epoch)
             .target(Target::Head(arrow.id))
             .title(format!("{} {outlook}", arrow.id));
@@ -211,8 +219,9 @@ pub(crate) fn under_way(
     // The tip is an open chevron: a dot would be an event, and a closed head an arrival.
     let [left, right] = [3.4, -3.4].map(|side| shaft.beside(part, 5.0 * unit, side * unit));
     let chevron = pen.way().to(left).line(end).line(right);
-    pen.path(format!("{key}d"), format!("in-flight-tip{more}"), chevron).hue(arrow.epoch).target =
-        moment.hides_future.then_some(Target::Head(arrow.id));
+    pen.path(format!("{key}d"), format!("in-flight-tip{more}"), chevron)
+        .hue(arrow.epoch)
+        .target(Target::Message(arrow.id));
 }
 
 /// The fraction of an arrow at which it crosses the playhead's line.
@@ -366,7 +375,7 @@ fn draw_dense_chunk(
         let ends = [shaft.from.along, shaft.from.across, end.along, end.across].map(|px| px.round() as i64);
         lines.push((arrow.epoch, arrow.fate, ends));
     }
-    lines.sort();
+    sorted::sort(&mut lines);
     lines.dedup();
     for group in lines.chunk_by(|one, other| (one.0, one.1) == (other.0, other.1)) {
         let mut way = pen.way();

@@ -5,6 +5,7 @@ use lightcone_sim::time::Ns;
 use lightcone_sim::words;
 
 use crate::base::classes::Class;
+use crate::base::ink::Ink;
 use crate::base::place::{Place, PlacedText, at};
 use crate::base::scene::{Anchor, Target};
 use crate::base::text::{bold_width, brief, width};
@@ -80,7 +81,7 @@ pub(crate) fn breaks(pen: &mut Pen, layout: &Layout, (chunk, until): (usize, f64
     let first = breaks.partition_point(|gap| (gap.from + gap.to) / 2.0 < from);
     // Skip a break that ends after `until`: it would reveal how long nothing will happen.
     let here = breaks[first..].iter().take_while(|gap| (gap.from + gap.to) / 2.0 < to && gap.to <= until);
-    for (place, gap) in (first..).zip(here) {
+    for (place, gap) in (first..).zip(here).filter(|(_, gap)| gap.is_marked) {
         let middle = (gap.from + gap.to) / 2.0;
         let key = format!("{}", gap.from as i64);
         let span = idle(gap.span);
@@ -112,17 +113,20 @@ pub(crate) fn breaks(pen: &mut Pen, layout: &Layout, (chunk, until): (usize, f64
         let is_close = |other: &&Break| ((other.from + other.to) / 2.0 - middle).abs() < room;
         let mut earlier = breaks[..place].iter().rev().take_while(is_close);
         let mut later = breaks[place + 1..].iter().take_while(is_close).filter(|it| it.to <= until);
-        if earlier.any(|it| it.span >= gap.span) || later.any(|it| it.span > gap.span) {
+        if earlier.any(|it| it.is_marked && it.span >= gap.span)
+            || later.any(|it| it.is_marked && it.span > gap.span)
+        {
             continue;
         }
         pen.words(format!("{key}-span"), "break-span", &words);
     }
 }
 
-/// Cuts the axis and each lane with two slanted strokes.
+/// Cuts the axis with two slanted strokes, and each lane too unless the picture has a focus.
 fn break_marks(pen: &mut Pen, layout: &Layout, key: &str, along: f64, title: String) {
     let unit = layout.view.text_px / 12.0;
-    let lanes = layout.lanes.shown().iter().filter_map(|&node| layout.lanes.across(node));
+    let lanes = layout.lanes.shown().iter().filter(|_| layout.view.focus.is_none());
+    let lanes = lanes.filter_map(|&node| layout.lanes.across(node));
     let mut gaps = pen.way();
     let mut edges = pen.way();
     for across in lanes.chain([layout.axis_across()]) {
@@ -193,7 +197,9 @@ pub(crate) fn veil_behind(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, p
 }
 
 pub(crate) fn now(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
-    now_along(pen, layout, moment, &present(layout, moment.now));
+    if layout.has_playhead(moment.trace, moment.now) {
+        now_along(pen, layout, moment, &present(layout, moment.now));
+    }
 }
 
 /// The area and the text of the playhead's time label, for a line that begins at `along`.
@@ -204,7 +210,7 @@ pub(crate) fn pill(layout: &Layout, moment: &Moment<'_>, along: f64) -> (Area, S
     // axis.
     let is_fine = layout.told.is_none() && Ns::ZERO < now && now < Ns::ms(100);
     let mut content = match layout.told {
-        Some(_) if moment.trace.has_moves() => "now".to_owned(),
+        Some(_) if !layout.ink.has(Ink::TIMES) => "now".to_owned(),
         _ if is_fine => moment.trace.when(now),
         _ => words::moment(moment.trace, now),
     };

@@ -10,7 +10,7 @@ use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::session::Session;
 use lightcone_sim::skew::{reading, timestamp};
-use lightcone_sim::sorted::{Map, Set};
+use lightcone_sim::sorted::{self, Map, Set};
 use lightcone_sim::story::Heading;
 use lightcone_sim::time::LocalNs;
 
@@ -172,7 +172,7 @@ impl Panel<'_> {
             if self.is_slid { self.reading(id) } else { key_of(self.session.trace(), id).at.0 as LocalNs }
         };
         let mut events = self.answer.events.clone();
-        events.sort_by_key(|&id| time(id));
+        sorted::sort_by_key(&mut events, |&id| time(id));
         let [first, last] = [events.first(), events.last()].map(|id| id.map_or(0.0, |&id| time(id) as f64));
 
         let room = self.size.0 - (OVERHANG + 1.0) * self.em - left;

@@ -1,5 +1,5 @@
-//! Draws the selected event's causal past and future as bands on the lanes, and highlights events that an edit may have
-//! changed.
+//! Draws the selected event's light cone: its causal past and future, as two regions across the lanes. Also highlights
+//! the events that an edit may have changed.
 
 use std::rc::Rc;
 
@@ -11,7 +11,7 @@ use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Trace;
 
 use crate::base::classes::LayerKind;
-use crate::base::place::at;
+use crate::base::place::{Place, at};
 use crate::base::scene::Layer;
 use crate::content::differences::Stretch;
 use crate::content::related::Related;
@@ -19,46 +19,67 @@ use crate::layout::Layout;
 use crate::layout::event_layout::EventLayout;
 use crate::layout::lanes::Lanes;
 use crate::shapes::pen::Pen;
+use lightcone_sim::sorted;
 
-/// A band reaches this many em beyond the middle of a dot.
-const BAND_OVERHANG_EM: f64 = 0.8;
+/// A region reaches this many em beyond the middle of a dot.
+const OVERHANG_EM: f64 = 0.8;
 
 pub(crate) fn cones(pen: &mut Pen, layout: &Layout, trace: &Trace, related: &Related, now: Key) {
-    let reach = BAND_OVERHANG_EM * layout.view.text_px;
+    let reach = OVERHANG_EM * layout.view.text_px;
+    // Each row has its two sides, and the spans of past and future along it.
+    let mut rows = Vec::new();
     for (lane, node) in trace.nodes().iter().enumerate() {
         let Some(across) = layout.lanes.across(node) else { continue };
 
         // Nodes that share a lane each get a stripe of it.
         let group = layout.lanes.together(node);
-        let half = reach.min(layout.lanes.gap_of(node) * 0.4);
+        let half = (reach / 2.0).min(layout.lanes.gap_of(node) * 0.4);
         let thickness = 2.0 * half / group.len().max(1) as f64;
         let near = across - half + thickness * group.iter().position(|&it| it == node).unwrap_or(0) as f64;
-
-        let spans = spans(layout, trace, related, lane, now);
-        for (kind, (from, to)) in
-            ["past", "future"].into_iter().zip(spans).filter(|(_, span)| span.0 < span.1)
-        {
-            pen.rect(
-                format!("{node}-{kind}"),
-                format!("cone {kind}"),
-                at(from, near),
-                at(to, near + thickness),
-                half / 3.0,
-            );
-        }
+        rows.push(([near, near + thickness], spans(layout, trace, related, lane, now)));
     }
+    sorted::sort_by(&mut rows, |one, other| one.0[0] < other.0[0]);
+    if let Some(([near, _], _)) = rows.first_mut() {
+        *near -= reach;
+    }
+    if let Some(([_, far], _)) = rows.last_mut() {
+        *far += reach;
+    }
+
+    // The past reaches back to the start, and the future on to the end. Each has its outline on the side of the event.
+    let end = rows.iter().map(|(_, [_, future])| future.1).fold(0.0, f64::max);
+    let past = rows.iter().flat_map(|(sides, [past, _])| sides.map(|side| at(past.1, side)));
+    let future = rows.iter().flat_map(|(sides, [_, future])| {
+        sides.map(|side| at(if future.0 < future.1 { future.0 } else { end }, side))
+    });
+    region(pen, "past", &past.collect::<Vec<_>>(), 0.0);
+    region(pen, "future", &future.collect::<Vec<_>>(), end);
+}
+
+/// Shades the area between `outline` and the position `back` on the time axis.
+fn region(pen: &mut Pen, kind: &str, outline: &[Place], back: f64) {
+    let (Some(first), Some(last)) = (outline.first(), outline.last()) else { return };
+    if outline.iter().all(|place| place.along == back) {
+        return;
+    }
+
+    let area = outline.iter().fold(pen.way().to(at(back, first.across)), |way, &place| way.line(place));
+    pen.path(kind, format!("cone {kind}"), area.line(at(back, last.across)).close());
+    let parts = outline.windows(2).filter(|pair| pair.iter().any(|place| place.along != back));
+    let edge = parts.fold(pen.way(), |way, pair| way.to(pair[0]).line(pair[1]));
+    pen.path(format!("{kind}-edge"), format!("cone-edge {kind}"), edge);
 }
 
 /// The ranges along a lane of the selection's causal past and causal future. If the future is hidden, events after
 /// `now` affect neither range.
 fn spans(layout: &Layout, trace: &Trace, related: &Related, lane: usize, now: Key) -> [(f64, f64); 2] {
     let node = trace.nodes().at(lane);
-    let reach = BAND_OVERHANG_EM * layout.view.text_px;
+    let reach = OVERHANG_EM * layout.view.text_px;
     let until = if layout.view.hide_future { now } else { Key::end_of(Ns::NEVER) };
     let count = trace.node_count_until(node, until);
     let x = |index| layout.along_of(trace, EventId { node, index }).unwrap_or_default();
 
-    // Clamps `wanted`, the position of a band's edge after the event `last`, so that it clears the dots on both sides.
+    // Clamps `wanted`, the position of a region's edge after the event `last`, so that it clears the dots on both sides.
     let edge = |last: u32, wanted: f64| {
         let is_drawn = |index: &u32| layout.is_overview() || !layout.folds.is_quiet(lane, *index);
         let before = (1..=last).rfind(is_drawn).map_or(-reach, x);

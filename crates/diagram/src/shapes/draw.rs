@@ -9,6 +9,7 @@ use lightcone_sim::trace::{Cause, EventKind};
 use lightcone_sim::words::tooltip;
 
 use crate::base::classes::{Class, LayerKind};
+use crate::base::ink::Ink;
 use crate::base::place::at;
 use crate::base::scene::{Geometry, Layer, Scene, Target};
 use crate::base::view::{Flow, Frame, Selected};
@@ -35,6 +36,7 @@ impl Layout {
             trace: session.trace(),
             now,
             hides_future: self.view.hide_future,
+            border: self.columns().last().map_or(Key::START, |column| column.after),
             related: None,
             focus: self.folds.focus.as_ref(),
             finished: self.told.as_ref().map(|_| &self.unrevealed().cache),
@@ -117,7 +119,7 @@ impl Painter<'_> {
             }
         });
         for chunk in chunks.clone() {
-            if !is_story {
+            if !is_story && layout.ink.has(Ink::AXIS) {
                 self.on_axis(LayerKind::Axis.name(), chunk, &|pen| {
                     axis::numbers(pen, layout, (chunk, known))
                 });
@@ -126,10 +128,7 @@ impl Painter<'_> {
                 bands::draw(pen, moment, &layout.bands, event_layout, chunk)
             });
             self.still("ticks", chunk, hides, false, &|pen| {
-                let view = (&layout.view, layout.space.px_per_s);
-                if layout.has_ticks(moment.trace) {
-                    worldlines::ticks(pen, moment, (lanes, event_layout), view, (chunk, known));
-                }
+                worldlines::ticks(pen, moment, layout, (chunk, known));
             });
             self.still("lanes", chunk, hides, false, &|pen| {
                 let marked = (&layout.lane_spans[..], &layout.stales[..]);
@@ -217,7 +216,9 @@ impl Painter<'_> {
         let (layout, moment) = (self.layout, self.moment);
         let hides = moment.hides_future;
         let viewport = ops::Viewport { known, text: layout.view.text_px };
-        self.on_axis(LayerKind::Breaks.name(), chunk, &|pen| axis::breaks(pen, layout, (chunk, known)));
+        if layout.ink.has(Ink::AXIS) {
+            self.on_axis(LayerKind::Breaks.name(), chunk, &|pen| axis::breaks(pen, layout, (chunk, known)));
+        }
         let open = hides || present.has_open_op(chunk);
         if !layout.strips.is_empty() {
             self.with_words(["lengths", LayerKind::LengthWords.name()], chunk, hides, &|pen| {
@@ -349,7 +350,8 @@ impl Painter<'_> {
             for &chunk in &chunks {
                 for &place in &layout.event_layout.chunks[chunk].arrows {
                     let arrow = &layout.event_layout.arrows[place as usize];
-                    if moment.is_under_way(arrow) {
+                    let is_left_out = arrow.folded && !layout.ink.has(Ink::BACKGROUND);
+                    if moment.is_under_way(arrow) && !is_left_out {
                         arrows::under_way(pen, moment, &layout.lanes, &layout.event_layout, arrow, unit);
                     }
                 }
@@ -361,7 +363,7 @@ impl Painter<'_> {
     fn timers(&mut self) {
         let (layout, moment, window) = (self.layout, self.moment, self.window);
         self.now("timers", &|pen| {
-            if moment.hides_future {
+            if moment.hides_future || !layout.ink.has(Ink::TIMERS) {
                 return;
             }
             for pending in moment.session.pending(moment.now) {
@@ -388,7 +390,10 @@ impl Painter<'_> {
 /// message that it handled.
 fn draw_latest_event(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
     let last = moment.trace.last_event(moment.now);
-    let Some(id) = last.filter(|&id| !layout.folds.is_aside(Target::Event(id))) else { return };
+    let Some(id) = last.filter(|&id| moment.shows_event(id) && !layout.folds.is_aside(Target::Event(id)))
+    else {
+        return;
+    };
     draw_folded_event(pen, layout, moment, id);
     let lane = layout.nodes.index(id.node).filter(|&lane| !layout.folds.is_quiet(lane, id.index));
     let (Some(lane), Some((x, y)), Some(event)) = (lane, layout.event_at(id), moment.trace.event(id)) else {

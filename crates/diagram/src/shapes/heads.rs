@@ -16,7 +16,7 @@ use crate::content::rivals::rival_hue;
 use crate::content::stale::Stale;
 use crate::content::status::{Condition, clock_error, clock_label, lasting_role, tells_clocks};
 use crate::layout::Layout;
-use crate::layout::gutter::{APART, LINE, head_lines, parts, role_lines};
+use crate::layout::gutter::{APART, LINE, head_lines, parts, role_lines, role_rows};
 use crate::layout::names;
 use crate::shapes::pen::Pen;
 
@@ -137,6 +137,7 @@ fn is_stale(layout: &Layout, trace: &Trace, node: NodeId, now: Key) -> bool {
 enum HeadText {
     Name,
     Role,
+    Epoch,
     Condition,
     Clock,
 }
@@ -146,6 +147,7 @@ impl HeadText {
         match self {
             HeadText::Name => Class::HeadName.name(),
             HeadText::Role => "head-role",
+            HeadText::Epoch => "head-epoch",
             HeadText::Condition => "head-condition",
             HeadText::Clock => "head-clock",
         }
@@ -200,6 +202,11 @@ fn summary(layout: &Layout, session: &dyn Session, node: NodeId, now: Key) -> Su
         condition => condition,
     };
     let role = match status {
+        Some(status)
+            if status.epoch.is_none() && status.role == names::name_at(session, &layout.lanes, node) =>
+        {
+            String::new()
+        }
         Some(status) => session.role_words(status),
         None if condition.is_down() && layout.told.is_some() => {
             lasting_role(trace, node, now).unwrap_or_default().to_owned()
@@ -231,17 +238,19 @@ fn draw_head_beside_lane(pen: &mut Pen, layout: &Layout, session: &dyn Session, 
     pen.shapes.push(head_hit_area(layout, node, y));
     let put =
         |pen: &mut Pen, key: &str, part: HeadText, x: f64, y: f64, size: f64, room: f64, content: &str| {
-            let wide = if part == HeadText::Role { size } else { size * BOLD };
+            let is_plain = matches!(part, HeadText::Role | HeadText::Epoch);
+            let wide = if is_plain { size } else { size * BOLD };
             let Some(content) = shorten(content, wide, room) else { return };
             let words = PlacedText { x, y, anchor: Anchor::Start, rotate: 0.0, size, bold: false, content };
-            let epoch = if part == HeadText::Role { summary.hue } else { None };
+            let epoch = summary.hue.filter(|_| is_plain);
             pen.words(format!("{node}-{key}"), part.class(), &words)
                 .hue(epoch)
                 .target(Target::Lane(node))
                 .title(title.clone());
         };
-    let state = [summary.role.as_str(), summary.condition.words(), &clock_label(&summary.clock_error)];
-    let parts = [HeadText::Role, HeadText::Condition, HeadText::Clock];
+    let [role, epoch] = role_rows(&summary.role, layout.lanes.gap, text);
+    let state = [role, epoch, summary.condition.words(), &clock_label(&summary.clock_error)];
+    let parts = [HeadText::Role, HeadText::Epoch, HeadText::Condition, HeadText::Clock];
     let mut below: Vec<_> = state.into_iter().zip(parts).filter(|(words, _)| !words.is_empty()).collect();
     let size = text * 1.25;
     if head_lines(layout.lanes.gap, text) >= 3 && !(layout.shows_states() && upper.is_empty()) {
@@ -251,6 +260,9 @@ fn draw_head_beside_lane(pen: &mut Pen, layout: &Layout, session: &dyn Session, 
         put(pen, "name", HeadText::Name, x, y - text * 0.1, size, room, &name);
         // A client's lane may be thinner than the others. A fault matters more than the role.
         let fitting = head_lines(layout.lanes.gap_of(node), text) - 1;
+        if below.len() > fitting {
+            below.retain(|&(_, part)| part != HeadText::Epoch);
+        }
         if below.len() > fitting && (node.is_client() || summary.condition != Condition::Healthy) {
             below.retain(|&(_, part)| part != HeadText::Role);
         }

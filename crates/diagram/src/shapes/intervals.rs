@@ -2,6 +2,7 @@
 
 use lightcone_sim::time::Ns;
 
+use crate::base::ink::Ink;
 use crate::base::place::at;
 use crate::base::view::Selected;
 use crate::layout::Layout;
@@ -12,7 +13,7 @@ use crate::shapes::pen::Pen;
 /// on the clock's lane, and otherwise the playhead's. An interval that excludes the true time gets the class `lie`.
 pub(crate) fn draw(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
     let axis = &layout.event_layout.axis;
-    for &node in layout.lanes.shown().iter().filter(|_| axis.is_timed() && !moment.trace.has_moves()) {
+    for &node in layout.lanes.shown().iter().filter(|_| axis.is_timed() && layout.ink.has(Ink::TIMES)) {
         let (Some(across), Some(line)) = (layout.lanes.across(node), moment.trace.lane(node)) else {
             continue;
         };

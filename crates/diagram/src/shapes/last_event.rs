@@ -16,6 +16,7 @@ use crate::shapes::pen::Pen;
 pub(crate) fn in_scene(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
     let trace = moment.trace;
     if layout.view.focus.is_some()
+        && layout.has_playhead(trace, moment.now)
         && moment.related.is_none()
         && !trace.is_sketch()
         && let Some(id) = trace.last_event(moment.now)

@@ -22,6 +22,8 @@ pub(crate) struct Moment<'a> {
     pub now: Key,
     /// Whether everything after `now` is omitted.
     pub hides_future: bool,
+    /// The moment after which a story's current column begins.
+    pub border: Key,
     pub related: Option<&'a Related>,
     /// If set, the focus rather than the selection decides which marks are dimmed.
     pub focus: Option<&'a Marks>,
@@ -68,10 +70,12 @@ impl Moment<'_> {
         !self.hides_future || at <= self.now.instant()
     }
 
-    /// False if the event lies in a hidden future. Compares keys, since events at the playhead's instant may still be
+    /// False if the event is spent, or lies in a hidden future. Compares keys, since events at the playhead's instant may still be
     /// pending.
     pub fn shows_event(&self, id: EventId) -> bool {
-        !self.hides_future || self.trace.event(id).is_none_or(|event| event.key <= self.now)
+        let end = self.focus.and_then(|focus| focus.fleeting.get(&Target::Event(id)));
+        (!self.hides_future || self.trace.event(id).is_none_or(|event| event.key <= self.now))
+            && end.is_none_or(|&end| end > self.border)
     }
 
     /// False if the message is sent in a hidden future.
@@ -124,7 +128,7 @@ impl Moment<'_> {
     pub fn event_emphasis(&self, lane: usize, id: EventId) -> Emphasis {
         if let Some(focus) = self.focus {
             let is_fault = self.trace.event(id).is_some_and(|event| !event.kind.is_activation());
-            return if is_fault || focus.events.contains(&id) {
+            return if is_fault || focus.events.contains(&id) || focus.context_events.contains(&id) {
                 Emphasis::Normal
             } else {
                 Emphasis::OutOfFocus
@@ -145,6 +149,7 @@ impl Moment<'_> {
                 (_, true) if self.is_under_way(arrow) && !focus.is_authored => Emphasis::OnItsWay,
                 (true, true) => Emphasis::InStory,
                 (true, false) => Emphasis::InFocus,
+                (false, _) if focus.context.contains(&arrow.id) => Emphasis::Normal,
                 (false, true) => Emphasis::OutOfStory,
                 (false, false) => Emphasis::OutOfFocus,
             };

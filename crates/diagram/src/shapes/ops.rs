@@ -3,7 +3,8 @@
 use crate::base::classes::Class;
 use crate::base::place::at;
 use crate::base::scene::Target;
-use crate::base::text::grouped;
+use crate::base::text::{grouped, width};
+use crate::base::view::Flow;
 use crate::layout::bars::{Bar, Bars, words};
 use crate::layout::measures::CHUNK;
 use crate::shapes::moment::{Emphasis, Moment};
@@ -71,12 +72,19 @@ fn draw(pen: &mut Pen, moment: &Moment<'_>, bar: &Bar, viewport: Viewport) {
     let form = if open || bar.returned.is_none() { " open" } else { "" };
     let form = if bar.is_thin() { " line" } else { form };
     let aside = if bar.is_aside { Emphasis::OutOfFocus.classes() } else { "" };
-    let class = format!("{}{form}{aside}", Class::Op);
-    let words = words(moment.session.op(bar.id).as_ref(), open);
-    let (from, to) = (at(bar.from, bar.near), at(end(bar, viewport), bar.far));
+    let call = moment.session.call_words(bar.id);
+    let text = |open| words(call.as_ref(), open);
+    // A bar that is too short for its text would be an empty box, so it is only a line.
+    let is_slim = moment.focus.is_some()
+        && pen.flow == Flow::LeftToRight
+        && !bar.only_waits
+        && end(bar, viewport) - bar.from < width(&text(open || bar.returned.is_none()), viewport.text) * 0.9;
+    let class = format!("{}{}{aside}", Class::Op, if is_slim { " line" } else { form });
+    let far = if is_slim { bar.far.min(bar.near + viewport.text * 0.2) } else { bar.far };
+    let (from, to) = (at(bar.from, bar.near), at(end(bar, viewport), far));
     pen.rect(bar.id.to_string(), class, from, to, viewport.text * 0.45)
         .target(Target::Op(bar.id))
-        .title(title(moment, bar, &words));
+        .title(title(moment, bar, &text(open)));
 }
 
 fn title(moment: &Moment<'_>, bar: &Bar, words: &str) -> String {

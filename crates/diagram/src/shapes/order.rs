@@ -22,6 +22,8 @@ use crate::shapes::pen::Pen;
 /// The classes of the legend's swatches, each with the word that joins it to an event's name, as in `concurrent with
 /// a`.
 const ENTRIES: [(&str, &str); 3] = [("past", "of"), ("future", "of"), ("concurrent", "with")];
+/// The entries with their meanings, for a legend that has the room.
+const EXPLAINED: [&str; 3] = ["past: may have caused it", "future: it may cause this", "concurrent: neither"];
 
 /// The room before an entry's words and after them, and the legend's height, in em.
 const SWATCH_ROOM_EM: f64 = 1.7;
@@ -82,8 +84,8 @@ impl Layout {
         layers.push(Layer { name: "letters", chunk: 0, shapes: Rc::new(pen.shapes) });
     }
 
-    /// The legend of the bands of past and future, if `layers` have any. It stands within `window`, a span of the time
-    /// axis, where it covers least. `answer` may name the bands' event.
+    /// The legend of a light cone, if `layers` have one. It stands within `window`, a span of the time
+    /// axis, where it covers least. `answer` may name its event.
     pub fn legend(&self, layers: &[Layer], window: (f64, f64), answer: Option<&Answer>) -> Option<Layer> {
         layers.iter().find(|layer| layer.is(LayerKind::Cones) && !layer.shapes.is_empty())?;
         let em = self.view.text_px;
@@ -95,6 +97,10 @@ impl Layout {
         let texts = ENTRIES
             .map(|(kind, joint)| name.map_or(kind.to_owned(), |name| format!("{kind} {joint} {name}")));
         let length = |text: &String| width(text, em) + (SWATCH_ROOM_EM + ENTRY_GAP_EM) * em;
+        let explained = EXPLAINED.map(str::to_owned);
+        let has_room =
+            flow == Flow::LeftToRight && explained.iter().map(length).sum::<f64>() + 4.0 * em < to - from;
+        let texts = if name.is_none() && has_room { explained } else { texts };
         let size = Area::upright(0.0, 0.0, texts.iter().map(length).sum::<f64>() / 2.0, HEIGHT * em / 2.0);
         let place = least_obstructed_place(self.legend_places(size, (from, to)), &obstacles(layers))?;
 

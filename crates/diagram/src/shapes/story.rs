@@ -4,6 +4,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::words::clock;
 
 use crate::base::classes::Class;
+use crate::base::ink::Ink;
 use crate::base::palette::hue_in;
 use crate::base::place::{PlacedText, at};
 use crate::base::scene::Anchor;
@@ -74,11 +75,18 @@ fn tint(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, column: &Column, on
 
 /// Draws a band over the lanes of an all-to-all phase.
 fn band(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, column: &Column, (near, far): (f64, f64)) {
-    let margin = INSET * layout.view.text_px;
+    let em = layout.view.text_px;
+    let margin = INSET * em;
     let one = at(column.from + margin / 2.0, near - margin);
     let other = at(column.to - margin / 2.0, far + margin);
     pen.rect(format!("{}-mesh", column.first), "episode-mesh", one, other, margin)
         .hue(hue_in(moment.session, epoch(moment, column)));
+
+    let (x, y) = pen.flow.xy(at(column.from + margin, far + margin));
+    let name = PlacedText { x, y: y + 1.1 * em, ..PlacedText::unplaced("all tell all", em, false) };
+    if pen.flow == Flow::LeftToRight && x + name.width() < column.to {
+        pen.words(format!("{}-mesh-name", column.first), "episode-detail", &name);
+    }
 }
 
 fn epoch(moment: &Moment<'_>, column: &Column) -> Option<u64> {
@@ -107,7 +115,7 @@ pub(crate) fn headings(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
             shape.title = column.event.map(|_| column.heading.to_string());
         }
 
-        if moment.trace.has_moves() || !layout.columns()[0].recap.is_empty() {
+        if !layout.ink.has(Ink::TIMES | Ink::AXIS) || !layout.columns()[0].recap.is_empty() {
             recap(pen, layout, column, &pill);
             continue;
         }

@@ -10,10 +10,10 @@ use lightcone_sim::trace::Lane;
 use crate::base::palette::{host_hue, hue_in};
 use crate::base::place::at;
 use crate::base::scene::{Shape, Target};
-use crate::base::view::View;
 use crate::content::rivals::{end_of_support, rival_hue};
 use crate::content::stale::Stale;
 use crate::content::status::status_text;
+use crate::layout::Layout;
 use crate::layout::event_layout::EventLayout;
 use crate::layout::lane_spans::{LaneSpan, LaneSpanKind};
 use crate::layout::lanes::Lanes;
@@ -195,17 +195,13 @@ fn rails<'pen>(
 }
 
 /// Draws the ticks of every node's own clock in a chunk, up to the position `until`.
-pub(crate) fn ticks(
-    pen: &mut Pen,
-    moment: &Moment<'_>,
-    (lanes, event_layout): (&Lanes, &EventLayout),
-    (view, px_per_s): (&View, f64),
-    (chunk, until): (usize, f64),
-) {
+pub(crate) fn ticks(pen: &mut Pen, moment: &Moment<'_>, layout: &Layout, (chunk, until): (usize, f64)) {
+    let Layout { lanes, event_layout, view, .. } = layout;
     let unit = view.text_px / 12.0;
     for &node in lanes.shown().iter().filter(|_| !moment.trace.is_sketch()) {
-        let (Some(across), Some(line)) = (lanes.across(node), moment.trace.lane(node)) else { continue };
-        let (ticks, step) = ticks_of(line, event_layout, (view, px_per_s), chunk);
+        let line = moment.trace.lane(node).filter(|line| layout.has_ticks(line));
+        let (Some(across), Some(line)) = (lanes.across(node), line) else { continue };
+        let (ticks, step) = ticks_of(line, event_layout, (view, layout.space.px_per_s), chunk);
         let mut way = pen.way();
         for tick in ticks.iter().filter(|tick| tick.x <= until.min(event_layout.end)) {
             let length = if tick.is_long { 6.5 } else { 4.5 };

@@ -170,17 +170,16 @@ fn routine_folds_into_a_mark_with_a_count_and_unfolds_when_it_is_selected() {
 }
 
 #[test]
-fn the_selected_event_is_gold_its_cones_are_bands_and_the_rest_dim() {
+fn the_selected_event_is_gold_its_cones_are_regions_and_the_rest_dim() {
     let session = run(raft(1));
     let layout = Layout::new(&*session, &View::default(), SPACE);
     let event = session.trace().order()[session.trace().order().len() / 3];
     let frame = Frame { selected: Some(Selected::Event(event)), ..Frame::at(Key::end_of(Ns::ms(1_500))) };
     let scene = layout.scene(&*session, &frame);
     assert_eq!(count(&scene, "selected"), 1);
-    let trace = session.trace();
-    let past = trace.past(event).into_iter().filter(|&count| count > 0).count();
-    let future = trace.nodes().iter().filter_map(|node| trace.first_after(event, node)).count();
-    assert_eq!((count(&scene, "cone past"), count(&scene, "cone future")), (past, future));
+    for class in ["cone past", "cone-edge past", "cone future", "cone-edge future"] {
+        assert_eq!(count(&scene, class), 1, "{class}");
+    }
     assert!(count(&scene, "dim") > 0);
 }
 

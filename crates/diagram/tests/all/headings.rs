@@ -168,7 +168,7 @@ fn two_phase_commit_blocks_until_the_coordinator_is_back() {
             "B and C are blocked on t1: they know no decision",
             "A resends commit t1 from its log",
             "B and C commit t1 on word from A",
-            "run → committed t1 for c1"
+            "transact → committed t1 for c1"
         ]
     );
 }

@@ -312,7 +312,8 @@ fn sweep_nothing_of_a_hidden_future_can_be_measured() {
             assert!(level(shape).is_none_or(|(_, right, ..)| right <= now + 1.0), "{ms} ms: {shape:?}");
         }
         for part in scene.layers.iter().filter(|part| !["now", "said", "labels"].contains(&part.name)) {
-            for shape in part.shapes.iter() {
+            // A dotted rest only continues the arrow that is in sight.
+            for shape in part.shapes.iter().filter(|shape| !is(shape, "ghost")) {
                 // Allow for the minimum length of a bar that has just begun.
                 assert!(reach(shape) <= now + 13.0, "{} at {ms} ms: {shape:?}", part.name);
             }

@@ -1,5 +1,5 @@
 use lightcone_diagram::{
-    Flow, Focus, Frame, Geometry, Layout, Scene, Shape, Space, Target, Theme, View, cluster, lane_order,
+    Flow, Focus, Frame, Geometry, Ink, Layout, Scene, Shape, Space, Target, Theme, View, cluster, lane_order,
     shapes, state_names, svg_between, text,
 };
 use lightcone_sim::ids::NodeId;
@@ -93,11 +93,12 @@ fn counts(scene: &Scene) -> Vec<&str> {
 fn the_minority_leaders_write_stays_dashed_and_its_client_waits() {
     let session = minority();
     let view = about(&["call c1", "call c2"], 1_200, 1_290);
-    let scene = framed(&*session, &view, SPACE, 1_290);
+    let layout = Layout::framed_with(&*session, &view, SPACE, Ink::ALL);
+    let scene = layout.scene(&*session, &Frame::at(Key::end_of(Ns::ms(1_290))));
     assert!(title(&scene, "B, log").ends_with("x=2 (changed)"));
     assert_eq!(title(&scene, "E, log"), "E, log: no-op, x=1 (not committed) (changed)");
-    assert_eq!(title(&scene, "c2"), "c2: put x 2: ok");
-    assert_eq!(title(&scene, "c1"), "c1: put x 1 waits");
+    assert_eq!(title(&scene, "c2"), "c2: write x=2: ok");
+    assert_eq!(title(&scene, "c1"), "c1: write x=1 waits");
     // A and C have not heard of the commit yet.
     assert_eq!(count(&scene, "state-box tentative"), 4);
     assert_eq!(count(&scene, "state-ring"), 3, "a leader has no election timer");

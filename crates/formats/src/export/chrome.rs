@@ -144,7 +144,7 @@ fn losses(session: &dyn Session, until: Ns, thread: &dyn Fn(NodeId) -> usize, ou
         if message.fate.kind == FateKind::Delivered {
             continue;
         }
-        let label = session.message(id).map_or_else(|| id.to_string(), |view| view.label);
+        let label = session.written_label(id).unwrap_or_else(|| id.to_string());
         let name = format!("{} from {}: {label}", message.fate.kind.name(), id.node);
         let args = json!({"message": id, "sent_ns": message.sent.0});
         out.push(json!({"ph": "i", "s": "t", "cat": "lost", "name": name, "pid": 1, "tid": thread(message.to), "ts": us(at.0), "args": args}));

@@ -149,7 +149,7 @@ fn losses(session: &dyn Session, until: Ns) -> BTreeMap<EventId, Vec<Value>> {
         if message.fate.kind == FateKind::Delivered {
             continue;
         }
-        let label = session.message(id).map_or_else(|| id.to_string(), |view| view.label);
+        let label = session.written_label(id).unwrap_or_else(|| id.to_string());
         let attributes =
             [text("lightcone.message", &id.to_string()), text("lightcone.to", &message.to.to_string())];
         let name = format!("{}: {label}", message.fate.kind.name());

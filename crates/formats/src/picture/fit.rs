@@ -86,9 +86,10 @@ pub(super) fn within(
             space(1.0, Layout::fitting_zoom(session, space(1.0, natural).along_px)),
         );
     }
-    if span == (None, None)
-        && let Some(sketch) = Layout::filled_sketch(session, view, space(1.0, natural))
-    {
+    let filled = |scale| {
+        (span == (None, None)).then(|| Layout::filled_sketch(session, view, space(scale, natural)))?
+    };
+    if let Some(sketch) = filled(1.0) {
         return sketch;
     }
 
@@ -104,6 +105,12 @@ pub(super) fn within(
     } else {
         bisect_geometrically((MAX_SHRINK_FACTOR, 1.0), |scale| fits(scale, nearest))
     };
+    // A sketch wraps its labels into less room before its type shrinks that far.
+    let mut milder = std::iter::successors(Some(1.08), |it| Some(it * 1.08)).take_while(|&it| it < scale);
+    if let Some(sketch) = milder.find_map(filled) {
+        return sketch;
+    }
+
     let px_per_s = if fits(scale, natural) {
         natural
     } else {

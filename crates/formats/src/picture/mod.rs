@@ -27,7 +27,7 @@ use lightcone_sim::time::Ns;
 use serde_json::{Map, Value};
 
 use self::screen::Extras;
-pub use self::screen::Screen;
+pub use self::screen::{Screen, ink_of};
 pub use self::views::table;
 #[doc(hidden)]
 pub use crate::compat::picture::*;
@@ -160,9 +160,10 @@ impl Picture {
             room if view.focus.is_some() && !view.overview => {
                 let space = fit::frame(session, &view, room, self.size.width());
                 let story = screen.shows_board.then(|| Story::of(session.trace()));
-                let board = story
-                    .and_then(|it| Layout::board(session, &it, &view, space, screen.shows_headings).ok());
-                let layout = board.unwrap_or_else(|| Layout::framed(session, &view, space));
+                let board = story.and_then(|it| {
+                    Layout::board_with(session, &it, &view, space, screen.shows_headings, screen.ink).ok()
+                });
+                let layout = board.unwrap_or_else(|| Layout::framed_with(session, &view, space, screen.ink));
                 let sheet = room.map(|(room, fills)| fit::sheet(&layout, span, room, fills));
                 (layout, sheet)
             }
@@ -223,6 +224,11 @@ impl PictureLayout {
     /// The columns of a story. Any other picture has none.
     pub fn columns(&self) -> &[Column] {
         self.layout.columns()
+    }
+
+    /// Whether a scene leaves out messages of its span that are no routine.
+    pub fn has_left_out(&self) -> bool {
+        self.layout.has_left_out()
     }
 
     /// Omits the pseudocode box at moments when no rule ran. Its space stays reserved, so that the rest of the picture

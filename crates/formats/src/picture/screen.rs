@@ -2,7 +2,7 @@
 //! rule beside them.
 
 use lightcone_diagram::focus::find;
-use lightcone_diagram::{Flow, Focus, Scene, Selected, Stamps, TimeScale};
+use lightcone_diagram::{Flow, Focus, Ink, Scene, Selected, Stamps, TimeScale};
 use lightcone_sim::ask::{Answer, Question};
 use lightcone_sim::order::Key;
 use lightcone_sim::recorded::is_recorded;
@@ -46,6 +46,8 @@ pub struct Screen {
     pub shows_board: bool,
     /// Whether that board has headings.
     pub shows_headings: bool,
+    /// The further kinds of marks that a scene or a story draws.
+    pub ink: Ink,
     pub selected: Option<Selected>,
     /// The question that the picture answers.
     pub question: Option<Question>,
@@ -84,6 +86,12 @@ pub(super) struct Extras {
     pub latest: Option<Key>,
 }
 
+/// Reads the view option `ink`, a list of names. Skips names that it does not know.
+pub fn ink_of(options: &Map<String, Value>) -> Ink {
+    let names = options.get("ink").and_then(Value::as_array).into_iter().flatten();
+    names.filter_map(|name| Ink::named(name.as_str()?).ok()).collect()
+}
+
 impl From<Picture> for Screen {
     fn from(picture: Picture) -> Screen {
         Screen {
@@ -95,6 +103,7 @@ impl From<Picture> for Screen {
             shows_states: false,
             shows_board: false,
             shows_headings: true,
+            ink: Ink::NONE,
             selected: None,
             question: None,
             before: None,
@@ -133,6 +142,7 @@ impl Screen {
             shows_states,
             shows_board: flag("board") == Some(true),
             shows_headings: flag("headings") != Some(false),
+            ink: ink_of(options),
             selected: event.or_else(|| text("pick").parse().ok().map(Selected::Message)),
             question: text("ask").parse().ok(),
             before: options.get("before").cloned(),

@@ -45,6 +45,7 @@ impl Screen {
     }
 
     fn telling(&self, mut telling: Telling) -> Telling {
+        telling.ink = self.ink;
         telling.states |= self.shows_states && self.question.is_none();
         telling
     }

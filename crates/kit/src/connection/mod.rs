@@ -117,6 +117,7 @@ impl<P: Protocol, U: ConnectionDefaults> Protocol for Connected<P, U> {
     const OPS: &'static [&'static str] = P::OPS;
     const BUTTONS: &'static [&'static str] = P::BUTTONS;
     const SPOKEN: &'static [(&'static str, &'static str)] = P::SPOKEN;
+    const EPOCH: &'static str = P::EPOCH;
     const SWITCHES: &'static [&'static str] = P::SWITCHES;
     const OPENS_WITH: &'static [&'static str] = P::OPENS_WITH;
     const OPERATOR_OPS: &'static [&'static str] = P::OPERATOR_OPS;

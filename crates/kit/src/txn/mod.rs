@@ -6,3 +6,14 @@ pub mod outcome;
 pub mod progress;
 mod spoken;
 pub mod whole;
+
+/// For [`Protocol::SPOKEN`](lightcone_sim::protocol::Protocol::SPOKEN): the words for labels that quote a transaction's
+/// step.
+pub const SPOKEN_STEPS: &[(&str, &str)] = &[
+    ("r {}", "read {}"),
+    ("r {} @{}", "read {} at {}"),
+    ("r {} @{} ms", "read {} at {} ms"),
+    ("w {}={}", "write {}={}"),
+    ("w {} +{}", "write {}+={}"),
+    ("w {} {}", "write {}={}"),
+];

@@ -95,6 +95,14 @@ impl fmt::Display for AbortReason {
             AbortReason::Silence => f.write_str("its client was silent for too long"),
             AbortReason::NumberedBefore => f.write_str("its client has had later ones"),
             AbortReason::Wanted => f.write_str("it gave up"),
+            AbortReason::Unless(condition) if f.alternate() => {
+                let opposites = [(" >= ", " is below "), (" <= ", " is above "), (" = ", " is not ")];
+                f.write_str(
+                    &opposites
+                        .iter()
+                        .fold(condition.clone(), |text, (sign, words)| text.replace(sign, words)),
+                )
+            }
             AbortReason::Unless(condition) => write!(f, "not {condition}"),
             AbortReason::Other(reason) => f.write_str(reason),
         }
@@ -126,6 +134,7 @@ pub fn listed(seen: &Seen) -> String {
 impl fmt::Display for Ret {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
+            Ret::Aborted(why) if f.alternate() => write!(f, "aborted: {why:#}"),
             Ret::Aborted(why) => write!(f, "aborted: {why}"),
             Ret::Committed(did) if did.is_empty() => f.write_str("ok"),
             Ret::Committed(did) if f.alternate() => {

@@ -9,7 +9,11 @@ pub(super) fn words(steps: &[Step]) -> String {
     let of_step = |step: &Step| match step {
         Step::Read(ReadMode::Plainly, items) => format!("read {items}"),
         Step::Write(key, Amount::To(value)) => format!("write {key}={value}"),
+        &Step::Write(ref key, Amount::By(amount @ ..0)) => {
+            format!("take {} from {key}", amount.unsigned_abs())
+        }
         Step::Write(key, Amount::By(amount)) => format!("add {amount} to {key}"),
+        Step::Append(key, element) => format!("append {element} to {key}"),
         other => other.to_string(),
     };
     transfer(steps).unwrap_or_else(|| steps.iter().map(of_step).join(", "))
@@ -37,6 +41,8 @@ pub(super) fn written(text: &str) -> Option<String> {
         ["read", items] => Some(format!("r {items}")),
         ["write", key, value] if !value.starts_with(['+', '-']) => Some(format!("w {key} {value}")),
         ["add", amount, "to", key] => Some(format!("w {key} {:+}", amount.parse::<i64>().ok()?)),
+        ["take", amount, "from", key] => Some(format!("w {key} -{}", amount.parse::<u64>().ok()?)),
+        ["append", element, "to", key] => Some(format!("append {key} {element}")),
         _ => None,
     };
     text.split(',').find_map(of_step)?;

@@ -95,7 +95,7 @@ fn a_focus_that_does_not_fit_its_frame_fails() {
 
 #[test]
 fn a_label_without_room_fails() {
-    let key = "x".repeat(20);
+    let key = "x".repeat(40);
     let at_once = |clients: u32| {
         let call =
             |n| format!("{{ at = '500ms', do = 'op', client = 'c{n}', op = 'put {key} {n}', node = 'A' }}, ");

@@ -3,7 +3,7 @@
 
 use std::rc::Rc;
 
-use lightcone_diagram::{Class, Fold, Geometry, Scene, Shape, Target, Telling, Theme, shapes};
+use lightcone_diagram::{Class, Fold, Shape, Target, Telling, Theme, shapes};
 use lightcone_formats::drawing::Drawing;
 use lightcone_formats::picture::{PictureLayout, Screen};
 use lightcone_formats::slides::{MIN_TEXT_PX, Slide};
@@ -14,9 +14,8 @@ use lightcone_sim::sorted::Set;
 use lightcone_sim::story::Story;
 use lightcone_sim::trace::EventKind;
 
-use super::clutter::{drop_repeated_calls, leaders_px};
+use super::clutter::leaders_px;
 use super::draft::Draft;
-use super::evidence;
 use super::fit::{for_slide, overfull};
 
 /// The most slides that share a page.
@@ -27,10 +26,6 @@ const MIN_FILL: [f64; 2] = [0.4, 0.6];
 /// The maximum numbers of episodes and of arrows on a page that several episodes share.
 const MAX_EPISODES: usize = 3;
 const MAX_ARROWS: usize = 24;
-/// If more messages than this are in flight, they are not emphasised, since they would distract from the outcome.
-const MAX_IN_FLIGHT: usize = 4;
-/// The classes of the shapes that emphasize the last event.
-const LAST_EVENT: [Class; 3] = [Class::LastRing, Class::LastArrow, Class::LastHead];
 
 pub(super) struct Pages<'a> {
     run: &'a dyn Session,
@@ -175,9 +170,10 @@ impl<'a> Pages<'a> {
         let draw = |draft: &Draft| {
             let folded = layout.turn_to(self.run, self.story, draft.now);
             let (mut scene, sheet) = layout.shapes(self.run, draft.now);
-            self.calm(&mut scene, draft.now);
-            evidence::drop_needless(self.run, &mut scene, draft.now, true);
-            drop_repeated_calls(self.run, &mut scene, draft.now);
+            // The slide's footer counts the messages that are not drawn.
+            for layer in &mut scene.heads {
+                Rc::make_mut(&mut layer.shapes).retain(|shape| !shape.has(Class::FoldedCount));
+            }
 
             let mut slide = widened(draft.slide.clone());
             slide.sign = draft.screen.sign(self.run);
@@ -189,31 +185,6 @@ impl<'a> Pages<'a> {
             slide
         };
         drafts.iter().map(draw).collect()
-    }
-
-    /// Removes the emphasis from marks that the title is not about: the messages in flight if there are many, and the
-    /// last event if time has passed since. Also removes the count of messages that are not drawn, which the slide's
-    /// footer gives instead.
-    fn calm(&self, scene: &mut Scene, now: Key) {
-        let is_at_event = self.kind_at(now).is_some();
-
-        let mut crowd = messages(shapes(scene).filter(|shape| shape.has(Class::OnItsWay)));
-        if crowd.len() <= MAX_IN_FLIGHT || self.is_timeout(now) {
-            crowd = Set::new();
-        }
-        let is_of_crowd = |shape: &Shape| shape.target.is_some_and(|it| crowd.contains(&it));
-        let is_label = |shape: &Shape| is_of_crowd(shape) && matches!(shape.geometry, Geometry::Text { .. });
-        let leaders: Vec<String> =
-            shapes(scene).filter(|it| is_label(it)).map(|it| format!("{}~leader", it.key)).collect();
-
-        for layer in scene.layers.iter_mut().chain(&mut scene.heads) {
-            let shapes = Rc::make_mut(&mut layer.shapes);
-            shapes.retain(|it| !it.has(Class::FoldedCount) && (is_at_event || !it.has_any(&LAST_EVENT)));
-            if !crowd.is_empty() {
-                shapes.retain(|it| !is_label(it) && !leaders.contains(&it.key));
-                shapes.iter_mut().for_each(|it| it.remove_class(Class::OnItsWay));
-            }
-        }
     }
 }
 

@@ -4,14 +4,14 @@
 
 use std::rc::Rc;
 
-use lightcone_diagram::{Class, Flow, Geometry, Labels, Scene, Sheet, Stamps, Target, Theme, shapes};
+use lightcone_diagram::{Class, Flow, Geometry, Labels, Scene, Sheet, Target, Theme, shapes};
 use lightcone_formats::drawing::Drawing;
 use lightcone_formats::picture::{PictureLayout, Screen, Size};
 use lightcone_formats::slides::{MIN_TEXT_PX, Slide};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::session::Session;
 
-use super::clutter::{drop_repeated_calls, leaders_px};
+use super::clutter::leaders_px;
 use super::draft::{Draft, IdleLanes};
 use super::{evidence, words};
 
@@ -173,7 +173,6 @@ impl Group<'_> {
             layout.select(draft.screen.selected);
             let (mut scene, sheet) = layout.shapes(self.run, draft.now);
             longest = leaders_px(&scene).max(longest);
-            drop_repeated_calls(self.run, &mut scene, draft.now);
             // The slide's footer names the hidden lanes.
             for layer in &mut scene.heads {
                 Rc::make_mut(&mut layer.shapes).retain(|shape| !shape.has(Class::HiddenLanes));
@@ -181,17 +180,13 @@ impl Group<'_> {
 
             let mut slide = arrangement.slide(draft);
             slide.omitted.extend(words::lanes(self.run, &hidden));
-            let Screen { picture, selected, question, before, .. } = &draft.screen;
+            let Screen { question, before, .. } = &draft.screen;
             if !draft.tells_last_event
                 && draft.screen.is_diagram(self.run)
                 && question.is_none()
                 && before.is_none()
             {
-                // Logical clocks and light cones depend on every delivered message, so keep those arrows.
-                let is_causal =
-                    picture.view.stamps != Stamps::None || selected.is_some() && !draft.screen.shows_rule;
-                let has_dropped = evidence::drop_needless(self.run, &mut scene, draft.now, is_causal);
-                slide.omitted.extend(has_dropped.then(|| "other messages".to_owned()));
+                slide.omitted.extend(layout.has_left_out().then(|| "other messages".to_owned()));
                 slide.gaps = evidence::gaps(self.run, &scene, &hidden);
             }
             slide.sign = draft.screen.sign(self.run);

@@ -98,7 +98,8 @@ impl SlideMaker<'_> {
 
         lab_words::word(&mut slide, of, scene, now.at, self.registry);
         slide.link = self.link(&document, now);
-        let screen = Screen::of(&document.view, true).map_err(|bad| bad.to_string())?;
+        let mut screen = Screen::of(&document.view, true).map_err(|bad| bad.to_string())?;
+        screen.ink = scene.ink;
         Ok(Draft {
             may_shorten: matches!(of.part, StepBeat::Tell | StepBeat::Answer),
             ..Draft::new(slide, screen, now)

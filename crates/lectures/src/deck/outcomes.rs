@@ -27,7 +27,19 @@ pub(super) fn moments(run: &dyn Session, story: &Story, end: Key) -> Vec<Key> {
         }
     }
 
+    // The last slide of a move shows it at rest. A move without an outcome or a fault gets a slide too.
     let trace = run.trace();
+    for overlapping in trace.moves().chunk_by(|one, next| next.at <= one.end) {
+        let rest = Key::end_of(overlapping[0].end).min(end);
+        let place = moments.partition_point(|&moment| moment <= rest);
+        let has_messages = overlapping.iter().any(|it| it.at < it.end && !it.is_wait);
+        match moments[..place].last_mut().filter(|last| overlapping[0].start() <= **last) {
+            Some(last) if has_messages => *last = rest,
+            None if has_messages && overlapping[0].start() <= end => moments.insert(place, rest),
+            _ => {}
+        }
+    }
+
     let open =
         trace.last_event(end).filter(|&id| story.is_unfinished(trace, id, end) && !story.is_routine(run, id));
     let open = open.and_then(|id| Some(trace.event(id)?.key));
@@ -69,14 +81,20 @@ fn closing_answer(run: &dyn Session, episode: Episode<'_>) -> Option<OpId> {
 /// A slide whose title tells the faults and the outcome at `now`. `previous` is the moment of the slide before it.
 pub(super) fn slide(run: &dyn Session, story: &Story, previous: Option<Key>, now: Key) -> Slide {
     let mut slide = words::slide(run, now);
-    let faults = story.faults(now).iter().filter(|&&(at, _)| at.at == now.at && Some(at) > previous);
+    // A slide at the end of a move tells what has happened since the slide before.
+    let ending = run.trace().moves_until(now).iter().filter(|it| it.end == now.at);
+    let since = ending.clone().map(|it| it.at).min().unwrap_or(now.at);
+    let faults = story.faults(now).iter().filter(|&&(at, _)| at.at >= since && Some(at) > previous);
     let faults: Vec<String> = faults.map(|&(_, id)| fault(run, id)).collect();
     let mut sentences = match faults.len() {
         ..=MAX_FAULTS => faults.clone(),
         count => vec![format!("{}, and {} more changes", faults[0], count - 1)],
     };
 
-    if let Some(episode) = story.episodes(now).pop().filter(|last| last.end() == now) {
+    let is_latest = |last: &Episode<'_>| {
+        last.end() == now || since < now.at && last.end().at >= since && Some(last.end()) > previous
+    };
+    if let Some(episode) = story.episodes(now).pop().filter(is_latest) {
         let is_told = previous >= Some(episode.moment(run));
         let call = closing_answer(run, episode).filter(|_| is_told).or(episode.bare_answer());
         sentences.push(
@@ -88,11 +106,16 @@ pub(super) fn slide(run: &dyn Session, story: &Story, previous: Option<Key>, now
             // Add the violation's description to the title, since the column's heading gives only the invariant's name.
             let broken = run.trace().violations().iter().find(|it| it.event == episode.event());
             sentences.extend(
-                broken.map(|it| it.text.clone()).filter(|it| words::is_short(&(sentences.concat() + it))),
+                broken
+                    .map(|it| run.in_words(it.text.clone()))
+                    .filter(|it| words::is_short(&(sentences.concat() + it))),
             );
         }
     }
 
+    if sentences.is_empty() {
+        sentences.extend(ending.filter(|it| !it.title.is_empty()).map(|it| it.title.clone()));
+    }
     if !sentences.is_empty() {
         slide.title = sentences.iter().map(|it| it.trim_end_matches('.')).collect::<Vec<_>>().join(". ");
     }
@@ -103,7 +126,7 @@ pub(super) fn slide(run: &dyn Session, story: &Story, previous: Option<Key>, now
 }
 
 fn answer(run: &dyn Session, call: OpId) -> Option<String> {
-    let (request, answer) = run.op(call)?;
+    let (request, answer) = run.call_words(call)?;
     Some(format!("{}'s call “{request}” returns: {}", Names(run).node(call.client), answer?))
 }
 

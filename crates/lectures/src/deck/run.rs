@@ -1,7 +1,7 @@
 //! The slides of a run, a sketch or a lesson.
 
 use lightcone_diagram::focus::find;
-use lightcone_diagram::{Focus, lane_order};
+use lightcone_diagram::{Focus, Ink, lane_order};
 use lightcone_formats::link::Document;
 use lightcone_formats::picture::Screen;
 use lightcone_formats::slides::Slide;
@@ -142,13 +142,15 @@ impl SlideMaker<'_> {
             }
         }
 
-        // Every mark of a sketch is there on purpose, so none is dimmed.
+        // Every mark of a sketch is there on purpose, so each is a subject.
         let on = Vec::from_iter(is_sketch.then(|| "all".to_owned()));
         let whole = view.focus.clone().unwrap_or(Focus { on, from: screen.picture.from, to: None });
         // Give all slides one order of lanes. Otherwise each would order them by the partitions in its own time range.
         let order = if view.groups.is_empty() { lane_order(run, view) } else { view.order.clone() };
         let mut from = whole.from;
         for draft in &mut drafts {
+            draft.screen.ink =
+                draft.screen.ink | Ink::ALL.when(view.focus.is_none() && !screen.shows_story && !is_sketch);
             let own = &mut draft.screen.picture.view;
             own.order.clone_from(&order);
             own.focus = Some(narrowed(run, &whole, from, Some(draft.now.at)));

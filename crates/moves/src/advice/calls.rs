@@ -127,7 +127,7 @@ fn filled(player: &Player<'_>, example: &str, values: &[&str]) -> Vec<String> {
     let calls = [with(&typed), with(shorter), with(&[])]
         .into_iter()
         .filter(|op| (language.entry.check_op)(op).is_ok());
-    calls.take(1).map(|op| language.spoken(&op)).collect()
+    calls.take(1).map(|op| language.entry.spoken_call(&op)).collect()
 }
 
 /// The lines for the call in a sentence.

@@ -307,7 +307,7 @@ impl<'a> Player<'a> {
         if let Deed::Call { op, server, client } = &mut shown.deed
             && let Some((caller, own_words, is_elsewhere)) = self.call_of(&record, *server)
         {
-            let forms = [own_words, language.spoken(op)];
+            let forms = [own_words, language.entry.spoken_call(op)];
             record.call = (forms[0] != forms[1]).then_some(forms);
             if is_elsewhere {
                 *server = None;

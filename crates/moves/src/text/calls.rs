@@ -1,19 +1,10 @@
-//! Reads calls. Also translates between a call's *written* form, which the protocol parses (`put x 1`), and its *spoken*
-//! form, which a teacher would say (`write x=1`).
+//! Reads calls, in the protocol's syntax (`put x 1`) or in its words (`write x=1`).
 
 use lightcone_sim::ids::NodeId;
 
 use super::words::stem;
 use super::{Language, plain, quoted};
 use crate::model::Deed;
-
-/// The (written, spoken) patterns that apply to every protocol. The spoken verbs are those on the page's buttons.
-const COMMON_PATTERNS: &[(&str, &str)] = &[
-    ("put {} {}", "write {}={}"),
-    ("get {}", "read {}"),
-    ("run", "transact"),
-    ("run no={}", "transact ({} against)"),
-];
 
 /// Verbs that any protocol may take, each with the verb that most protocols have for it.
 const COMMON_VERBS: [(&str, &str); 5] =
@@ -163,7 +154,7 @@ impl Language<'_> {
 
     /// The first words of the protocol's calls, written and spoken.
     pub fn verbs(self) -> Vec<&'static str> {
-        let spoken = self.entry.spoken().iter().map(|(_, spoken)| *spoken);
+        let spoken = self.entry.spoken_verbs();
         let calls = self.entry.ops.iter().copied().chain(spoken).chain(COMMON_VERBS.map(|(verb, _)| verb));
         calls.filter_map(|call| call.split(' ').next()).collect()
     }
@@ -180,7 +171,7 @@ impl Language<'_> {
         };
         let own = [verb, rest].concat();
         let lower = own.to_ascii_lowercase();
-        let written = self.written(&own).or_else(|| self.written(&lower));
+        let written = [&own, &lower].map(|words| self.entry.written_calls(words)).concat();
         let usual = COMMON_VERBS.iter().find(|(spoken, _)| *spoken == verb).map_or(verb, |(_, usual)| usual);
 
         let mut all = vec![own, lower.clone(), capitals(&lower), [usual, rest].concat()];
@@ -250,19 +241,6 @@ impl Language<'_> {
         };
         pieces.iter().enumerate().filter_map(named).collect()
     }
-
-    pub fn spoken(self, op: &str) -> String {
-        let mut patterns = self.entry.spoken().iter().chain(COMMON_PATTERNS);
-        patterns.find_map(|(written, spoken)| translate(op, written, spoken)).unwrap_or_else(|| op.to_owned())
-    }
-
-    fn written(self, words: &str) -> Option<String> {
-        self.entry
-            .spoken()
-            .iter()
-            .chain(COMMON_PATTERNS)
-            .find_map(|(written, spoken)| translate(words, spoken, written))
-    }
 }
 
 /// Whether the call's last value may have any number of words.
@@ -292,22 +270,4 @@ fn without_quotes(call: &str) -> String {
         count if count % 2 == 0 => call.replace(is_mark, ""),
         _ => call.to_owned(),
     }
-}
-
-/// Matches `text` against the pattern `from`, and puts the word found at each `{}` into the pattern `to`.
-fn translate(text: &str, from: &str, to: &str) -> Option<String> {
-    let mut pieces = from.split("{}").zip(to.split("{}"));
-    let (start, result) = pieces.next()?;
-    let mut result = result.to_owned();
-    let mut rest = text.strip_prefix(start)?;
-
-    for (old, new) in pieces {
-        let (word, after) = if old.is_empty() { (rest, "") } else { rest.split_once(old)? };
-        if word.is_empty() || word.contains(' ') {
-            return None;
-        }
-        result.extend([word, new]);
-        rest = after;
-    }
-    rest.is_empty().then_some(result)
 }

@@ -64,7 +64,7 @@ impl Language<'_> {
     /// Writes a move for the scenario's record. Uses the built-in node names, so that the record survives renaming a
     /// node.
     pub fn record(self, one: &Move) -> String {
-        Language { scenario: &self.unnamed(), ..self }.line(one)
+        Language { scenario: &self.unnamed(), ..self }.line_with(one, str::to_owned)
     }
 
     fn unnamed(self) -> Scenario {

@@ -9,22 +9,25 @@ use super::{BOOT, Language, statements};
 use crate::model::{CrashInStep, Deed, Fate, Messages, Move, Start, Treatment};
 
 impl Language<'_> {
-    /// Writes a move as a line that parses back to the same move.
+    /// Writes a move as a line that parses back to the same move. A call is in words, if those read back.
     pub fn line(self, one: &Move) -> String {
+        self.line_with(one, |op| self.entry.spoken_call(op))
+    }
+
+    /// Writes a move with the `preferred` form of its call. If that reads as another move, tries the script's own text,
+    /// and then puts that in quotes.
+    pub(super) fn line_with(self, one: &Move, preferred: impl Fn(&str) -> String) -> String {
         let start = self.start_words(&one.start);
         let line = |deed: &Deed| [self.deed(deed), lasting(one), start.clone(), self.clauses(one)].concat();
+        let &Deed::Call { ref op, server, client } = &one.deed else { return line(&one.deed) };
 
-        let plain = line(&one.deed);
-        let reads_back = || {
-            statements(&plain).eq([(1, plain.as_str())])
-                && self.moves(&plain) == Ok(vec![Move { number: 0, ..one.clone() }])
+        let with_call = |op: String| line(&Deed::Call { op, server, client });
+        let reads_back = |line: &String| {
+            statements(line).eq([(1, line.as_str())])
+                && self.moves(line) == Ok(vec![Move { number: 0, ..one.clone() }])
         };
-        match &one.deed {
-            &Deed::Call { ref op, server, client } if !reads_back() => {
-                line(&Deed::Call { op: serde_json::Value::from(op.as_str()).to_string(), server, client })
-            }
-            _ => plain,
-        }
+        let plain = [preferred(op), op.clone()].into_iter().map(with_call).find(reads_back);
+        plain.unwrap_or_else(|| with_call(serde_json::Value::from(op.as_str()).to_string()))
     }
 
     /// The title of a move's column. Omits a `Start` that names no message, because the picture shows it.
@@ -34,10 +37,10 @@ impl Language<'_> {
                 format!("{} later", Ns::ms(time.0.div_ceil(Ns::ms(1).0)))
             }
             Deed::Call { ref op, server: None, client: Some(client) } => {
-                format!("{} by {}", self.spoken(op), self.name(client))
+                format!("{} by {}", self.entry.spoken_call(op), self.name(client))
             }
             Deed::Call { ref op, server, client } => {
-                self.deed(&Deed::Call { op: self.spoken(op), server, client })
+                self.deed(&Deed::Call { op: self.entry.spoken_call(op), server, client })
             }
             _ => self.deed(&one.deed),
         };

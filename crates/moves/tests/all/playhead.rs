@@ -137,7 +137,7 @@ fn a_coordinator_that_crashes_after_one_vote_leaves_the_participants_blocked() {
     let whole = read("2pc; transact at A");
     let first_vote = arrivals(&*run(&whole))[3];
     let crashed = apply(&whole, Gesture::Act(Action::Crash { node: A }), first_vote);
-    assert_eq!(write(&crashed), "2pc with 3 servers\nrun at A\nA crashes after B's yes arrives\n");
+    assert_eq!(write(&crashed), "2pc with 3 servers\ntransact at A\nA crashes after B's yes arrives\n");
 
     let later = read(&format!("{}1 s passes", write(&crashed)));
     let told = titles(&later).join("\n");

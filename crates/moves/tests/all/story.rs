@@ -24,7 +24,7 @@ fn outcomes_are_told() {
     for (text, title) in [
         ("raft with 5 servers; A times out; put x 1, reaching B; put y 2, reaching C", "x=1 is committed"),
         ("raft; A times out; put x 1; get x", "read x → 1"),
-        ("raft; A times out; put x 1; cas x 5 6", "cas x 5 6 → failed"),
+        ("raft; A times out; put x 1; cas x 5 6", "change x from 5 to 6 → failed"),
         ("raft; A times out; A pauses; put x 1 at A; A resumes", "x=1 is committed"),
         ("raft with pre_vote = true; A times out; put x 1, reaching B; C times out", "C begins no term"),
         ("2pc; transact (A against) at A", "A aborts t1"),

@@ -34,19 +34,19 @@ fn a_sketch_that_spells_a_protocol_is_no_text_of_moves() {
 #[test]
 fn a_move_has_several_wordings_and_is_written_in_one() {
     for (typed, written) in [
-        ("write x=1 at A reaching only B, C and D", "put x 1 at A, reaching B C D"),
+        ("write x=1 at A reaching only B, C and D", "write x=1 at A, reaching B C D"),
         ("A sends a heartbeat", "A's heartbeat fires"),
         ("B's election timer fires", "B times out"),
         ("B and C time out", "B times out\nC times out at once"),
         ("B and C time out at the same time", "B times out\nC times out at once"),
-        ("B times out, then get x", "B times out\nget x at B"),
-        ("B writes x 2", "put x 2 at B"),
+        ("B times out, then get x", "B times out\nread x at B"),
+        ("B writes x 2", "write x=2 at B"),
         ("partition A, B from C, D, E", "partition A B | C D E"),
         ("A's clock jumps ahead 1s", "A's clock is 1 s ahead"),
         ("crash B", "B crashes"),
         ("crash B\t# why", "B crashes"),
         ("crash B # ", "B crashes"),
-        ("\"put x 1\"", "put x 1 at A"),
+        ("\"put x 1\"", "write x=1 at A"),
         ("partition A, B | C D E", "partition A B | C D E"),
         ("A and B are cut off", "A B are cut off"),
         ("B's clock runs 12.5 % slow", "B's clock runs 12.5% slow"),
@@ -54,11 +54,11 @@ fn a_move_has_several_wordings_and_is_written_in_one() {
         ("1 s pass", "1 s passes"),
         ("wait 1 ms", "1 ms passes"),
         ("A crashes; time passes", "A crashes\n"),
-        ("get x at A by c3", "get x at A by c3"),
-        ("put x 1 at A, the ok from B is dropped", "put x 1 at A, B's ok lost"),
+        ("get x at A by c3", "read x at A by c3"),
+        ("put x 1 at A, the ok from B is dropped", "write x=1 at A, B's ok lost"),
         (
             "put x 1 at A, all its AppendEntries to B and C are late",
-            "put x 1 at A, its appendentries to B C late",
+            "write x=1 at A, its appendentries to B C late",
         ),
     ] {
         let text = write(&read(&format!("Raft with five servers\nA times out\n{typed}")));

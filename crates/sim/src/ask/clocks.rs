@@ -9,6 +9,7 @@ use crate::ids::{EventId, MsgId};
 use crate::order::Key;
 use crate::session::Session;
 use crate::skew::{Skew, reading, timestamp};
+use crate::sorted;
 use crate::story::Story;
 use crate::time::LocalNs;
 use crate::trace::EventKind;
@@ -61,7 +62,7 @@ pub(super) fn answer(session: &dyn Session, story: &Story, now: Key) -> Option<A
         .take(2 * MAX_EVENTS)
         .unzip();
     events.extend(senders);
-    events.sort_by_key(|&id| trace.event(id).map(|it| it.key));
+    sorted::sort_by_key(&mut events, |&id| trace.event(id).map(|it| it.key));
     events.dedup();
 
     let name = |id: EventId| words::name(session.scenario(), id.node);

@@ -9,9 +9,11 @@ use serde_json::{Map, Value, json};
 
 use crate::ids::MsgId;
 use crate::rules::{VARIANT, sign, variant};
-use crate::scenario::moves::{MOVES, SPOKEN_CALLS};
+use crate::scenario::CALL_NAMES;
+use crate::scenario::moves::MOVES;
 use crate::scenario::{Action, Entry, Scenario, located};
 use crate::session::Session;
+use crate::sorted;
 use crate::words::{Names, clock, list, name};
 
 const WITHOUT_KEY: &str = "without";
@@ -78,7 +80,7 @@ pub fn patched(scenario: &Scenario, patch: &Value) -> Result<Scenario, String> {
 
     let mut result: Scenario = located::read(fields.into()).map_err(|bad| bad.to_string())?;
     result.script.append(&mut kept);
-    result.script.sort_by_key(|entry| entry.id);
+    sorted::sort_by_key(&mut result.script, |entry| entry.id);
     Ok(Scenario { params, ..result })
 }
 
@@ -182,7 +184,7 @@ pub(super) fn words(before: &dyn Session, after: &dyn Session) -> Option<String>
         // One added call. If it also adds a client, each partition's entry is rewritten to put that client on one side,
         // and so appears in both `added` and `removed`.
         ([Action::Op { client, op, .. }], ..) if added.len() == removed.len() + 1 => {
-            format!("If {} calls {op}", name(new, *client))
+            format!("If {} calls {}", name(new, *client), after.in_words(op.clone()))
         }
         (
             [Action::Deliver { message: id }] | [Action::Hold { .. }, Action::Deliver { message: id }],
@@ -241,7 +243,7 @@ fn describe_changed_setting(old: &Scenario, new: &Scenario) -> Option<String> {
     all.retain(|key, _| REPLACED_FIELDS.contains(&key.as_str()));
     all.extend(changes(&old.params, &new.params));
     all.remove(MOVES);
-    all.remove(SPOKEN_CALLS);
+    all.remove(CALL_NAMES);
 
     let (key, value) = all.iter().next().filter(|_| all.len() == 1)?;
     let key = key.replace('_', " ");

@@ -157,7 +157,7 @@ fn sentence(sessions: [&dyn Session; 2], names: &[String; 2], contrast: &Contras
     match &contrast.difference {
         Difference::Both([old, new]) => format!("{}: {}. {edit}: {}.", names[0], title(old), title(new)),
         Difference::OnlyIn { run, deed, is_surplus, overtaken } => {
-            let lack = match deed.twin.map(|call| sessions[1 - run].op(call)) {
+            let lack = match deed.twin.map(|call| sessions[1 - run].call_words(call)) {
                 Some(None) => format!("that call is not made by {until}"),
                 Some(Some(_)) => format!("that call has no result by {until}"),
                 None if *is_surplus => "that happens less often".to_owned(),

@@ -219,6 +219,24 @@ impl Session for Knowledge<'_> {
         Some((request, answer.filter(|_| is_answered)))
     }
 
+    fn call_words(&self, id: OpId) -> Option<(String, Option<String>)> {
+        let is_answered = self.is_answered(id)?;
+        let (request, answer) = self.run.read(|run| run.call_words(id))?;
+        Some((request, answer.filter(|_| is_answered)))
+    }
+
+    fn written_label(&self, id: MsgId) -> Option<String> {
+        self.run.read(|run| run.written_label(id))
+    }
+
+    fn in_words(&self, text: String) -> String {
+        self.run.read(|run| run.in_words(text))
+    }
+
+    fn epoch_noun(&self) -> &'static str {
+        self.run.read(|run| run.epoch_noun())
+    }
+
     fn typed_call(&self, id: OpId) -> Option<TypedCall> {
         let is_answered = self.is_answered(id)?;
         let TypedCall { request, answer } = self.run.read(|run| run.typed_call(id))?;

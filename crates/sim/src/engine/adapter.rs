@@ -22,7 +22,8 @@ use crate::promise::Promises;
 use crate::protocol::any::{NewColumn, Text, Value, cast, cast_mut, cast_some, column, push, shared};
 use crate::protocol::any_ctx::AnyCtx;
 use crate::protocol::{Awaited, Ctx, Event, LogView, MsgView, Protocol, Status, View, Weight};
-use crate::scenario::moves::{MOVES, SPOKEN_CALLS};
+use crate::scenario::CALL_NAMES;
+use crate::scenario::moves::MOVES;
 use crate::scenario::params;
 use crate::stretch::STRETCH;
 use crate::time::Ns;
@@ -33,6 +34,7 @@ pub(crate) struct Factory {
     pub is_duration: fn(&str) -> bool,
     pub buttons: &'static [&'static str],
     pub spoken: &'static [(&'static str, &'static str)],
+    pub epoch: &'static str,
     pub opens_with: &'static [&'static str],
     pub make: Constructor,
     pub parse_op: fn(&str) -> Result<Arc<dyn Text>, String>,
@@ -58,6 +60,7 @@ impl Factory {
                 is_duration: P::IS_DURATION,
                 buttons: P::BUTTONS,
                 spoken: P::SPOKEN,
+                epoch: P::EPOCH,
                 opens_with: P::OPENS_WITH,
                 make: make::<P>,
                 parse_op: parse_op::<P::Op>,
@@ -128,7 +131,7 @@ fn remove_engine_params(params: &mut Option<Json>) {
     if let Some(Json::Object(params)) = params {
         params.remove(STRETCH);
         params.remove(MOVES);
-        params.remove(SPOKEN_CALLS);
+        params.remove(CALL_NAMES);
     }
 }
 

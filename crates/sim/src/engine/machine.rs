@@ -244,7 +244,7 @@ impl Machine {
         in_words.collect()
     }
 
-    /// The texts of a call and its answer. If `is_spoken`, as in a run of moves, both use the alternate format `{:#}`.
+    /// The texts of a call and its answer. If `is_spoken`, both use the alternate format `{:#}`.
     pub(super) fn op(&self, index: usize, place: usize, is_spoken: bool) -> Option<(String, Option<String>)> {
         let call = self.lines.get(index)?.calls.get(place)?;
         let words = |it: &dyn std::fmt::Display| if is_spoken { format!("{it:#}") } else { it.to_string() };

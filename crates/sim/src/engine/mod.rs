@@ -8,6 +8,7 @@
 //! stores the nodes' states and messages.
 
 mod adapter;
+mod calls;
 mod growing;
 mod line;
 mod machine;
@@ -24,6 +25,8 @@ mod steered;
 mod step;
 mod untraced;
 mod watched;
+
+use std::sync::Mutex;
 
 pub(crate) use self::adapter::{Adapter, AnyProtocol, BadParams, Factory, configure};
 pub use self::growing::Growing;
@@ -73,6 +76,7 @@ pub(crate) struct Engine {
     counter: u64,
     under_way: Vec<MsgId>,
     snapshots: Snapshots,
+    call_words: Mutex<calls::CallWords>,
 }
 
 impl Engine {
@@ -108,6 +112,7 @@ impl Engine {
             checkpoints: vec![Vec::new(); set.len()],
             nodes: vec![LiveNode::default(); set.len()],
             queue: Queue::new(),
+            call_words: Mutex::default(),
             guard: Guard::new(&scenario),
             #[cfg(feature = "planted")]
             flaw: None,

@@ -22,6 +22,7 @@ use crate::rules::Mark;
 use crate::runaway::Runaway;
 use crate::scenario::Scenario;
 use crate::session::{Condition, EventExplanation, NodeView, Pending, PendingItem, Progress, Session};
+use crate::sorted;
 use crate::time::Ns;
 use crate::trace::{Cause, EventKind, FateKind, Instant, MARK_EVERY, NEVER, Trace};
 use crate::words;
@@ -94,7 +95,7 @@ impl Session for Engine {
             let timers = self.timers_after(index, self.trace.node_count_until(node, now));
             pending.extend(timers.filter_map(|seq| self.pending_timer(TimerId { node, seq })));
         }
-        pending.sort_by_key(|pending| (pending.due.unwrap_or(NEVER), pending.what));
+        sorted::sort_by_key(&mut pending, |pending| (pending.due.unwrap_or(NEVER), pending.what));
         pending
     }
 
@@ -161,8 +162,8 @@ impl Session for Engine {
             (EventKind::Message, Cause::Message(id)) => self.named_view(id).map(|view| view.sentence),
             (kind, _) => kind.in_words().map(|(_, meaning)| meaning.to_owned()),
         };
-        let named = |text| self.scenario.named(text);
-        let of_all = |text| self.scenario.named_of_all(text);
+        let named = |text| self.scenario.named(self.in_words(text));
+        let of_all = |text| self.scenario.named_of_all(self.in_words(text));
         let mut explained = EventExplanation {
             title: words::title(self, event),
             sentence: named(sentence.unwrap_or_default()),
@@ -193,8 +194,17 @@ impl Session for Engine {
 
     fn message(&self, id: MsgId) -> Option<MsgView> {
         let view = self.named_view(id)?;
-        let (label, sentence) = (self.scenario.named(view.label), self.scenario.named(view.sentence));
+        let [label, sentence] = [self.spoken_label(id, view.label), self.in_words(view.sentence)]
+            .map(|it| self.scenario.named(it));
         Some(MsgView { label, sentence, ..view })
+    }
+
+    fn written_label(&self, id: MsgId) -> Option<String> {
+        Some(self.scenario.named(self.named_view(id)?.label))
+    }
+
+    fn in_words(&self, text: String) -> String {
+        self.with_call_words(text)
     }
 
     fn is_forged(&self, id: MsgId) -> bool {
@@ -208,7 +218,7 @@ impl Session for Engine {
     }
 
     fn timer(&self, id: TimerId) -> Option<String> {
-        Some(self.scenario.named(self.set_for(id)?))
+        Some(self.scenario.named(self.in_words(self.set_for(id)?)))
     }
 
     fn timer_name(&self, id: TimerId) -> Option<String> {
@@ -221,8 +231,16 @@ impl Session for Engine {
 
     fn op(&self, id: OpId) -> Option<(String, Option<String>)> {
         let (index, place) = self.find_call(id)?;
-        let (request, answer) = self.machine.op(index, place, self.scenario.has_spoken_calls())?;
-        Some((self.scenario.with_spoken_calls(request), answer))
+        if self.scenario.has_moves() {
+            self.spoken_call(index, place)
+        } else {
+            self.machine.op(index, place, false)
+        }
+    }
+
+    fn call_words(&self, id: OpId) -> Option<(String, Option<String>)> {
+        let (index, place) = self.find_call(id)?;
+        self.named_call(index, place)
     }
 
     fn typed_call(&self, id: OpId) -> Option<TypedCall> {
@@ -232,6 +250,10 @@ impl Session for Engine {
 
     fn epoch_name(&self, epoch: u64) -> String {
         self.machine.protocol.epoch_name(epoch)
+    }
+
+    fn epoch_noun(&self) -> &'static str {
+        self.machine.factory.epoch
     }
 
     fn monitors(&self) -> Vec<&'static str> {
@@ -253,7 +275,7 @@ impl Session for Engine {
         let fates = self.trace.messages().filter(|(_, message)| message.fate.kind != FateKind::InFlight);
         let fates = fates.map(|(id, message)| (Key::fate(message.fate.at, message.to, id), id));
         let mut fates: Vec<(Key, MsgId)> = fates.filter(|&(key, _)| key <= last).collect();
-        fates.sort();
+        sorted::sort(&mut fates);
         let (mut fates, mut events) =
             (fates.into_iter().peekable(), self.trace.order.iter().copied().peekable());
         let mut hasher = PortableHasher::default();
@@ -375,7 +397,10 @@ impl Engine {
             }
             Effect::SetTimer { timer, after } => format!("sets {timer} for {after}"),
             Effect::Cancel(timer) => format!("cancels {timer}"),
-            Effect::Reply { op, ret } => format!("{op} returns {ret}"),
+            Effect::Reply { op, ret } => {
+                let (call, result) = self.call_words(op).unwrap_or_default();
+                format!("“{call}” returns {}", result.unwrap_or(ret))
+            }
             Effect::Note(note) => note,
         }
     }

@@ -10,7 +10,7 @@ use crate::rewrite::{Lie, Rewrites};
 use crate::scenario::{
     CHANCE_COPY, CHANCE_FORM, CutRule, How, Latency, Network, Place, Reorder, Timing, copy_number,
 };
-use crate::sorted::Map;
+use crate::sorted::{self, Map};
 use crate::time::Ns;
 use crate::trace::{Fate, FateKind, Instant, MessageRecord, NEVER};
 
@@ -384,7 +384,7 @@ fn merged(plan: &Plan, id: MsgId, sent: Instant, natural: Instant) -> Vec<Change
         changes.push((from.max(sent), Change::HoldAll(from.max(sent))));
         changes.push((to, Change::GoOn(to)));
     }
-    changes.sort_by_key(|&(at, change)| (at, matches!(change, Change::Touch(_))));
+    sorted::sort_by_key(&mut changes, |&(at, change)| (at, matches!(change, Change::Touch(_))));
     changes.into_iter().map(|(_, change)| change).collect()
 }
 

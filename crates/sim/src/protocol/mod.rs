@@ -19,6 +19,7 @@ pub mod pictures;
 pub mod program;
 pub mod promise;
 pub mod registry;
+pub(crate) mod spoken;
 pub mod stretch;
 pub(crate) mod undeclared;
 
@@ -91,9 +92,13 @@ pub trait Protocol: Sized + Send + Sync + 'static {
     /// The calls that the page offers as buttons, with a workload's placeholders: `put x {n}`. If empty, the buttons
     /// follow from the workload and [`Protocol::OPS`].
     const BUTTONS: &'static [&'static str] = &[];
-    /// Pairs of a call's syntax and the more readable wording that a run of moves shows for it. Each `{}` is one word:
-    /// `("pay {} {}", "pay from {} to {}")`. `put`, `get` and `run` need no entry.
+    /// Pairs of a call's syntax and the words that pictures, captions and buttons have for it. Each `{}` is one word:
+    /// `("pay {} {}", "pay from {} to {}")`. `put`, `get`, `cas`, `append` and `run` need no entry. A pair also rewords
+    /// a message's whole label.
     const SPOKEN: &'static [(&'static str, &'static str)] = &[];
+    /// The noun for a [status](Status)'s epoch, as in `follower, term 2`. If it is empty, a bare number is called an
+    /// epoch, and any other [`Protocol::epoch_name`] stands alone.
+    const EPOCH: &'static str = "";
     /// The verbs of administrative operations, such as `rollout`. Measurements do not count these as user calls.
     const OPERATOR_OPS: &'static [&'static str] = &[];
     /// Whether [`Protocol::status`] describes only servers. Clients then have the role `client`.

@@ -4,6 +4,7 @@ use serde_json::{Map, Value};
 
 use crate::engine::{BadParams, Engine, Factory};
 use crate::ids::Nodes;
+use crate::protocol::spoken;
 use crate::protocol::{Protocol, undeclared};
 use crate::run::Run;
 use crate::scenario::Scenario;
@@ -134,6 +135,23 @@ impl ProtocolEntry {
     /// See [`Protocol::SPOKEN`].
     pub fn spoken(&self) -> &'static [(&'static str, &'static str)] {
         self.factory().map_or(&[], |factory| factory.spoken)
+    }
+
+    /// A call in the protocol's words: `write x=1` for `put x 1`. Any other text stays as it is.
+    pub fn spoken_call(&self, call: &str) -> String {
+        let parsed = self.factory().and_then(|factory| (factory.parse_op)(call).ok());
+        let words = parsed.map_or_else(|| call.to_owned(), |op| format!("{op:#}"));
+        spoken::spoken(self.spoken(), &words).unwrap_or(words)
+    }
+
+    /// The texts in the protocol's syntax that a call's words may stand for: `put x 1` for `write x=1`.
+    pub fn written_calls(&self, words: &str) -> Vec<String> {
+        spoken::written(self.spoken(), words)
+    }
+
+    /// The first words of the patterns for spoken calls.
+    pub fn spoken_verbs(&self) -> impl Iterator<Item = &'static str> + use<> {
+        spoken::verbs(self.spoken())
     }
 
     /// See [`Protocol::OPENS_WITH`]. A placeholder has no settings.

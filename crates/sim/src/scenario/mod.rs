@@ -35,6 +35,10 @@ pub use self::workload::fill as fill_op;
 #[doc(hidden)]
 pub use crate::compat::scenario::*;
 
+/// The parameter that names calls for pictures and captions, as in `{"put x 1": "Ann's order"}`. Every protocol accepts
+/// it.
+pub const CALL_NAMES: &str = "call-names";
+
 /// The format's version. A file or link with a newer one is refused.
 pub const VERSION: u32 = 1;
 
@@ -133,7 +137,6 @@ impl Scenario {
     }
 
     fn with_names(&self, text: String, somebody_speaks: bool) -> String {
-        let text = self.with_spoken_calls(text);
         if self.names.is_empty() {
             return text;
         }

@@ -4,7 +4,6 @@
 //! changes no event. It gives a story its columns, and lets the moves be played again.
 
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
 
 use crate::ids::{EntryId, OpId, OpSource};
 use crate::order::Key;
@@ -18,14 +17,7 @@ use crate::validate::{BadScenario, MAX_UNTIL};
 /// beside its scenario.
 pub const MOVES: &str = "played-moves";
 
-/// The parameter with which a timed run words its calls as a run of moves does: a list of pairs, each a written and a
-/// spoken form.
-pub const SPOKEN_CALLS: &str = "spoken-calls";
-
 pub const MAX_MOVES: usize = 300;
-
-/// A call whose spoken form is longer than this is shown in its written form.
-const MAX_SPOKEN_BYTES: usize = 120;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -90,42 +82,6 @@ impl Scenario {
             return Err(BadScenario(format!("a run has at most {MAX_MOVES} moves, in the order of time")));
         }
         Ok(Some(moves))
-    }
-
-    /// Replaces the written form of each move's call in `text` by its spoken form. A call of one word, such as `run`,
-    /// may also be an ordinary word of a sentence, so it is replaced only if it is the whole of `text`.
-    pub(crate) fn with_spoken_calls(&self, text: String) -> String {
-        let list = |name| self.params.get(name).and_then(Value::as_array).into_iter().flatten();
-        let calls: Vec<(&str, &str)> = (list(MOVES).map(|one| &one["call"]).chain(list(SPOKEN_CALLS)))
-            .filter_map(|forms| forms[0].as_str().zip(forms[1].as_str()))
-            .filter(|&(written, spoken)| !written.is_empty() && spoken.len() <= MAX_SPOKEN_BYTES)
-            .filter(
-                |&(written, _)| if written.contains(' ') { text.contains(written) } else { text == written },
-            )
-            .collect();
-        if calls.is_empty() {
-            return text;
-        }
-
-        let mut result = String::new();
-        let mut rest = text.as_str();
-        while let Some(word) = rest.split_inclusive(|c: char| !c.is_alphanumeric()).next() {
-            let is_next = |call: &&(&str, &str)| {
-                !rest.starts_with(call.1)
-                    && rest
-                        .strip_prefix(call.0)
-                        .is_some_and(|after| !after.starts_with(char::is_alphanumeric))
-            };
-            let (written, spoken) = calls.iter().filter(is_next).max().copied().unwrap_or((word, word));
-            result += spoken;
-            rest = &rest[written.len()..];
-        }
-        result
-    }
-
-    /// Whether the run's calls have their spoken forms.
-    pub fn has_spoken_calls(&self) -> bool {
-        self.params.contains_key(MOVES) || self.params.contains_key(SPOKEN_CALLS)
     }
 
     /// Removes the record of the moves. The script stays, so the run has the same events.

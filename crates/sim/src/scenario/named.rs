@@ -17,6 +17,7 @@ use crate::order::Key;
 use crate::registry::ProtocolEntry;
 use crate::scenario::{Action, Entry, Scenario, Target, node_names, shorthand};
 use crate::session::{Pending, PendingItem, Progress, Session};
+use crate::sorted;
 use crate::time::Ns;
 use crate::validate::{BadScenario, bad, check_entry, read_draft};
 
@@ -87,7 +88,7 @@ impl Description {
         let wanted = self.label.as_deref().unwrap_or_default().to_ascii_lowercase();
         let labelled = |pending| Some((self.label_of(run, &pending)?.to_ascii_lowercase(), pending));
         let mut all: Vec<(String, Pending)> = run.pending(now).into_iter().filter_map(labelled).collect();
-        all.sort_by_key(|(_, pending)| pending.what);
+        sorted::sort_by_key(&mut all, |(_, pending)| pending.what);
         let is_exact = self.receiver.is_some() || all.iter().any(|(label, _)| *label == wanted);
         let fits = |label: &str| {
             self.label.is_none() || if is_exact { label == wanted } else { label.starts_with(&wanted) }
@@ -149,7 +150,7 @@ impl NamedEntries {
         if self.entries.len() > MAX_NAMED {
             return bad(format!("at most {MAX_NAMED} script entries may describe their target; use ids"));
         }
-        self.entries.sort_by_key(|named| (named.entry.at, named.entry.rank));
+        sorted::sort_by_key(&mut self.entries, |named| (named.entry.at, named.entry.rank));
         let (first, mut budget) = (scenario.script.len(), MAX_EVENTS);
         for named in self.entries {
             check_entry(&named.entry)?;

@@ -8,7 +8,7 @@ use crate::engine::is_silent;
 use crate::ids::{EntryId, EventId, MsgId, NodeId, Nodes, TimerId};
 use crate::rewrite::ByzantineSpan;
 use crate::scenario::{Entry, How, Latency, Scenario};
-use crate::sorted::{Map, Set};
+use crate::sorted::{self, Map, Set};
 use crate::time::Ns;
 use crate::trace::{CutSpan, EventKind, Instant, NEVER};
 use crate::workload::Pace;
@@ -112,7 +112,7 @@ impl Plan {
         };
         let by_chance = crate::faults::entries(scenario);
         let mut script: Vec<&Entry> = scenario.script.iter().chain(&by_chance).collect();
-        script.sort_by_key(|entry| (entry.at, entry.rank, entry.id));
+        sorted::sort_by_key(&mut script, |entry| (entry.at, entry.rank, entry.id));
         for entry in script {
             entry.action.look(|kind| kind.plan(&mut plan, entry));
         }

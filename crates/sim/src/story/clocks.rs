@@ -17,6 +17,7 @@ use crate::order::Key;
 use crate::scenario::{Action, ClockSpec, Entry, Network, Scenario, Target};
 use crate::session::Session;
 use crate::skew::Skew;
+use crate::sorted;
 use crate::time::Ns;
 use crate::trace::EventKind;
 
@@ -54,7 +55,7 @@ impl Story {
             let trace = session.trace();
             let mut onsets: Vec<(Key, NodeId)> =
                 trace.nodes().iter().filter_map(|node| Some((Skew::onset(trace, node)?, node))).collect();
-            onsets.sort();
+            sorted::sort(&mut onsets);
             onsets
                 .iter()
                 .rev()

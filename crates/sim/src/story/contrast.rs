@@ -15,6 +15,7 @@ use crate::ids::{EventId, OpId, OpSource};
 use crate::order::Key;
 use crate::scenario::Action;
 use crate::session::Session;
+use crate::sorted;
 use crate::time::Ns;
 
 /// A comparison covers at most this many outcomes of each run, because getting each phrase costs a replay.
@@ -241,7 +242,7 @@ fn take_common([first, second]: &mut [Vec<Deed>; 2]) -> Vec<[Deed; 2]> {
             place.is_none()
         });
     }
-    common.sort_by_key(|[deed, _]| deed.at);
+    sorted::sort_by_key(&mut common, |[deed, _]| deed.at);
     common
 }
 

@@ -85,7 +85,11 @@ impl Story {
         let mut declared = episode.outcomes.iter().filter(|it| matches!(it.kind, Kind::Declared(_)));
 
         if let Kind::Violation(place) = lead.kind {
-            let text = format!("{}. {}", heading.title, session.trace().violations()[place].text);
+            let text = format!(
+                "{}. {}",
+                heading.title,
+                session.in_words(session.trace().violations()[place].text.clone())
+            );
             return Some(words::dated(session, at.at, &text));
         }
         Some(match episode.decision(session) {
@@ -128,7 +132,7 @@ impl Story {
             }
             Kind::StepsDown => Phrase::new(node, "steps", "down").continued(format!("to {}", role()?)),
             Kind::Answer(call) => {
-                let (request, answer) = session.op(call)?;
+                let (request, answer) = session.call_words(call)?;
                 Phrase::titled(format!("{request} → {}", answer?)).continued(format!("for {}", call.client))
             }
             Kind::Violation(place) => {
@@ -142,14 +146,14 @@ impl Story {
                 }
             }
             Kind::Stall { call: Some(call), .. } if trace.status(call.client, outcome.at).is_none() => {
-                Phrase::new(call_as_subject(session.op(call)?.0), "is", "cut short")
+                Phrase::new(call_as_subject(session.call_words(call)?.0), "is", "cut short")
                     .because(format!("{} has crashed", call.client))
             }
             Kind::Stall { call, progress: setback } => {
                 let reason =
                     setback.and_then(declared).map(|it| it.title()).or_else(|| self.cause(session, outcome));
                 let phrase = match call {
-                    Some(call) => Phrase::new(call_as_subject(session.op(call)?.0), "has", "to wait"),
+                    Some(call) => Phrase::new(call_as_subject(session.call_words(call)?.0), "has", "to wait"),
                     None => Phrase::new(node, "has", "to wait"),
                 };
                 phrase.because(reason.unwrap_or_default())
@@ -169,7 +173,7 @@ impl<'a> Episode<'a> {
 
     fn named(self, session: &dyn Session, phrase: Phrase) -> Heading {
         let Heading { title, detail, joint, clause } = phrase.into();
-        let named = |text| session.scenario().named_of_all(text);
+        let named = |text| session.scenario().named_of_all(session.in_words(text));
 
         // Do not put the scenario's node names into a title that quotes a call. The user wrote that text, and the `A`
         // in `put x A` is a value.
@@ -194,7 +198,7 @@ impl<'a> Episode<'a> {
     /// describe the earlier step that declared the count, and not the stall.
     pub(crate) fn decision(self, session: &dyn Session) -> Option<String> {
         let lead = Some(self.lead()).filter(|it| !matches!(it.kind, Kind::Stall { .. }))?;
-        Some(session.scenario().named(self.phrase(session, lead).decision.clone()?))
+        Some(session.scenario().named(session.in_words(self.phrase(session, lead).decision.clone()?)))
     }
 
     pub(super) fn phrase(self, session: &dyn Session, outcome: &'a Outcome) -> &'a Phrase {
@@ -218,7 +222,8 @@ impl<'a> Episode<'a> {
                 _ => return None,
             };
             let answer = self.phrase(session, outcome).title();
-            let is_told = session.scenario().named_of_all(why.clone()) == answer || why == answer;
+            let is_told =
+                session.scenario().named_of_all(session.in_words(why.clone())) == answer || why == answer;
             (!is_told).then(|| (Phrase::titled(answer).because(why), outcome.at))
         };
 

@@ -5,7 +5,7 @@ use super::{Kind, Story};
 use crate::ids::EventId;
 use crate::order::Key;
 use crate::protocol::{Rank, Status, Weight};
-use crate::sorted::Set;
+use crate::sorted::{self, Set};
 use crate::trace::{Cause, EventKind, Lane, OpRecord, Trace};
 
 impl Story {
@@ -96,7 +96,7 @@ impl Trace {
                 }
             }
         }
-        turns.sort_by_key(|turn| turn.0);
+        sorted::sort_by_key(&mut turns, |turn| turn.0);
         let mut known = Set::default();
         turns.retain(|&(_, id, status)| {
             let is_first = known.insert((status.role, status.epoch));

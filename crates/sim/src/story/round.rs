@@ -15,6 +15,7 @@ use crate::order::Key;
 use crate::protocol::MsgView;
 use crate::protocol::headline::{Headline, Role};
 use crate::session::Session;
+use crate::sorted;
 use crate::trace::Trace;
 
 /// A search looks at no more than this many of a node's messages or headlines.
@@ -268,7 +269,7 @@ impl<'a> Round<'a> {
         let mut candidates: Vec<MsgId> =
             later.by_ref().take(MAX_LOOKBACK).filter(is_to_peer).take(SHORT_SEARCH_LIMIT).collect();
         candidates.extend(later.rev().take(MAX_LOOKBACK).filter(is_to_peer).take(SHORT_SEARCH_LIMIT));
-        candidates.sort();
+        sorted::sort(&mut candidates);
 
         candidates.retain(|&id| {
             let Some((view, sender)) = self.session.message(id).zip(trace.sender(id)) else { return false };

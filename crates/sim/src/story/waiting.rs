@@ -20,7 +20,8 @@ impl Story {
         let end = Key::end_of(trace.reached());
         let call =
             trace.ops().find(|call| call.returned.is_none() && trace.status(call.id.client, end).is_some());
-        let unanswered = call.and_then(|call| Some(format!("“{}” has no answer.", session.op(call.id)?.0)));
+        let unanswered =
+            call.and_then(|call| Some(format!("“{}” has no answer.", session.call_words(call.id)?.0)));
 
         let why_not = || {
             let event = EventId { node: call?.id.client, index: call?.invoked };
@@ -56,7 +57,7 @@ impl Story {
                 let client = words::name(session.scenario(), call.client);
                 Some(match has_timer {
                     true => format!("{client} waits until you let it time out."),
-                    false => format!("“{}” has no answer yet.", session.op(call)?.0),
+                    false => format!("“{}” has no answer yet.", session.call_words(call)?.0),
                 })
             });
         let sentences: Vec<String> = outcome.into_iter().chain(call).collect();

@@ -64,6 +64,10 @@ impl Words for Names<'_> {
         format!("{} of {}", self.0.timer(id).unwrap_or_else(|| "timer".to_owned()), self.node(id.node))
     }
 
+    fn call(&self, written: &str) -> String {
+        self.0.in_words(written.to_owned())
+    }
+
     fn clock(&self, at: Ns) -> String {
         moment(self.0.trace(), at)
     }

@@ -103,7 +103,7 @@ pub fn is_blank(session: &dyn Session, id: EventId) -> bool {
 /// One sentence for a call's start, and one for its answer if it has returned.
 pub fn call(session: &dyn Session, id: OpId) -> Option<(String, Option<String>)> {
     let client = name(session.scenario(), id.client);
-    let (request, answer) = session.op(id)?;
+    let (request, answer) = session.call_words(id)?;
     let end = answer.map(|answer| format!("{client} gets “{answer}” for “{request}”"));
     Some((format!("{client} calls “{request}”"), end))
 }

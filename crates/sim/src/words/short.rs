@@ -88,7 +88,7 @@ pub(super) fn trigger(session: &dyn Session, id: EventId, event: &EventRecord, s
         }
         (EventKind::Op, Cause::Op(place)) => {
             let call = session.trace().lane(id.node).and_then(|lane| lane.ops.get(place as usize));
-            let (request, _) = call.and_then(|call| session.op(call.id)).unwrap_or_default();
+            let (request, _) = call.and_then(|call| session.call_words(call.id)).unwrap_or_default();
             format!("{node} calls {}", scenario.named_of_all(request))
         }
         (EventKind::Cut, _) => format!("{node} no longer hears {}", link_senders(session, id, event)),

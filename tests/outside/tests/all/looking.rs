@@ -95,7 +95,7 @@ fn a_session_tells_what_happens() {
     let pending = session.pending(Key::end_of(Ns::ms(2_400)));
     let labels: Vec<&str> = pending.iter().map(|pending| pending.label.as_str()).collect();
     println!("{labels:?}");
-    assert_eq!(labels, ["get y", "no answer", "time to save", "time to save"]);
+    assert_eq!(labels, ["read y", "no answer", "time to save", "time to save"]);
     assert!(pending.iter().any(|pending| matches!(pending.what, PendingWhat::Timer(_))));
 
     let told = session.explain(EventId { node: a, index: 2 }).unwrap();

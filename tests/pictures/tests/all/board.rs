@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use lightcone_diagram::audit::illusions;
-use lightcone_diagram::{Fold, Frame, Geometry, Layout, Scene, Space, Target, Telling, View, shapes};
+use lightcone_diagram::{Class, Fold, Frame, Geometry, Layout, Scene, Space, Target, Telling, View, shapes};
 use lightcone_pictures::moments;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
@@ -43,7 +43,8 @@ impl ShownBoard {
         marks.map(|shape| (shape.key.as_str(), &shape.geometry)).collect()
     }
 
-    /// The first mark that `next` has moved or removed, unless a lane has joined or moved, or timeouts have merged.
+    /// The first mark that `next` has moved or removed, unless a lane has joined or moved, or timeouts have merged. A
+    /// mark that led to no outcome may go once its column has ended.
     fn lost_in(&self, next: &ShownBoard, session: &dyn Session) -> Option<&str> {
         let lanes = |seen: &ShownBoard| {
             Vec::from_iter(session.trace().nodes().iter().map(|it| seen.layout.lane_y(it)))
@@ -54,10 +55,26 @@ impl ShownBoard {
             merged.map(|column| column.end).next_back()
         };
         let later = next.marks();
-        let lost = self.marks().into_iter().find(|&(key, place)| {
-            later.get(key).is_none_or(|&own| own != place && !next.has_dot_in_the_way(key, place))
+        let open_from = |seen: &ShownBoard| seen.layout.columns().last().map(|column| column.from);
+        let may_go = |key: &str| {
+            let message = shapes(&self.scene).find(|it| it.key == key).and_then(|it| it.target);
+            open_from(self) != open_from(next) && !message.is_some_and(|it| self.is_evidence(it, session))
+        };
+        let lost = self.marks().into_iter().find(|&(key, place)| match later.get(key) {
+            Some(&own) => own != place && !next.has_dot_in_the_way(key, place),
+            None => !may_go(key),
         });
         lost.map(|(key, _)| key).filter(|_| lanes(self) == lanes(next) && repeats(self) == repeats(next))
+    }
+
+    /// Whether a mark is strong, and not only because it is the last event's.
+    fn is_evidence(&self, target: Target, session: &dyn Session) -> bool {
+        let Target::Message(id) = target else { return false };
+        let is_last = session.trace().last_event(self.now).is_some_and(|event| {
+            session.trace().sender(id) == Some(event) || session.trace().received_at(event).any(|it| it == id)
+        });
+        let mut arrows = shapes(&self.scene).filter(|it| it.target == Some(target) && it.has(Class::Arrow));
+        !is_last && arrows.any(|it| !it.has(Class::Aside))
     }
 
     /// Whether an arrow would run through a dot if it had stayed in its place. It may then turn aside.

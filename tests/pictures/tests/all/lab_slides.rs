@@ -101,5 +101,5 @@ fn a_task_on_empty_lanes_has_a_figure_only_in_its_answer() {
 #[test]
 fn a_long_call_is_printed_once() {
     let svg = titled("txn/snapshot", "Two doctors")[0].drawing(Theme::Light).svg();
-    assert_eq!(svg.matches(">txn r y, wait").count(), 1);
+    assert_eq!(svg.matches(">x goes off call").count(), 1);
 }

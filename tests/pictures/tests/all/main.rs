@@ -7,6 +7,7 @@ mod captions;
 mod clocks;
 mod endings;
 mod fog;
+mod ink;
 mod lab_slides;
 mod lecture;
 mod lessons;

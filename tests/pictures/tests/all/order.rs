@@ -125,16 +125,22 @@ fn space(session: &dyn Session) -> Space {
     Space { across_px: 560.0, along_px: 1260.0, px_per_s: Layout::natural_zoom(session) }
 }
 
-fn covers(scene: &Scene, class: &str, dot: (f64, f64)) -> bool {
-    let bands = scene.layers.iter().find(|layer| layer.name == "cones").expect("a layer of bands");
-    bands.shapes.iter().any(|band| {
-        let Geometry::Rect { x, y, width, height, .. } = band.geometry else { return false };
-        band.class == class && (x..=x + width).contains(&dot.0) && (y..y + height).contains(&dot.1)
-    })
+fn covers(scene: &Scene, class: &str, (x, y): (f64, f64)) -> bool {
+    let Some(Geometry::Path(path)) = shapes(scene).find(|it| it.class == class).map(|it| &it.geometry) else {
+        return false;
+    };
+    let numbers: Vec<f64> = path.split(['M', 'L', 'Z', 'z', ' ']).filter_map(|it| it.parse().ok()).collect();
+    let corners: Vec<&[f64]> = numbers.chunks(2).collect();
+
+    // A point is inside if a ray from it crosses the outline an odd number of times.
+    let sides = corners.iter().zip(corners.iter().cycle().skip(1));
+    let crossed = sides
+        .filter(|(a, b)| (a[1] > y) != (b[1] > y) && x < a[0] + (y - a[1]) / (b[1] - a[1]) * (b[0] - a[0]));
+    crossed.count() % 2 == 1
 }
 
 #[test]
-fn the_bands_cover_exactly_the_past_and_the_future() {
+fn the_regions_cover_exactly_the_past_and_the_future() {
     let mut random = SplitMix64::seed_from_u64(2);
     let mut checked = 0;
     for (name, session, now) in runs() {
@@ -147,7 +153,7 @@ fn the_bands_cover_exactly_the_past_and_the_future() {
         });
 
         for layout in story.into_iter().chain([Layout::new(session, &view, space(session))]) {
-            // No band can part two events that share a place, such as a recovery and its boot.
+            // No outline can part two events that share a place, such as a recovery and its boot.
             let is_apart = |id: EventId| {
                 let place = |index| layout.event_at(EventId { index, ..id }).map(|(x, _)| x);
                 let mut others = [id.index - 1, id.index + 1].into_iter().filter_map(place);
@@ -175,16 +181,15 @@ fn the_bands_cover_exactly_the_past_and_the_future() {
                     let has_future = |node| {
                         cones[0].keys().any(|&id| id.node == node && trace.event(id).unwrap().key <= now)
                     };
-                    let lanes = trace
-                        .nodes()
-                        .iter()
-                        .filter(|&node| has_future(node) && layout.lane_y(node).is_some());
-                    let bands = shapes(&scene).filter(|shape| shape.class == "cone future");
-                    assert_eq!(
-                        bands.count(),
-                        lanes.count(),
-                        "{name}: the future of {a} ends at the playhead"
-                    );
+                    let edge = layout.x_of(now.instant()) - 0.1;
+                    for node in trace.nodes().iter().filter(|&node| !has_future(node)) {
+                        let is_shaded =
+                            layout.lane_y(node).is_some_and(|y| covers(&scene, "cone future", (edge, y)));
+                        assert!(
+                            !is_shaded,
+                            "{name}: the future of {a} reaches {node} only after the playhead"
+                        );
+                    }
                 }
             }
         }

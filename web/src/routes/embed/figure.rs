@@ -79,18 +79,22 @@ pub fn figure(
             failure.keep_in(&mut view);
             telling.failure = Some(failure.symptom);
         }
+        telling.ink = view_state.ink;
         view.state.get_or_insert_with(|| vec![AUTO_STATE.to_owned()]);
         Layout::story(None, &*session, &doc.run.story(), &telling, &view, space)
     } else if view_state.board
-        && let Ok(board) = Layout::board(&*session, &doc.run.story(), &view, space, view_state.headings)
+        && let Ok(board) =
+            Layout::board_with(&*session, &doc.run.story(), &view, space, view_state.headings, view_state.ink)
     {
         board.board_at(&*session, &doc.run.story(), doc.now)?
     } else {
         if events < SHORT_RUN {
             view.stretch = Layout::stretch(&*session, &view, space);
         }
-        let lay = if view.focus.is_some() { Layout::framed } else { Layout::new };
-        lay(&*session, &view, space)
+        match view.focus {
+            Some(_) => Layout::framed_with(&*session, &view, space, view_state.ink),
+            None => Layout::new(&*session, &view, space),
+        }
     };
 
     let length = (space.along_px - layout.pinned()).max(1.0);

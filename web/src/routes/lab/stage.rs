@@ -36,6 +36,8 @@ pub fn document(lab: &Lab, step: usize, kept: Option<&Document>, hides: bool) ->
             "board",
             "focus",
             "hidden_nodes",
+            "ink",
+            "unfolded",
             "marked",
             "sign",
             "state",

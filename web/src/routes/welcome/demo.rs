@@ -18,6 +18,8 @@ use crate::sandbox::transport::caption::use_caption;
 use crate::state::actions::{Actions, use_actions};
 use crate::state::lecture::PlayerCommand;
 use crate::state::opening::Opening;
+use crate::state::pick::Pick;
+use crate::state::words::LIGHT_CONE;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -36,7 +38,9 @@ pub fn Demo(&Props { narrow, dark }: &Props) -> Html {
     use_keys(Some(oncommand), preferences.keyless);
     use_letting_go(&actions.root);
     let of_event = use_caption(&doc, &beats, None).text;
+    let pick = use_store(&actions.pick);
     let caption = match doc.can_undo() {
+        _ if matches!(*pick, Some(Pick::Event(_))) => LIGHT_CONE.into(),
         false if doc.playback.stop.is_some() => trial.opening.into(),
         false if doc.now == Key::end_of(trial.to) => trial.outcome.into(),
         _ => of_event,
@@ -62,6 +66,7 @@ pub fn Demo(&Props { narrow, dark }: &Props) -> Html {
     html! {
         <section class="demo" aria-label="A live run of Raft">
             { banners(&actions, &doc) }
+            <p class="demo-hint">{ "Click a dot to see its light cone." }</p>
             <div class="main"><Views {text_px} {narrow} {dark} is_bare=true has_own_charts=true steady=true /></div>
             <p class="demo-caption" aria-live={if doc.playback.playing { "off" } else { "polite" }}>{ caption }</p>
             <div class="demo-buttons">

@@ -104,7 +104,7 @@ pub struct LegendProps {
     pub edges: Edges,
 }
 
-/// The legend of the bands of causal past and future. It stays within the viewport while the diagram scrolls.
+/// The legend of the light cone. It stays within the viewport while the diagram scrolls.
 #[component]
 pub fn Legend(LegendProps { plan, layers, answer, edges }: &LegendProps) -> Html {
     let edges = *use_store(edges);

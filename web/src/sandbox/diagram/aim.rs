@@ -16,7 +16,7 @@ use crate::base::parts::button::Button;
 use crate::sandbox::diagram::menu::{clock_form, crash_or_recover};
 use crate::sandbox::parts::pop::Sheet;
 use crate::state::actions::Actions;
-use crate::state::calls::{Verb, ignores_server, suggestions};
+use crate::state::calls::{Verb, as_op, ignores_server, in_words, suggestions};
 use crate::state::doc::{Intervention, OpenDocument};
 use crate::state::requests::{Request, use_requests};
 use crate::state::run::protocol;
@@ -91,19 +91,20 @@ pub struct CallProps {
 #[component]
 pub fn Call(CallProps { run, verb }: &CallProps) -> Html {
     let scenario = &run.doc.scenario;
-    let op = use_state_eq(|| verb.fresh_op(&*run.doc.run.session()));
-    let error = protocol(&scenario.protocol).and_then(|entry| (entry.check_op)(op.trim()).err());
+    let typed = use_state_eq(|| in_words(scenario, &verb.fresh_op(&*run.doc.run.session())));
+    let op = as_op(scenario, &typed);
+    let error = protocol(&scenario.protocol).and_then(|entry| (entry.check_op)(&op).err());
     let oninput = {
-        let op = op.setter();
-        Callback::from(move |event: InputEvent| op.set(dom::written(&event)))
+        let typed = typed.setter();
+        Callback::from(move |event: InputEvent| typed.set(dom::written(&event)))
     };
-    let is_chosen_by_client = use_memo((*op).clone(), |op| ignores_server(scenario, op));
+    let is_chosen_by_client = use_memo(op.clone(), |op| ignores_server(scenario, op));
     let caller = use_state_eq(|| None);
     let onchoose = if error.is_some() {
         Callback::noop()
     } else {
         let actions = run.actions.clone();
-        let op = op.trim().to_owned();
+        let op = op.clone();
         let caller = caller.clone();
         let needs_server = !*is_chosen_by_client && scenario.nodes > 1;
         Callback::from(move |node: NodeId| match *caller {
@@ -118,10 +119,10 @@ pub fn Call(CallProps { run, verb }: &CallProps) -> Html {
 
     let no_vote = |(node, name): (NodeId, String)| {
         let vetoed = verb.with_no_vote(scenario, node)?;
-        let is_chosen = *op == vetoed;
-        let toggled = if is_chosen { verb.template.clone() } else { vetoed };
-        let op = op.setter();
-        let onclick = Callback::from(move |_| op.set(toggled.clone()));
+        let is_chosen = op == vetoed;
+        let toggled = in_words(scenario, if is_chosen { &verb.template } else { &vetoed });
+        let typed = typed.setter();
+        let onclick = Callback::from(move |_| typed.set(toggled.clone()));
         Some(Button::new(Sign::Cross, format!("{name} votes no"), onclick).worded().pressed(is_chosen).html())
     };
     // In a run of moves whose workload has several clients, such as a processor's cores, the reader may also choose
@@ -139,10 +140,10 @@ pub fn Call(CallProps { run, verb }: &CallProps) -> Html {
     html! {
         <Sheet title={format!("{}: {advice}", verb.name)} name="call" aims=true>
             <Nodes run={run.clone()} {choices} {onchoose} chosen={*caller} />
-            <input type="text" list="operations" aria-label="Operation" value={(*op).clone()} {oninput} />
+            <input type="text" list="operations" aria-label="Operation" value={(*typed).clone()} {oninput} />
             <>{ for participants.filter_map(no_vote) }</>
             <datalist id="operations">{ for suggestions(scenario).into_iter().map(|op| html! { <option value={op} /> }) }</datalist>
-            <p class="wrong" role="status">{ error.map(|why| format!("“{}” is not an operation: {why}.", op.trim())) }</p>
+            <p class="wrong" role="status">{ error.map(|why| format!("“{}” is not an operation: {why}.", typed.trim())) }</p>
         </Sheet>
     }
 }

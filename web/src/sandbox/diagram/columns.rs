@@ -23,6 +23,7 @@ use crate::state::pick::Pick;
 use crate::state::picture::Picture;
 use crate::state::shown::Plan;
 use crate::state::view_state::ViewAction;
+use crate::state::view_state::ViewState;
 
 const MOTION_MS: f64 = 220.0;
 
@@ -48,9 +49,10 @@ pub struct Columns {
 pub fn use_columns(
     doc: &OpenDocument,
     picture: Picture,
-    question: Option<Question>,
+    view_state: &ViewState,
     failure: Option<Key>,
 ) -> Columns {
+    let question = view_state.question;
     let actions = use_actions();
     let visited = use_state_eq(|| (Vec::new(), (0, Key::START)));
     let last_wheel = use_mut_ref(|| 0.0);
@@ -70,6 +72,7 @@ pub fn use_columns(
     if let Some(telling) = &mut telling {
         telling.unfolded = asked.or(trail.last().copied());
         telling.failure = failure;
+        telling.ink = view_state.ink;
     }
     let ontrail = Callback::from(move |trail| visited.set((trail, here)));
     Columns { telling, asked, trail, ontrail, last_wheel, actions }

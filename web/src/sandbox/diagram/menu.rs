@@ -23,7 +23,7 @@ use crate::sandbox::parts::pop::Sheet;
 use crate::sandbox::parts::unfold::explore_here;
 use crate::sandbox::top::options::moved;
 use crate::state::actions::{Actions, Pop, use_actions};
-use crate::state::calls::suggestions;
+use crate::state::calls::{as_op, suggestions};
 use crate::state::doc::{Editing, Intervention};
 use crate::state::run::{Run, protocol};
 use crate::state::view_state::ViewAction;
@@ -212,20 +212,18 @@ fn use_request(actions: &Actions, node: NodeId, scenario: &Scenario, when: Optio
         Callback::from(move |event: InputEvent| op.set(dom::written(&event)))
     };
     let onsubmit = {
-        let (actions, op, client, server, name) =
-            (actions.clone(), op.clone(), *client, *server, scenario.protocol.clone());
+        let (actions, client, server, name) = (actions.clone(), *client, *server, scenario.protocol.clone());
+        let typed = op.trim().to_owned();
+        let op = as_op(scenario, &typed);
         Callback::from(move |event: SubmitEvent| {
             event.prevent_default();
             let (Some(client), Some(entry)) = (client, protocol(&name)) else { return };
-            match (entry.check_op)(op.trim()) {
+            match (entry.check_op)(&op) {
                 Ok(()) => {
                     actions.pop.set(None);
-                    actions.act(Intervention::at(
-                        when,
-                        Action::Op { client, op: op.trim().to_owned(), node: server },
-                    ));
+                    actions.act(Intervention::at(when, Action::Op { client, op: op.clone(), node: server }));
                 }
-                Err(why) => actions.complain(format!("“{}” is not an operation: {why}.", op.trim())),
+                Err(why) => actions.complain(format!("“{typed}” is not an operation: {why}.")),
             }
         })
     };

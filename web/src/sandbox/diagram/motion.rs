@@ -1,5 +1,5 @@
-//! Animates the button *One message*: a dot travels along the message's arrow, and the nodes' displayed state changes
-//! only when the dot arrives.
+//! Animates the button *One message*: the message's arrow grows to its receiver. The headings and the nodes' displayed
+//! state change only when it arrives.
 //!
 //! The playhead moves at once, and the picture is drawn only once, before the animation. So quick presses of the button
 //! all count, and the animation needs no new layout.
@@ -24,6 +24,9 @@ use crate::state::actions::Actions;
 
 const TRAVEL_MS: u32 = 320;
 
+/// The part of its way that an arrow in flight has at least gone, and from which it grows.
+const GROWN: f64 = 0.4;
+
 /// An attribute that is set on the sandbox's root while dots travel. It hides the marks of the messages' arrival.
 const TRAVELLING_ATTRIBUTE: &str = "data-travelling";
 
@@ -32,8 +35,9 @@ struct Motion {
     root: Element,
     messages: Vec<MsgId>,
     replies: Vec<MsgId>,
+    /// The growing copies of the arrows, and the dots at their tips.
     dots: Vec<Element>,
-    /// The shapes of `replies`, which are hidden until the dots arrive.
+    /// The shapes of `messages` and `replies`, which are hidden until the dots arrive.
     hidden: Vec<Element>,
     /// `None` until the dots have started.
     end: Option<Timeout>,
@@ -61,8 +65,13 @@ pub fn use_travellers(actions: &Actions) {
     // The dots start once their arrows are drawn, which on a slow device may take several frames.
     use_effect(move || {
         if let Some(motion) = slot.borrow_mut().as_mut().filter(|it| it.end.is_none()) {
-            motion.dots = motion.messages.iter().filter_map(|&id| send_dot(&motion.root, id)).collect();
-            motion.hidden = motion.replies.iter().flat_map(|&id| hide(&motion.root, id)).collect();
+            motion.dots = motion.messages.iter().filter_map(|&id| grow(&motion.root, id)).flatten().collect();
+            let all = motion
+                .messages
+                .iter()
+                .map(|&id| (id, true))
+                .chain(motion.replies.iter().map(|&id| (id, false)));
+            motion.hidden = all.flat_map(|(id, keeps_label)| hide(&motion.root, id, keeps_label)).collect();
             let ms = if motion.dots.is_empty() { 0 } else { TRAVEL_MS };
             let weak = Rc::downgrade(&slot);
             motion.end = Some(Timeout::new(ms, move || drop(weak.upgrade().map(|slot| slot.take()))));
@@ -101,31 +110,47 @@ fn track_steps(actions: &Actions, slot: Slot) -> Subscription {
     })
 }
 
-fn selector(id: MsgId) -> String {
-    format!("[{}='{}']", target::ATTRIBUTE, target::to_text(&Target::Message(id)))
+fn selector(target: Target) -> String {
+    format!("[{}='{}']", target::ATTRIBUTE, target::to_text(&target))
 }
 
-/// Hides a message's shapes, and returns them.
-fn hide(root: &Element, id: MsgId) -> Vec<Element> {
-    let Ok(found) = root.query_selector_all(&selector(id)) else { return Vec::new() };
+/// Hides a message's shapes, and returns them. Its label stays if the message was under way before.
+fn hide(root: &Element, id: MsgId, keeps_label: bool) -> Vec<Element> {
+    let own = format!(":is({}, {})", selector(Target::Message(id)), selector(Target::Head(id)));
+    let Ok(found) = root.query_selector_all(&(own + if keeps_label { ":not(text)" } else { "" })) else {
+        return Vec::new();
+    };
     let shapes = (0..found.length()).filter_map(|place| found.get(place)?.dyn_into::<Element>().ok());
     shapes.filter(|shape| shape.set_attribute("visibility", "hidden").is_ok()).collect()
 }
 
-fn send_dot(root: &Element, id: MsgId) -> Option<Element> {
-    let arrow = root.query_selector(&format!("line.arrow{}", selector(id))).ok()??;
-    let [x1, y1, x2, y2] = ["x1", "y1", "x2", "y2"].map(|name| arrow.get_attribute(name).unwrap_or_default());
+/// Adds a copy of the message's arrow that grows to its full length, with a dot at its tip.
+fn grow(root: &Element, id: MsgId) -> Option<[Element; 2]> {
+    let arrow = root.query_selector(&format!("line.arrow{}", selector(Target::Message(id)))).ok()??;
+    let [x1, y1, x2, y2] = ["x1", "y1", "x2", "y2"]
+        .map(|name| arrow.get_attribute(name).and_then(|it| it.parse().ok()).unwrap_or(0.0_f64));
+    let svg = arrow.closest("svg").ok()??;
+
+    let line: Element = arrow.clone_node().ok()?.dyn_into().ok()?;
+    line.remove_attribute(target::ATTRIBUTE).ok()?;
+    line.set_attribute("pathLength", "1").ok()?;
+    svg.append_child(&line).ok()?;
+    animate(
+        &line,
+        &format!(r#"{{"strokeDasharray":["{GROWN} 1","1 1"],"easing":"ease-in-out"}}"#),
+        TRAVEL_MS.into(),
+    );
 
     let dot = document().create_element_ns(Some(SVG), "circle").ok()?;
     let end = format!("translate({x2} {y2})");
     for (name, value) in [("class", "traveller"), ("r", "0.45em"), ("transform", &end)] {
         dot.set_attribute(name, value).ok()?;
     }
-    arrow.closest("svg").ok()??.append_child(&dot).ok()?;
-
+    svg.append_child(&dot).ok()?;
+    let [x, y] = [(x1, x2), (y1, y2)].map(|(from, to)| from + GROWN * (to - from));
     let frames = format!(
-        r#"{{"transform":["translate({x1}px,{y1}px)","translate({x2}px,{y2}px)"],"easing":"ease-in-out"}}"#
+        r#"{{"transform":["translate({x}px,{y}px)","translate({x2}px,{y2}px)"],"easing":"ease-in-out"}}"#
     );
     animate(&dot, &frames, TRAVEL_MS.into());
-    Some(dot)
+    Some([line, dot])
 }

@@ -133,7 +133,7 @@ pub fn Pane(props: &PaneProps) -> Html {
     let has_inboxes = is_choosing && !matches!(props.view_state.question, Some(Question::Why(_)));
 
     let picture = Picture::of(doc, &props.view_state);
-    let columns = use_columns(doc, picture, props.view_state.question, failure.map(|it| it.symptom));
+    let columns = use_columns(doc, picture, &props.view_state, failure.map(|it| it.symptom));
     let is_story = columns.telling.is_some();
     let story_space = space.map(|space| if has_inboxes { before_inboxes(space, &view) } else { space });
     let story_plan = use_story_plan(
@@ -148,9 +148,11 @@ pub fn Pane(props: &PaneProps) -> Html {
         view.clone(),
         space.filter(|_| props.view_state.board),
         props.view_state.headings,
+        props.view_state.ink,
     );
     let story_plan = story_plan.or(board);
-    let plan = use_plan(&doc.run, view.clone(), space.filter(|_| story_plan.is_none())).or(story_plan);
+    let plan = use_plan(&doc.run, view.clone(), props.view_state.ink, space.filter(|_| story_plan.is_none()))
+        .or(story_plan);
     use_inspection(props, plan.clone(), is_clicked);
     let is_offered = *use_memo(doc.number, |_| is_story) || !actions.config.arranges_views;
     let has_switch = is_offered && !props.fixed && picture != Picture::Scene && doc.can_be_story();

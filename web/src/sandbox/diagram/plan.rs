@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use lightcone_diagram::{Flow, Layout, Space, Telling, View};
+use lightcone_diagram::{Flow, Ink, Layout, Space, Telling, View};
 use lightcone_sim::ask::Question;
 use lightcone_sim::order::Key;
 use yew::prelude::*;
@@ -38,13 +38,13 @@ pub fn space((width, height): (f64, f64), flow: Flow, px_per_s: f64) -> Space {
 
 /// Lays out the run. Returns `None` until the available space is known.
 #[hook]
-pub fn use_plan(run: &Run, view: View, space: Option<Space>) -> Option<Plan> {
+pub fn use_plan(run: &Run, view: View, ink: Ink, space: Option<Space>) -> Option<Plan> {
     let before = use_mut_ref(|| None::<(Run, Plan)>);
-    let plan = use_memo((run.clone(), view, space), |(run, view, space)| {
+    let plan = use_memo((run.clone(), view, ink, space), |(run, view, ink, space)| {
         let mut before = before.borrow_mut();
         let session = run.session();
         let layout = match (before.take(), (*space)?) {
-            (_, space) if view.focus.is_some() => Layout::framed(&*session, view, space),
+            (_, space) if view.focus.is_some() => Layout::framed_with(&*session, view, space, *ink),
             // Zooming lays out the same run repeatedly, so reuse the previous layout.
             (Some((known, Plan(layout))), space) if known == *run => layout.again(&*session, view, space),
             (Some((known, Plan(layout))), space) if !run.has_fog() => {
@@ -67,11 +67,15 @@ pub fn use_board_plan(
     view: View,
     space: Option<Space>,
     has_headings: bool,
+    ink: Ink,
 ) -> Option<Plan> {
     let space = space.filter(|_| view.focus.is_some());
-    let whole = use_memo(space.map(|space| (doc.run.clone(), view, space, has_headings)), |wanted| {
-        let (run, view, space, has_headings) = wanted.as_ref()?;
-        Layout::board(&*run.session(), &run.story(), view, *space, *has_headings).ok().map(Rc::new).map(Plan)
+    let whole = use_memo(space.map(|space| (doc.run.clone(), view, space, has_headings, ink)), |wanted| {
+        let (run, view, space, has_headings, ink) = wanted.as_ref()?;
+        Layout::board_with(&*run.session(), &run.story(), view, *space, *has_headings, *ink)
+            .ok()
+            .map(Rc::new)
+            .map(Plan)
     });
     let plan = use_memo(((*whole).clone(), doc.now), |(whole, now)| {
         whole.as_ref()?.0.board_at(&*doc.run.session(), &doc.run.story(), *now).map(Rc::new).map(Plan)

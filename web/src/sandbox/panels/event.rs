@@ -81,13 +81,15 @@ fn Event(props: &EventProps) -> Html {
         <div class="look-event">
             <ul class="broken violated">{ for broken }</ul>
             { title(&explained.title) }
-            <p class="clocks">{ clocks(trace, &props.scenario, id, &event) }</p>
             <p hidden={explained.sentence.is_empty()}>{ &explained.sentence }</p>
             <ul class="why" hidden={explained.notes.is_empty()} aria-label="Why">{ for explained.notes.iter().map(note) }</ul>
             { span(&actions, &props.run, id) }
             if session.words(id).is_none() {
                 { effects(&actions, id, &event, &explained, &crashing) }
+                if let Some(written) = on_disk(&*session, id) { <p>{ written }</p> }
             }
+            <p class="small">{ words::LIGHT_CONE }</p>
+            <p class="clocks">{ clocks(trace, &props.scenario, id, &event) }</p>
             <div class="row">
                 { Button::new(Sign::Go, "Go here", going(&actions, event.key)).worded().hint("g").html() }
                 { cause(&actions, &*session, id, &event) }
@@ -175,12 +177,27 @@ fn clocks(trace: &Trace, scenario: &Scenario, id: EventId, event: &EventRecord) 
     line
 }
 
+/// The durable fields that an event has changed, with their new values.
+fn on_disk(session: &dyn Session, id: EventId) -> Option<String> {
+    let view = |index| session.node(id.node, session.trace().event(EventId { index, ..id })?.key)?.view;
+    let (before, after) = view(id.index - 1).zip(view(id.index))?;
+    let changed = after.fields.iter().filter(|field| field.durable && !before.fields.contains(field));
+    let parts: Vec<String> = changed.map(|field| format!("{} = {}", field.name, field.value)).collect();
+
+    (!parts.is_empty())
+        .then(|| format!("Its disk now has {}.", session.scenario().named_of_all(parts.join(", "))))
+}
+
 fn cause(actions: &Actions, session: &dyn Session, id: EventId, event: &EventRecord) -> Html {
     let message = match event.cause {
         Cause::Message(message) => {
             let pick = actions.picking(Some(Pick::Message(message)));
             let name = words::message_id(session.scenario(), message);
-            Button::new(Sign::Link, format!("Message {name}"), pick).text(format!("by {name}")).html()
+            let label = session.message(message).map(|it| it.label).unwrap_or_default();
+            let sender = words::name(session.scenario(), message.node);
+            Button::new(Sign::Link, format!("Message {name}"), pick)
+                .text(format!("{sender}'s “{label}” ({name})"))
+                .html()
         }
         _ => html! { <span /> },
     };
@@ -189,7 +206,7 @@ fn cause(actions: &Actions, session: &dyn Session, id: EventId, event: &EventRec
             let label = format!("Its cause: {}", words::event(session, cause));
             let pick = actions.picking(Some(Pick::Event(cause)));
             Button::new(Sign::StepBack, label, pick)
-                .text(format!("because of {}", words::id(session.scenario(), cause)))
+                .text(format!("because {}", words::event(session, cause)))
                 .html()
         }
         None => html! { <span /> },
@@ -218,7 +235,7 @@ fn consequences(
         let to = words::name(scenario, record.to);
         let what = session.message(message).map(|view| view.label).unwrap_or_default();
         let fate = match record.fate_at(known_until.instant()) {
-            FateKind::Delivered => format!("handled as {to}:{}", record.fate.event),
+            FateKind::Delivered => "arrives".to_owned(),
             FateKind::Dropped => "lost".to_owned(),
             FateKind::Cut => "cut".to_owned(),
             FateKind::ToCrashed => format!("{to} is down"),
@@ -234,8 +251,8 @@ fn consequences(
             if trace.event(event).is_some_and(|event| event.key <= known_until) { record.over } else { 0 };
         let fate = match (over, record.fired) {
             (0, _) => "still set".to_owned(),
-            (_, true) => format!("fired as {event}"),
-            (_, false) => format!("over with {event}"),
+            (_, true) => "fires".to_owned(),
+            (_, false) => "never fires".to_owned(),
         };
         let pick = if over == 0 { Pick::Event(id) } else { Pick::Event(event) };
         Some((timer.to_string(), pick, format!("timer: {}", session.timer(timer).unwrap_or_default()), fate))

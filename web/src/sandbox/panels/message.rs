@@ -58,9 +58,9 @@ pub fn message(actions: &Actions, doc: &OpenDocument, id: MsgId) -> Html {
             <p hidden={decision.is_none()}>{ decision.unwrap_or_default() }</p>
             <p class="fate-line" data-fate={record.fate_at(now.instant()).name()}>{ fate(trace, &record, trace.replaced_by(id).is_some(), scenario, now) }</p>
             <div class="row">
-                { Button::new(Sign::StepBack, "The event that sent it", actions.picking(Some(Pick::Event(sender)))).text(format!("sent by {sender}")).html() }
+                { Button::new(Sign::StepBack, "The event that sent it", actions.picking(Some(Pick::Event(sender)))).text(format!("sent by {} ({sender})", words::name(scenario, sender.node))).html() }
                 if let Some(handler) = handler {
-                    { Button::new(Sign::Go, "The event that handled it", actions.picking(Some(Pick::Event(handler)))).text(format!("handled by {handler}")).html() }
+                    { Button::new(Sign::Go, "The event that handled it", actions.picking(Some(Pick::Event(handler)))).text(format!("handled by {} ({handler})", words::name(scenario, handler.node))).html() }
                 }
                 if let Some(sent) = sent {
                     { Button::new(Sign::Go, "Go to where it was sent", going(actions, sent)).worded().html() }

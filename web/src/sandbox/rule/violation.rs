@@ -5,7 +5,6 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use lightcone_hunt::{Fixed, judge_history};
-use lightcone_moves::with_spoken_calls;
 use lightcone_sim::order::Key;
 use lightcone_sim::rules;
 use lightcone_sim::scenario::Scenario;
@@ -168,10 +167,6 @@ impl Finder {
 
     /// Opens another run at its violation, as an undoable edit.
     fn open(&self, scenario: Scenario, key: Key, breaks: &str) -> Note {
-        let own = self.actions.doc.get().scenario.clone();
-        let entry = protocol(&own.protocol).filter(|_| own.has_spoken_calls());
-        let scenario = entry.iter().fold(scenario, |scenario, entry| with_spoken_calls(scenario, entry));
-
         self.actions.pick.set(None);
         self.actions.apply(scenario.clone());
         self.actions.go(key);

@@ -71,7 +71,7 @@ const SIGNS: &[(&[(&str, &str)], &str)] = &[
     (&[("cone past", "M2 1h40v14h-40z"), ("lane thin", "M2 8H42")], "blue: the past of the selected event"),
     (
         &[("cone future", "M2 1h40v14h-40z"), ("lane thin", "M2 8H42")],
-        "orange: its future. Events on neither band are concurrent with it",
+        "orange: its future. Events in neither region are concurrent with it",
     ),
     (&[("lane thick", "M2 8H42")], "this node leads"),
     (&[("lane dashed", "M2 8H42")], "it asks to lead"),

@@ -51,13 +51,14 @@ fn prepare(lesson: &lightcone_labs::Lesson) -> Option<(Document, Lesson)> {
 
     let mut scenes = Vec::new();
     for (beat, stop) in beats.iter().zip(&source.stops) {
-        let view = ViewState::from_map(&stop.document.view).view;
+        let ViewState { view, ink, .. } = ViewState::from_map(&stop.document.view);
         scenes.push(LessonScene {
             at: stop.document.playhead?,
             caption: beat.sentence()?,
             focus: view.focus.unwrap_or_default(),
             state: view.state,
             is_board: lesson.is_board,
+            ink,
         });
     }
 

@@ -10,6 +10,7 @@ use serde_json::{Value, json};
 use crate::doc::OpenDocument;
 use crate::run::is_same_run;
 use crate::words;
+use lightcone_sim::sorted;
 
 /// The maximum number of script entries that `changes` lists.
 const MAX_ENTRIES: usize = 30;
@@ -31,7 +32,7 @@ impl OpenDocument {
     pub(super) fn changes_of_script(&self) -> Vec<(String, Value)> {
         let session = self.run.session();
         let mut entries: Vec<&Entry> = self.scenario.script.iter().filter(|it| !self.is_step(it)).collect();
-        entries.sort_by_key(|it| (is_call(it), it.at > self.now.at, Reverse((it.at, it.rank))));
+        sorted::sort_by_key(&mut entries, |it| (is_call(it), it.at > self.now.at, Reverse((it.at, it.rank))));
         entries.truncate(MAX_ENTRIES);
 
         let mut changes: Vec<(String, Value)> =

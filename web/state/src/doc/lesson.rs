@@ -1,6 +1,6 @@
 //! A lesson: an author's beats for one run, and notes for the presenter.
 
-use lightcone_diagram::Focus;
+use lightcone_diagram::{Focus, Ink};
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
 
@@ -26,6 +26,7 @@ pub struct LessonScene {
     /// The names of the state pictures to show.
     pub state: Option<Vec<String>>,
     pub is_board: bool,
+    pub ink: Ink,
 }
 
 impl OpenDocument {

@@ -134,7 +134,7 @@ fn a_move_in_the_past_replaces_the_later_moves_and_says_so() {
     reader.press(DocumentAction::Go(reader.doc.beats()[0]));
     reader.act(Action::Crash { node: B });
 
-    assert_says(&reader.doc.banners.trouble.clone().unwrap().text, "replaces those from “put x 1 at A” on");
+    assert_says(&reader.doc.banners.trouble.clone().unwrap().text, "replaces those from “write x=1 at A” on");
     assert_eq!(reader.text(), "raft with 3 servers\nA times out\nB crashes\n");
     reader.press(DocumentAction::Undo);
     assert_eq!(reader.text(), whole);
@@ -171,7 +171,7 @@ fn a_replay_removes_an_edit_that_is_no_move_and_says_so() {
 
     reader.press(DocumentAction::Apply(Box::new(Scenario { nodes: 5, ..(*reader.doc.scenario).clone() })));
     assert_says(&reader.caption(), "without your edits that are no moves");
-    assert_eq!(reader.text(), "raft with 5 servers\nA times out\nput x 1 at A\n");
+    assert_eq!(reader.text(), "raft with 5 servers\nA times out\nwrite x=1 at A\n");
 }
 
 #[test]
@@ -236,7 +236,7 @@ fn a_crash_acts_between_two_votes() {
     reader.does("run A");
     (0..3).for_each(|_| reader.press(DocumentAction::Step));
     reader.does("crash A");
-    assert_eq!(reader.text(), "2pc with 3 servers\nrun at A\nA crashes after B's yes arrives\n");
+    assert_eq!(reader.text(), "2pc with 3 servers\ntransact at A\nA crashes after B's yes arrives\n");
 }
 
 #[test]

@@ -54,11 +54,11 @@ const RUNS: &[(&str, &str, &str)] = &[
     ("sentences/vr-is-up.json", "B hears from A", "is up"),
     ("sentences/raft-fired-early.json", "B's election timer fires", "heard no leader"),
     ("sentences/raft-prevote-both.json", "has a majority of pre-votes: it votes", "timer fires: it votes"),
-    ("why/a1-paused-2pc.json", "“run” waits. A is paused.", "on their way"),
+    ("why/a1-paused-2pc.json", "“transact” waits. A is paused.", "on their way"),
     ("why/a2-twin-2pc.json", "[C: answered “done t1”]", "lost"),
     ("why/a3-not-asked-1.json", "[B: C's “view 2?” was lost: the link was cut]", "not asked"),
     ("why/a4-furthest.json", "[B: its answer “ok 1” was lost: C was down]", "B: was down when C's"),
-    ("why/a5-lost-result-raft.json", "“put x 3” waits. A's “ok” to c3 was lost", "waits. The message to C"),
+    ("why/a5-lost-result-raft.json", "“write x=3” waits. A's “ok” to c3 was lost", "waits. The message to C"),
     ("why/a6-other-vr.json", "it counts 3 of 5 | A commits x=1", "| A cannot commit get x yet"),
     ("why/a7-no-cause-raft.json", "B and C refuse, as a leader seems to be at work", "has sent nothing"),
     ("why/a7-no-cause-vr.json", "no start-view from B. The link to B was cut", "[C: its answer “view 4?”"),
@@ -87,15 +87,15 @@ fn a_run_has_the_true_words_and_not_the_false_ones() {
 fn a_wait_is_blamed_on_the_fault_that_causes_it() {
     for (name, right, wrong) in [
         ("pbft-lost-prepare", "not prepared it. B's “prepare 1” to C was lost", "not prepared it. D is down"),
-        ("pbft-tolerated-crash", "put x 1 has to wait", "has to wait: D is down"),
+        ("pbft-tolerated-crash", "write x=1 has to wait", "has to wait: D is down"),
         ("raft-cut-and-crash", "timed out, because the link", "timed out, because B had crashed"),
         ("vr-old-pause", "refused", "A timed out, because B was paused"),
-        ("pbft-overtaken", "put x 1 has to wait", "A timed out, because D had crashed"),
+        ("pbft-overtaken", "write x=1 has to wait", "A timed out, because D had crashed"),
         ("pbft-resent", "Several messages to A were lost", "has to wait: c1's message to B is lost"),
         ("paxos-two-faults", "because B had crashed and C was paused", "because B had crashed."),
         ("chain-paused-head", "D removes A", "D's chain is"),
         ("zab-one-way", "D heard nothing from B: the link from B to D was cut", "D had crashed"),
-        ("raft-deposed", "“put x 1” waits. A took the call, and then crashed", "stepped down"),
+        ("raft-deposed", "“write x=1” waits. A took the call, and then crashed", "stepped down"),
     ] {
         let file = lightcone_test_data::input_text(&format!("sentences/{name}.json"));
         let text = transcript(&Reader::of_file(&file.parse().unwrap()));
@@ -171,7 +171,7 @@ fn the_last_caption_says_who_still_waits() {
     let captions = reader.read_on();
     assert_eq!(
         captions.last().unwrap(),
-        "The end. B and C still wait for A, which is down. “run” has no answer."
+        "The end. B and C still wait for A, which is down. “transact” has no answer."
     );
 }
 

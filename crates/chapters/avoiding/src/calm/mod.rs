@@ -117,6 +117,7 @@ impl Protocol for Calm {
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
     const OPENS_WITH: &'static [&'static str] = &["tidy"];
+    const SPOKEN: &'static [(&'static str, &'static str)] = &[("link {} {}", "link {} to {}")];
     const OPS: &'static [&'static str] = &["link root a", "link a b", "add 100", "take 80", "seal", "read"];
     const BUTTONS: &'static [&'static str] = &["link root a", "read"];
 

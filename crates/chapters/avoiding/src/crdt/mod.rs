@@ -271,6 +271,7 @@ impl Protocol for Crdt {
     const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
     const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
     const OPENS_WITH: &'static [&'static str] = &["tidy"];
+    const SPOKEN: &'static [(&'static str, &'static str)] = &[("type {} {}", "type at {}: {}")];
     const OPS: &'static [&'static str] = &["add milk", "remove milk", "read"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Crdt, String> {

@@ -138,6 +138,7 @@ impl Protocol for Epidemic {
     const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
     const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
     const OPENS_WITH: &'static [&'static str] = &["nodes=6"];
+    const SPOKEN: &'static [(&'static str, &'static str)] = &[("write {} {}", "write {}={}")];
     const OPS: &'static [&'static str] = &["write x 1", "delete x"];
     const PLAIN_CLIENTS: bool = true;
 

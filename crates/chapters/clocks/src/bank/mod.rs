@@ -124,6 +124,7 @@ impl Protocol for Bank {
 
     const NAME: &'static str = "bank";
     const TITLE: &'static str = "Snapshots of a bank";
+    const EPOCH: &'static str = "snapshot";
     const SUMMARY: &'static str =
         "A Chandy-Lamport snapshot counts all the money of a running bank, including payments in flight";
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;

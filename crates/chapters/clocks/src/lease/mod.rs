@@ -139,6 +139,7 @@ impl Protocol for Lease {
     type Ret = Ret;
     const NAME: &'static str = "lease";
     const TITLE: &'static str = "Leases";
+    const EPOCH: &'static str = "token";
     const SUMMARY: &'static str = "A lock that ends by itself, and a holder who does not notice";
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;

@@ -120,6 +120,7 @@ impl Protocol for Mutex {
 
     const NAME: &'static str = "mutex";
     const TITLE: &'static str = "Mutual exclusion by logical clocks";
+    const EPOCH: &'static str = "request";
     const SUMMARY: &'static str =
         "Processes share a lock without a coordinator, and take turns by their Lamport timestamps";
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;

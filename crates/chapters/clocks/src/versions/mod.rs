@@ -95,6 +95,8 @@ impl Protocol for Versions {
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
     const OPENS_WITH: &'static [&'static str] = &["tidy"];
+    const SPOKEN: &'static [(&'static str, &'static str)] =
+        &[("blind {} {}", "write {}={} blindly"), ("update {} {}", "update {} to {}"), ("get {}", "read {}")];
     const OPS: &'static [&'static str] = &["get x", "put x a", "update x b", "blind x c", "update y d"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Versions, String> {

@@ -161,6 +161,7 @@ impl Protocol for Fast {
 
     const NAME: &'static str = "fast_paxos";
     const TITLE: &'static str = "Fast Paxos";
+    const EPOCH: &'static str = "round";
     const CHAPTER: &'static str = "Consensus";
     const SUMMARY: &'static str =
         "Chooses one value in two message delays, by bypassing the leader, unless two proposals collide";

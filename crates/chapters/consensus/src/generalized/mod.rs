@@ -117,6 +117,7 @@ impl Protocol for Generalized {
 
     const NAME: &'static str = "generalized_paxos";
     const TITLE: &'static str = "Generalized Paxos";
+    const EPOCH: &'static str = "ballot";
     const CHAPTER: &'static str = "Consensus";
     const SUMMARY: &'static str =
         "Replicates a store in two message delays, by ordering only the commands that touch the same key";

@@ -287,6 +287,7 @@ impl Protocol for Multi {
 
     const NAME: &'static str = "multi_paxos";
     const TITLE: &'static str = "Multi-Paxos";
+    const EPOCH: &'static str = "ballot";
     const CHAPTER: &'static str = "Consensus";
     const SUMMARY: &'static str = "Agrees on a log: a leader prepares once for all slots, and a quorum then chooses each command in one round trip";
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;

@@ -243,6 +243,7 @@ impl Protocol for Paxos {
 
     const NAME: &'static str = "paxos";
     const TITLE: &'static str = "Paxos";
+    const EPOCH: &'static str = "ballot";
     const CHAPTER: &'static str = "Consensus";
     const SUMMARY: &'static str =
         "Proposers, acceptors and learners choose one value, and never two, whatever gets lost";

@@ -133,6 +133,7 @@ impl Protocol for Raft {
 
     const NAME: &'static str = "raft";
     const TITLE: &'static str = "Raft";
+    const EPOCH: &'static str = "term";
     const CHAPTER: &'static str = "Consensus";
     const SUMMARY: &'static str = "Keeps one log on several servers: they elect a leader, which commits its own entries once a majority has them";
     const PARAMS: &'static [(&'static str, &'static str)] = params::DESCRIPTIONS;
@@ -141,6 +142,15 @@ impl Protocol for Raft {
     const OPENS_WITH: &'static [&'static str] =
         &["tidy", "nodes=3", "p.noop=false", r#"view.state=["term","voted","log"]"#];
     const LEGEND: Legend = pictures::LEGEND;
+    const SPOKEN: &'static [(&'static str, &'static str)] = &[
+        ("write {}:{}→{}", "change {} from {} to {}"),
+        ("add-server {}", "add server {}"),
+        ("write +({})", "add learner {}"),
+        ("write +{}", "add server {}"),
+        ("write −{}", "remove server {}"),
+        ("add-learner {}", "add learner {}"),
+        ("remove-server {}", "remove server {}"),
+    ];
     const OPS: &'static [&'static str] = &["put x 1", "get x", "append x 2", "cas x 1 2"];
     const OPERATOR_OPS: &'static [&'static str] =
         &["add-server", "add-learner", "remove-server", "joint", "leave-joint"];

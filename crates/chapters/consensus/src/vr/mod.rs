@@ -176,6 +176,7 @@ impl Protocol for Vr {
 
     const NAME: &'static str = "vr";
     const TITLE: &'static str = "Viewstamped Replication";
+    const EPOCH: &'static str = "view";
     const CHAPTER: &'static str = "Consensus";
     const SUMMARY: &'static str = "Replicates a service without disks: replicas take turns as primary, and hold the state for one another";
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;

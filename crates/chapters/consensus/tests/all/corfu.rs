@@ -161,7 +161,7 @@ fn the_story_tells_how_a_hole_is_filled() {
             "c2 appends x=2 on B, C and D",
             "c2 waits at a hole: position 1 is empty",
             "c2 fills position 1 with junk",
-            "put x 2 → ok: c2 has replayed the log",
+            "write x=2 → ok: c2 has replayed the log",
         ]
     );
 }

@@ -144,7 +144,7 @@ fn a_ballot_is_called_by_its_round_and_proposer_wherever_it_is_told() {
         .flat_map(|(_, lane)| lane.statuses.iter().filter_map(|&(_, status)| status))
         .map(|status| session.role_words(status))
         .collect();
-    for words in ["preparing 1.A", "preparing 1.C", "proposing 2.A"] {
+    for words in ["preparing, ballot 1.A", "preparing, ballot 1.C", "proposing, ballot 2.A"] {
         assert!(roles.iter().any(|role| role == words), "{words}: {roles:?}");
     }
 }

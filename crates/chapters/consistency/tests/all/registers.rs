@@ -230,7 +230,11 @@ fn the_story_of_one_copy_ends_with_its_crash() {
         [op(100, C1, "put x 1", B), (Ns::ms(200), Action::Crash { node: A }), op(300, C2, "get x", B)];
     assert_eq!(
         play::<Single>(with_script(quiet::<Single>(), script)).headings(),
-        ["x=1 takes effect: A has the only copy", "get x has to wait: A is down", "get x → no answer for c2"]
+        [
+            "x=1 takes effect: A has the only copy",
+            "read x has to wait: A is down",
+            "read x → no answer for c2"
+        ]
     );
 }
 
@@ -242,12 +246,12 @@ fn the_story_of_a_failover_names_the_discarded_write() {
         [
             "A acknowledges x=1: no backup has it yet",
             "B and C copy x=1: from A",
-            "put x 1 → ok for c1",
+            "write x=1 → ok for c1",
             "A acknowledges x=2: no backup has it yet",
             "“no acknowledged write is lost” is broken: B takes over",
-            "“no stale read” is broken: get x → 1",
+            "“no stale read” is broken: read x → 1",
             "A steps down and discards x=2",
-            "“no stale read” is broken: get x → 1"
+            "“no stale read” is broken: read x → 1"
         ]
     );
 }

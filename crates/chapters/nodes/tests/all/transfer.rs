@@ -45,7 +45,7 @@ fn without_a_guard_the_bank_believes_what_it_reads() {
     assert_eq!((paid(&story), story.broken()), (vec!["900".to_owned()], vec!["integrity"]));
     // Copy 1 is the message as sent. Copy 4 is the forgery made by script entry 2.
     let label = |copy| story.session().message(MsgId { node: C1, seq: 1, copy }).map(|told| told.label);
-    assert_eq!((label(1), label(4)), (Some("10 to 7".to_owned()), Some("900 to 7".to_owned())));
+    assert_eq!((label(1), label(4)), (Some("pay 10 to 7".to_owned()), Some("900 to 7".to_owned())));
 }
 
 #[test]

@@ -329,7 +329,11 @@ impl Protocol for Restore {
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
     const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const SPOKEN: &'static [(&'static str, &'static str)] = &[("pay {} {}", "pay from account {} to {}")];
+    const SPOKEN: &'static [(&'static str, &'static str)] = &[
+        ("pay {} {}", "pay from account {} to {}"),
+        ("delete-all", "delete all"),
+        ("restore {}", "restore backup {}"),
+    ];
     const OPENS_WITH: &'static [&'static str] = &["tidy"];
     const OPS: &'static [&'static str] = &["pay 1 3", "delete-all", "backup", "restore 1"];
     const BUTTONS: &'static [&'static str] = &["pay 1 3", "delete-all", "restore 1"];

@@ -279,8 +279,13 @@ impl Protocol for Sharding {
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
     const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const SPOKEN: &'static [(&'static str, &'static str)] =
-        &[("put {} {}", "write key {}={}"), ("get {}", "read key {}")];
+    const SPOKEN: &'static [(&'static str, &'static str)] = &[
+        ("put {} {}", "write key {}={}"),
+        ("get {}", "read key {}"),
+        ("grow {} {}", "grow key {} by {}"),
+        ("add-server {}", "add server {}"),
+        ("remove-server {}", "remove server {}"),
+    ];
     const OPS: &'static [&'static str] =
         &["get 1", "put 1 5", "grow 1 10", "add-server E", "remove-server B", "compact B"];
     const BUTTONS: &'static [&'static str] = &["add-server E", "put 1 {n}", "get 1"];

@@ -172,7 +172,7 @@ fn the_story_tells_how_the_wrapper_resumes_a_write() {
         [
             "C queues x=1 on its disk",
             "A writes x=1",
-            "put x 1 has to wait: C is down",
+            "write x=1 has to wait: C is down",
             "C resumes x=1: from its queue on disk",
             "A skips x=1: it has done this write",
             "B writes x=1"

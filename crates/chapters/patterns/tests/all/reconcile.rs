@@ -98,7 +98,7 @@ fn the_story_tells_of_a_forgotten_plan() {
         [
             "c1 wants 6 workers: 2 of 6 run",
             "B makes a plan: start 4 workers",
-            "want 6 → ok for c1",
+            "want 6 workers → ok for c1",
             "B starts 1 worker: 3 of 6 run",
             "B has no plan: a restart erases it"
         ]

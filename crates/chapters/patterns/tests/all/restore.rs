@@ -124,7 +124,7 @@ fn the_story_tells_that_the_replica_repeats_a_delete() {
             "C stores a backup: 100 100 100",
             "A deletes all accounts",
             "B replicates A: no accounts",
-            "delete-all → ok for c1"
+            "delete all → ok for c1"
         ]
     );
 }

@@ -225,6 +225,7 @@ impl Protocol for Services {
         ("clients", "how clients call: timeout, attempts, retry budget and more"),
         ("tiers", "the tiers of servers: count, workers, work time, queue, calls to other tiers and more"),
     ];
+    const SPOKEN: &'static [(&'static str, &'static str)] = &[("retry get", "retry read"), ("get", "read")];
     const OPS: &'static [&'static str] = &[
         "get 1",
         "slow db 300%",

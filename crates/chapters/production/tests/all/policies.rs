@@ -205,8 +205,8 @@ fn the_story_tells_of_two_retries_once_and_then_of_the_breaker() {
     assert_eq!(
         headings,
         [
-            "get 1 has to wait: db is down",
-            "c1 times out and retries get 1",
+            "read 1 has to wait: db is down",
+            "c1 times out and retries read 1",
             "c1 opens its breaker: db keeps failing"
         ]
     );

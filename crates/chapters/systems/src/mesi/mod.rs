@@ -197,6 +197,8 @@ impl Protocol for Mesi {
     const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
     const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
     const OPENS_WITH: &'static [&'static str] = &["tidy"];
+    const SPOKEN: &'static [(&'static str, &'static str)] =
+        &[("store {} {}", "store {}={}"), ("inc {}", "increment {}")];
     const OPS: &'static [&'static str] = &["inc x", "load x", "store x 1", "inc y"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Mesi, String> {

@@ -161,6 +161,8 @@ impl Protocol for Queue {
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
     const OPENS_WITH: &'static [&'static str] = &["tidy"];
+    const SPOKEN: &'static [(&'static str, &'static str)] =
+        &[("send {} {}", "send {}={}"), ("send {} {} {}", "send {}={} ({} of work)")];
     const OPS: &'static [&'static str] = &["send x 1", "send y 1", "send x 2 200ms"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Queue, String> {

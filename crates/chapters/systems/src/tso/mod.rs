@@ -316,6 +316,7 @@ impl Protocol for Tso {
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
     const OPENS_WITH: &'static [&'static str] = &["tidy"];
+    const SPOKEN: &'static [(&'static str, &'static str)] = &[("store {} {}", "store {}={}")];
     const OPS: &'static [&'static str] = &["store x 1", "load y", "fence"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Tso, String> {

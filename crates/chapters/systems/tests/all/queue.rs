@@ -205,7 +205,7 @@ fn the_story_shows_a_second_delivery_without_a_second_effect() {
         [
             "A stores x=1 and gives it to B",
             "B takes x=1: 40 ms of work",
-            "send x 1 → ok for c1",
+            "send x=1 → ok for c1",
             "D applies x=1 with its id, atomically",
             "A times out on B: no ack for 300 ms",
             "B takes x=1: 40 ms of work",

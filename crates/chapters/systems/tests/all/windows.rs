@@ -221,12 +221,12 @@ fn the_story_shows_a_restart_and_a_late_event() {
         story.headings(),
         [
             "B adds 5 from 0:26: window 0–2 has 5",
-            "event 5 0:26 → ok for c1",
+            "add 5 from 0:26 → ok for c1",
             "B reports 5 for 0–2: the watermark is 2:00",
             "watermark 2:00 → ok for c1",
             "B restores offset 2 with no sums",
             "B drops the late 9: window 0–2 is closed",
-            "event 9 1:25 → ok for c1",
+            "add 9 from 1:25 → ok for c1",
             "B saves offset 3 with its sums"
         ]
     );

@@ -92,6 +92,7 @@ impl Protocol for Cerberus {
     const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
     const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
     const OPENS_WITH: &'static [&'static str] = &["tidy"];
+    const SPOKEN: &'static [(&'static str, &'static str)] = lightcone_kit::txn::SPOKEN_STEPS;
     const OPS: &'static [&'static str] =
         &["txn r ann1, r ann2", "txn w ann1 1", "txn r ann1, append ann2 7", "txn r ann*"];
     const BUTTONS: &'static [&'static str] = &["write ann1={n}", "read ann1, read ann2"];

@@ -115,6 +115,7 @@ impl Protocol for Cockroach {
     const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
     const BUTTONS: &'static [&'static str] = &["transfer 1 from x to y", "read x, read y"];
     const OPENS_WITH: &'static [&'static str] = &["tidy"];
+    const SPOKEN: &'static [(&'static str, &'static str)] = lightcone_kit::txn::SPOKEN_STEPS;
     const OPS: &'static [&'static str] = groups::OPS;
 
     fn new(params: Params, nodes: Nodes) -> Result<Cockroach, String> {

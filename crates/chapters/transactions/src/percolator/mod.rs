@@ -164,6 +164,7 @@ impl Protocol for Percolator {
     const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
     const OPENS_WITH: &'static [&'static str] = &["tidy"];
     const BUTTONS: &'static [&'static str] = &["transfer 1 from x to y", "read x, read y"];
+    const SPOKEN: &'static [(&'static str, &'static str)] = lightcone_kit::txn::SPOKEN_STEPS;
     const OPS: &'static [&'static str] =
         &["txn r x, w y 1", "txn r x, r y", "txn lock x, if x >= 10, w x -10", "txn append z 1"];
 

@@ -179,7 +179,8 @@ fn sweep_a_late_write_of_an_earlier_attempt_does_not_replace_the_intent() {
     let scenario = with_script(quiet::<Cockroach>(), script);
     let calm = play::<Cockroach>(scenario.clone());
     let session = calm.session();
-    let says = |id: &MsgId| id.node == c1 && session.message(*id).is_some_and(|msg| msg.label == "w y=11");
+    let says =
+        |id: &MsgId| id.node == c1 && session.message(*id).is_some_and(|msg| msg.label == "write y=11");
     let message =
         session.trace().messages().map(|(id, _)| id).find(says).expect("the first attempt writes 11");
     // Hold back the first attempt's write, so that c1 resends it. Then deliver the original at a range of later times.

@@ -51,7 +51,7 @@ fn the_story_tells_who_rolls_a_lock_forward() {
         [
             "c2 finds y locked: by c1, since timestamp 3",
             "C rolls y forward: c2 commits for c1",
-            "c2 reads snapshot 5: txn r x, r y → r x 3, r y 9"
+            "c2 reads snapshot 5: read x, read y → x=3, y=9"
         ]
     );
 }

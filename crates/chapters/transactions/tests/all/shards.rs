@@ -100,7 +100,7 @@ fn headings_tell_of_a_torn_transfer() {
         story.headings()[7..],
         [
             "x1 commits c1's part: x is 3",
-            "txn r x, w x -7, r y, w y +7 is cut short: c1 has crashed",
+            "transfer 7 from x to y is cut short: c1 has crashed",
             "x1 serves c2's read: x is 3",
             "y2 serves c2's read: y is 2"
         ]

@@ -38,7 +38,8 @@ impl Search<'_> {
         let named = self.trace.ops().filter(began).find(|op| op.id.to_string() == words);
         for op in named.map_or_else(|| self.ops(), |&op| vec![op]) {
             let asks = self.session.op(op.id).map(|(asks, _)| asks).unwrap_or_default();
-            let is_meant = [Some(asks.as_str()), self.trace.written_call(op.id)]
+            let spoken = self.session.call_words(op.id).map(|(words, _)| words);
+            let is_meant = [Some(asks.as_str()), spoken.as_deref(), self.trace.written_call(op.id)]
                 .into_iter()
                 .flatten()
                 .any(|it| split(it).starts_with(&split(words)))

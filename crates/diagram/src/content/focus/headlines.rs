@@ -35,11 +35,15 @@ impl Search<'_> {
         let mut written: Vec<(EventId, String)> = Vec::new();
         let mut others = Vec::new();
         for id in declaring {
-            for (headline, text) in self.declared(id).iter().zip(headings(id)) {
+            for ((headline, text), phrase) in
+                self.declared(id).iter().zip(headings(id)).zip(self.session.phrases(id))
+            {
+                // A saved lab may quote a call in the protocol's syntax.
+                let in_syntax = self.session.scenario().named_of_all(Heading::from(phrase).to_string());
                 let is_match = if words.is_empty() {
                     headline.rank.is_some()
                 } else {
-                    parts.iter().all(|part| text.contains(part))
+                    [&text, &in_syntax].iter().any(|text| parts.iter().all(|part| text.contains(part)))
                 };
                 if !is_match {
                     if others.len() < MAX_HINTS && !others.contains(&text) {

@@ -4,7 +4,7 @@
 use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Action;
-use lightcone_sim::sorted::{Map, Set};
+use lightcone_sim::sorted::{self, Map, Set};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::EventKind;
 
@@ -156,7 +156,7 @@ impl Search<'_> {
                 )
             })
             .collect();
-        faults.sort_by_key(|entry| entry.at);
+        sorted::sort_by_key(&mut faults, |entry| entry.at);
         for entry in faults.into_iter().rev().take(2) {
             self.add_entry(entry);
         }

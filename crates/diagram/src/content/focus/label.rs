@@ -1,9 +1,17 @@
 //! Matches the part of a message's label that a lab or a link quotes.
 
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::scenario::Scenario;
+use lightcone_sim::session::Session;
 
 use crate::content::focus::reworded::earlier_label;
+
+/// Whether a message's label contains `part`, with its call in words or in the protocol's syntax.
+pub fn has_label(session: &dyn Session, id: MsgId, part: &str) -> bool {
+    let has_part =
+        |label: Option<String>| label.is_some_and(|it| label_contains(session.scenario(), &it, part));
+    part.is_empty() || has_part(session.written_label(id)) || has_part(session.message(id).map(|it| it.label))
+}
 
 /// Whether `label` contains `part`. Saved labs and links may quote the wording of an earlier release, and a
 /// ballot with its node's name, as in `4.Athens`.

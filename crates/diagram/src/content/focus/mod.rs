@@ -13,13 +13,14 @@ mod subject;
 use std::fmt;
 
 use lightcone_sim::ids::{EntryId, EventId, MsgId, OpId};
+use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
-use lightcone_sim::sorted::Set;
+use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::time::Ns;
 
 use crate::base::scene::Target;
 use crate::base::view::Focus;
-pub use crate::content::focus::label::label_contains;
+pub use crate::content::focus::label::{has_label, label_contains};
 pub(crate) use crate::content::focus::phases::{Phase, phases};
 use crate::content::focus::search::Search;
 pub(crate) use crate::content::focus::stays::Stay;
@@ -39,6 +40,16 @@ pub struct Marks {
     pub span: (Ns, Ns),
     /// The messages, in groups that share a label.
     pub(crate) phases: Vec<Phase>,
+    /// The messages that are no subjects, but without which the picture would be false or lack its evidence: the rest of
+    /// a broadcast, the replies of a quorum, a cause. They are drawn thin, and not dimmed.
+    pub(crate) context: Set<MsgId>,
+    /// The events at the ends of `context`.
+    pub(crate) context_events: Set<EventId>,
+    /// The groups of `context` whose label no subject has.
+    pub(crate) side_phases: Vec<Phase>,
+    /// A story's marks that lead to no outcome, each with the end of its column. They show only while a reader steps
+    /// through that column.
+    pub(crate) fleeting: Map<Target, Key>,
     /// The changes of role that a subject names.
     pub(crate) roles: Set<EventId>,
     /// The texts to write at events: the author's remarks, and the headings that a `headline` subject selects.

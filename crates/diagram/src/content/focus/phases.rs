@@ -2,7 +2,7 @@
 
 use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::session::Session;
-use lightcone_sim::sorted::{Map, Set};
+use lightcone_sim::sorted::{self, Map, Set};
 use lightcone_sim::time::Ns;
 
 /// Messages with the same kind and label, sent at about the same time on different links.
@@ -33,7 +33,7 @@ struct OpenPhase {
 /// Groups messages into phases, sorted by start time.
 pub(crate) fn phases(session: &dyn Session, messages: impl Iterator<Item = MsgId>) -> Vec<Phase> {
     let mut records: Vec<_> = messages.filter_map(|id| Some((id, session.trace().message(id)?))).collect();
-    records.sort_by_key(|(id, record)| (record.sent, *id));
+    sorted::sort_by_key(&mut records, |(id, record)| (record.sent, *id));
     let mut phases: Vec<Phase> = Vec::new();
     let mut open: Map<(&'static str, String), OpenPhase> = Map::new();
     for (id, record) in records {

@@ -10,7 +10,7 @@ use lightcone_sim::trace::{Cause, EventKind, EventRecord, MessageRecord, Trace};
 use crate::base::view::Focus;
 use crate::content::flights::ending;
 use crate::content::focus::Marks;
-use crate::content::focus::label::label_contains;
+use crate::content::focus::label::has_label;
 use crate::content::focus::phases::phases;
 use crate::content::focus::subject::{FORMS, Filter, Subject};
 
@@ -190,7 +190,7 @@ impl<'a> Search<'a> {
             let on_link = from.is_none_or(|from| from == id.node) && to.is_none_or(|to| to == record.to);
             let Some(content) = on_link.then(|| self.session.message(id)).flatten() else { continue };
             if (kind.is_empty() || content.kind.eq_ignore_ascii_case(kind))
-                && label_contains(self.session.scenario(), &content.label, label)
+                && has_label(self.session, id, label)
             {
                 found.push((id, content.routine));
             } else if others.len() < 16 {

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use lightcone_sim::ids::{EventId, MsgId, OpId};
 use lightcone_sim::numbers::Served;
-use lightcone_sim::sorted::Set;
+use lightcone_sim::sorted::{self, Set};
 use lightcone_sim::time::Ns;
 
 use crate::content::focus::search::Search;
@@ -54,7 +54,7 @@ impl Search<'_> {
             }
         }
         stays.retain(|stay| stay.times[0] <= self.to && stay.times[3] > self.from);
-        stays.sort_by_key(|stay| (stay.times[0], stay.begin));
+        sorted::sort_by_key(&mut stays, |stay| (stay.times[0], stay.begin));
         stays
     }
 

@@ -9,6 +9,7 @@ use lightcone_sim::skew::{Skew, timestamp};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{OpRecord, Trace};
 
+use crate::base::ink::Ink;
 use crate::base::palette::{hue, ordinal};
 use crate::base::text::brief;
 use crate::content::names::name_of;
@@ -141,10 +142,11 @@ impl Cell {
 
 pub(super) fn log_piece(session: &dyn Session, item: &LogItem, changed: bool) -> Piece {
     let standing = if item.committed { Standing::Firm } else { Standing::Tentative };
-    let text = session.scenario().named_of_all(item.text.clone());
+    let text = session.scenario().named_of_all(session.in_words(item.text.clone()));
 
     // In a run that is played by moves, the logs are short, so there is room to show each entry's term.
-    let has_terms = session.trace().has_moves() && session.legend().sentence("term").is_some();
+    let has_terms =
+        Ink::of_run(session.trace()).has(Ink::RIVALS) && session.legend().sentence("term").is_some();
     let version = item.epoch.filter(|_| has_terms).map(|term| format!("t{term}")).unwrap_or_default();
     Piece::new(
         Sign::Chip(Item::new(text).version(version).standing(standing)),
@@ -161,7 +163,7 @@ pub(crate) fn cell(
     before: Option<&Picture>,
 ) -> Cell {
     let (scenario, before) = (session.scenario(), before.map(|before| &before.form));
-    let named = |text: &str| scenario.named_of_all(text.to_owned());
+    let named = |text: &str| scenario.named_of_all(session.in_words(text.to_owned()));
     let colour = colour(session, (node, now), picture.epoch);
     let piece = |sign, changed| Piece::new(sign, colour, changed);
     let chip = |item: &Item, changed| {
@@ -339,7 +341,7 @@ pub(crate) fn call(session: &dyn Session, node: NodeId, now: Key) -> Option<Cell
     let count = trace.node_count_until(node, now);
     let ops = &trace.lane(node)?.ops;
     let op = ops[..ops.partition_point(|op| op.invoked <= count)].last()?;
-    let (request, answer) = session.op(op.id)?;
+    let (request, answer) = session.call_words(op.id)?;
     let returned = op.returned.filter(|&returned| returned <= count);
     let is_down = || trace.status(node, after(trace, node, count)).is_none();
     let result = answer.filter(|_| returned.is_some()).or_else(|| is_down().then(|| "crashed".to_owned()));

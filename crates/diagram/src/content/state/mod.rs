@@ -11,7 +11,7 @@ use lightcone_sim::ids::{EventId, NodeId, TimerId};
 use lightcone_sim::order::Key;
 use lightcone_sim::pictures::{Deadline, Form, Item, Picture};
 use lightcone_sim::session::Session;
-use lightcone_sim::sorted::Set;
+use lightcone_sim::sorted::{self, Set};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Trace;
 
@@ -104,7 +104,9 @@ impl Ranking {
     }
 
     pub fn names(mut self) -> Vec<&'static str> {
-        self.0.sort_by_key(|rank| (rank.is_clients, rank.place, Reverse(rank.nodes.len()), !rank.is_table));
+        sorted::sort_by_key(&mut self.0, |rank| {
+            (rank.is_clients, rank.place, Reverse(rank.nodes.len()), !rank.is_table)
+        });
         self.0.into_iter().map(|rank| rank.name).collect()
     }
 }
@@ -165,7 +167,7 @@ pub(crate) fn chosen(
 /// `event`.
 fn deadline_of(session: &dyn Session, event: EventId, timer: &str) -> Option<Deadline> {
     let (trace, node) = (session.trace(), event.node);
-    let wanted = session.scenario().named(timer.to_owned());
+    let wanted = session.scenario().named(session.in_words(timer.to_owned()));
     let last = trace.event(event)?.timers;
     (last.saturating_sub(TIMERS) + 1..=last).rev().find_map(|seq| {
         let id = TimerId { node, seq };

@@ -23,6 +23,7 @@ use crate::layout::placer::costs::{
 use crate::layout::placer::occupancy::{Kind, Occupancy};
 use crate::layout::placer::search::{Placement, Search};
 use crate::layout::texts::{About, Need, Owner, Text, TextKind, Topic};
+use lightcone_sim::sorted;
 
 /// The padding along and across a text, in em, so that two texts do not read as one.
 const AIR: (f64, f64) = (0.4, 0.2);
@@ -99,7 +100,9 @@ pub(crate) fn place(
         _ => 0,
     };
     let mut order: Vec<usize> = (0..texts.len()).collect();
-    order.sort_by_key(|&index| (texts[index].1.need, texts[index].1.topic, choice(&texts[index].1)));
+    sorted::sort_by_key(&mut order, |&index| {
+        (texts[index].1.need, texts[index].1.topic, choice(&texts[index].1))
+    });
 
     order.retain(|&index| placer.keep(&texts[index]).is_none());
     for round in ROUNDS {

@@ -80,7 +80,7 @@ impl Survey<'_> {
             for index in layout.folds.drawn(lane, events_between(&layout.event_layout, lane, self.span)) {
                 let id = EventId { node, index };
                 let kind = line.events[index as usize - 1].kind;
-                if kind.is_activation() && layout.folds.is_aside(Target::Event(id)) {
+                if kind.is_activation() && layout.folds.is_faint(Target::Event(id)) {
                     continue;
                 }
                 let Some(dot) = self.dot(id) else { continue };
@@ -221,7 +221,7 @@ impl Survey<'_> {
             layout.event_layout.chunks_within(self.span).map(|chunk| &layout.event_layout.chunks[chunk]);
         for &place in chunks.filter(|chunk| !chunk.is_dense()).flat_map(|chunk| &chunk.arrows) {
             let arrow = &layout.event_layout.arrows[place as usize];
-            let is_strong = !arrow.folded && !layout.folds.is_aside(Target::Message(arrow.id));
+            let is_strong = !arrow.folded && !layout.folds.is_faint(Target::Message(arrow.id));
             // A lab selects the event that decides its question, which unfolds that event's messages.
             let ends = [(arrow.from, arrow.event), (arrow.to, arrow.landed)];
             let is_marked =
@@ -260,7 +260,12 @@ impl Survey<'_> {
         let point = |part: f64| layout.view.flow.xy(shaft.after(part));
         if part < 1.0 {
             let half = if arrow.held || arrow.is_in_fog { 7.5 } else { 5.5 };
-            return self.square(Kind::Mark, point(part), (0.0, 0.0), half);
+            let ((x, y), half) = (point(part), half * layout.view.text_px / 12.0);
+            return self.occupancy.add(
+                Kind::Mark,
+                Area::upright(x, y, half, half),
+                Some(Target::Message(arrow.id)),
+            );
         }
         let em = layout.view.text_px;
         let [from, to] = [1.35, 0.35].map(|back| point(1.0 - shaft.part(back * em)));

@@ -14,9 +14,12 @@ use crate::layout::placer::occupancy::{Kind, Obstacle, Occupancy};
 use crate::layout::placer::spots::{Spot, Spots};
 use crate::layout::room::LONGEST_LINE;
 use crate::layout::tail::cells::BOX;
-use crate::layout::texts::{About, Owner, Text, Topic};
+use crate::layout::texts::{About, Owner, Text, TextKind, Topic};
 
 const MAX_LINES: usize = 10;
+/// A lost message's label stands beside this last part of its arrow.
+const NEAR_CROSS_EM: f64 = 2.0;
+
 /// A sentence is wrapped rather than get wider than this, in em. It must be in sight together with its mark.
 const MAX_SENTENCE_WIDTH_EM: f64 = 20.0;
 /// The maximum distance by which a quorum count may begin before its event, in em. That fits five dots, but no words.
@@ -131,7 +134,11 @@ impl Search<'_> {
         let from = self.sight.map_or(from, |sight| at(sight.0.max(from.along), from.across));
         let page = Area::between(flow, from, to);
         let path = |&place: &u32| {
-            let lines = self.layout.path(&self.layout.event_layout.arrows[place as usize]);
+            let mut lines = self.layout.path(&self.layout.event_layout.arrows[place as usize]);
+            if let ([line], TextKind::LostLabel) = (&mut lines[..], self.text.kind) {
+                let length = Area::point(line.from).distance(line.to);
+                line.from = line.point((1.0 - NEAR_CROSS_EM * self.em() / length).max(0.0));
+            }
             (place, lines.into_iter().filter_map(|line| page.clip(line)).collect())
         };
         places.iter().step_by(places.len().div_ceil(most)).map(path).collect()
@@ -342,6 +349,9 @@ impl Search<'_> {
         let area = obstacle.area;
         let middle = flow.place(area.x, area.y);
         let is_rival = match (obstacle.kind, &self.text.owner, &self.text.about) {
+            (Kind::Mark, Owner::Arrows(_), _) => {
+                matches!(obstacle.target, Some(Target::Message(_))) && !self.is_own(obstacle)
+            }
             (Kind::Arrow, Owner::Arrows(_), _) | (Kind::Bar, Owner::Bars(_), _) => !self.is_own(obstacle),
             (Kind::Dot, &Owner::Dot(dot) | &Owner::Tick(dot), About::Event(..)) => dot != middle,
             (Kind::Dot, Owner::Lane { from, .. }, About::Event(..)) => {

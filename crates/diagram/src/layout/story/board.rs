@@ -13,7 +13,9 @@ use lightcone_sim::sorted::Set;
 use lightcone_sim::story::{Episode, Story};
 use lightcone_sim::time::Ns;
 
+use crate::base::ink::Ink;
 use crate::base::view::Stamps;
+use crate::content::background::broadcast;
 use crate::content::borders::{after_outcome, before_repeat, end_of_move};
 use crate::content::cast::{Cast, NEVER, Reason, Thread, key_of, sent};
 use crate::content::waits::{Wait, waits};
@@ -90,6 +92,8 @@ pub(super) struct Part {
     pub strong: Set<MsgId>,
     /// The nodes that take part in the episode's all-to-all phase, if it has one.
     pub mesh: Vec<NodeId>,
+    /// See `Cast::meshed`.
+    pub meshed: Set<MsgId>,
     /// The timers that are drawn as bars. The first is the one whose timeout decides the episode.
     pub waits: Vec<Wait>,
     pub from: f64,
@@ -112,6 +116,7 @@ impl Part {
             marks: Vec::new(),
             strong: Set::new(),
             mesh: Vec::new(),
+            meshed: Set::new(),
             waits: Vec::new(),
             from: 0.0,
             to: 0.0,
@@ -345,7 +350,11 @@ impl<'a> Writer<'a> {
         let trace = self.session.trace();
         let limit = end_of_move(trace, after);
         let episode = self.episodes.get(next).copied().filter(|it| it.first() <= limit);
-        let repeat = if trace.has_moves() { None } else { before_repeat(trace, after, drawn, episode) };
+        let repeat = if self.stage.ink.has(Ink::MOVE_COLUMNS) {
+            None
+        } else {
+            before_repeat(trace, after, drawn, episode)
+        };
 
         match (repeat, episode) {
             (Some(end), _) => Part::new(Subject::Timeouts, next..next, after, end),
@@ -368,6 +377,7 @@ impl<'a> Writer<'a> {
         after_outcome(
             self.session,
             self.story,
+            self.stage.ink,
             self.episodes[episode],
             self.episodes.get(episode + 1).copied(),
         )
@@ -376,7 +386,7 @@ impl<'a> Writer<'a> {
     /// The marks that must be drawn after `after` and up to `end`, whichever episode they belong to.
     fn kept(&self, after: Key, end: Key) -> Cast {
         let view = &self.stage.view;
-        let mut cast = Cast::kept(self.session, self.story, &view.unfolded, after, end);
+        let mut cast = Cast::kept(self.session, self.story, (&view.unfolded, self.stage.ink), after, end);
         if let Some(subjects) = self.subjects() {
             cast.keep(self.session.trace(), subjects.events.iter().copied().chain(view.marked));
             cast.strong.extend(subjects.messages.iter().copied());
@@ -403,7 +413,7 @@ impl<'a> Writer<'a> {
 
         let near = self.episodes.iter().enumerate().take(part.episodes.end + NEIGHBOUR_EPISODES);
         for (place, &episode) in near.skip(part.episodes.start.saturating_sub(NEIGHBOUR_EPISODES)) {
-            let mut thread = Thread::of(session, episode);
+            let mut thread = Thread::of(session, episode, self.stage.ink);
             // A figure's reader cannot click a timeout to ask for its cause, so show the requests that went unanswered.
             if telling.fills && !self.stage.is_board() {
                 thread.add_unanswered(session, episode.event());
@@ -432,6 +442,10 @@ impl<'a> Writer<'a> {
         cast.strong = evidence.unwrap_or(cast.strong);
         part.marks.extend(self.marks_of(&cast));
         part.strong.extend(cast.strong);
+        part.meshed = cast.meshed;
+        if telling.fills && !self.stage.ink.has(Ink::BACKGROUND) {
+            self.drop_background(part);
+        }
         part.share_time(session.trace(), begun.map_or(Key::START, |(_, drawn)| drawn));
 
         // Leave the heading empty until the playhead reaches the column's first mark or outcome. Otherwise older
@@ -445,6 +459,25 @@ impl<'a> Writer<'a> {
         }
         part.marks.retain(|mark| mark.at < expires);
         expires
+    }
+
+    /// Removes the marks that only faint messages would reach, so that they take no room.
+    fn drop_background(&self, part: &mut Part) {
+        let trace = self.session.trace();
+        let outcomes = self.episodes[part.episodes.clone()].iter().flat_map(|episode| episode.events());
+        let needed: Set<EventId> =
+            outcomes.chain(part.waits.iter().flat_map(|it| [it.set, it.end])).collect();
+        let is_drawn =
+            |id| part.strong.contains(&id) || self.completes_broadcast(&part.strong, &part.meshed, id);
+
+        let has_arrow = |event| trace.received_at(event).chain(sent(trace, event)).any(is_drawn);
+        part.marks
+            .retain(|it| it.reason == Reason::Kept || needed.contains(&it.event) || has_arrow(it.event));
+    }
+
+    /// Whether a message belongs to a broadcast of which one is strong, and for which no band stands.
+    pub fn completes_broadcast(&self, strong: &Set<MsgId>, meshed: &Set<MsgId>, id: MsgId) -> bool {
+        !meshed.contains(&id) && broadcast(self.session, id).any(|other| strong.contains(&other))
     }
 
     /// Whether `part` repeats the column `last` and is merged into it at once, without first getting a column of its
@@ -468,7 +501,7 @@ impl<'a> Writer<'a> {
         [one, next].iter().all(|it| it.rank() == Rank::Background && it.calls().next().is_some())
             && one.event().node.is_client() == next.event().node.is_client()
             && !self.has_fault(one.end(), next.end())
-            && !self.session.trace().has_moves()
+            && !self.stage.ink.has(Ink::MOVE_COLUMNS)
     }
 
     pub fn has_fault(&self, after: Key, end: Key) -> bool {

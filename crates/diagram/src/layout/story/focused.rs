@@ -15,8 +15,10 @@ use lightcone_sim::session::Session;
 use lightcone_sim::story::Story;
 use lightcone_sim::time::Ns;
 
+use crate::base::ink::Ink;
 use crate::base::view::{Frame, Space, TimeScale, View};
-use crate::content::cast::{NEVER, Reason, key_of};
+use crate::content::background::side_phases;
+use crate::content::cast::{NEVER, Reason, key_of, sent};
 use crate::content::focus::{Marks, gather};
 use crate::content::fold::Folds;
 use crate::content::state::decisions::decisions;
@@ -33,6 +35,9 @@ const MAX_EVENTS: usize = 300;
 
 /// A board that exceeds the viewport by less than this factor is scaled down to fit, so that it need not scroll.
 const MAX_SQUEEZE: f64 = 1.08;
+
+/// The room after the last column for the dotted rests of messages in flight.
+const REST_EM: f64 = 6.0;
 
 /// One step in shrinking a board: a target length, and a change to apply to column after column as long as the board is
 /// longer than that. A target of 0 applies the change to all columns.
@@ -75,6 +80,21 @@ impl Layout {
         space: Space,
         has_headings: bool,
     ) -> Result<Layout, NoBoard> {
+        Layout::board_with(session, story, view, space, has_headings, Ink::NONE)
+    }
+
+    /// Like [`Layout::board`], with the kinds of marks that an author asks for.
+    ///
+    /// # Errors
+    /// As for [`Layout::board`].
+    pub fn board_with(
+        session: &dyn Session,
+        story: &Story,
+        view: &View,
+        space: Space,
+        has_headings: bool,
+        ink: Ink,
+    ) -> Result<Layout, NoBoard> {
         let trace = session.trace();
         let is_usual = view.scale == TimeScale::Warped && view.groups.is_empty() && trace.viewer().is_none();
         let focus = view.focus.as_ref().filter(|_| is_usual).ok_or(NoBoard::OtherView)?;
@@ -93,9 +113,13 @@ impl Layout {
             return Err(NoBoard::TooLong);
         }
 
-        let telling = Telling { from, fills: true, has_headings, ..Telling::at(now) };
+        let telling = Telling { from, fills: true, has_headings, ink, ..Telling::at(now) };
         let stage = Layout::stage(None, session, &telling, view, space, Some(subjects.clone()));
-        let board = Writer::new(session, story, &stage, telling).board_of(&subjects)?;
+        let is_flying =
+            |id| trace.message(id).is_some_and(|it| it.is_under_way(now.instant()) && !it.is_held());
+        let mut messages = subjects.events.iter().chain(&view.unfolded).flat_map(|&event| sent(trace, event));
+        let rest = if messages.any(is_flying) { REST_EM } else { 0.0 };
+        let board = Writer::new(session, story, &stage, telling).board_of(&subjects, rest)?;
         let layout = stage.with_board(session, story, telling, &board, None);
 
         let is_sent = |id| trace.sender(id).is_some_and(|sender| key_of(trace, sender) <= now);
@@ -153,7 +177,8 @@ impl Writer<'_> {
         self.stage.folds.focus.as_ref()
     }
 
-    fn board_of(&self, subjects: &Marks) -> Result<Board, NoBoard> {
+    /// If the board has room to spare, `rest` em of it stay free at the end.
+    fn board_of(&self, subjects: &Marks, rest: f64) -> Result<Board, NoBoard> {
         let from = self.telling.from;
         let mut board = Board { parts: Vec::new(), expires: NEVER };
         if from > Key::START {
@@ -171,7 +196,8 @@ impl Writer<'_> {
         if board.marks().next().is_none() {
             return Err(NoBoard::NoStory);
         }
-        board.scale_to(if board.length() < self.room * MAX_SQUEEZE { self.room } else { board.length() });
+        let filled = (self.room - rest).max(board.length().min(self.room));
+        board.scale_to(if board.length() < self.room * MAX_SQUEEZE { filled } else { board.length() });
         Ok(board)
     }
 
@@ -234,6 +260,13 @@ impl Writer<'_> {
 
         let mut focus =
             Marks { events, is_story: true, is_authored: true, narrow: drawn.narrow, ..subjects.clone() };
+        if !self.stage.ink.has(Ink::BACKGROUND) {
+            // The messages behind a heading's outcome are its evidence, so they are neither dimmed nor left out.
+            focus.context =
+                folds.single.keys().copied().filter(|id| !subjects.messages.contains(id)).collect();
+            focus.context_events = drawn.events;
+            focus.side_phases = side_phases(self.session, &focus);
+        }
 
         // Drop a remark at an event if a heading that is shown in full has the same text.
         for part in board.parts.iter().filter(|part| self.stage.heading_width(part) < Width::Least) {

@@ -1,16 +1,19 @@
 //! Converts a planned board, in em, into the positions of events and arrows, in px. Also chooses where the arrows of
 //! undelivered messages end, since no mark fixes that.
 
-use lightcone_sim::ids::MsgId;
+use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Action;
 use lightcone_sim::session::Session;
 use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;
-use lightcone_sim::trace::{EventKind, FateKind, MessageRecord, Trace};
+use lightcone_sim::trace::{EventKind, FateKind, MessageRecord, OpRecord, Trace};
 
+use crate::base::ink::Ink;
 use crate::base::place::at;
-use crate::content::cast::{MESSAGES, Reason, handler, holds_all, key_of, sent};
+use crate::base::scene::Target;
+use crate::content::background::side_phases;
+use crate::content::cast::{MESSAGES, Reason, handler, holds_all, is_call, key_of, sent};
 use crate::content::focus::{Marks, phases};
 use crate::content::fold::{Folds, summary_of};
 use crate::layout::Layout;
@@ -37,6 +40,7 @@ impl Writer<'_> {
         let quiet = trace.lanes().map(|(_, lane)| vec![true; lane.events.len()]).collect();
         let mut folds = Folds { quiet, ..Folds::default() };
 
+        let is_whole = self.stage.ink.has(Ink::WHOLE_COLUMNS);
         let mut labelled = Vec::new();
         for part in &board.parts {
             let is_open = part.fold() == Fold::Open;
@@ -52,12 +56,19 @@ impl Writer<'_> {
                     let is_cut =
                         trace.message(id).is_some_and(|it| it.fate_at(until.instant()) == FateKind::Cut);
                     let is_news = || {
-                        (is_open || !is_cut || trace.has_moves())
-                            && session.message(id).is_some_and(|it| !it.routine)
+                        (is_open || !is_cut || is_whole) && session.message(id).is_some_and(|it| !it.routine)
                     };
                     handler(trace, id, until).is_none() && (strong.contains(&id) || is_news())
                 });
                 for id in trace.received_at(mark.event).chain(unhandled) {
+                    if !strong.contains(&id) && self.completes_broadcast(&strong, &part.meshed, id) {
+                        focus.context.insert(id);
+                    } else if !strong.contains(&id) && !self.stage.ink.has(Ink::BACKGROUND) {
+                        if self.telling.fills {
+                            continue;
+                        }
+                        focus.fleeting.insert(Target::Message(id), part.end);
+                    }
                     folds
                         .single
                         .extend(summary_of(session, &self.stage.view, id).map(|summary| (id, summary)));
@@ -65,9 +76,22 @@ impl Writer<'_> {
                         && holds_all(trace, until);
                     if strong.contains(&id) && !is_held {
                         focus.messages.insert(id);
-                        labelled.extend((is_open || trace.has_moves() || self.telling.fills).then_some(id));
+                        let is_request =
+                            id.node.is_client() && trace.sender(id).is_some_and(|it| is_call(trace, it));
+                        labelled
+                            .extend((is_open || is_whole || is_request || self.telling.fills).then_some(id));
                     }
                 }
+            }
+        }
+        for part in &board.parts {
+            for mark in part.marks.iter().filter(|mark| mark.reason == Reason::Extra) {
+                let messages = trace.received_at(mark.event).chain(sent(trace, mark.event));
+                let ends = messages
+                    .filter(|id| folds.single.contains_key(id))
+                    .map(|id| focus.fleeting.get(&Target::Message(id)).copied());
+                let end = ends.collect::<Option<Vec<Key>>>().and_then(|ends| ends.into_iter().max());
+                focus.fleeting.extend(end.map(|end| (Target::Event(mark.event), end)));
             }
         }
         if let Some(subjects) = self.subjects() {
@@ -77,14 +101,20 @@ impl Writer<'_> {
         // which has few enough columns that labels may fit, and in a figure, whose reader cannot open a column.
         focus.phases = phases(session, labelled.into_iter());
 
-        // Draw the bar of each call that is still pending when the last column begins, even if its start has slid off.
+        focus.side_phases = side_phases(session, &focus);
+
+        // A call that is still pending when the last column begins needs a bar if it has stalled, or its start has slid off.
         let begin = board.parts.last().map_or(until, |open| open.after);
         for (node, lane) in trace.lanes() {
             let count = trace.node_count_until(node, begin);
             let latest = lane.ops[..lane.ops.partition_point(|call| call.invoked <= count)].last();
-            focus.ops.extend(
-                latest.filter(|call| call.returned.is_none_or(|index| index > count)).map(|call| call.id),
-            );
+            let pending = latest.filter(|call| call.returned.is_none_or(|index| index > count));
+            let needs_bar = |call: &&OpRecord| {
+                self.story.result_of(call.id).is_some_and(|stall| stall <= begin)
+                    || !focus.events.contains(&EventId { node, index: call.invoked })
+            };
+            let call = pending.filter(needs_bar).map(|call| call.id);
+            focus.ops.extend(call);
         }
         Folds { focus: Some(focus), ..folds }
     }
@@ -131,14 +161,14 @@ impl Writer<'_> {
                 arrow.by_hand &= !holds_all(trace, Key::fate(message.fate.at, message.to, id));
             } else {
                 arrow = unhandled(
-                    self.session,
+                    (self.session, self.stage.ink),
                     (Arrow { x1: arrival, ..arrow }, message),
                     slant,
                     (until, layout.end),
                 );
                 // A move names the nodes that its messages do not reach. Put the cross or pause sign just before the
                 // receiver's lane, to show which node that is.
-                if trace.has_moves()
+                if self.stage.ink.has(Ink::WHOLE_COLUMNS)
                     && (arrow.held || arrow.fate == FateKind::Dropped)
                     && let Some(shaft) = Shaft::of(&arrow, lanes)
                 {
@@ -155,7 +185,7 @@ impl Writer<'_> {
 /// Shapes the arrow of a message that no event has handled by `until`: it is lost, held, in flight, or waiting at its
 /// receiver. `slant` is the arrow's minimum length along the time axis and `end` the board's end, both in px.
 fn unhandled(
-    session: &dyn Session,
+    (session, ink): (&dyn Session, Ink),
     (arrow, message): (Arrow, &MessageRecord),
     slant: f64,
     (until, end): (Key, f64),
@@ -169,7 +199,7 @@ fn unhandled(
     let by_hand = session.scenario().script.iter().find(|it| it.action == Action::Drop { message: arrow.id });
     match message.fate_at(until.instant()) {
         _ if let Some(entry) = by_hand.filter(|it| arrow.fate == FateKind::Dropped && it.at <= until.at) => {
-            let at = if session.trace().has_moves() { arrow.sent } else { (entry.at, 0) };
+            let at = if ink.has(Ink::TIMES) { (entry.at, 0) } else { arrow.sent };
             Arrow { over: arrow.over.min(at).max(arrow.sent), ..dropped }
         }
         _ if arrow.is_in_fog => Arrow { x1: near, ..arrow },

@@ -70,12 +70,14 @@ use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::Session;
+use lightcone_sim::skew::Skew;
 use lightcone_sim::story::{Heading, Story};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{EventKind, EventRecord, Trace};
 
 use self::board::{Board, Writer};
 use self::headings::{LINES, Line, MARGIN, row};
+use crate::base::ink::Ink;
 use crate::base::text::width;
 use crate::base::view::{Flow, Space, Stamps, TimeScale, View};
 use crate::content::focus::Marks;
@@ -123,6 +125,8 @@ pub struct Telling {
     /// The moment of a failure to explain. Until the playhead passes it, the view's [unfolded](View::unfolded) events
     /// are the failure's evidence, and never slide off.
     pub failure: Option<Key>,
+    /// The kinds of marks that an author asks for.
+    pub ink: Ink,
     has_headings: bool,
     names_moves: bool,
 }
@@ -136,9 +140,19 @@ impl Telling {
             fills: false,
             states: false,
             failure: None,
+            ink: Ink::NONE,
             has_headings: true,
             names_moves: true,
         }
+    }
+
+    /// The story's ink. A reader who steps needs the playhead with its time, and sees what each step has changed.
+    fn ink(&self, session: &dyn Session, view: &View) -> Ink {
+        let of_steps = Ink::PLAYHEAD | Ink::AXIS | Ink::CHANGES | Ink::ROLES;
+        // A failure's evidence, and the picture of a wrong clock, argue with times.
+        let argues_with_times = self.failure.is_some() || Skew::has_begun(session.trace(), self.now);
+        let ink = self.ink | of_steps.when(!self.fills) | Ink::AXIS.when(argues_with_times);
+        ink.decided(session, view)
     }
 }
 
@@ -315,7 +329,8 @@ impl Layout {
     ) -> Layout {
         let writer = Writer::new(session, story, &self, telling);
         let until = writer.horizon(board);
-        let folds = writer.folds(board, until);
+        let mut folds = writer.folds(board, until);
+        folds.tell_calls(session, self.ink, until);
         let mut event_layout = writer.place(board, &folds, until);
         event_layout.length = ((board.length().max(writer.room) + END) * self.view.text_px + 1e-6).floor();
         event_layout.window = Some((0.0, event_layout.length));
@@ -359,7 +374,7 @@ impl Layout {
         let mut counts: Vec<_> = counts.chain(open).collect();
         // A stall can be attached to the same event as the previous outcome. Both columns then yield the same count.
         counts.dedup();
-        for part in board.parts.iter().filter(|part| trace.has_moves() && !part.episodes.is_empty()) {
+        for part in board.parts.iter().filter(|part| self.ink.has(Ink::RIVALS) && !part.episodes.is_empty()) {
             let mut of_rivals = counts_of_candidates(session, part.marks.iter().map(|mark| mark.event));
             of_rivals.retain(|count| !counts.contains(count));
             counts.extend(of_rivals);
@@ -404,6 +419,7 @@ impl Layout {
                     from: episode.first(),
                     fills: true,
                     states: telling.states,
+                    ink: telling.ink,
                     ..Telling::at(episode.end())
                 }),
             }
@@ -449,10 +465,13 @@ impl Layout {
         let trace = session.trace();
         let (mut view, space) = sane(view, space, trace.reached());
         view = View { scale: TimeScale::Warped, hide_future: true, overview: false, ..view };
+        let ink = telling.ink(session, &view);
         if subjects.is_none() {
             view.focus = None;
             view.state.get_or_insert_default();
-            view.hidden_nodes.extend(trace.nodes().iter().filter(|&node| is_idle_client(trace, node, now)));
+            let from = if telling.fills && !ink.has(Ink::LANES) { telling.from } else { Key::START };
+            view.hidden_nodes
+                .extend(trace.nodes().iter().filter(|&node| is_idle_client(session, node, (from, now))));
         }
 
         let em = view.text_px;
@@ -460,7 +479,7 @@ impl Layout {
         let ordered =
             View { order: lane_order_for(trace, &view, &partitions), lane_gap_px: 0.0, ..view.clone() };
         let margins = match view.flow {
-            Flow::LeftToRight => (row(LINES + telling.move_lines(trace)) * em, 2.2 * em),
+            Flow::LeftToRight => (row(LINES + telling.move_lines(ink)) * em, 2.2 * em),
             Flow::TopToBottom => (MARGIN * em, 0.6 * em),
         };
         let lanes =
@@ -472,10 +491,11 @@ impl Layout {
         let lanes = if has_thin_clients { lanes.with_thin_clients(trace, &view) } else { lanes };
 
         let stales = known.map_or_else(|| Rc::new(stales(session)), |known| known.stales.clone());
-        let alike = known.filter(|known| known.has_stage(&view, space, &lanes));
+        let alike = known.filter(|known| known.ink == ink && known.has_stage(&view, space, &lanes));
         let gutter = alike.map_or_else(|| gutter(session, &lanes, &view), |known| known.gutter);
         let mut stage =
             Layout::bare(session, (view, space), (lanes, gutter), stales, EventLayout::bare(trace, 0.0));
+        stage.ink = ink;
         Rc::make_mut(&mut stage.folds).focus = subjects;
         stage.told = Some(StoryLayout {
             now,
@@ -514,12 +534,21 @@ fn extent(trace: &Trace) -> Extent {
     (trace.order().len(), trace.reached(), last.copied())
 }
 
-/// Whether `node` is a client that has done nothing up to `now`, and so needs no lane. Booting, and the start or end of
-/// a partition, do not count as doing something.
-fn is_idle_client(trace: &Trace, node: NodeId, now: Key) -> bool {
-    let events = trace.lane(node).into_iter().flat_map(|lane| &lane.events);
-    node.is_client()
-        && events.take_while(|event| event.key <= now).all(|event| {
-            event.sent == 0 && matches!(event.kind, EventKind::Boot | EventKind::Cut | EventKind::Heal)
-        })
+/// Whether `node` is a client that needs no lane, because it does nothing from `from` to `now`, and has no open call.
+/// Booting, and the start or end of a partition, do not count as doing something.
+fn is_idle_client(session: &dyn Session, node: NodeId, (from, now): (Key, Key)) -> bool {
+    let trace = session.trace();
+    let Some(lane) = trace.lane(node).filter(|_| node.is_client()) else { return false };
+    let count = trace.node_count_until(node, now);
+    let is_passive = |event: &&EventRecord| {
+        event.sent == 0 && matches!(event.kind, EventKind::Boot | EventKind::Cut | EventKind::Heal)
+    };
+    let last = lane.events[..count as usize].iter().rfind(|event| !is_passive(event));
+    let call = lane.ops[..lane.ops.partition_point(|call| call.invoked <= count)].last();
+
+    last.is_none_or(|last| {
+        last.key < from
+            && call.is_some_and(|call| call.returned.is_some_and(|index| index <= count))
+            && session.pictures(node, now).is_empty()
+    })
 }

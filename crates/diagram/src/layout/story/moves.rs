@@ -8,6 +8,7 @@ use lightcone_sim::scenario::moves::PlayedMove;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Trace;
 
+use crate::base::ink::Ink;
 use crate::base::text::{BOLD, LEADING, widest, wrap_evenly, wrap_into};
 use crate::base::view::Flow;
 use crate::layout::Layout;
@@ -19,9 +20,12 @@ use crate::layout::story::{Column, Fold, Telling};
 /// The number of lines reserved for a move's title when time runs to the right.
 pub(super) const MOVE_LINES: usize = 2;
 
+/// The first column is spread out by the number of times that this length fits on the board.
+const FIRST_COLUMN_ROOM: f64 = 26.0;
+
 impl Telling {
-    pub(super) fn move_lines(&self, trace: &Trace) -> usize {
-        if self.names_moves && self.has_headings && trace.has_moves() { MOVE_LINES } else { 0 }
+    pub(super) fn move_lines(&self, ink: Ink) -> usize {
+        if self.names_moves && self.has_headings && ink.has(Ink::MOVE_COLUMNS) { MOVE_LINES } else { 0 }
     }
 }
 
@@ -50,13 +54,17 @@ fn begun(trace: &Trace, now: Key) -> usize {
 
 impl Writer<'_> {
     /// The factor by which to spread out a column's marks. It is 2 in a wide or tight column in which two moves begin
-    /// at once, as when A and B time out together, because their messages cross each other.
+    /// at once, as when A and B time out together, because their messages cross each other. A run's first
+    /// column is wider still, so that a short run fills its board. It can narrow later.
     pub(super) fn stretch_of(&self, part: &Part) -> f64 {
         let has_rivals = part
             .moves(self.session.trace())
             .windows(2)
             .any(|pair| pair[0].start() == pair[1].start() && pair[0].at < pair[0].end);
-        if has_rivals && part.width <= Width::Tight { 2.0 } else { 1.0 }
+        let is_first = part.episodes.start == 0 && part.width == Width::Wide && !self.telling.fills;
+        let has_room = is_first && self.stage.view.flow == Flow::LeftToRight;
+        let of_first = if has_room { (self.room / FIRST_COLUMN_ROOM).clamp(1.0, 3.0) } else { 1.0 };
+        of_first.max(if has_rivals && part.width <= Width::Tight { 2.0 } else { 1.0 })
     }
 
     /// Increases `length`, the length that a column's heading needs, so that the move's title fits too. If time runs to
@@ -64,7 +72,7 @@ impl Writer<'_> {
     /// move's first column.
     pub(super) fn with_room_for_move(&self, part: &Part, length: f64) -> f64 {
         let trace = self.session.trace();
-        let moves = if self.telling.move_lines(trace) > 0 { part.titled_moves(trace) } else { &[] };
+        let moves = if self.telling.move_lines(self.stage.ink) > 0 { part.titled_moves(trace) } else { &[] };
         let Some((first, last)) = moves.first().zip(moves.last()) else { return length };
         let title = title(moves, Key::end_of(Ns::NEVER));
 
@@ -94,7 +102,7 @@ impl Layout {
     /// Puts each move's title on the first of its columns. Moves that begin in the same column share a title, which
     /// names only those that have begun by the playhead.
     pub(super) fn name_moves(&self, trace: &Trace, parts: &[Part], columns: &mut [Column], telling: Telling) {
-        if telling.move_lines(trace) == 0 {
+        if telling.move_lines(self.ink) == 0 {
             return;
         }
 

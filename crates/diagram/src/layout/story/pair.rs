@@ -11,6 +11,7 @@ use lightcone_sim::story::Story;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::FateKind;
 
+use crate::base::ink::Ink;
 use crate::base::view::{AUTO_STATE, Flow, MIN_TEXT_PX, Space, View};
 use crate::content::borders::after_outcome;
 use crate::content::cast::NEVER;
@@ -85,9 +86,9 @@ pub(crate) fn lay(endings: &Endings, after: &dyn Session, view: &View, space: Sp
 fn end_of_column(session: &dyn Session, story: &Story, moment: Key) -> Key {
     let episodes = story.episodes(NEVER);
     let (begun, later) = episodes.split_at(episodes.partition_point(|episode| episode.first() <= moment));
-    begun
-        .last()
-        .map_or(moment, |&last| after_outcome(session, story, last, later.first().copied()).max(moment))
+    begun.last().map_or(moment, |&last| {
+        after_outcome(session, story, Ink::of_run(session.trace()), last, later.first().copied()).max(moment)
+    })
 }
 
 /// Builds a stage for each run, such that the lanes, the gutter and the tail have the same positions on both.
@@ -111,8 +112,11 @@ fn stages(sessions: [&dyn Session; 2], ends: [Key; 2], wanted: &View, space: Spa
     };
     let (mut view, mut space) = sane(&view, space, traces[1].reached());
     view.lane_gap_px = 0.0;
-    view.hidden_nodes
-        .extend(nodes.iter().filter(|&node| (0..2).all(|run| is_idle_client(traces[run], node, ends[run]))));
+    view.hidden_nodes.extend(
+        nodes
+            .iter()
+            .filter(|&node| (0..2).all(|run| is_idle_client(sessions[run], node, (Key::START, ends[run])))),
+    );
     let partitions = [1, 0].map(|run| partitions_until(sessions[run], ends[run].at)).concat();
     view.order = lane_order_for(traces[1], &view, &partitions);
 
@@ -134,6 +138,7 @@ fn stages(sessions: [&dyn Session; 2], ends: [Key; 2], wanted: &View, space: Spa
             Rc::new(stales(session)),
             marks,
         );
+        stage.ink = Ink::NONE.decided(session, &view);
         stage.told = Some(StoryLayout {
             now: ends[run],
             until: ends[run],

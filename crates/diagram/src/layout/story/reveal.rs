@@ -3,7 +3,7 @@
 
 use std::rc::Rc;
 
-use lightcone_sim::ids::EventId;
+use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Rank;
 use lightcone_sim::session::Session;
@@ -12,9 +12,13 @@ use lightcone_sim::story::{Episode, Heading, Story};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::EventKind;
 
+use crate::base::ink::Ink;
+use crate::base::scene::Target;
+use crate::content::background::broadcast;
 use crate::content::cast::{holds_all, key_of};
 use crate::content::rivals::is_of_election;
 use crate::layout::Layout;
+use crate::layout::event_layout::Arrow;
 use crate::layout::geometry::Area;
 use crate::layout::placer::Caption;
 use crate::layout::scale::{Axis, Curve};
@@ -84,6 +88,7 @@ impl Written {
         for arrow in &mut marks.arrows {
             let sender = EventId { node: arrow.id.node, index: arrow.event };
             arrow.hidden |= key_of(trace, sender) > now || arrow.sent > now.instant();
+            arrow.hidden |= whole.folds.is_spent(Target::Message(arrow.id), parts[parts.len() - 1].after);
             arrow.by_hand &= arrow.over <= now.instant();
             // While the reader chooses each delivery, many messages wait. Draw only those that the latest event sent.
             if arrow.over > now.instant() && holds_all(trace, now) {
@@ -117,6 +122,7 @@ impl Written {
                 failure: self.telling.failure,
                 written: Some(self.clone()),
             }),
+            ink: whole.ink,
             folds: whole.folds.clone(),
             bands,
             bars: whole.bars.filter_map(|bar| (bar.from <= marks.end).then(|| bar.clone())),
@@ -139,6 +145,26 @@ impl Layout {
     pub fn slide_at(&self, session: &dyn Session, story: &Story, now: Key) -> Option<Layout> {
         let mut slide = self.told.as_ref()?.written.clone()?.revealed(session, story, now);
         slide.tail.is_on_slide = true;
+        // Messages that have only just left are no evidence for an outcome, unless they are its votes or answers. A later
+        // slide draws them whole.
+        if story.episodes(now).last().is_some_and(|last| last.end() == now || last.moment(session) == now) {
+            let trace = session.trace();
+            let is_under_way =
+                |id| trace.message(id).is_some_and(|it| !it.by_hand && it.is_under_way(now.instant()));
+            let is_answer = |id: MsgId| {
+                let Some((sender, record)) = trace.sender(id).zip(trace.message(id)) else { return false };
+                let mut headlines = trace.lane(id.node).into_iter().flat_map(|lane| &lane.headlines);
+                trace.received_at(sender).any(|asked| asked.node == record.to)
+                    && !record.to.is_client()
+                    && broadcast(session, id).count() == 1
+                    && headlines.any(|it| it.event == sender.index && it.rank.is_some())
+            };
+            let is_leaving = |arrow: &Arrow| {
+                !arrow.held && broadcast(session, arrow.id).all(is_under_way) && !is_answer(arrow.id)
+            };
+            slide.event_layout.arrows.iter_mut().for_each(|arrow| arrow.hidden |= is_leaving(arrow));
+            slide.event_layout.cut_into_chunks();
+        }
         for (column, whole) in slide.told.as_mut()?.columns.iter_mut().zip(self.unrevealed().columns()) {
             column.to = whole.to;
         }
@@ -201,7 +227,7 @@ impl Layout {
             // On the board of a focus, faults are labelled at their marks, so the heading does not name them.
             _ if self.is_board() => heading.clone(),
             Subject::Earlier | Subject::Later => headings::of_strip(part),
-            _ if session.trace().has_moves() => heading.clone(),
+            _ if self.ink.has(Ink::MOVE_COLUMNS) => heading.clone(),
             _ => fault.map_or_else(|| heading.clone(), |&(_, event)| of_fault(session, event)),
         };
 
@@ -210,7 +236,7 @@ impl Layout {
         let to = if own.is_empty() { part.playhead(now) } else { part.to };
         let has_recap = part.subject == Subject::Earlier
             && has_headings
-            && (session.trace().has_moves()
+            && (self.ink.has(Ink::MOVE_COLUMNS)
                 || !self.is_planned_whole() && Skew::has_begun(session.trace(), now));
         Column {
             from: part.from * self.view.text_px,

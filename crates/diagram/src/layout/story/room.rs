@@ -7,7 +7,8 @@
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Rank;
 
-use crate::content::cast::Reason;
+use crate::base::ink::Ink;
+use crate::content::cast::{Reason, key_of};
 use crate::content::rivals::is_of_election;
 use crate::layout::story::Fold;
 use crate::layout::story::board::{Board, Part, Subject, Writer};
@@ -32,7 +33,8 @@ enum Change {
     To(Width),
     /// Merge the column into the previous one, which it repeats.
     Merge,
-    /// Remove a column of states that has no outcome, or only an election. The columns after it still show who won.
+    /// Remove a dispensable column, or a column of states that has no outcome or only an election. The columns after it
+    /// still show who won.
     Skip,
     /// Replace the column, and all before it, by the strip "‹ 3 earlier".
     Slide,
@@ -82,7 +84,7 @@ impl Writer<'_> {
 
         // If the board was too long, its marks have just moved anyway. Free up a reserve at the same time, so that they
         // need not move again for the next column.
-        let reserve = if self.session.trace().has_moves() { RESERVE / 2.0 } else { RESERVE };
+        let reserve = if self.stage.ink.has(Ink::WHOLE_COLUMNS) { RESERVE / 2.0 } else { RESERVE };
         while is_full && !self.telling.fills && board.length() > self.room * (1.0 - reserve) {
             let Some((place, change)) = self.next_change(board, 2) else { break };
             if !matches!(change, Change::Shed | Change::To(Width::Tight | Width::Narrow))
@@ -150,9 +152,10 @@ impl Writer<'_> {
         let open = board.parts.last()?;
         let is_old = age > usize::from(open.head.heading.title.is_empty() && open.marks.len() < 2);
         let is_figure = self.telling.fills;
+        let is_whole = self.stage.ink.has(Ink::WHOLE_COLUMNS);
+        let is_of_move = self.stage.ink.has(Ink::MOVE_COLUMNS);
 
-        // In a run of moves, never drop extras: a move is drawn with all its messages.
-        let has_extras = !self.session.trace().has_moves()
+        let has_extras = !is_whole
             && part.marks.iter().any(|mark| mark.reason == Reason::Extra && mark.at < self.last_moment());
         let follows = before.filter(|it| it.subject == Subject::Episode && part.subject == Subject::Episode);
         let is_call = follows.is_some() && self.is_another_call(part.episodes.start);
@@ -163,14 +166,16 @@ impl Writer<'_> {
                     .iter()
                     .all(|it| it.calls().next().is_none())
                 && !self.has_fault(part.after, part.end)
-                && !self.session.trace().has_moves()
+                && !is_of_move
         });
 
         let is_skippable = self.telling.states
-            && self.session.trace().has_moves()
+            && is_of_move
             && self.episodes[part.episodes.clone()]
                 .iter()
                 .all(|it| is_of_election(self.session.trace(), it.event()));
+
+        let may_go = is_old && before.is_some() && !self.telling.states && self.is_dispensable(part);
 
         let order = [
             (is_figure, Change::To(Width::Tight)),
@@ -192,7 +197,8 @@ impl Writer<'_> {
             (is_old && is_skippable, Change::Slide),
             (is_old, Change::To(Width::Least)),
             (!is_figure && part.to - part.from > self.room / 2.0, Change::To(Width::Crowded)),
-            (!is_figure && self.session.trace().has_moves(), Change::To(Width::Crowded)),
+            (!is_figure && is_whole, Change::To(Width::Crowded)),
+            (may_go, Change::Skip),
             (is_old && before.is_none(), Change::Slide),
             // Nothing is left to slide off. Without these, the board would be longer than a phone's screen.
             (!is_figure, Change::To(Width::Crowded)),
@@ -202,6 +208,22 @@ impl Writer<'_> {
         let helps = |change| !matches!(change, Change::To(width) if width <= part.width);
         let cost = order.iter().position(|&(applies, change)| applies && helps(change))?;
         Some((cost, order[cost].1))
+    }
+
+    /// Whether a column gives up its room before a person's move or a violation's cause slides off. It has neither, and
+    /// either only repeats a result, or comes before a violation.
+    fn is_dispensable(&self, part: &Part) -> bool {
+        let trace = self.session.trace();
+        let broken = trace.violations().iter().find(|it| key_of(trace, it.event) <= self.telling.now);
+        let causes = broken.into_iter().flat_map(|it| it.evidence.iter().chain([&it.event]));
+        let is_within = |at: Key| part.after < at && at <= part.end;
+        let has_cause = causes.map(|&id| key_of(trace, id)).any(is_within);
+        let has_move = trace.moves().iter().any(|it| is_within(it.start()))
+            || part.marks.iter().any(|it| it.reason == Reason::Kept);
+
+        let is_result = self.episodes[part.episodes.clone()].iter().all(|it| it.bare_answer().is_some());
+        let is_before_violation = broken.is_some_and(|it| part.end < key_of(trace, it.event));
+        !has_cause && !has_move && (is_before_violation || is_result && self.stage.ink.has(Ink::MOVE_COLUMNS))
     }
 
     /// The moment of the latest event at or before the playhead. `Change::Shed` keeps all marks from there on, so that

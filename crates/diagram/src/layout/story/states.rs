@@ -12,6 +12,7 @@ use lightcone_sim::protocol::{Status, Weight};
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 
+use crate::base::ink::Ink;
 use crate::base::scene::Shape;
 use crate::base::text::bold_width;
 use crate::base::view::{Flow, View};
@@ -121,7 +122,7 @@ impl Layout {
 
     fn rows_on_lanes(&mut self, session: &dyn Session) -> StateColumnLayout {
         let em = self.view.text_px;
-        let across = row(LINES + if session.trace().has_moves() { MOVE_LINES } else { 0 });
+        let across = row(LINES + if self.ink.has(Ink::MOVE_COLUMNS) { MOVE_LINES } else { 0 });
         let lanes = |raised: f64| self.even_lanes(across + HEADER_HEIGHT - raised, 2.2 + raised);
         let height = lanes(0.0).gap / em - ROW_GAP;
         let is_below = height >= 2.0 * LINE.0;

@@ -18,6 +18,7 @@ use lightcone_sim::session::Session;
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 
+use crate::base::ink::Ink;
 use crate::base::text::{LEADING, bold_width, width};
 use crate::base::view::{Flow, View};
 use crate::content::names::name_of;
@@ -88,6 +89,7 @@ pub(crate) struct Tail {
     pub more: Vec<NodeId>,
     /// Changes since this time are highlighted. `None` highlights the changes of the last event.
     since: Option<Ns>,
+    ink: Ink,
     /// A cache of each node's pictures: the current ones, and the baseline for highlighting changes.
     read: RefCell<Map<NodeId, [Read; 2]>>,
     /// A cache of the state spans active after each event, by (node, event index).
@@ -127,13 +129,14 @@ impl Layout {
             own.state == view.state
                 && own.focus == view.focus
                 && own.overview == view.overview
+                && known.ink == self.ink
                 && known.told.is_some() == self.told.is_some()
         };
         let sampled = span.unwrap_or((Ns::ZERO, Ns::NEVER));
         let with_clock = |survey: Survey| {
             if self.told.is_some() && view.focus.is_none() { survey.with_clock(session) } else { survey }
         };
-        let (survey, decisions) = match known.filter(is_alike) {
+        let (mut survey, decisions) = match known.filter(is_alike) {
             Some(known) => (known.tail.survey.clone(), known.tail.decisions.clone()),
             None => (
                 Rc::new(if view.has_room_for_answer() {
@@ -150,7 +153,11 @@ impl Layout {
                 ),
             ),
         };
-        let mut tail = Tail { survey, decisions, since: span.map(|span| span.0), ..Tail::default() };
+        if let Some(survey) = Rc::get_mut(&mut survey).filter(|_| !self.ink.has(Ink::LATEST_CALLS)) {
+            survey.calls.clear();
+        }
+        let since = span.map(|span| span.0);
+        let mut tail = Tail { survey, decisions, since, ink: self.ink, ..Tail::default() };
         match view.flow {
             _ if view.has_room_for_answer() => tail.size = self.room_for_answer(),
             _ if tail.survey.subjects.is_empty() => {}
@@ -359,7 +366,7 @@ impl Tail {
         };
         let is_last = trace.last_event(now).is_some_and(|last| last.node == node);
         let base = self.since.map_or(count.saturating_sub(u32::from(is_last)), |since| earlier(since) as u32);
-        self.cells_since(session, node, base, now)
+        self.cells_since(session, node, if self.ink.has(Ink::CHANGES) { base } else { count }, now)
     }
 
     /// Like `cells`, but marks the changes after the node's first `base` events.
@@ -383,7 +390,7 @@ impl Tail {
             .map(|(own, before)| Some(cell(session, (node, now), own.as_ref()?, before.as_ref())))
             .collect();
         self.read.borrow_mut().insert(node, read);
-        (cells, call(session, node, now))
+        (cells, call(session, node, now).filter(|_| self.ink.has(Ink::LATEST_CALLS)))
     }
 }
 

@@ -10,6 +10,7 @@ use crate::base::place::{Place, at};
 use crate::base::scene::Target;
 use crate::base::text::{width, wordings};
 use crate::base::view::Flow;
+use crate::content::calls::ToldCall;
 use crate::layout::bands::{Band, BandKind, Strip};
 use crate::layout::bars::{AGAIN, Bar, words};
 use crate::layout::room::LONGEST_LINE;
@@ -121,6 +122,21 @@ impl Collector<'_> {
         for bar in bars.iter().filter(|bar| !bar.is_aside && !bar.is_thin() && layout.is_known(bar.called)) {
             self.call(bar);
         }
+
+        for (&call, told) in layout.folds.told_calls.iter() {
+            let (&ToldCall::Result(event), Some((_, Some(result)))) = (told, self.session.call_words(call))
+            else {
+                continue;
+            };
+            let text = self.at_event(event, "label client", Topic::Call, "");
+            let wordings = wordings(&format!("→ {result}"));
+            self.texts.extend(text.map(|text| Text {
+                wordings,
+                need: Need::Required,
+                is_bold: true,
+                ..text
+            }));
+        }
     }
 
     fn call(&mut self, bar: &Bar) {
@@ -134,9 +150,15 @@ impl Collector<'_> {
             // The leading ellipsis keeps a repeat from looking like a second operation.
             let is_first = from == bar.from || layout.window() == Some(self.span);
             let (topic, before) = if is_first { (Topic::Call, "") } else { (Topic::Repeat, "… ") };
-            let texts = self.session.op(bar.id);
-            let [whole, pending] =
-                [returned.is_none(), true].map(|open| [before, &words(texts.as_ref(), open)].concat());
+            let texts = self.session.call_words(bar.id);
+            let wording = |open| {
+                if bar.only_waits {
+                    "waits".to_owned()
+                } else {
+                    [before, &words(texts.as_ref(), open)].concat()
+                }
+            };
+            let [whole, pending] = [returned.is_none(), true].map(wording);
 
             let key = format!("{}t{}", bar.id, (from - bar.from) as u64);
             let owner = Owner::Bars(vec![corners((from, to.max(least)), (bar.near, bar.far))]);
@@ -161,7 +183,7 @@ impl Collector<'_> {
             let Some(begin) = self.session.trace().event(span.begin) else { continue };
 
             let key = format!("{}-{}-text-{}", span.begin, span.level, range.0 as u64);
-            let name = self.session.scenario().named_of_all(name.clone());
+            let name = self.session.scenario().named_of_all(self.session.in_words(name.clone()));
             let owner = Owner::Bars(vec![corners(range, (span.middle - half, span.middle + half))]);
             self.texts.push(Text {
                 need: if self.is_figure { Need::Wanted } else { Need::Optional },

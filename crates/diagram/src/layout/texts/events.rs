@@ -14,6 +14,7 @@ use lightcone_sim::trace::{Cause, EventKind, EventRecord};
 use lightcone_sim::words::earliness;
 
 use crate::base::classes::Class;
+use crate::base::ink::Ink;
 use crate::base::palette::hue_in;
 use crate::base::place::at;
 use crate::base::scene::Target;
@@ -147,7 +148,8 @@ impl Collector<'_> {
             }
             let key = format!("violation-{number}");
             let name = format!("“{}” is broken", violation.monitor);
-            let wording = if is_brief { &name } else { &violation.text };
+            let sentence = self.session.in_words(violation.text.clone());
+            let wording = if is_brief { &name } else { &sentence };
             if let Some(text) = self.sentence(key, violation.event, Class::ViolationText.name(), wording) {
                 told.push(violation);
                 let mut headed = self.layout.columns().iter().filter(|column| !column.lines.is_empty());
@@ -335,11 +337,16 @@ impl Collector<'_> {
             return None;
         }
 
-        // With a focus, a follower's change of epoch is labelled only if the focus names it.
+        // With a focus, a role is labelled if the focus names it, or the node begins to lead. A picture that has all roles
+        // still leaves out a follower's change of epoch.
         let focus = layout.folds.focus.as_ref();
         let is_same = before.is_some_and(|before| before.role == after.role);
-        let follows = is_same && after.weight == Weight::Thin && trace.event(id)?.kind != EventKind::Timer;
-        if follows && focus.is_some_and(|focus| !focus.roles.contains(&id)) {
+        let is_plain = is_same && trace.event(id)?.kind != EventKind::Timer && after.weight == Weight::Thin;
+        let latest = past.iter().rev().skip(1).find_map(|&(_, status)| status);
+        let is_news = latest.is_none_or(|it| (it.role, it.epoch) != (after.role, after.epoch));
+        let leads = after.weight == Weight::Thick && after.epoch.is_some() && !id.node.is_client();
+        let is_needed = is_news && (leads || layout.ink.has(Ink::ROLES) && !is_plain);
+        if focus.is_some_and(|focus| !is_needed && !focus.roles.contains(&id)) {
             return None;
         }
 
@@ -354,12 +361,16 @@ impl Collector<'_> {
         }
 
         let whole = self.session.role_words(after);
-        let mut text =
-            self.at_event(id, "role-word", Topic::Role, &whole)?.lasting(until.unwrap_or(f64::INFINITY));
-        let epoch = whole[after.role.len()..].trim();
-        if !epoch.is_empty() && (!is_same || layout.view.flow == Flow::LeftToRight) {
-            text.wordings.push(if is_same { epoch } else { after.role }.to_owned());
-        }
+        let epoch = whole[after.role.len()..].trim_start_matches([',', ' ']);
+        // The lane's head has the epoch too. Here it stands only for a leader, or if nothing else has changed.
+        let wordings = match (is_same, after.weight) {
+            _ if epoch.is_empty() => vec![after.role],
+            (true, _) => vec![epoch],
+            (false, Weight::Thick) => vec![&whole, after.role],
+            (false, _) => vec![after.role],
+        };
+        let text = self.at_event(id, "role-word", Topic::Role, "")?.lasting(until.unwrap_or(f64::INFINITY));
+        let text = Text { wordings: wordings.into_iter().map(str::to_owned).collect(), ..text };
         let need = match (focus, after.weight) {
             (Some(_), Weight::Thick) if !is_same => Need::Required,
             (None, Weight::Thin) if is_same => Need::Optional,
@@ -501,7 +512,7 @@ impl Collector<'_> {
         // only at every fifth.
         let is_named = layout.view.is_live() && layout.view.flow == Flow::LeftToRight;
         let is_wrong = |segment: &Segment| segment.pace() != 1.0 || segment.offset != 0;
-        let lanes = self.session.trace().lanes();
+        let lanes = self.session.trace().lanes().filter(|(_, line)| layout.has_ticks(line));
         for (node, line) in lanes.filter(|(_, line)| line.clock.segments().iter().any(is_wrong)) {
             let name = name_of(self.session.scenario(), node);
             for chunk in layout.chunks_in((self.span.0, self.span.1 - 0.1)) {

@@ -3,10 +3,11 @@
 use std::cmp::Ordering;
 
 use lightcone_sim::ids::{EventId, MsgId};
-use lightcone_sim::sorted::Set;
+use lightcone_sim::sorted::{self, Set};
 use lightcone_sim::trace::{Cause, FateKind};
 
 use crate::base::classes::Class;
+use crate::base::ink::Ink;
 use crate::base::palette::hue;
 use crate::base::place::at;
 use crate::base::scene::Target;
@@ -61,9 +62,11 @@ impl Collector<'_> {
                 self.texts.push(label);
             }
         }
+        own.retain(|&place| !self.layout.folds.unlabelled.contains(&self.arrow(place).id));
 
         if let Some(focus) = &self.layout.folds.focus {
-            focus.phases.iter().for_each(|phase| self.phase(phase, &own));
+            focus.phases.iter().for_each(|phase| self.phase(phase, &own, Need::Required));
+            focus.side_phases.iter().for_each(|phase| self.phase(phase, &own, Need::Wanted));
         } else if self.session.trace().is_sketch() {
             for place in own {
                 self.texts.push(Text { need: Need::Required, ..self.label(vec![place]) });
@@ -89,7 +92,7 @@ impl Collector<'_> {
             layout.event_layout.chunks_within(self.span).map(|chunk| &layout.event_layout.chunks[chunk]);
         let drawn = chunks.filter(|chunk| !chunk.is_dense()).flat_map(|chunk| &chunk.arrows);
         let mut places: Vec<u32> = drawn.copied().filter(is_own).collect();
-        places.sort_by_key(|&place| self.arrow(place).sent);
+        sorted::sort_by_key(&mut places, |&place| self.arrow(place).sent);
         places
     }
 
@@ -155,9 +158,9 @@ impl Collector<'_> {
         })
     }
 
-    /// Labels a group of messages in focus. One label is required for the whole group. The group's other senders repeat
+    /// Labels a group of messages in focus. The whole group has one label with this `need`. The group's other senders repeat
     /// it where it fits.
-    fn phase(&mut self, phase: &Phase, own: &[u32]) {
+    fn phase(&mut self, phase: &Phase, own: &[u32], need: Need) {
         let ids: Set<MsgId> = phase.messages.iter().copied().collect();
         let mut places: Vec<u32> =
             own.iter().copied().filter(|&place| ids.contains(&self.arrow(place).id)).collect();
@@ -179,14 +182,30 @@ impl Collector<'_> {
                 .zip(trace.sender(id))
                 .is_some_and(|(focus, sender)| focus.narrow.contains(&sender))
         };
-        let need = if (trace.has_moves() || !self.layout.is_board()) && ids.iter().all(is_narrow) {
-            Need::Optional
+        let may_lack = self.layout.ink.has(Ink::WHOLE_COLUMNS) || !self.layout.is_board();
+        let need = if may_lack && ids.iter().all(is_narrow) {
+            // A narrow column keeps its call.
+            if ids.iter().all(|id| id.node.is_client()) { Need::Wanted } else { Need::Optional }
         } else {
-            Need::Required
+            need
         };
 
-        // If an author has dropped or delayed only some messages of the group, those matter most, so give them their
-        // own label.
+        let is_lost = |place: &mut u32| {
+            let arrow = self.arrow(*place);
+            matches!(arrow.fate, FateKind::Dropped | FateKind::Cut) && self.layout.is_known(arrow.over)
+        };
+        let lost: Vec<u32> = places.extract_if(.., is_lost).collect();
+        if !lost.is_empty() {
+            senders.iter_mut().for_each(|sent| sent.retain(|place| !lost.contains(place)));
+            senders.retain(|sent| !sent.is_empty());
+            let need = if places.is_empty() { need } else { need.max(Need::Wanted) };
+            self.texts.push(Text { kind: TextKind::LostLabel, need, series: None, ..self.label(lost) });
+        }
+        if places.is_empty() {
+            return;
+        }
+
+        // If an author has delayed only some messages of the group, those matter most, so give them their own label.
         let mut edited = places.clone();
         edited.retain(|&place| self.arrow(place).by_hand && self.layout.is_known(self.arrow(place).over));
         if self.layout.told.is_none() && (1..places.len()).contains(&edited.len()) {

@@ -57,6 +57,8 @@ pub(crate) enum TextKind {
     LastLabel,
     /// A label that says how its message was edited.
     EditedLabel,
+    /// The label of a lost message, which stands at its cross.
+    LostLabel,
 }
 
 /// The mark that a text belongs to.

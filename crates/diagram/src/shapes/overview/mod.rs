@@ -12,6 +12,7 @@ mod words;
 
 use std::rc::Rc;
 
+use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 
 use crate::base::classes::LayerKind;
@@ -69,6 +70,7 @@ pub fn overview(layout: &Layout, session: &dyn Session, frame: &Frame) -> Overvi
         trace: session.trace(),
         now: frame.now,
         hides_future: layout.view.hide_future,
+        border: Key::START,
         related: related.as_deref(),
     };
     let window = frame.window.unwrap_or((0.0, layout.event_layout.length));

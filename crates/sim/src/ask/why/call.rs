@@ -53,7 +53,7 @@ impl Inquiry<'_> {
     }
 
     pub(super) fn call(self, call: OpRecord) -> Option<Answer> {
-        let (request, result) = self.session.op(call.id)?;
+        let (request, result) = self.session.call_words(call.id)?;
         let Some(end) = self.return_of(call) else {
             let steps = self.steps_of(call)?;
             if self.has_crashed_since(invocation_event(call)) {

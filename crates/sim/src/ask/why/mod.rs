@@ -18,6 +18,7 @@ use super::{Answer, LaneAnswer, Subject, Tone};
 use crate::ids::{EventId, MsgId, NodeId};
 use crate::order::Key;
 use crate::session::Session;
+use crate::sorted;
 use crate::story::{Episode, Kind, Story};
 use crate::trace::{EventKind, Trace};
 use crate::words;
@@ -60,8 +61,8 @@ pub(super) fn answer(session: &dyn Session, story: &Story, subject: Subject, now
         Subject::Message(id) => inquiry.message(id),
     }?;
 
-    answer.lanes.sort_by_key(|lane| lane.node);
-    answer.messages.sort();
+    sorted::sort_by_key(&mut answer.lanes, |lane| lane.node);
+    sorted::sort(&mut answer.messages);
     answer.messages.dedup();
     answer.events.sort();
     answer.events.dedup();
@@ -198,7 +199,7 @@ impl<'a> Inquiry<'a> {
     }
 
     fn named(self, text: String) -> String {
-        self.session.scenario().named_of_all(text)
+        self.session.scenario().named_of_all(self.session.in_words(text))
     }
 
     fn label(self, id: MsgId) -> String {

@@ -7,7 +7,7 @@ use crate::ids::{EventId, MsgId, NodeId};
 use crate::order::Key;
 use crate::scenario::Action;
 use crate::session::Condition;
-use crate::sorted::Set;
+use crate::sorted::{self, Set};
 use crate::story::exchange::{Exchange, Leg, receiver, sent_in, sent_since};
 use crate::story::round::objection;
 use crate::trace::FateKind;
@@ -253,7 +253,7 @@ impl Inquiry<'_> {
             (stage, _) => (stage, exchange.peer),
         };
         let mut stages: Vec<(Stage, NodeId)> = exchanges.iter().map(subject).collect();
-        stages.sort();
+        sorted::sort(&mut stages);
         stages.dedup();
 
         // If the requests came from several senders, “the link to B was cut” would not say which link is meant, so such

@@ -106,6 +106,10 @@ pub trait Words {
     fn span(&self, span: Ns) -> String;
     /// Parts in a million, as a percentage.
     fn percent(&self, ppm: i64) -> String;
+    /// Formats a call, which is given in its protocol's syntax.
+    fn call(&self, written: &str) -> String {
+        written.to_owned()
+    }
 }
 
 pub(super) fn ending(until: Option<Ns>, words: &dyn Words) -> String {

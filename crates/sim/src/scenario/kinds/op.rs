@@ -31,6 +31,6 @@ impl Kind for Op<'_> {
 
     fn sentence(&self, words: &dyn Words) -> String {
         let at = self.node.map_or_else(String::new, |node| format!(" at {}", words.node(node)));
-        format!("{}: {}{at}", words.node(*self.client), self.op)
+        format!("{}: {}{at}", words.node(*self.client), words.call(self.op))
     }
 }

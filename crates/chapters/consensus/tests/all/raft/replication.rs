@@ -80,7 +80,7 @@ fn a_message_says_what_it_is_in_few_words_and_in_a_sentence() {
         ),
         ("AppendEntriesReply", "ok 2", "My log agrees with yours up to 2 (term 1).", false),
         ("AppendEntries", "heartbeat", "C leads term 1; committed up to 1.", true),
-        ("Request", "write x=1", "c1's request 1: put x 1.", false),
+        ("Request", "write x=1", "c1's request 1: write x=1.", false),
         ("Reply", "ask C", "I do not lead, C does: request 1 belongs there.", false),
         ("Reply", "ok", "Request 1 is committed and executed: ok.", false),
     ];

@@ -69,7 +69,7 @@ fn the_story_tells_a_view_change_and_a_recovery() {
     assert_eq!(
         play::<Vr>(with_script(quiet::<Vr>(), script)).headings(),
         [
-            "put x 1 has to wait: A is down",
+            "write x=1 has to wait: A is down",
             "C asks for view 1: A is silent",
             "B begins view 1 with its own log",
             "B commits x=1: it counts 2 of 3",

@@ -164,11 +164,11 @@ fn the_story_shows_a_reply_that_waits_for_its_question() {
         [
             "A accepts question=lunch: it depends on nothing",
             "B shows question=lunch: from A",
-            "put question lunch → ok for c1",
+            "write question=lunch → ok for c1",
             "B accepts reply=yes: it depends on question",
             "A shows reply=yes: from B",
             "C hides reply=yes: it lacks a write of question",
-            "put reply yes → ok for c1",
+            "write reply=yes → ok for c1",
             "C shows question=lunch and reveals reply=yes"
         ]
     );

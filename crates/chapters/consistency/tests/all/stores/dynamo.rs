@@ -217,7 +217,7 @@ fn the_story_has_a_column_for_read_repair() {
             "A acknowledges x=1: A and B confirm, W = 2",
             "A returns x=1: A and B answer, R = 2",
             "read repair at C: it stores x=1",
-            "get x → 1 for c2"
+            "read x → 1 for c2"
         ]
     );
 }

@@ -151,7 +151,7 @@ fn the_story_shows_half_a_transaction_that_stays_hidden() {
         [
             "A shows x=1, y=1: from c1",
             "C shows x=1, y=1: from A",
-            "txn w x 1, w y 1 → w x 1, w y 1 for c1",
+            "write x=1, write y=1 → x written, y written for c1",
             "B hides x=1 from c2: it lacks the transaction's y",
             "B shows x=1, y=1: from A"
         ]
