@@ -54,7 +54,7 @@ test("Raft starts again with three servers, and a fourth joins", async (t) => {
   await shot("at-hand-servers");
   await telling(page, () => button("Add D").click());
   await page.locator('.head-name[data-target="lane D"]').first().waitFor();
-  assert.match((await script(page)).join(), /^c1: add-server D at [ABC]$/);
+  assert.match((await script(page)).join(), /^c1: add server D at [ABC]$/);
 });
 
 test("on a phone, a warning moves nothing, and a participant votes no", async (t) => {

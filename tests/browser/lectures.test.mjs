@@ -251,6 +251,6 @@ test("a question has the whole time label in sight, and its answer ends without 
   }, "a time label before the state pictures");
 
   await page.keyboard.press("PageDown");
-  await page.locator("svg.body").getByText("vote? 1").first().waitFor();
+  await page.locator("svg.body text", { hasText: "vote? 1" }).first().waitFor();
   await page.locator(".now-pill").waitFor({ state: "detached" });
 });

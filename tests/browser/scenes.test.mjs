@@ -81,6 +81,6 @@ test("a link plays to a moment, stops there and marks the event, also without mo
     await firstScreen(page);
     await page.locator("svg.body .selected").waitFor({ state: "attached" });
     await page.getByRole("button", { name: "Play", exact: true }).waitFor();
-    assert.match((await playhead(page)).now, /^450000000\./);
+    assert.match((await playhead(page)).now, /^450000000\b/);
   }
 });

@@ -81,7 +81,7 @@ test("in a quiet run, Raft's old leader deletes its entry within 14 clicks, and 
 
   assert.ok(1 + clicks() <= 14 + 5, `${1 + clicks()} clicks`);
   assert.equal(await button("Heal").count(), 0);
-  assert.match((await script(page)).join("; "), /^Partition A C c1 \| B D E c2; c1: put x 1 at C; c2: put x 2 at .; All links heal$/);
+  assert.match((await script(page)).join("; "), /^Partition A C c1 \| B D E c2; c1: write x=1 at C; c2: write x=2 at .; All links heal$/);
 });
 
 test("a protocol opens ready for calls, and leads to its lab and to the runs of its labs", async (t) => {
@@ -150,7 +150,7 @@ test("two-phase commit blocks without its coordinator, and Remove leaves the pla
   await shot("stage-remove");
   await click("Remove");
   assert.equal((await playhead(page)).now, now);
-  assert.deepEqual(await script(page), ["c1: run at A"]);
+  assert.deepEqual(await script(page), ["c1: transact at A"]);
 });
 
 test("an offset leaves a lease alone and the page says why; a slow clock breaks it", async (t) => {
@@ -195,7 +195,7 @@ test("a call is typed and aimed by keys, and a lane's menu begins short", async 
   await page.getByLabel("Operation").fill("get y");
   await page.keyboard.press("Shift+Tab");
   await press(page, "Enter");
-  assert.deepEqual(await script(page), ["c1: get y at E"]);
+  assert.deepEqual(await script(page), ["c1: read y at E"]);
 });
 
 test("on a phone, a finger writes and chooses a message", async (t) => {

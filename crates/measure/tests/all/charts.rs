@@ -84,7 +84,7 @@ fn a_crash_lasts_until_its_recovery_and_a_line_does_not_hide_its_twin() {
         json!([{ "name": "one" }, { "name": "its twin" }, { "name": "other", "scenario": { "seed": 9 } }]);
     let plot = plot(&scenario, json!({ "plot": ["load"], "line": line, "scenario": { "until": "8s" } }));
     let marks: Vec<_> = plot.marks.iter().map(|mark| (&*mark.name, mark.from, mark.to)).collect();
-    assert_eq!(marks, [("crash A", 2.0, 4.0), ("crash A", 6.0, 6.0), ("put x 1", 7.0, 7.0)]);
+    assert_eq!(marks, [("crash A", 2.0, 4.0), ("crash A", 6.0, 6.0), ("write x=1", 7.0, 7.0)]);
     assert_eq!(plot.lines().map(|(_, line)| line.dash).collect::<Vec<_>>(), [0, 1, 0]);
 }
 

@@ -100,7 +100,7 @@ fn a_session_tells_what_happens() {
 
     let told = session.explain(EventId { node: a, index: 2 }).unwrap();
     println!("{told:?}");
-    assert_eq!(told.title, "A got get x from c1");
+    assert_eq!(told.title, "A got read x from c1");
     assert_eq!(told.effects, ["sends nil to c1 (A#1)"]);
     assert_eq!(session.monitors(), ["durability"]);
     let op = session.trace().ops().next().unwrap().id;

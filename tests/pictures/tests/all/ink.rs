@@ -12,12 +12,13 @@ use lightcone_test_data::sample;
 
 use crate::moves::{board, end, play, words};
 
-/// A lab of the first format. c1 writes and c2 is idle.
+/// A lab of the first format. c1 writes, c2 is idle, and c3's write is no subject.
 fn text(head: &str, look: &str, body: &str) -> String {
     format!(
         "+++\nformat = 1\ntitle = 'T'\nchapter = 'Consensus'\nclaim = 'C'\n[scenario]\nprotocol = 'raft'\n\
-         nodes = 3\nuntil = '1s'\nworkload = {{ clients = 2, ops = [] }}\n\
-         script = [{{ at = '600ms', do = 'op', client = 'c1', op = 'put x 1', node = 'C' }}]\n{head}\n+++\n\n\
+         nodes = 3\nuntil = '1s'\nworkload = {{ clients = 3, ops = [] }}\n\
+         script = [{{ at = '600ms', do = 'op', client = 'c1', op = 'put x 1', node = 'C' }}, \
+         {{ at = '615ms', do = 'op', client = 'c3', op = 'put y 2', node = 'C' }}]\n{head}\n+++\n\n\
          ## A step\n\n```look\nat = '700ms'\nfrom = '590ms'\nto = '700ms'\nstate = []\nfocus = ['call put x 1']\n{look}\n```\n\n{body}\n"
     )
 }

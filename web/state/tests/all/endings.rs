@@ -52,7 +52,7 @@ fn the_last_fault_comes_before_the_calls_that_have_shown_its_effect() {
 
     let changes = reader.doc.changes();
     assert_says(&changes[0].0, "Clock of B");
-    assert_says(&changes[1].0, "get x");
+    assert_says(&changes[1].0, "read x");
     assert_says(&endings(&reader, &changes[0].1).0, "A drops x=2");
 }
 
