@@ -1,7 +1,7 @@
 //! Chooses the clients that all scenes of a step leave out. Servers stay: they count for majorities, and can be crashed.
 
-use lightcone_diagram::Focus;
 use lightcone_diagram::focus::find;
+use lightcone_diagram::{Focus, Ink};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::{Entry, Target};
 use lightcone_sim::sorted::Set;
@@ -17,6 +17,10 @@ impl Scenes<'_> {
     /// Hides the step's idle clients. If the scene's run differs from the step's own, clients that are busy in it stay
     /// visible.
     pub(crate) fn without_idle_clients(&self, step: usize, mut scene: Scene) -> Scene {
+        if scene.ink.has(Ink::LANES) {
+            return scene;
+        }
+
         if self.idle_clients.borrow().get(&step).is_none() {
             // `find_idle_clients` builds scenes, which call this function again. The empty entry ends that recursion.
             self.idle_clients.borrow_mut().insert(step, Vec::new());

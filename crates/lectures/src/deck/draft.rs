@@ -1,7 +1,7 @@
 //! A slide that still lacks its figure, and the parts of its scene that it can do without.
 
 use lightcone_diagram::focus::{Marks, find, split_remark};
-use lightcone_diagram::{Focus, Selected, Stamps};
+use lightcone_diagram::{Focus, Ink, Selected, Stamps};
 use lightcone_formats::picture::Screen;
 use lightcone_formats::slides::Slide;
 use lightcone_labs::sentences;
@@ -175,7 +175,8 @@ impl IdleLanes {
             || clients
                 .iter()
                 .any(|&client| run.pictures(client, draft.now).iter().any(|it| is_shown(it.name)));
-        if is_scene && lanes > FEW_LANES && !have_state { clients } else { &[] }
+        let are_wanted = have_state || draft.screen.ink.has(Ink::LANES);
+        if is_scene && lanes > FEW_LANES && !are_wanted { clients } else { &[] }
     }
 
     /// Three sets of lanes to hide, each including the one before: the clients, also the servers in the most common
