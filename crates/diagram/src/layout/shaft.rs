@@ -3,7 +3,7 @@
 use crate::base::place::{Place, at};
 use crate::content::flights::HELD;
 use crate::layout::Layout;
-use crate::layout::event_layout::Arrow;
+use crate::layout::event_layout::{Arrow, EventLayout};
 use crate::layout::geometry::Line;
 use crate::layout::lanes::Lanes;
 
@@ -58,6 +58,13 @@ impl Shaft {
     pub fn end_of(self, arrow: &Arrow, lanes: &Lanes) -> f64 {
         let part = if arrow.held { arrow.pause } else { arrow.part };
         if part < 1.0 { self.short_of_lanes(part, lanes) } else { part }
+    }
+
+    /// The dotted rest after the fraction `part`, where the future is hidden. It may be steeper, to stay in sight.
+    pub fn rest(self, part: f64, event_layout: &EventLayout, unit: f64) -> Shaft {
+        let from = self.after(part);
+        let edge = event_layout.window.map_or(event_layout.length, |window| window.1) - 6.0 * unit;
+        Shaft { from, to: at(self.to.along.min(edge).max(from.along), self.to.across) }
     }
 
     /// Converts a length in px to a fraction of the segment.

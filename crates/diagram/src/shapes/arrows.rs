@@ -195,10 +195,8 @@ pub(crate) fn under_way(
         }
         return pause_mark(pen, &key, arrow, end, style);
     }
-    // The dotted rest. If the future is hidden, it must not tell of a cut, and may have to be steeper to stay in sight.
-    let edge = event_layout.window.map_or(event_layout.length, |window| window.1) - 6.0 * unit;
-    let goal = at(shaft.to.along.min(edge).max(end.along), shaft.to.across);
-    let rest = if moment.hides_future { Shaft { from: end, to: goal } } else { shaft };
+    // The dotted rest. If the future is hidden, it must not tell of a cut.
+    let rest = if moment.hides_future { shaft.rest(part, event_layout, unit) } else { shaft };
     let wall = arrow.wall.filter(|_| !moment.hides_future);
     let tip = wall.unwrap_or(1.0 - rest.part(4.0 * unit));
     if arrow.from != arrow.to && tip > 0.0 {

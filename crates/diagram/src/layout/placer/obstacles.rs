@@ -258,7 +258,18 @@ impl Survey<'_> {
         let Some(shaft) = Shaft::of(arrow, &layout.lanes).filter(|_| arrow.from != arrow.to) else { return };
         let part = layout.seen_part(arrow);
         let point = |part: f64| layout.view.flow.xy(shaft.after(part));
+        let em = layout.view.text_px;
+        let head_of = |shaft: Shaft| {
+            let [from, to] =
+                [1.35, 0.35].map(|back| layout.view.flow.xy(shaft.after(1.0 - shaft.part(back * em))));
+            Area::along(Line { from, to }).padded(0.0, em * 0.36)
+        };
         if part < 1.0 {
+            if layout.view.hide_future && !arrow.held && !arrow.is_in_fog && !layout.is_known(arrow.over) {
+                let rest = shaft.rest(part, &layout.event_layout, em / 12.0);
+                self.occupancy.add(Kind::Mark, head_of(rest), None);
+            }
+
             let half = if arrow.held || arrow.is_in_fog { 7.5 } else { 5.5 };
             let ((x, y), half) = (point(part), half * layout.view.text_px / 12.0);
             return self.occupancy.add(
@@ -267,8 +278,6 @@ impl Survey<'_> {
                 Some(Target::Message(arrow.id)),
             );
         }
-        let em = layout.view.text_px;
-        let [from, to] = [1.35, 0.35].map(|back| point(1.0 - shaft.part(back * em)));
-        self.occupancy.add(Kind::Mark, Area::along(Line { from, to }).padded(0.0, em * 0.36), None);
+        self.occupancy.add(Kind::Mark, head_of(shaft), None);
     }
 }
