@@ -237,11 +237,11 @@ mod tests {
 
     #[test]
     fn an_example_that_fails_only_with_its_own_settings_is_the_last_resort() {
-        let text = "raft with variant = commit-older-term, pre_vote = true";
+        let text = "raft with variant = commit-older-term, noop = true";
         let own = lightcone_moves::read(text, &crate::state::run::protocols()).expect("a run");
         assert!(failing_example(&own, |example| with_params_of(&own, example)).is_none());
 
         let (example, _, text) = failing_example(&own, |example| example).expect("Figure 8");
-        assert!(text.starts_with("breaks “") && !example.params.contains_key("pre_vote"), "{text}");
+        assert!(text.starts_with("breaks “") && example.params["noop"] == false, "{text}");
     }
 }
