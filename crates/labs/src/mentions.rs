@@ -26,7 +26,7 @@ impl Mentions {
         Mentions(padded_lowercase_words(&texts.join(" ")))
     }
 
-    /// All that the step says.
+    /// The words of a step's whole text, with its question and its task.
     pub fn of_all(step: &Step) -> Mentions {
         let of_task = step.task.iter().flat_map(|task| [task.question(), task.because()]).flatten();
         let rest = Mentions::of(&of_task.collect::<Vec<_>>().join(" "));

@@ -45,7 +45,7 @@ impl Ink {
     pub(crate) const MOVE_COLUMNS: Ink = Ink(1 << 11);
     /// All messages of a column with their labels, also once it is narrow, and each cross at the lane that it misses.
     pub(crate) const WHOLE_COLUMNS: Ink = Ink(1 << 12);
-    /// What tells rivals apart: each vote of a split, each candidate's count, a hue for each ballot, an entry's term.
+    /// Marks that tell rival candidates apart: split votes, their counts, a hue for each ballot, an entry's term.
     pub(crate) const RIVALS: Ink = Ink(1 << 13);
 
     const NAMES: [(&str, Ink); 9] = [

@@ -13,13 +13,13 @@ use crate::content::fold::Folds;
 /// A picture with more calls than this is about load, and has bars for them all.
 const MAX_TOLD_CALLS: usize = 24;
 
-/// What a call needs beside the arrow that has its text.
+/// The further mark of a call whose text stands on its arrow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum ToldCall {
     Nothing,
-    /// Its result, at the event at which it returns.
+    /// The call's result, written at the event at which the call returns.
     Result(EventId),
-    /// A bar that says that it waits.
+    /// A bar with the word "waits".
     Wait,
 }
 

@@ -231,6 +231,7 @@ impl Session for Engine {
 
     fn op(&self, id: OpId) -> Option<(String, Option<String>)> {
         let (index, place) = self.find_call(id)?;
+        // Released runs of moves give their calls in words here, and timed runs in the protocol's syntax.
         if self.scenario.has_moves() {
             self.spoken_call(index, place)
         } else {

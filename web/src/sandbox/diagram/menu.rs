@@ -212,7 +212,9 @@ fn use_request(actions: &Actions, node: NodeId, scenario: &Scenario, when: Optio
         Callback::from(move |event: InputEvent| op.set(dom::written(&event)))
     };
     let onsubmit = {
-        let (actions, client, server, name) = (actions.clone(), *client, *server, scenario.protocol.clone());
+        let actions = actions.clone();
+        let (client, server) = (*client, *server);
+        let name = scenario.protocol.clone();
         let typed = op.trim().to_owned();
         let op = as_op(scenario, &typed);
         Callback::from(move |event: SubmitEvent| {
