@@ -57,6 +57,8 @@ pub struct Slide {
     pub has_text_beside: bool,
     /// Whether the figure takes the margins too.
     pub is_wide: bool,
+    /// Whether the figure is drawn for a phone, with time running down.
+    pub is_upright: bool,
     /// The parts of the scene that the figure leaves out, such as `lane c2`. The foot names them.
     pub omitted: Vec<String>,
     /// The texts for which the figure has no room. The notes and [`Deck::warning`] say so.

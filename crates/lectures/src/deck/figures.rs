@@ -10,20 +10,27 @@ use lightcone_sim::time::Ns;
 
 use super::draft::Draft;
 use super::fit::{Group, overfull};
-use super::words;
+use super::{SlideMaker, words};
 
 /// The most groups of messages for which scenes are joined.
 const MAX_GROUPS: usize = 6;
 /// The most spans into which one scene is cut.
 const MAX_PARTS: usize = 4;
 
-/// Returns the slides of each draft: one, unless its scene continues on further slides.
-pub(super) fn draw(run: &dyn Session, drafts: &[Draft], theme: Theme) -> Vec<Vec<Slide>> {
-    let mut slides = Vec::new();
-    while slides.len() < drafts.len() {
-        slides.extend(next_picture(run, &drafts[slides.len()..], theme));
+impl SlideMaker<'_> {
+    /// Returns the slides of each draft: one, unless its scene continues on further slides.
+    pub(super) fn draw(&self, run: &dyn Session, drafts: &[Draft]) -> Vec<Vec<Slide>> {
+        let mut slides = Vec::new();
+        while slides.len() < drafts.len() {
+            slides.extend(next_picture(run, &drafts[slides.len()..], self.theme));
+        }
+
+        for (draft, own) in drafts.iter().zip(&mut slides) {
+            let parts = Some(own.len()).filter(|&count| count > 1).and_then(|count| draft.parts(run, count));
+            self.turn_upright(run, parts.as_deref().unwrap_or(std::slice::from_ref(draft)), own);
+        }
+        slides
     }
-    slides
 }
 
 /// Draws as many of the first drafts as fit one layout, and at least one. Returns the slides of each.

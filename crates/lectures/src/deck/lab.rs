@@ -13,7 +13,6 @@ use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Action;
 
 use super::draft::Draft;
-use super::figures::draw;
 use super::fit::TEXT_PX;
 use super::lab_words::{self, unmarked};
 use super::{SlideMaker, words};
@@ -67,7 +66,7 @@ impl SlideMaker<'_> {
         let mut drawn = Vec::new();
         for same in shown.chunk_by(|one, next| one.2.run.scenario() == next.2.run.scenario()) {
             let drafts = same.iter().map(|(beat, of, scene)| self.draft(blank.clone(), beat, of, scene));
-            drawn.extend(draw(&*same[0].2.run, &drafts.collect::<Result<Vec<_>, _>>()?, self.theme));
+            drawn.extend(self.draw(&*same[0].2.run, &drafts.collect::<Result<Vec<_>, _>>()?));
         }
 
         let mut slides = Vec::new();

@@ -13,6 +13,7 @@ mod lab_words;
 mod outcomes;
 mod remarks;
 mod run;
+mod upright;
 mod words;
 
 use std::rc::Rc;
@@ -34,12 +35,13 @@ pub struct SlideMaker<'a> {
     registry: &'a [ProtocolEntry],
     theme: Theme,
     address: Option<&'a str>,
+    is_for_phone: bool,
 }
 
 impl<'a> SlideMaker<'a> {
     /// With the `address` of a published page, each slide links to its live run.
     pub fn new(registry: &'a [ProtocolEntry], theme: Theme, address: Option<&'a str>) -> SlideMaker<'a> {
-        SlideMaker { registry, theme, address }
+        SlideMaker { registry, theme, address, is_for_phone: false }
     }
 
     /// If the item names a lab, the caller reads that lab and passes it in.

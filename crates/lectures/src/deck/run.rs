@@ -13,7 +13,6 @@ use lightcone_sim::story::Story as RunStory;
 
 use super::draft::{Draft, narrowed};
 use super::episodes::Pages;
-use super::figures::draw;
 use super::fit::{Group, overfull};
 use super::{SlideMaker, outcomes, remarks, words};
 use crate::Story;
@@ -171,12 +170,13 @@ impl SlideMaker<'_> {
         // which can hide idle lanes.
         let mut slides = Pages::new(run, story, screen, &drafts, self.theme).slides(&drafts);
         if overfull(&slides) > 0 {
-            for (slide, scene) in slides.iter_mut().zip(self.all_messages(run, screen, drafts)) {
+            for (slide, scene) in slides.iter_mut().zip(self.all_messages(run, screen, drafts.clone())) {
                 if !slide.holds_figure() && scene.holds_figure() {
                     *slide = scene;
                 }
             }
         }
+        self.turn_upright(run, &drafts, &mut slides);
         slides
     }
 
@@ -185,8 +185,9 @@ impl SlideMaker<'_> {
         let view = &screen.picture.view;
         let is_sketch = run.trace().is_sketch();
         if is_sketch || view.focus.is_some() {
-            let slides = Group { run, theme: self.theme, drafts: &drafts, screen }.slides();
+            let mut slides = Group { run, theme: self.theme, drafts: &drafts, screen }.slides();
             if overfull(&slides) == 0 {
+                self.turn_upright(run, &drafts, &mut slides);
                 return slides;
             }
         }
@@ -207,7 +208,7 @@ impl SlideMaker<'_> {
             let last = run.trace().last_event(draft.now).filter(|_| view.focus.is_none());
             draft.message = last.and_then(|id| run.trace().received_at(id).next());
         }
-        draw(run, &drafts, self.theme).into_iter().flatten().collect()
+        self.draw(run, &drafts).into_iter().flatten().collect()
     }
 
     pub(super) fn story(&self, label: &str, story: &Story) -> Result<Vec<Slide>, String> {
@@ -236,6 +237,6 @@ impl SlideMaker<'_> {
             slide.link = self.link(&stop.document, now);
             drafts.push(Draft::new(slide, screen, now));
         }
-        Ok(draw(&*story.run, &drafts, self.theme).into_iter().flatten().collect())
+        Ok(self.draw(&*story.run, &drafts).into_iter().flatten().collect())
     }
 }

@@ -1,0 +1,46 @@
+//! Redraws the diagrams of finished slides for a phone, where time runs down. The slides keep their number and their words.
+
+use lightcone_diagram::{Flow, MIN_TEXT_PX, Sheet};
+use lightcone_formats::drawing::Drawing;
+use lightcone_formats::picture::Screen;
+use lightcone_formats::slides::Slide;
+use lightcone_sim::session::Session;
+
+use super::SlideMaker;
+use super::draft::Draft;
+use super::fit::for_slide;
+
+/// The width and height of a figure on a phone, in px.
+const ROOM: (f64, f64) = (360.0, 440.0);
+/// A scene that would need smaller type than this keeps its wide figure.
+const LEAST_TEXT_PX: f64 = 10.5;
+
+impl SlideMaker<'_> {
+    /// Draws each diagram upright, if it fits a phone's screen that way. Such slides are not for PowerPoint or PDF.
+    #[must_use]
+    pub fn for_phone(self) -> Self {
+        SlideMaker { is_for_phone: true, ..self }
+    }
+
+    /// Replaces the figure of each slide with the upright figure of its draft. Does nothing unless the slides are for a phone.
+    pub(super) fn turn_upright(&self, run: &dyn Session, drafts: &[Draft], slides: &mut [Slide]) {
+        for (draft, slide) in drafts.iter().zip(slides).filter(|_| self.is_for_phone) {
+            let mut layout = upright(&draft.screen).still(run, draft.now);
+            if layout.text_px() < LEAST_TEXT_PX {
+                continue;
+            }
+
+            layout.hide_empty_rule();
+            let (scene, sheet) = layout.shapes(run, draft.now);
+            slide.figure = Some(Drawing::of(&scene, &Sheet { size: ROOM, ..sheet }, self.theme));
+            slide.is_upright = true;
+            slide.omitted.clear();
+        }
+    }
+}
+
+fn upright(screen: &Screen) -> Screen {
+    let mut screen = for_slide(screen, ROOM, MIN_TEXT_PX);
+    screen.picture.view.flow = Flow::TopToBottom;
+    screen
+}
