@@ -87,6 +87,32 @@ test("on a phone, time runs down, and a puzzle leaves room for its diagram", asy
   assert.ok((await frame.locator(".stage").boundingBox()).height > 350);
 });
 
+test("on a phone, a deck has the slides that it has at a desk, and shows each figure whole", async (t) => {
+  const page = await read(t, block(`#| deck: true\n${DEMO}`));
+  const frame = await live(page);
+  const [, steps] = await place(frame);
+
+  await page.setViewportSize({ width: 390, height: 844 });
+  for (let step = 2; step <= steps; step++) {
+    await frame.getByRole("button", { name: "Forward" }).click();
+    const figure = frame.locator(`[data-step="${step}"] .upright .deck-figure`);
+    assert.ok(await figure.evaluate((it) => it.scrollWidth <= it.clientWidth && it.clientHeight > 380), `slide ${step}`);
+  }
+  assert.deepEqual(await place(frame), [steps, steps]);
+});
+
+test("at a block's first step, the nodes have their state", async (t) => {
+  const frame = await live(await read(t, block(PUZZLE)));
+  await frame.getByRole("button", { name: "Back", exact: true }).click();
+  await frame.locator('[data-step="1"] .heads text', { hasText: "follower" }).first().waitFor();
+});
+
+test("a demo's question stands out from its note", async (t) => {
+  const frame = await live(await read(t, block(DEMO)));
+  await frame.getByRole("button", { name: "Forward" }).click();
+  await frame.locator(".embed-words strong", { hasText: "Who is next?" }).waitFor();
+});
+
 test("options mean the same on a page and in reveal.js, inside the block and after the fence", async (t) => {
   const blocks = [
     block(`#| story\n#|rule: true\n#| deck: false\n#| steps: 2\n#| height: 300\n#| title: "A: <b>"\n${MOVES}`),

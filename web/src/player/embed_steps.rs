@@ -1,6 +1,5 @@
 //! The numbered steps of an embedded run: its starting moment, and then each event, or in a story each main beat. A demo
-//! has a step for each of its stops. The
-//! steps are recomputed when the reader edits the run.
+//! has a step for each of its stops. The steps are recomputed when the reader edits the run.
 //!
 //! Other people's slides refer to these steps by number, so the numbering must not change, even where *Next* stops
 //! elsewhere.
@@ -40,8 +39,8 @@ impl EmbedSteps {
         EmbedSteps { first, by_episodes: false, cache: RefCell::default() }
     }
 
-    pub fn of_story() -> EmbedSteps {
-        EmbedSteps { by_episodes: true, ..EmbedSteps::starting_at(Key::START) }
+    pub fn of_story(first: Key) -> EmbedSteps {
+        EmbedSteps { by_episodes: true, ..EmbedSteps::starting_at(first) }
     }
 
     fn moments(&self, doc: &OpenDocument) -> Rc<Moments> {
@@ -67,6 +66,7 @@ impl Moments {
                 .map(|last| last.key)
                 .filter(|&last| gesture::holds_all(&*session, last) && beats.last() < Some(&last));
             beats.extend(held);
+            beats.retain(|&beat| beat >= first);
             std::iter::once(first).chain(beats).filter(|beat| beat.at <= end).take(MAX_STEPS).collect()
         } else {
             std::iter::successors(Some(first), next).take(MAX_STEPS).collect()

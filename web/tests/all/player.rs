@@ -102,7 +102,7 @@ fn phases_add_no_numbered_step_to_an_embed() {
 
         let stops = doc.run.story().main_beats().len();
         assert!(doc.beats().len() > stops, "seed {seed}");
-        assert_eq!(EmbedSteps::of_story().count(&doc), 1 + stops, "seed {seed}");
+        assert_eq!(EmbedSteps::of_story(Key::START).count(&doc), 1 + stops, "seed {seed}");
     }
 }
 

@@ -17,7 +17,7 @@ use crate::state::{code, link};
 const LAB_PREFIX: &str = "lab/";
 /// The largest text in a diagram, in px.
 const MAX_TEXT_PX: f64 = 48.0;
-/// The width below which a frame gets the phone layout. A deck or a story then asks for this many px of height. Keep it
+/// The width below which a frame gets the phone layout. A story then asks for at least this many px of height. Keep it
 /// equal to the breakpoint in deck.css.
 pub const PHONE_PX: f64 = 560.0;
 

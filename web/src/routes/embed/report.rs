@@ -41,10 +41,19 @@ pub struct Shown {
     /// Whether a swipe scrolls the picture, even if the frame lacks the focus.
     pub takes_swipes: bool,
     pub execute: Callback<Ask>,
-    /// Answers the requests that need no render. `None` passes a request to `execute`.
-    pub reply: Callback<Ask, Option<Notice>>,
+    pub snapshots: Rc<dyn Snapshots>,
     /// Closes a menu or leaves *What if*. `None` if there is nothing to close.
     pub onescape: Option<Callback<()>>,
+}
+
+/// The copies of an embed that a host asks for: a figure to print, and a text from which the embed can be restored.
+pub trait Snapshots {
+    fn figure(&self) -> Result<String, &'static str>;
+
+    fn save(&self) -> Result<String, &'static str>;
+
+    /// Returns `None` if the text is damaged, or belongs to another diagram.
+    fn restore(&self, saved: &str) -> Option<()>;
 }
 
 /// Returns whether the frame has the focus.
@@ -54,7 +63,7 @@ pub fn use_host(embed: &Props, shown: Shown) -> bool {
     use_wanting(host, shown.wanted_size);
     what_if::use_notice(host, shown.is_what_if);
 
-    let requests = use_requests(embed, &shown.execute, shown.reply);
+    let requests = use_requests(embed, &shown.execute, shown.snapshots);
     use_reporting(host, opened, shown.now, requests, shown.is_measured);
 
     use_frame_keys(*keys, host, shown.execute, shown.onescape);
@@ -121,7 +130,7 @@ fn use_wanting(host: &HostChannel, size: (f64, u32)) {
 
 /// Handles the host's requests. `reply` answers some at once. The others go to `execute`, and wait for [`use_reporting`].
 #[hook]
-fn use_requests(embed: &Props, execute: &Callback<Ask>, reply: Callback<Ask, Option<Notice>>) -> Requests {
+fn use_requests(embed: &Props, execute: &Callback<Ask>, snapshots: Rc<dyn Snapshots>) -> Requests {
     let answers = use_mut_ref(Vec::<Answer>::new);
     let count = use_mut_ref(|| 0_u32);
     let requests = (*count.borrow(), answers.clone());
@@ -129,7 +138,7 @@ fn use_requests(embed: &Props, execute: &Callback<Ask>, reply: Callback<Ask, Opt
     let render = use_force_update();
     let (host, execute) = (embed.host.clone(), execute.clone());
     *embed.handler.0.borrow_mut() = Some(Callback::from(move |(ask, id): Answer| {
-        if let Some(reply) = reply.emit(ask.clone()) {
+        if let Some(reply) = reply(&ask, &*snapshots) {
             return host.send(&reply, id.as_ref());
         }
 
@@ -139,4 +148,23 @@ fn use_requests(embed: &Props, execute: &Callback<Ask>, reply: Callback<Ask, Opt
         render.force_update();
     }));
     requests
+}
+
+/// Answers a request that needs no render. `None` leaves the reply until after the next render.
+fn reply(ask: &Ask, snapshots: &dyn Snapshots) -> Option<Notice> {
+    const NOT_RESTORED: &str = "The saved text is damaged, or belongs to another diagram.";
+    match ask {
+        Ask::Figure => {
+            Some(snapshots.figure().map_or_else(|why| error("figure", why), |svg| Notice::Figure { svg }))
+        }
+        Ask::Save => {
+            Some(snapshots.save().map_or_else(|why| error("save", why), |saved| Notice::Saved { saved }))
+        }
+        Ask::Restore(saved) => snapshots.restore(saved).is_none().then(|| error("restore", NOT_RESTORED)),
+        _ => None,
+    }
+}
+
+pub fn error(of: &str, text: &str) -> Notice {
+    Notice::Error { text: text.to_owned(), of: of.to_owned() }
 }

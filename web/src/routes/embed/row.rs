@@ -17,6 +17,15 @@ use crate::state::view_state::ViewState;
 /// Above this many steps, the total is not shown.
 const MAX_SHOWN_TOTAL: usize = 99;
 
+/// A caption. Any part may be empty.
+#[derive(Clone, Default)]
+pub struct Words {
+    pub heading: String,
+    pub text: AttrValue,
+    /// A demo's question about the next step.
+    pub question: String,
+}
+
 pub struct Row<'a> {
     /// (current step from 1, number of steps)
     pub place: (usize, usize),
@@ -25,8 +34,7 @@ pub struct Row<'a> {
     pub now: Key,
     pub playing: bool,
     pub can_undo: bool,
-    /// The caption's heading and text. Either may be empty.
-    pub words: (String, AttrValue),
+    pub words: Words,
     /// An error to show instead of the caption.
     pub trouble: Option<AttrValue>,
     pub options: &'a Options,
@@ -40,7 +48,7 @@ pub fn row(shown: Row<'_>, execute: &Callback<Ask>, whole: Callback<(), String>)
         now,
         playing,
         can_undo,
-        words: (heading, text),
+        words: Words { heading, text, question },
         trouble,
         options,
     } = shown;
@@ -74,6 +82,9 @@ pub fn row(shown: Row<'_>, execute: &Callback<Ask>, whole: Callback<(), String>)
             <div class="embed-words" hidden={!options.caption && !is_bad} aria-live="polite">
                 <b hidden={heading.is_empty() || is_bad}>{ heading }</b>
                 <span class={is_bad.then_some("wrong")}>{ text }</span>
+                if !question.is_empty() && !is_bad {
+                    <strong class="embed-question">{ format!(" {question}") }</strong>
+                }
             </div>
             <div class="embed-end" hidden={!options.controls}>
                 if dom::has_full_screen() {

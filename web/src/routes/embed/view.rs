@@ -16,10 +16,9 @@ use crate::routes::embed::content::{Content, PHONE_PX, is_narrow, text_px};
 use crate::routes::embed::figure::figure;
 use crate::routes::embed::frame::{Opened, RequestHandler};
 use crate::routes::embed::host::HostChannel;
-use crate::routes::embed::message::Notice;
 use crate::routes::embed::options::{Keys, Options};
-use crate::routes::embed::report::{Now, Shown, use_host};
-use crate::routes::embed::row::{Row, row, whole};
+use crate::routes::embed::report::{Now, Shown, Snapshots, use_host};
+use crate::routes::embed::row::{Row, Words, row, whole};
 use crate::routes::embed::saved::{restore, save};
 use crate::routes::embed::what_if;
 use crate::sandbox::{Embedding, Sandbox, chart};
@@ -80,10 +79,7 @@ pub fn View(props: &Props) -> Html {
     let words = caption_of(content, index, &doc, &view_state);
 
     let execute = use_callback((*player).clone(), execute);
-    let reply = {
-        let (player, words) = (player.clone(), words.clone());
-        Callback::from(move |ask| reply(ask, &player, Caption { heading: &words.0, text: &words.1 }))
-    };
+    let snapshots = Rc::new(CaptionedRun { player: (*player).clone(), words: words.clone() });
     let is_open = pop.is_some() || pick.is_some() || view_state.is_answering();
     let close = use_callback(actions.clone(), |(), actions| what_if::close_menus(actions));
 
@@ -120,7 +116,7 @@ pub fn View(props: &Props) -> Html {
         is_what_if,
         takes_swipes: false,
         execute: execute.clone(),
-        reply,
+        snapshots,
         onescape: is_open.then_some(close),
     };
     let held = use_host(props, shown);
@@ -156,9 +152,11 @@ pub fn stores(first: (OpenDocument, ViewState)) -> Actions {
 fn create_player(opened: &Opened, options: &Options) -> Player<dyn Sequence> {
     let (doc, _) = &opened.first;
     let by_outcomes = options.story || options.rewind && doc.scenario.has_moves();
+    // At the end of time 0 the nodes have started, and so have a state to show.
+    let start = if options.rewind { Key::end_of(Ns::ZERO) } else { Key::START };
     let sequence: Rc<dyn Sequence> = match &opened.content {
-        Content::Run(_) if by_outcomes && doc.can_be_story() => Rc::new(EmbedSteps::of_story()),
-        Content::Run(_) if options.rewind => Rc::new(EmbedSteps::starting_at(Key::end_of(Ns::ZERO))),
+        Content::Run(_) if by_outcomes && doc.can_be_story() => Rc::new(EmbedSteps::of_story(start)),
+        Content::Run(_) if options.rewind => Rc::new(EmbedSteps::starting_at(start)),
         Content::Run(_) => Rc::new(EmbedSteps::starting_at(doc.now)),
         Content::Lab(_, lesson) => {
             let view = options.view;
@@ -175,22 +173,18 @@ fn create_player(opened: &Opened, options: &Options) -> Player<dyn Sequence> {
 }
 
 /// Returns the heading and text of a lab's step, or a description of a run's latest event.
-fn caption_of(
-    content: &Content,
-    step: usize,
-    doc: &OpenDocument,
-    view_state: &ViewState,
-) -> (String, AttrValue) {
+fn caption_of(content: &Content, step: usize, doc: &OpenDocument, view_state: &ViewState) -> Words {
     match content {
         Content::Lab(_, lesson) if !doc.can_undo() => {
             let (heading, text) = lesson.captions[step].clone();
-            (heading, text.into())
+            Words { heading, text: text.into(), ..Words::default() }
         }
         // No caption while the run is shown as one node sees it, because that node may not know of the latest event.
-        _ if view_state.viewer().is_some() => Default::default(),
-        _ => match doc.demo_question(doc.now) {
-            Some(question) => (String::new(), format!("{} {question}", what_if::caption(doc)).into()),
-            None => (String::new(), what_if::caption(doc)),
+        _ if view_state.viewer().is_some() => Words::default(),
+        _ => Words {
+            text: what_if::caption(doc),
+            question: doc.demo_question(doc.now).unwrap_or_default().to_owned(),
+            ..Words::default()
         },
     }
 }
@@ -230,12 +224,27 @@ fn use_end(doc: &Handle<OpenDocument>, end: Ns, until: Ns) {
     });
 }
 
-const TOO_LARGE: &str = "This run is too large for a figure.";
-const NOT_SAVED: &str = "This run is too large to save in a message.";
-pub const NOT_RESTORED: &str = "The saved text is damaged, or belongs to another diagram.";
+struct CaptionedRun {
+    player: Player<dyn Sequence>,
+    words: Words,
+}
 
-pub fn error(of: &str, text: &str) -> Notice {
-    Notice::Error { text: text.to_owned(), of: of.to_owned() }
+impl Snapshots for CaptionedRun {
+    fn figure(&self) -> Result<String, &'static str> {
+        let Actions { doc, view_state, .. } = &self.player.actions;
+        let text = format!("{} {}", self.words.text, self.words.question);
+        let caption = Caption { heading: &self.words.heading, text: text.trim() };
+        figure(&doc.get(), &view_state.get(), window_size(), caption)
+            .ok_or("This run is too large for a figure.")
+    }
+
+    fn save(&self) -> Result<String, &'static str> {
+        save(&self.player).ok_or("This run is too large to save in a message.")
+    }
+
+    fn restore(&self, saved: &str) -> Option<()> {
+        restore(&self.player, saved)
+    }
 }
 
 fn execute(ask: Ask, player: &Player<dyn Sequence>) {
@@ -264,21 +273,4 @@ fn execute(ask: Ask, player: &Player<dyn Sequence>) {
 /// Whether the reader is in a what-if: they have edited the run, and going to another step would discard their edits.
 fn is_what_if(player: &Player<dyn Sequence>) -> bool {
     !player.sequence.keeps_edits() && player.actions.doc.get().can_undo()
-}
-
-/// Handles the host's requests that can be answered at once, without waiting for a render. `None` leaves the reply
-/// until after the next render.
-fn reply(ask: Ask, player: &Player<dyn Sequence>, caption: Caption<'_>) -> Option<Notice> {
-    match ask {
-        Ask::Figure => {
-            let svg =
-                figure(&player.actions.doc.get(), &player.actions.view_state.get(), window_size(), caption);
-            Some(svg.map_or_else(|| error("figure", TOO_LARGE), |svg| Notice::Figure { svg }))
-        }
-        Ask::Save => {
-            Some(save(player).map_or_else(|| error("save", NOT_SAVED), |saved| Notice::Saved { saved }))
-        }
-        Ask::Restore(saved) => restore(player, &saved).is_none().then(|| error("restore", NOT_RESTORED)),
-        _ => None,
-    }
 }

@@ -7,7 +7,7 @@ use yew::prelude::*;
 use crate::base::dom;
 use crate::base::hooks::store::use_store;
 use crate::routes::embed::content::{is_narrow, text_px};
-use crate::routes::embed::row::{Row, row};
+use crate::routes::embed::row::{Row, Words, row};
 use crate::routes::embed::view::{Ask, Props, stores};
 use crate::routes::embed::what_if;
 use crate::sandbox::open::ready;
@@ -53,7 +53,10 @@ pub fn Live(&LiveProps { ref embed, ref actions, ref execute, step, size, held }
         now: doc.now,
         playing: doc.playback.playing,
         can_undo: doc.can_undo(),
-        words: (String::new(), if is_untouched { INVITATION.into() } else { what_if::caption(&doc) }),
+        words: Words {
+            text: if is_untouched { INVITATION.into() } else { what_if::caption(&doc) },
+            ..Words::default()
+        },
         trouble: doc.banners.trouble.as_ref().map(|trouble| trouble.text.clone()),
         options: &embed.options,
     };

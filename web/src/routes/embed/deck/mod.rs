@@ -20,11 +20,13 @@ use crate::base::parts::button::Button;
 use crate::base::store::Store;
 use crate::base::{dom, lazy, style};
 use crate::routes::embed::content::PHONE_PX;
-use crate::routes::embed::message::Notice;
-use crate::routes::embed::report::{Now, Shown, use_host};
-use crate::routes::embed::view::{Ask, NOT_RESTORED, Props, error};
+use crate::routes::embed::report::{Now, Shown, Snapshots, error, use_host};
+use crate::routes::embed::view::{Ask, Props};
 use crate::routes::embed::what_if;
 use crate::state::actions::Actions;
+
+/// The height that a deck asks for on a phone, in px.
+const PHONE_HEIGHT_PX: f64 = 640.0;
 
 lazy::chunk! {
     pub static DECK: embedded_deck(Props) = |props| html! { <Deck ..props.clone() /> };
@@ -43,44 +45,52 @@ struct SlidesProps {
     /// Never empty.
     slides: Rc<[Slide]>,
     theme: Theme,
+    /// The frame's width and height in px, once they are known.
+    measured: Option<(f64, f64)>,
+}
+
+struct OpenDeck {
+    position: Store<Position>,
+    slides: Rc<[Slide]>,
+    theme: Theme,
 }
 
 #[component]
 fn Deck(props: &Props) -> Html {
     style::adopt_file("deck.css");
     let theme = if props.dark { Theme::Dark } else { Theme::Light };
-    let slides = use_memo(theme, |&theme| {
-        source::slides(&props.opened, &props.options, theme)
+    let root = use_node_ref();
+    let measured = use_size(&root);
+    // A hidden frame has no width.
+    let is_phone = (1.0..PHONE_PX).contains(&measured.unwrap_or_else(dom::window_size).0);
+    let slides = use_memo((theme, is_phone), |_| {
+        source::slides(&props.opened, &props.options, theme, is_phone)
             .map(Rc::<[Slide]>::from)
             .map_err(|why| format!("The slides could not be drawn: {why}."))
             .inspect_err(|text| props.host.send(&error("load", text), props.opened.id.as_ref()))
     });
 
-    match &*slides {
-        Ok(slides) => html! { <Slides embed={props.clone()} slides={slides.clone()} {theme} /> },
+    let content = match &*slides {
+        Ok(slides) => html! { <Slides embed={props.clone()} slides={slides.clone()} {theme} {measured} /> },
         Err(why) => {
             html! { <div class={props.class.clone()}><p class="embed-bad" role="alert">{ why }</p></div> }
         }
-    }
+    };
+    html! { <div ref={root} class="sandbox">{ content }</div> }
 }
 
 #[component]
-fn Slides(SlidesProps { embed, slides, theme }: &SlidesProps) -> Html {
+fn Slides(SlidesProps { embed, slides, theme, measured }: &SlidesProps) -> Html {
     let opened = &embed.opened;
     let last = slides.len() - 1;
     let store = use_memo((), |()| Store::new(Position { slide: opened.step.min(last), what_if: None }));
     let position = use_store(&store);
     let execute = use_callback((*store).clone(), move |ask, store| execute(ask, store, last));
 
-    let root = use_node_ref();
-    let measured = use_size(&root);
     let size = measured.unwrap_or_else(dom::window_size);
-    let height = if size.0 < PHONE_PX { PHONE_PX } else { size.0 * SIZE.1 / SIZE.0 };
+    let height = if size.0 < PHONE_PX { PHONE_HEIGHT_PX } else { size.0 * SIZE.1 / SIZE.0 };
 
-    let reply = {
-        let (store, slides, theme) = (store.clone(), slides.clone(), *theme);
-        Callback::from(move |ask| reply(ask, &store, &slides, theme))
-    };
+    let snapshots = Rc::new(OpenDeck { position: (*store).clone(), slides: slides.clone(), theme: *theme });
     let now = Now { step: position.slide + 1, steps: slides.len(), playing: false, at: Ns::ZERO };
 
     let onescape = position.what_if.clone().map(|actions| {
@@ -97,9 +107,9 @@ fn Slides(SlidesProps { embed, slides, theme }: &SlidesProps) -> Html {
         wanted_size: (size.0, height.round() as u32),
         is_measured: measured.is_some(),
         is_what_if: position.what_if.is_some(),
-        takes_swipes: size.0 < PHONE_PX,
+        takes_swipes: size.0 < PHONE_PX && !slides[position.slide].is_upright,
         execute: execute.clone(),
-        reply,
+        snapshots,
         onescape,
     };
     let held = use_host(embed, shown);
@@ -110,16 +120,14 @@ fn Slides(SlidesProps { embed, slides, theme }: &SlidesProps) -> Html {
         Callback::from(move |_| store.set(Position { slide, what_if: live::open(&link) }))
     });
     html! {
-        <div ref={root} class="sandbox">
-            if let Some(actions) = position.what_if.clone() {
-                <live::Live embed={embed.clone()} {actions} {execute} step={now.step} {size} {held} />
-            } else {
-                <div class={classes!(embed.class.clone(), "deck")} data-step={now.step.to_string()}>
-                    { slide::html(slide, &opened.content) }
-                    { row(slide, now, embed.options.controls, &execute, onwhatif) }
-                </div>
-            }
-        </div>
+        if let Some(actions) = position.what_if.clone() {
+            <live::Live embed={embed.clone()} {actions} {execute} step={now.step} {size} {held} />
+        } else {
+            <div class={classes!(embed.class.clone(), "deck")} data-step={now.step.to_string()}>
+                { slide::html(slide, &opened.content) }
+                { row(slide, now, embed.options.controls, &execute, onwhatif) }
+            </div>
+        }
     }
 }
 
@@ -163,25 +171,24 @@ fn execute(ask: Ask, store: &Store<Position>, last: usize) {
     }
 }
 
-/// Handles the host's requests that can be answered at once, without waiting for a render. `None` leaves the reply
-/// until after the next render.
-fn reply(ask: Ask, store: &Store<Position>, slides: &[Slide], theme: Theme) -> Option<Notice> {
-    let position = store.get();
-    match ask {
-        Ask::Figure => {
-            let mut slide = slides[position.slide].clone();
-            slide.link = None;
-            Some(Notice::Figure { svg: slide.drawing(theme).svg_with_typeface() })
+impl Snapshots for OpenDeck {
+    fn figure(&self) -> Result<String, &'static str> {
+        let mut slide = self.slides[self.position.get().slide].clone();
+        slide.link = None;
+        Ok(slide.drawing(self.theme).svg_with_typeface())
+    }
+
+    fn save(&self) -> Result<String, &'static str> {
+        let position = self.position.get();
+        match position.what_if {
+            Some(_) => Err("A slide's what-if cannot be saved."),
+            None => Ok(position.slide.to_string()),
         }
-        Ask::Save if position.what_if.is_some() => Some(error("save", "A slide's what-if cannot be saved.")),
-        Ask::Save => Some(Notice::Saved { saved: position.slide.to_string() }),
-        Ask::Restore(saved) => {
-            let Some(slide) = saved.parse().ok().filter(|&slide| slide < slides.len()) else {
-                return Some(error("restore", NOT_RESTORED));
-            };
-            store.set(Position { slide, what_if: None });
-            None
-        }
-        _ => None,
+    }
+
+    fn restore(&self, saved: &str) -> Option<()> {
+        let slide = saved.parse().ok().filter(|&slide| slide < self.slides.len())?;
+        self.position.set(Position { slide, what_if: None });
+        Some(())
     }
 }

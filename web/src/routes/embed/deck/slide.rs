@@ -23,6 +23,7 @@ pub fn html(slide: &Slide, content: &Content) -> Html {
         "deck-slide",
         slide.figure.is_none().then_some("in-words"),
         slide.has_text_beside.then_some("beside"),
+        slide.is_upright.then_some("upright"),
         slide.is_wide.then_some("wide"),
         slide.is_list.then_some("listed"),
     );

@@ -18,9 +18,15 @@ use crate::state::doc::OpenDocument;
 use crate::state::run::protocol;
 
 /// Builds the slides. Each slide's `link` is the URL fragment that opens its run.
-pub fn slides(opened: &Opened, options: &Options, theme: Theme) -> Result<Vec<Slide>, String> {
+pub fn slides(
+    opened: &Opened,
+    options: &Options,
+    theme: Theme,
+    is_phone: bool,
+) -> Result<Vec<Slide>, String> {
     let registry = code::loaded();
     let maker = SlideMaker::new(&registry, theme, Some(""));
+    let maker = if is_phone { maker.for_phone() } else { maker };
     let (doc, view_state) = &opened.first;
     match (&opened.content, view_state.lesson.clone().filter(|_| !doc.scenes().is_empty())) {
         (Content::Lab(id, lesson), _) => maker.lab(id, &lesson.lab),
