@@ -20,6 +20,8 @@ const NAME = OF_USED + VERSION;
 const PATIENCE = 4000;
 /** With these statuses, a host turns the reader away on purpose. Any other error may pass, as during a deployment. */
 const REFUSALS = [401, 403, 410, 451];
+/** The status of a site that was taken down for good. */
+const GONE = 410;
 /** A cache has an entry at this address if the reader wants everything. */
 const WANTS_ALL = `${ROOT}wants-all`;
 const HASH = /-[\da-f]{16}/;
@@ -167,6 +169,7 @@ async function openPage(request, page) {
     const response = await fetchInTime(request);
     // `cargo xtask serve` is building another version, and shows its progress.
     if (response.headers.has("Lightcone-Waiting")) return response;
+    if (response.status === GONE) await Promise.all([NAME, ...(await olderCaches())].map((name) => caches.delete(name)));
     // A site that has moved redirects, and so does one with a sign-in.
     return response.ok || response.type === "opaqueredirect" || REFUSALS.includes(response.status) ? response : copy;
   } catch {

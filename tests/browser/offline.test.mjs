@@ -270,9 +270,9 @@ test("a kept part that does not compile is replaced", async (t) => {
   await ready(page);
 });
 
-test("a site that refuses the reader or was taken down is not hidden behind the kept page", async (t) => {
+test("a site that refuses the reader is not hidden behind the kept page", async (t) => {
   const { site, page } = await visited(t, [/status of 4\d\d/]);
-  for (const status of [401, 403, 410, 451]) {
+  for (const status of [401, 403, 451]) {
     site.fail(status);
     await page.reload();
     assert.equal(await page.title(), "Error", `${status}`);
@@ -282,6 +282,16 @@ test("a site that refuses the reader or was taken down is not hidden behind the 
   site.intercept((_, response, { method }) => setTimeout(() => response.writeHead(401, HTML).end("<title>Password</title>"), method === "GET" ? 6_000 : 0));
   await page.reload();
   assert.equal(await page.title(), "Password");
+});
+
+test("a site that was taken down does not come back when its host is switched off", async (t) => {
+  const { site, page } = await visited(t, [/status of 4\d\d/, ...OFFLINE]);
+  site.fail(410);
+  await page.reload();
+  assert.equal(await page.title(), "Error");
+
+  await site.stop();
+  await assert.rejects(page.reload());
 });
 
 test("after a deployment, what was used works offline in the new build and in a tab of the old one", async (t) => {
