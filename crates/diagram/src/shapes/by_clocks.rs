@@ -53,7 +53,12 @@ pub fn by_clocks(session: &dyn Session, answer: &Answer, text_px: f64, (width, h
             top,
             size: (width, each),
             pen: Pen::new(Flow::LeftToRight),
-            occupancy: Occupancy::new(Area::upright(width / 2.0, height / 2.0, width / 2.0, height / 2.0)),
+            occupancy: Occupancy::new(Area::upright(
+                width / 2.0,
+                height / 2.0,
+                (width - text_px) / 2.0,
+                height / 2.0,
+            )),
         };
         panel.draw(&nodes);
         Layer {
