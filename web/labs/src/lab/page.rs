@@ -324,7 +324,7 @@ fn recap_and_next_lab(known: &LoadedLab) -> Html {
 fn source(source: &str) -> Html {
     let goes_nowhere = Callback::noop();
     let renderer = ProseRenderer::new(&goes_nowhere, &[]);
-    let parts = linked(source).into_iter().map(|part| match part {
+    let parts = linked(source.trim_end_matches('.')).into_iter().map(|part| match part {
         Inline::Text(text) => marked(&text),
         link => renderer.inlines(&[link]),
     });
