@@ -64,6 +64,7 @@ pub enum Strategy {
     Moves,
 }
 
+/// A search for a run of one protocol that breaks a promise.
 #[derive(Clone, Debug)]
 pub struct Hunt {
     pub(crate) entry: ProtocolEntry,

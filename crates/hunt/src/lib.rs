@@ -1,5 +1,8 @@
 //! A fuzzer for protocols: runs many hostile variations of a scenario, checks each against the protocol's promises, and
-//! shrinks the first failure to a short story. Read `hunt.rs` first, and then `block.rs` for the main loop.
+//! shrinks the first failure to a short story.
+//!
+//! Make a [`Hunt`] of a protocol and a scenario, and call [`Hunt::search`]. Pass its [`Finding`] to [`Hunt::shrinker`], and print
+//! the [`story()`] of the result. `cargo run --example find_bug` does all that, for a protocol of its own.
 //!
 //! | step | where |
 //! |---|---|

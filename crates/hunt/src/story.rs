@@ -22,6 +22,7 @@ const LOST_FIELDS: usize = 3;
 const MAX_QUOTED_EVENTS: usize = 6;
 const RANDOM_FATES: [&str; 4] = ["lost", "copied", "corrupted", "late"];
 
+/// One sentence of a [`story()`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Line {
@@ -84,7 +85,9 @@ fn percent(ppm: u32) -> f64 {
     f64::from(ppm) / 1e4
 }
 
-/// Describes a computed run up to its failure, in time order.
+/// Describes a computed run up to its failure, in time order. The failure itself gets no line: print [`Failure::text`] last.
+///
+/// A line may name an event by its node and number: `B:2` is B's second event.
 pub fn story(session: &dyn Session, failure: &Failure) -> Vec<Line> {
     let (trace, words) = (session.trace(), Names(session));
     let mut lines: Vec<Line> = Vec::new();

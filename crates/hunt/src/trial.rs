@@ -30,6 +30,7 @@ const MIN_TIME_AFTER_FAULTS: Ns = Ns::ms(300);
 /// The time that clients wait on a lossy network before the run is repeated with the network healed.
 const LOSSY_NETWORK_WAIT: Ns = Ns::s(2);
 
+/// A guarantee that a run has broken.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Failure {
@@ -38,7 +39,7 @@ pub struct Failure {
     pub at: Ns,
     pub event: Option<EventId>,
     /// The run's faults that the guarantee does not tolerate. `None` if the guarantee is not promised with these
-    /// parameters at all.
+    /// parameters at all. An empty set means a bug: see [`Failure::is_promised`].
     pub beyond: Option<Hazards>,
 }
 
@@ -78,6 +79,7 @@ impl Failure {
     }
 }
 
+/// A failure, and the scenario that repeats it.
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
 pub struct Finding {

@@ -89,5 +89,6 @@ pub fn main() -> Result<(), Box<dyn Error>> {
     for line in lightcone_hunt::story(&Run::<Tickets>::play(finding.scenario)?, &finding.failure) {
         println!("{:>8}  {}", line.at.to_string(), line.text);
     }
+    println!("{:>8}  {}", finding.failure.at.to_string(), finding.failure.text);
     Ok(())
 }

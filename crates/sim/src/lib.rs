@@ -70,7 +70,8 @@
 //!
 //! [`Action::CrashInside`] stops a node in the middle of an event, whatever the entry's time. To find the event, play the
 //! scenario without the crash, and look in [`Trace::order`](trace::Trace::order): a node's boot is its event 1.
-//! [`Trace::has_acted`](trace::Trace::has_acted) tells whether the crash happened.
+//! [`Trace::has_acted`](trace::Trace::has_acted) tells whether the crash happened. Its field `after` counts
+//! [effects](protocol::Effect): sends, writes to the disk, replies, and timers that are set or cancelled.
 //!
 //! # Find your way
 //!
@@ -79,7 +80,7 @@
 //! | crash, partition, delay or call at a given time | [`Scenario::push`], with an [`Action`] |
 //! | crash between two sends or writes of one step | [`Action::CrashInside`] |
 //! | answer a call from a server | send its [`OpId`](ids::OpId) there and back, and call [`Ctx::reply`] at the client |
-//! | give the protocol parameters | a type with serde's derives as [`Protocol::Params`], and [`Scenario::params`] |
+//! | give the protocol parameters | a type with serde's derives as [`Protocol::Params`]. Set its fields in [`Scenario::params`]: `scenario.params.insert("retries".into(), 3.into())` |
 //! | set latency, loss, clocks, a workload or the seed | the fields of [`Scenario`] |
 //! | read a node's state or disk | [`Run::state_at`], [`Run::disk_at`] |
 //! | read a call's result | [`Trace::ops`](trace::Trace::ops) of [`Run::trace`], and [`Run::asked`] |
