@@ -68,3 +68,15 @@ fn votes_share_the_slide_on_which_they_arrive() {
     let slides = slides("2pc\ntitle: Commit\ntransact at A");
     assert!(slides[1].title.starts_with("B and C vote yes in phase 1. A "), "{}", slides[1].title);
 }
+
+#[test]
+fn on_a_phone_a_deck_has_the_same_words_and_its_question_keeps_the_answer() {
+    let maker = SlideMaker::new(all(), Theme::Light, None).for_phone();
+    let upright = maker.item(&lecture(TWO_LEADERS).items[0], None).expect("slides");
+    let words =
+        |slides: &[Slide]| Vec::from_iter(slides.iter().map(|it| (it.title.clone(), it.text.clone())));
+    assert_eq!(words(&upright), words(&slides(TWO_LEADERS)));
+
+    assert!(upright[1..].iter().all(|slide| slide.is_upright));
+    assert!(!svg(&upright[3]).contains("C times out") && svg(&upright[4]).contains("C times out"));
+}
