@@ -70,10 +70,16 @@ pub(crate) fn head_lines(gap: f64, text: f64) -> usize {
 
 /// The number of lines over which roles must be staggered for `role` to fit between its neighbours.
 fn lines_for(role: &str, gap: f64, text: f64) -> f64 {
-    let lanes = |words: &str| ((width(words, text) + text * APART) / gap).ceil();
+    let staggered = split_to_fit(role, gap, text).map_or(role, |(first, _)| first);
+    ((width(staggered, text) + text * APART) / gap).ceil()
+}
+
+/// Splits a role so that its last part fits above a vertical lane. If need be, an epoch loses its noun: `term 4` becomes `4`.
+pub(crate) fn split_to_fit(role: &str, gap: f64, text: f64) -> Option<(&str, &str)> {
     let (first, last) = parts(role);
-    // A short last word goes on its own line, so measure the role without it.
-    lanes(if lanes(last) > 1.0 { role } else { first })
+    let number = last.split_once(' ').map(|(_, rest)| rest).filter(|rest| rest.starts_with(char::is_numeric));
+    let last = [Some(last), number].into_iter().flatten().find(|it| width(it, text) + text * APART <= gap)?;
+    Some((first, last))
 }
 
 /// The number of staggered role lines in a gutter of this height.

@@ -16,7 +16,7 @@ use crate::content::rivals::rival_hue;
 use crate::content::stale::Stale;
 use crate::content::status::{Condition, clock_error, clock_label, lasting_role, tells_clocks};
 use crate::layout::Layout;
-use crate::layout::gutter::{APART, LINE, head_lines, parts, role_lines, role_rows};
+use crate::layout::gutter::{APART, LINE, head_lines, parts, role_lines, role_rows, split_to_fit};
 use crate::layout::names;
 use crate::shapes::pen::Pen;
 
@@ -117,7 +117,8 @@ fn order_of_entries(pen: &mut Pen, layout: &Layout, session: &dyn Session) {
         Flow::LeftToRight => (layout.axis_across() + text * 1.5, layout.gutter - text * 1.2),
         Flow::TopToBottom => (text * 1.5, layout.lanes.from),
     };
-    let Some(content) = shorten(&whole, text, room) else { return };
+    let initials = layout.vector_initials(session).filter(|_| width(&whole, text) > room);
+    let Some(content) = shorten(initials.as_ref().unwrap_or(&whole), text, room) else { return };
     let words =
         PlacedText { x: text * 0.9, y, anchor: Anchor::Start, rotate: 0.0, size: text, bold: false, content };
     pen.words("entries", "stamp", &words).title(format!("a vector clock has an entry for each: {whole}"));
@@ -311,8 +312,12 @@ fn draw_head_above(
     }
     let turns = role_lines(layout.gutter - (rows - 1) as f64 * LINE * text, text);
     let role_room = layout.lanes.gap * turns as f64 - text * APART;
-    let is_whole = turns > 1 && width(&summary.role, text) <= role_room;
-    let (role, epoch) = if is_whole { (summary.role.as_str(), "") } else { parts(&summary.role) };
+    // A role with its epoch would reach over several lanes, and nobody could tell whose it is.
+    let split = split_to_fit(&summary.role, layout.lanes.gap, text);
+    let has_epoch = split.is_some() && summary.role.contains(", ");
+    let is_whole = turns > 1 && !has_epoch && width(&summary.role, text) <= role_room;
+    let (role, epoch) =
+        if is_whole { (summary.role.as_str(), "") } else { split.unwrap_or(parts(&summary.role)) };
     // In a story, stagger the roles from the second line on. A long role of the first lane reaches into the corner, and
     // the web page has a button at the top of that corner.
     let turn = (place + usize::from(layout.told.is_some())) % turns;

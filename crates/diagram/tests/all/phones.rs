@@ -51,6 +51,20 @@ fn on_a_phone_roles_are_whole_and_within_the_picture() {
 }
 
 #[test]
+fn on_a_phone_a_role_reaches_no_further_than_the_next_lane() {
+    let session = run(raft(1));
+    let view = View { flow: Flow::TopToBottom, ..View::default() };
+    let layout = Layout::new(&*session, &view, Space { across_px: 320.0, along_px: 844.0, ..SPACE });
+    let scene = layout.scene(&*session, &Frame::at(Key::end_of(Ns::ms(1_400))));
+    let heads = scene.heads.iter().flat_map(|layer| layer.shapes.iter());
+    let roles: Vec<_> = heads.filter(|shape| is(shape, "head-role")).filter_map(level).collect();
+
+    let lane = |name: &str| layout.lane_y(name.parse().expect("a node")).expect("it is shown");
+    assert!(roles.iter().all(|role| role.1 - role.0 < 2.0 * (lane("B") - lane("A"))), "{roles:?}");
+    assert_eq!(roles.iter().filter(|role| role.3.ends_with('1')).count(), 5, "each server's term");
+}
+
+#[test]
 fn on_a_phone_every_lane_has_a_name_even_a_long_one() {
     let mut scenario = raft(1);
     for (node, name) in

@@ -54,6 +54,14 @@ impl Layout {
         format!("[{}]", names.join(" "))
     }
 
+    /// Like `vector_names`, with the first letter of each name. `None` if two names begin alike.
+    pub(crate) fn vector_initials(&self, session: &dyn Session) -> Option<String> {
+        let initial = |node| name_of(session.scenario(), node).chars().take(1).collect();
+        let initials: Vec<String> = self.vector_nodes().map(initial).collect();
+        let are_distinct = (0..initials.len()).all(|place| !initials[..place].contains(&initials[place]));
+        are_distinct.then(|| format!("[{}]", initials.join(" ")))
+    }
+
     pub(crate) fn stamp(&self, session: &dyn Session, id: EventId) -> Option<String> {
         stamp(session, &mut self.cache.borrow_mut().ghosts, id, self.view.stamps, self.vector_nodes())
     }
