@@ -107,6 +107,34 @@ test("at a block's first step, the nodes have their state", async (t) => {
   await frame.locator('[data-step="1"] .heads text', { hasText: "follower" }).first().waitFor();
 });
 
+test("a sketch's last step has the picture with which it opened", async (t) => {
+  const frame = await live(await read(t, block("P -> Q: hello\nQ -x P: lost")));
+  const [, steps] = await place(frame);
+  const now = () => frame.locator(".embed-row").getAttribute("data-now");
+  const opened = await now();
+
+  await frame.getByRole("button", { name: "Back" }).click();
+  await frame.locator(`[data-step="${steps - 1}"]`).waitFor();
+  await frame.getByRole("button", { name: "Forward" }).click();
+  await until(async () => (await now()) === opened, "the end of the sketch");
+});
+
+test("on a phone, a long sketch shows its start, and keeps its size while it is stepped", async (t) => {
+  const text = Array(3).fill('Browser -> "Web server": GET /cart/items/all\n"Web server" -> Browser: ok').join("\n");
+  const frame = await live(await read(t, block(text), { viewport: { width: 390, height: 844 } }));
+  await frame.locator(".stage.down").waitFor();
+  const [, steps] = await place(frame);
+
+  const heights = new Set();
+  for (let step = steps - 1; step > 0; step--) {
+    await frame.getByRole("button", { name: "Back" }).click();
+    await frame.locator(`[data-step="${step}"]`).waitFor();
+    heights.add((await frame.locator(".stage").boundingBox()).height);
+    assert.equal(await frame.locator(".scroll").evaluate((it) => it.scrollTop), 0);
+  }
+  assert.equal(heights.size, 1);
+});
+
 test("a demo's question stands out from its note", async (t) => {
   const frame = await live(await read(t, block(DEMO)));
   await frame.getByRole("button", { name: "Forward" }).click();
@@ -144,6 +172,7 @@ test("an error names its line, and no link", async (t) => {
   const messages = await alerts.allTextContents();
   assert.deepEqual(messages.map((it) => it.match(/line (\d)/)[1]).sort(), ["1", "1", "2", "3", "3"]);
   assert.doesNotMatch(messages.join(), /link/);
+  assert.ok(await page.locator("lightcone-diagram .source", { hasText: "A flies" }).isVisible());
   assert.equal(await page.locator("b").count(), 0);
 });
 

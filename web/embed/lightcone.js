@@ -96,6 +96,8 @@
       font: 16px/1.4 system-ui, sans-serif; background: #8f1d1d; color: #fff;
     }
     .missing:empty { display: none; }
+    .source { position: absolute; inset: 0; padding: 0.6em 0.7em 4em; overflow: auto; white-space: pre; font: 14px/1.4 monospace; }
+    .source:empty { display: none; }
     .room:not(.drawn, .live):has(> iframe + .missing:empty)::before {
       content: "Loading…"; position: absolute; inset: 0; display: grid; place-items: center; opacity: 0.6;
     }
@@ -106,7 +108,7 @@
     .link { font: 16px/1.4 system-ui, sans-serif; white-space: pre-line; overflow-wrap: anywhere; text-decoration: none; }
     :host([still="${IN_PRINT_VIEW}"]) .room:not(.drawn):not(:has(> iframe)) > .link { display: block; }
     @media print {
-      iframe, .room::before { display: none !important; }
+      iframe, .source, .room::before { display: none !important; }
       .drawn > .figure { visibility: visible; }
       .room:not(.drawn) > .figure { visibility: hidden; }
       .room:not(.drawn) > .link { display: block; }
@@ -402,6 +404,8 @@
     #failedFigureSrc;
     /** Shows why the diagram cannot go live. */
     #problem = document.createElement("p");
+    /** The text to which that problem refers. */
+    #faultyText = document.createElement("div");
     #frame = null;
     /** Whether the frame has drawn its first picture. */
     #isLive = false;
@@ -481,7 +485,8 @@
       this.#problem.className = "missing";
       this.#problem.setAttribute("role", "alert");
       this.#link.className = "link";
-      this.#container.append(figure, this.#link, this.#problem);
+      this.#faultyText.className = "source";
+      this.#container.append(figure, this.#link, this.#faultyText, this.#problem);
       this.#authorSlot.addEventListener("slotchange", () => this.#draw());
       this.#figure.addEventListener("error", () => {
         this.#failedFigureSrc = this.#figure.getAttribute("src");
@@ -772,6 +777,7 @@
       clearTimeout(this.#answerTimer);
       if (text === this.#problem.textContent) return;
       this.#problem.textContent = text;
+      this.#faultyText.textContent = text && this.#sketch();
       if (!text) return;
       console.error(`${NAME}: ${text}`);
       this.#reportCount(0);

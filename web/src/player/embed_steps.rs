@@ -21,6 +21,8 @@ const MAX_STEPS: usize = 10_000;
 
 pub struct EmbedSteps {
     first: Key,
+    /// The last step is no earlier than this moment.
+    last: Key,
     by_episodes: bool,
     cache: RefCell<Option<Rc<Moments>>>,
 }
@@ -36,7 +38,12 @@ struct Moments {
 
 impl EmbedSteps {
     pub fn starting_at(first: Key) -> EmbedSteps {
-        EmbedSteps { first, by_episodes: false, cache: RefCell::default() }
+        EmbedSteps { first, last: first, by_episodes: false, cache: RefCell::default() }
+    }
+
+    /// For a run that opens at `last`. Its last step returns to that picture, in which a lost message has its cross.
+    pub fn between(first: Key, last: Key) -> EmbedSteps {
+        EmbedSteps { last, ..EmbedSteps::starting_at(first) }
     }
 
     pub fn of_story(first: Key) -> EmbedSteps {
@@ -51,7 +58,7 @@ impl EmbedSteps {
 }
 
 impl Moments {
-    fn of(doc: &OpenDocument, &EmbedSteps { first, by_episodes, .. }: &EmbedSteps) -> Moments {
+    fn of(doc: &OpenDocument, &EmbedSteps { first, last, by_episodes, .. }: &EmbedSteps) -> Moments {
         let session = doc.run.session();
         let end = doc.embedded_until().max(first.at);
         let next = |&now: &Key| session.trace().step(now).filter(|next| next.at <= end);
@@ -69,7 +76,11 @@ impl Moments {
             beats.retain(|&beat| beat >= first);
             std::iter::once(first).chain(beats).filter(|beat| beat.at <= end).take(MAX_STEPS).collect()
         } else {
-            std::iter::successors(Some(first), next).take(MAX_STEPS).collect()
+            let mut keys: Vec<Key> = std::iter::successors(Some(first), next).take(MAX_STEPS).collect();
+            if let [_, .., end] = &mut keys[..] {
+                *end = last.max(*end);
+            }
+            keys
         };
 
         let last = keys.last().copied().unwrap_or(first);

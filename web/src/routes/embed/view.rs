@@ -28,6 +28,9 @@ use crate::state::doc::{DocumentAction, OpenDocument};
 use crate::state::lecture::Lecture;
 use crate::state::view_state::ViewState;
 
+/// The most height that a long sketch asks for on a phone, in px.
+const TALLEST_PX: f64 = 720.0;
+
 /// A command from a key, a button or the host page.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Ask {
@@ -105,7 +108,8 @@ pub fn View(props: &Props) -> Html {
     let rows = doc.run.nodes().len() + 2 * usize::from(doc.run.session().trace().is_sketch());
     let is_story = opened.first.0.is_story();
     // Charts take a third of the frame.
-    let height = wanted_height(size.0, rows, is_story, options.rewind, doc.puzzle.is_some())
+    let steps_down = if options.rewind && !is_story { count } else { 0 };
+    let height = wanted_height(size.0, rows, is_story, steps_down, doc.puzzle.is_some())
         * if charts.is_some() { 3 } else { 2 }
         / 2;
 
@@ -156,7 +160,7 @@ fn create_player(opened: &Opened, options: &Options) -> Player<dyn Sequence> {
     let start = if options.rewind { Key::end_of(Ns::ZERO) } else { Key::START };
     let sequence: Rc<dyn Sequence> = match &opened.content {
         Content::Run(_) if by_outcomes && doc.can_be_story() => Rc::new(EmbedSteps::of_story(start)),
-        Content::Run(_) if options.rewind => Rc::new(EmbedSteps::starting_at(start)),
+        Content::Run(_) if options.rewind => Rc::new(EmbedSteps::between(start, doc.now)),
         Content::Run(_) => Rc::new(EmbedSteps::starting_at(doc.now)),
         Content::Lab(_, lesson) => {
             let view = options.view;
@@ -189,13 +193,15 @@ fn caption_of(content: &Content, step: usize, doc: &OpenDocument, view_state: &V
     }
 }
 
-/// The preferred height in px of the diagram and its button row.
-fn wanted_height(width: f64, lanes: usize, is_story: bool, opens_whole: bool, is_puzzle: bool) -> u32 {
+/// The preferred height in px of the diagram and its button row. `steps_down` counts the steps that a phone must show at once.
+fn wanted_height(width: f64, lanes: usize, is_story: bool, steps_down: usize, is_puzzle: bool) -> u32 {
     // Derive the font size from the width alone, or resizing to this height would increase it again.
     let text = text_px((width, f64::INFINITY), is_story);
     let least = match (is_story, width < PHONE_PX) {
         // On a phone, a story or a whole sketch has no room across. In a tall frame, time runs down instead.
-        (_, true) if is_story || opens_whole => PHONE_PX.max(width * 1.25),
+        (_, true) if is_story || steps_down > 0 => {
+            ((20.0 + 2.4 * steps_down as f64) * text).clamp(PHONE_PX, TALLEST_PX).max(width * 1.25)
+        }
         (true, false) => 30.0 * text,
         // A lower frame has only one line for its caption and its buttons.
         (_, true) => 28.0 * text,
