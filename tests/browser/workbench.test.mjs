@@ -6,7 +6,7 @@ import { join } from "node:path";
 import test from "node:test";
 
 import { download, root } from "./browser.mjs";
-import { drop, playhead, until } from "./hands.mjs";
+import { drop, idle, playhead, until } from "./hands.mjs";
 import { open, turnStoryOff } from "./harness.mjs";
 import { field, hasProgram, litLine, program, setProgram } from "./program-hands.mjs";
 import { sideways, violations } from "./sight.mjs";
@@ -81,6 +81,11 @@ test("after Ctrl+Enter, a long program scrolls to the lines of the failure", asy
   await page.keyboard.press("ControlOrMeta+Enter");
   await report(page, "An answer is lost").waitFor();
   await until(async () => (await page.locator(".code-lit").last().boundingBox())?.y > 0, "the lit lines");
+
+  // A change of the editor's size must not scroll back to the caret.
+  await page.setViewportSize({ width: 1280, height: 700 });
+  await idle(page);
+  assert.ok((await page.locator(".code-lit").last().boundingBox()).y > 0);
 });
 
 test("the keys check and save the text as just typed, and Cancel keeps the results", async (t) => {

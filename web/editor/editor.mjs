@@ -10,7 +10,7 @@ import { EditorState, Prec } from "@codemirror/state";
 import { EditorView, highlightSpecialChars, keymap, lineNumbers, tooltips } from "@codemirror/view";
 
 import { api, paragraph } from "./api.mjs";
-import { litLines, showLines } from "./lines.mjs";
+import { isInUse, litLines, showLines } from "./lines.mjs";
 import { theme } from "./theme.mjs";
 
 /** @typedef {{ line: number, column: number, length: number, text: string, severity: "error" | "warning" }} Slip */
@@ -152,7 +152,7 @@ export function mount(host, reference) {
 
   // A message under the editor takes some of its height, and must not hide the line that is being typed.
   const resizing = new ResizeObserver(() => {
-    if (view.hasFocus) view.dispatch({ scrollIntoView: true });
+    if (view.hasFocus && isInUse(view)) view.dispatch({ scrollIntoView: true });
   });
   resizing.observe(host);
 

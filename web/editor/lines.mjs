@@ -50,8 +50,11 @@ const activity = EditorView.domEventObservers({
   pointerdown: (_, view) => awaitingCheck.delete(view),
 });
 
-/** @param {EditorView} view */
-const isInUse = (view) => view.root.activeElement !== null && !awaitingCheck.has(view);
+/**
+ * Whether the author is at work in the editor, and not waiting for a check's result.
+ * @param {EditorView} view
+ */
+export const isInUse = (view) => view.root.activeElement !== null && !awaitingCheck.has(view);
 
 // CodeMirror would scroll the page, too, and so take a failure's report out of sight.
 const scrolling = EditorView.scrollHandler.of((view, range) => {
