@@ -62,10 +62,11 @@ test("a leader that is cut off gets a rival, and the address opens the same run"
   await (await findText('[data-sheet="partition"] .strong', "Cut")).click();
   await findText(".script-words", "Partition");
   await drawn();
+  const edited = await waitFor(() => !/t=1s/.test(location.hash) && location.hash);
   await press(Key.END);
   await leaders(2);
 
-  await waitFor(() => !/t=1s/.test(location.hash));
+  await waitFor((edited) => location.hash !== edited, edited);
   await openRun(await driver.getCurrentUrl());
   await findText(".script-words", "Partition");
   await leaders(2);
