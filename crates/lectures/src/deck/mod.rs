@@ -1,6 +1,6 @@
 //! Slides for PowerPoint and Beamer, one a beat. `run.rs` and `lab.rs` choose each slide's words and scene, and
 //! `figures.rs` decides which scenes share a picture. `fit.rs` fits each picture to its slides. `episodes.rs` draws
-//! the figures of a story.
+//! the figures of a story, and `upright.rs` those for a phone.
 
 mod clutter;
 mod draft;

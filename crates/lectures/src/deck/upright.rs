@@ -12,8 +12,6 @@ use super::fit::for_slide;
 
 /// The width and height of a figure on a phone, in px.
 const ROOM: (f64, f64) = (360.0, 440.0);
-/// A scene that would need smaller type than this keeps its wide figure.
-const LEAST_TEXT_PX: f64 = 10.5;
 
 impl SlideMaker<'_> {
     /// Draws each diagram upright, if it fits a phone's screen that way. Such slides are not for PowerPoint or PDF.
@@ -26,7 +24,9 @@ impl SlideMaker<'_> {
     pub(super) fn turn_upright(&self, run: &dyn Session, drafts: &[Draft], slides: &mut [Slide]) {
         for (draft, slide) in drafts.iter().zip(slides).filter(|_| self.is_for_phone) {
             let mut layout = upright(&draft.screen).still(run, draft.now);
-            if layout.text_px() < LEAST_TEXT_PX {
+            // Keep the wide figure if the upright one would have to shrink, or would lack a text that the wide one has.
+            let lacks_text = layout.unplaced(run, draft.now).iter().any(|it| !slide.unplaced.contains(it));
+            if layout.text_px().round() < MIN_TEXT_PX || lacks_text {
                 continue;
             }
 
