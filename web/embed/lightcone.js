@@ -97,7 +97,7 @@
     }
     .missing:empty { display: none; }
     .source { position: absolute; inset: 0; padding: 0.6em 0.7em 4em; overflow: auto; white-space: pre; font: 14px/1.4 monospace; }
-    .source:empty { display: none; }
+    .source:empty, .drawn > .source { display: none; }
     .room:not(.drawn, .live):has(> iframe + .missing:empty)::before {
       content: "Loading…"; position: absolute; inset: 0; display: grid; place-items: center; opacity: 0.6;
     }
@@ -404,8 +404,8 @@
     #failedFigureSrc;
     /** Shows why the diagram cannot go live. */
     #problem = document.createElement("p");
-    /** The text to which that problem refers. */
-    #faultyText = document.createElement("div");
+    /** Shows the element's own text beside that problem, unless there is a figure. */
+    #sourceText = document.createElement("div");
     #frame = null;
     /** Whether the frame has drawn its first picture. */
     #isLive = false;
@@ -485,8 +485,8 @@
       this.#problem.className = "missing";
       this.#problem.setAttribute("role", "alert");
       this.#link.className = "link";
-      this.#faultyText.className = "source";
-      this.#container.append(figure, this.#link, this.#faultyText, this.#problem);
+      this.#sourceText.className = "source";
+      this.#container.append(figure, this.#link, this.#sourceText, this.#problem);
       this.#authorSlot.addEventListener("slotchange", () => this.#draw());
       this.#figure.addEventListener("error", () => {
         this.#failedFigureSrc = this.#figure.getAttribute("src");
@@ -777,7 +777,7 @@
       clearTimeout(this.#answerTimer);
       if (text === this.#problem.textContent) return;
       this.#problem.textContent = text;
-      this.#faultyText.textContent = text && this.#sketch();
+      this.#sourceText.textContent = text && this.#sketch();
       if (!text) return;
       console.error(`${NAME}: ${text}`);
       this.#reportCount(0);
