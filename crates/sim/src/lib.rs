@@ -70,7 +70,7 @@
 //!
 //! [`Action::CrashInside`] stops a node in the middle of an event, whatever the entry's time. To find the event, play the
 //! scenario without the crash, and look in [`Trace::order`](trace::Trace::order): a node's boot is its event 1.
-//! [`Trace::has_acted`](trace::Trace::has_acted) tells whether the crash happened. Its field `after` counts
+//! [`Trace::has_acted`](trace::Trace::has_acted) tells whether the crash happened. The action's field `after` counts
 //! [effects](protocol::Effect): sends, writes to the disk, replies, and timers that are set or cancelled.
 //!
 //! # Find your way
