@@ -259,6 +259,10 @@ impl<P: Protocol> Protocol for Switched<P> {
         MsgView { sentence: format!("From {from} to {to}: {}", inner.sentence), ..inner }
     }
 
+    fn label_words(&self, packet: &Packet<P::Msg>) -> Option<String> {
+        self.inside.label_words(&packet.msg)
+    }
+
     fn describe_timer(&self, timer: &Self::Timer) -> String {
         match timer {
             Timer::Inside(timer) => self.inside.describe_timer(timer),

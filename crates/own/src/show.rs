@@ -5,7 +5,7 @@ use std::fmt::Write;
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::pictures::{Form, Item, Picture, Standing};
-use lightcone_sim::protocol::{Field, LogItem, MsgView, View};
+use lightcone_sim::protocol::{Field, LogItem, MsgView, View, call_words};
 
 use crate::api::Effects;
 use crate::client::REFUSED;
@@ -274,7 +274,9 @@ pub(crate) fn describe(own: &Own, msg: &Msg) -> MsgView {
         routine: false,
     };
     let (kind, body) = match msg {
-        Msg::Call { op, .. } => return plain("Call", &op.0, format!("The client calls “{op}”.")),
+        Msg::Call { op, .. } => {
+            return plain("Call", &op.0, format!("The client calls “{}”.", call_words::<Own>(op)));
+        }
         Msg::Answer { text, .. } => {
             return plain("Reply", text, format!("The server answers “{}”.", shorten(text, MAX_FIELD_CHARS)));
         }

@@ -180,9 +180,7 @@ pub(crate) fn deciding_field<'a>(
 /// `decision`.
 fn marks_behind(session: &dyn Session, event: EventId, decision: &str) -> Vec<Mark> {
     let mut marks = session.marks(event);
-    marks.retain(|mark| {
-        mark.decision.clone().is_none_or(|own| session.scenario().named(session.in_words(own)) == decision)
-    });
+    marks.retain(|mark| mark.decision.clone().is_none_or(|own| session.scenario().named(own) == decision));
     marks
 }
 

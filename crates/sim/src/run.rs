@@ -277,8 +277,8 @@ impl<P: Protocol> Session for Run<P> {
         self.engine.written_label(id)
     }
 
-    fn in_words(&self, text: String) -> String {
-        self.engine.in_words(text)
+    fn words_if_call(&self, text: String) -> String {
+        self.engine.words_if_call(text)
     }
 
     fn typed_call(&self, id: OpId) -> Option<TypedCall> {

@@ -120,10 +120,7 @@ pub trait Session {
 
     /// Each of [`Session::phrases`] as one text, with the scenario's names.
     fn headlines(&self, event: EventId) -> Vec<String> {
-        self.phrases(event)
-            .iter()
-            .map(|phrase| self.scenario().named_of_all(self.in_words(phrase.text())))
-            .collect()
+        self.phrases(event).iter().map(|phrase| self.scenario().named_of_all(phrase.text())).collect()
     }
 
     /// Whether an event's handler read the node's wall clock.
@@ -176,8 +173,9 @@ pub trait Session {
         Some(self.message(id)?.label)
     }
 
-    /// Puts the run's calls within a protocol's text into [words](Session::call_words).
-    fn in_words(&self, text: String) -> String {
+    /// If the whole of `text` is one of the run's calls in the protocol's syntax, returns that call's
+    /// [words](Session::call_words). Returns any other text as it is.
+    fn words_if_call(&self, text: String) -> String {
         text
     }
 

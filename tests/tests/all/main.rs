@@ -5,6 +5,7 @@
 mod broken_variants;
 mod builds;
 mod byzantine;
+mod call_words;
 mod causality;
 mod chance;
 mod clocks;

@@ -134,7 +134,7 @@ impl Words for Named<'_> {
     }
 
     fn call(&self, written: &str) -> String {
-        self.session.in_words(written.to_owned())
+        self.session.words_if_call(written.to_owned())
     }
 
     fn message(&self, message: MsgId) -> String {

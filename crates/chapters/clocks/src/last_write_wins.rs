@@ -13,7 +13,9 @@ use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::pictures::{Form, Item, Picture};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Awaited, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::{
+    Awaited, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight, call_words,
+};
 use lightcone_sim::scenario::{ClockSpec, Scenario, WeightedOp};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::{LocalNs, Ns};
@@ -172,7 +174,7 @@ impl Protocol for LastWriteWins {
 
     fn describe(&self, msg: &Msg) -> MsgView {
         let (kind, label, sentence) = match msg {
-            Msg::Ask(_, op) => ("ask", op.to_string(), format!("Please {op}.")),
+            Msg::Ask(_, op) => ("ask", op.to_string(), format!("Please {}.", call_words::<Self>(op))),
             Msg::Ok(_, stamp) => {
                 ("ok", "ok".to_owned(), format!("Your write has the timestamp {}.", whole_ms(stamp.0)))
             }

@@ -307,7 +307,7 @@ impl Protocol for Enactors {
 
     fn describe(&self, msg: &Msg) -> MsgView {
         match msg {
-            Msg::Request(_, op) => parts::request(op),
+            Msg::Request(_, op) => parts::request::<Self>(op),
             Msg::Answer(_, answer) => parts::answer(answer),
             Msg::Look => message("Look", "look", "Which plan is the newest, and which is active?"),
             Msg::Plans(Record { newest, active, .. }) => message(

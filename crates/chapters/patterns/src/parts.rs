@@ -1,10 +1,11 @@
 //! Small helpers for this chapter's scenarios, parameters and descriptions.
 
+use std::fmt::Display;
 use std::ops::RangeInclusive;
 
 use lightcone_sim::explored::World;
 use lightcone_sim::ids::{NodeId, Nodes};
-use lightcone_sim::protocol::{MsgView, Protocol, Status, Weight};
+use lightcone_sim::protocol::{MsgView, Protocol, Status, Weight, call_words};
 use lightcone_sim::scenario::{Scenario, WeightedOp, WorkloadMode};
 use lightcone_sim::time::Ns;
 
@@ -61,9 +62,8 @@ pub fn message(kind: &'static str, label: impl ToString, sentence: impl ToString
     MsgView { kind, label: label.to_string(), sentence: sentence.to_string(), epoch: None, routine: false }
 }
 
-pub fn request(op: impl ToString) -> MsgView {
-    let op = op.to_string();
-    message("Request", &op, format!("The client asks: {op}."))
+pub fn request<P: Protocol>(op: &impl Display) -> MsgView {
+    message("Request", op, format!("The client asks: {}.", call_words::<P>(op)))
 }
 
 pub fn answer(text: &str) -> MsgView {

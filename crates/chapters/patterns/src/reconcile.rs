@@ -19,7 +19,7 @@ use lightcone_sim::monitor::Monitor;
 use lightcone_sim::numbers::Gauge;
 use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight, call_words};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
@@ -135,7 +135,9 @@ impl Reconcile {
                     Action::Stop => changed(before.wanted, -number),
                 };
                 ctx.persist(|disk| disk.cluster = cluster);
-                ctx.note(|| format!("{A} carries out “{op}”, and then {}.", cluster.progress()));
+                ctx.note(|| {
+                    format!("{A} carries out “{}”, and then {}.", call_words::<Self>(&op), cluster.progress())
+                });
                 ctx.headline(Rank::Turn, ("cluster", cluster.version), || {
                     let count = (cluster.running - before.running).abs();
                     match op.verb {
@@ -267,7 +269,8 @@ impl Protocol for Reconcile {
         "Keeps the wanted number of workers running: controllers look at the cluster, and close the gap";
     const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const SPOKEN: &'static [(&'static str, &'static str)] = &[("want {}", "want {} workers")];
+    const SPOKEN: &'static [(&'static str, &'static str)] =
+        &[("want 1", "want 1 worker"), ("want {}", "want {} workers")];
     const OPS: &'static [&'static str] = &["want 6", "stop 2", "start 1"];
     const BUTTONS: &'static [&'static str] = &["want 6", "stop 1"];
 
@@ -361,7 +364,7 @@ impl Protocol for Reconcile {
 
     fn describe(&self, msg: &Msg) -> MsgView {
         match msg {
-            Msg::Request(_, op) => parts::request(op),
+            Msg::Request(_, op) => parts::request::<Self>(op),
             Msg::Done(_) => parts::answer("ok"),
             Msg::Look => message("Look", "look", "How many workers run, and how many are wanted?"),
             Msg::Observed(Cluster { wanted, running, version }) => {

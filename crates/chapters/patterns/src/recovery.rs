@@ -375,7 +375,7 @@ impl Protocol for Recovery {
 
     fn describe(&self, msg: &Msg) -> MsgView {
         match *msg {
-            Msg::Order(_) => parts::request("order"),
+            Msg::Order(_) => parts::request::<Self>(&"order"),
             Msg::Answer(_, answer) => parts::answer(answer),
             Msg::Step(_, step) => message("Step", STEPS[step], format!("Do the step “{}”.", STEPS[step])),
             Msg::Done(_, step) => message("Done", "done", format!("The step “{}” is done.", STEPS[step])),

@@ -399,6 +399,9 @@ fn a_released_reason_finds_the_same_events_as_its_present_words() {
         ("3pc", "A pre-commits A1:", "A pre-commits t1:"),
         ("ids", "from clock", "from a time"),
         ("benor", "it saw too few proposals", "too few to decide"),
+        ("raft", "get x is committed", "read x is committed"),
+        ("vr", "commits get", "commits read"),
+        ("corfu", "put x 1.2 → ok", "write x=1.2 → ok"),
         ("3pc", "2 of 4 voted yes", "it has 2 of 4 votes"),
     ] {
         let entry = lightcone_protocols::find(protocol).expect("a protocol");

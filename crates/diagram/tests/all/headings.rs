@@ -352,6 +352,15 @@ fn headings_given_as_text_are_joined_into_english() {
 }
 
 #[test]
+fn a_heading_keeps_its_authors_words_even_if_they_spell_a_call() {
+    let source = r#"onCall("get", () => headline(1, `${me} may get x later`));"#;
+    let scenario = program::scenario(lightcone_protocols::find("own").unwrap(), source);
+    let scenario = with(Scenario { until: Ns::s(1), ..scenario }, call("100ms", "c1", "get x", "A"));
+    let session = run(scenario);
+    assert_eq!(declared(&*session)[0].1, "A may get x later");
+}
+
+#[test]
 fn the_squeezed_headings_of_a_failure_break_no_word() {
     let session = run(minority("raft"));
     let story = Story::of(session.trace());

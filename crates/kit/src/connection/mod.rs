@@ -26,7 +26,7 @@ use lightcone_sim::layer::{Layer, LayerParams, Meaning, joined};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::{Legend, Picture};
 use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Awaited, Ctx, Event, LogView, MsgView, Protocol, Status, View};
+use lightcone_sim::protocol::{Awaited, Ctx, Event, LogView, MsgView, Protocol, Status, View, call_words};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::sorted::Map;
 
@@ -202,6 +202,16 @@ impl<P: Protocol, U: ConnectionDefaults> Protocol for Connected<P, U> {
 
     fn describe(&self, msg: &Segment<P::Msg>) -> MsgView {
         msg.describe(|msg| self.inside.describe(msg), U::COLOURS)
+    }
+
+    fn label_words(&self, segment: &Segment<P::Msg>) -> Option<String> {
+        let msg = segment.message()?;
+        let view = self.inside.describe(msg);
+        let label = match self.inside.label_words(msg) {
+            Some(words) => words,
+            None => call_words::<P>(&view.label.parse::<P::Op>().ok()?),
+        };
+        Some(segment.describe(|_| MsgView { label: label.clone(), ..view.clone() }, false).label)
     }
 
     fn size(&self, msg: &Segment<P::Msg>) -> u32 {

@@ -148,3 +148,11 @@ pub fn command_text(command: &Command) -> String {
         Command::Record(record) => record.to_string(),
     }
 }
+
+/// Like [`command_text`], but a call in a record is in words.
+pub fn command_words(command: &Command) -> String {
+    match command {
+        Command::Record(record) => format!("{record:#}"),
+        _ => command_text(command),
+    }
+}

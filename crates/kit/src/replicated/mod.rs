@@ -9,6 +9,7 @@ mod record;
 pub use config::{Change, Changes, Config, Refused};
 pub use entry::{
     Command, Entry, Index, LastMembers, Members, Request, Sent, Serial, Snapshot, Term, command_text,
+    command_words,
 };
 pub use log::Log;
 pub use machine::{ApplyResult, Machine, NIL, Op, Ret, store};

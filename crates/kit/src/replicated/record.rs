@@ -14,8 +14,12 @@ use lightcone_sim::hash::PortableHasher;
 #[derive(Clone)]
 pub struct Record(Arc<Contents>);
 
+trait Payload: Any + Display + Send + Sync {}
+
+impl<T: Any + Display + Send + Sync> Payload for T {}
+
 struct Contents {
-    what: Box<dyn Any + Send + Sync>,
+    what: Box<dyn Payload>,
     text: EcoString,
     digest: u64,
     epoch: Option<u64>,
@@ -30,7 +34,7 @@ impl Record {
     }
 
     pub fn get<T: 'static>(&self) -> Option<&T> {
-        self.0.what.downcast_ref()
+        (&*self.0.what as &dyn Any).downcast_ref()
     }
 
     pub fn digest(&self) -> u64 {
@@ -43,15 +47,16 @@ impl Record {
     }
 }
 
+/// The alternate form, `{:#}`, is that of the record's contents.
 impl Display for Record {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.0.text)
+        if f.alternate() { self.0.what.fmt(f) } else { f.write_str(&self.0.text) }
     }
 }
 
 impl Debug for Record {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        Display::fmt(self, f)
+        f.write_str(&self.0.text)
     }
 }
 

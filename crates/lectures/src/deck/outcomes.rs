@@ -133,8 +133,7 @@ pub(super) fn slide(run: &dyn Session, story: &Story, previous: Option<Key>, now
             slide.notes.extend(words::violation(run, episode.event()));
             // A violation's description says more than its heading's reason, and takes its place if it is short.
             let broken = run.trace().violations().iter().find(|it| it.event == episode.event());
-            let described =
-                broken.map(|it| format!("{}. {}", episode.heading(run).title, run.in_words(it.text.clone())));
+            let described = broken.map(|it| format!("{}. {}", episode.heading(run).title, it.text));
             let others = sentences[..sentences.len() - 1].concat();
             if let Some(described) = described.filter(|it| words::is_short(&(others + it))) {
                 sentences.pop();

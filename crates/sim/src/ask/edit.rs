@@ -187,7 +187,7 @@ pub(super) fn words(before: &dyn Session, after: &dyn Session) -> Option<String>
         // One added call. If it also adds a client, each partition's entry is rewritten to put that client on one side,
         // and so appears in both `added` and `removed`.
         ([Action::Op { client, op, .. }], ..) if added.len() == removed.len() + 1 => {
-            format!("If {} calls {}", name(new, *client), after.in_words(op.clone()))
+            format!("If {} calls {}", name(new, *client), after.words_if_call(op.clone()))
         }
         (
             [Action::Deliver { message: id }] | [Action::Hold { .. }, Action::Deliver { message: id }],

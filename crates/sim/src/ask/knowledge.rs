@@ -229,8 +229,8 @@ impl Session for Knowledge<'_> {
         self.run.read(|run| run.written_label(id))
     }
 
-    fn in_words(&self, text: String) -> String {
-        self.run.read(|run| run.in_words(text))
+    fn words_if_call(&self, text: String) -> String {
+        self.run.read(|run| run.words_if_call(text))
     }
 
     fn epoch_noun(&self) -> &'static str {

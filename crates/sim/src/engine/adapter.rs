@@ -249,6 +249,7 @@ pub(crate) trait AnyProtocol: Any {
     fn outcome(&self, ret: &dyn Any) -> Option<CallResult>;
     fn call_of(&self, msg: &dyn Any) -> Option<OpId>;
     fn describe(&self, msg: &dyn Any) -> MsgView;
+    fn label_words(&self, msg: &dyn Any) -> Option<String>;
     fn missing_rule(&self, variant: &str) -> Option<&'static str>;
     fn pseudocode(&self) -> Option<&str>;
     fn effort(&self) -> Option<u64>;
@@ -419,6 +420,10 @@ impl<P: Protocol> AnyProtocol for Adapter<P> {
 
     fn describe(&self, msg: &dyn Any) -> MsgView {
         self.0.describe(cast(msg))
+    }
+
+    fn label_words(&self, msg: &dyn Any) -> Option<String> {
+        self.0.label_words(cast(msg))
     }
 
     fn describe_timer(&self, timer: &dyn Any) -> String {

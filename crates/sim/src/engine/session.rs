@@ -162,8 +162,8 @@ impl Session for Engine {
             (EventKind::Message, Cause::Message(id)) => self.named_view(id).map(|view| view.sentence),
             (kind, _) => kind.in_words().map(|(_, meaning)| meaning.to_owned()),
         };
-        let named = |text| self.scenario.named(self.in_words(text));
-        let of_all = |text| self.scenario.named_of_all(self.in_words(text));
+        let named = |text| self.scenario.named(text);
+        let of_all = |text| self.scenario.named_of_all(text);
         let mut explained = EventExplanation {
             title: words::title(self, event),
             sentence: named(sentence.unwrap_or_default()),
@@ -194,8 +194,8 @@ impl Session for Engine {
 
     fn message(&self, id: MsgId) -> Option<MsgView> {
         let view = self.named_view(id)?;
-        let [label, sentence] = [self.spoken_label(id, view.label), self.in_words(view.sentence)]
-            .map(|it| self.scenario.named(it));
+        let [label, sentence] =
+            [self.spoken_label(id, view.label), view.sentence].map(|it| self.scenario.named(it));
         Some(MsgView { label, sentence, ..view })
     }
 
@@ -203,8 +203,8 @@ impl Session for Engine {
         Some(self.scenario.named(self.named_view(id)?.label))
     }
 
-    fn in_words(&self, text: String) -> String {
-        self.with_call_words(text)
+    fn words_if_call(&self, text: String) -> String {
+        self.look_up_call(text)
     }
 
     fn is_forged(&self, id: MsgId) -> bool {
@@ -218,7 +218,7 @@ impl Session for Engine {
     }
 
     fn timer(&self, id: TimerId) -> Option<String> {
-        Some(self.scenario.named(self.in_words(self.set_for(id)?)))
+        Some(self.scenario.named(self.set_for(id)?))
     }
 
     fn timer_name(&self, id: TimerId) -> Option<String> {
@@ -391,10 +391,10 @@ impl Engine {
     fn effect_sentence(&self, me: NodeId, effect: EffectInWords, message: Option<u32>) -> String {
         match effect {
             Effect::Persist => "writes to disk".to_owned(),
-            Effect::Send { to, msg } => {
-                let id = message.map(|seq| format!(" ({})", MsgId::new(me, seq))).unwrap_or_default();
-                format!("sends {} to {to}{id}", msg)
-            }
+            Effect::Send { to, msg } => match message.map(|seq| MsgId::new(me, seq)) {
+                Some(id) => format!("sends {} to {to} ({id})", self.spoken_label(id, msg)),
+                None => format!("sends {} to {to}", self.look_up_call(msg)),
+            },
             Effect::SetTimer { timer, after } => format!("sets {timer} for {after}"),
             Effect::Cancel(timer) => format!("cancels {timer}"),
             Effect::Reply { op, ret } => {

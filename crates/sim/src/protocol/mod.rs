@@ -33,6 +33,7 @@ use serde::de::DeserializeOwned;
 pub use self::ctx::Ctx;
 pub use self::headline::Rank;
 pub(crate) use self::phrase::Joint;
+pub use self::spoken::call_words;
 use crate::call::{Answer, Request};
 use crate::given::Given;
 use crate::ids::{NodeId, Nodes, OpId};
@@ -218,7 +219,7 @@ pub trait Protocol: Sized + Send + Sync + 'static {
     const PLAIN_CLIENTS: bool = false;
     /// Pairs of a call's syntax and the words that pictures, captions and buttons have for it. Each `{}` is one word:
     /// `("pay {} {}", "pay from {} to {}")`. `put`, `get`, `cas`, `append` and `run` need no entry. A pair also rewords
-    /// a message's whole label.
+    /// a message's whole label. In a sentence, write a call with [`call_words`].
     const SPOKEN: &'static [(&'static str, &'static str)] = &[];
     /// Selects the pictures of a node's state that the diagram shows by default, and explains each picture.
     const LEGEND: Legend = Legend::EMPTY;
@@ -227,6 +228,12 @@ pub trait Protocol: Sized + Send + Sync + 'static {
     fn describe(&self, msg: &Self::Msg) -> MsgView {
         let text = plain(&format!("{msg:?}"));
         MsgView { kind: "message", label: text.clone(), sentence: text, epoch: None, routine: false }
+    }
+
+    /// The label for a reader, if the one from [`Protocol::describe`] has a call among other words: `retry read 7` for
+    /// `retry get 7`. Exported files keep the label from `describe`.
+    fn label_words(&self, _msg: &Self::Msg) -> Option<String> {
+        None
     }
 
     /// A timer in a few words: `election timeout`.

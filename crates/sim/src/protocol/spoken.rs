@@ -1,6 +1,10 @@
 //! Translates between a call's *written* form, which the protocol parses (`put x 1`), and its *spoken* form, which a
 //! teacher would say (`write x=1`). See [`Protocol::SPOKEN`](super::Protocol::SPOKEN).
 
+use std::fmt::Display;
+
+use super::Protocol;
+
 /// Pairs of a written and a spoken pattern, in which each `{}` is one word.
 pub(crate) type Patterns = [(&'static str, &'static str)];
 
@@ -13,6 +17,18 @@ const COMMON: &Patterns = &[
     ("run", "transact"),
     ("run no={}", "transact ({} against)"),
 ];
+
+/// A call of `P` in the words that pictures have for it: `write x=1` for `put x 1`. Use it for a call within a note, a
+/// heading or any other sentence.
+pub fn call_words<P: Protocol>(call: &impl Display) -> String {
+    words(P::SPOKEN, call)
+}
+
+/// The non-generic part of [`call_words`], compiled once.
+fn words(own: &Patterns, call: &dyn Display) -> String {
+    let text = format!("{call:#}");
+    spoken(own, &text).unwrap_or(text)
+}
 
 pub(crate) fn spoken(own: &Patterns, call: &str) -> Option<String> {
     own.iter().chain(COMMON).find_map(|(written, spoken)| translate(call, written, spoken))

@@ -85,11 +85,7 @@ impl Story {
         let mut declared = episode.outcomes.iter().filter(|it| matches!(it.kind, Kind::Declared(_)));
 
         if let Kind::Violation(place) = lead.kind {
-            let text = format!(
-                "{}. {}",
-                heading.title,
-                session.in_words(session.trace().violations()[place].text.clone())
-            );
+            let text = format!("{}. {}", heading.title, session.trace().violations()[place].text);
             return Some(words::dated(session, at.at, &text));
         }
         Some(match episode.decision(session) {
@@ -173,7 +169,7 @@ impl<'a> Episode<'a> {
 
     fn named(self, session: &dyn Session, phrase: Phrase) -> Heading {
         let Heading { title, detail, joint, clause } = phrase.into();
-        let named = |text| session.scenario().named_of_all(session.in_words(text));
+        let named = |text| session.scenario().named_of_all(text);
 
         // Do not put the scenario's node names into a title that quotes a call. The user wrote that text, and the `A`
         // in `put x A` is a value.
@@ -198,7 +194,7 @@ impl<'a> Episode<'a> {
     /// describe the earlier step that declared the count, and not the stall.
     pub(crate) fn decision(self, session: &dyn Session) -> Option<String> {
         let lead = Some(self.lead()).filter(|it| !matches!(it.kind, Kind::Stall { .. }))?;
-        Some(session.scenario().named(session.in_words(self.phrase(session, lead).decision.clone()?)))
+        Some(session.scenario().named(self.phrase(session, lead).decision.clone()?))
     }
 
     pub(super) fn phrase(self, session: &dyn Session, outcome: &'a Outcome) -> &'a Phrase {
@@ -222,8 +218,7 @@ impl<'a> Episode<'a> {
                 _ => return None,
             };
             let answer = self.phrase(session, outcome).title();
-            let is_told =
-                session.scenario().named_of_all(session.in_words(why.clone())) == answer || why == answer;
+            let is_told = session.scenario().named_of_all(why.clone()) == answer || why == answer;
             (!is_told).then(|| (Phrase::titled(answer).because(why), outcome.at))
         };
 

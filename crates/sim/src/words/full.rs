@@ -149,7 +149,7 @@ pub fn outcome_caption(session: &dyn Session, heading: &Heading, at: Key, event:
     let is_retold = |id: EventId| {
         let node = name(session.scenario(), id.node);
         matches!(&notes[..], [note] if undeclared::is_about(note, &node))
-            && matches!(&session.phrases(id)[..], [only] if session.scenario().named_of_all(session.in_words(only.title())) == heading.title)
+            && matches!(&session.phrases(id)[..], [only] if session.scenario().named_of_all(only.title()) == heading.title)
     };
     let text = match notes.first().cloned() {
         Some(note) if note.contains(&heading.title) || event.is_some_and(is_retold) => note,

@@ -65,7 +65,7 @@ impl Words for Names<'_> {
     }
 
     fn call(&self, written: &str) -> String {
-        self.0.in_words(written.to_owned())
+        self.0.words_if_call(written.to_owned())
     }
 
     fn clock(&self, at: Ns) -> String {

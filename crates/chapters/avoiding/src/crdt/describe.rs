@@ -3,8 +3,9 @@
 use itertools::Itertools;
 use lightcone_kit::readings::ms;
 use lightcone_sim::pictures::{Item, Picture, Standing};
-use lightcone_sim::protocol::MsgView;
+use lightcone_sim::protocol::{MsgView, call_words};
 
+use super::Crdt;
 use super::data::{Change, Data, Entry, Type};
 use super::params::Clock;
 use super::replica::Update;
@@ -52,7 +53,9 @@ pub(super) fn pictures(params: &Params, data: &Data) -> Vec<Picture> {
 
 pub(super) fn message(kind: Type, msg: &Msg) -> MsgView {
     match msg {
-        Msg::Ask(_, op) => view("ask", op.to_string(), format!("Please do this: {op}.")),
+        Msg::Ask(_, op) => {
+            view("ask", op.to_string(), format!("Please do this: {}.", call_words::<Crdt>(op)))
+        }
         Msg::Answer(_, ret @ Ret::Value(value)) => {
             view("answer", ret.to_string(), format!("I have: {value}."))
         }

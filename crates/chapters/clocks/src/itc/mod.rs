@@ -26,7 +26,7 @@ use lightcone_sim::illustration::{Illustration, Kind, Replay};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
+use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight, call_words};
 use lightcone_sim::scenario::{Scenario, WeightedOp, WorkloadMode};
 use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;
@@ -218,7 +218,7 @@ impl Protocol for Itc {
 
     fn describe(&self, msg: &Msg) -> MsgView {
         let (kind, label, sentence) = match msg {
-            Msg::Do { op, .. } => ("do", op.to_string(), format!("Please {op}.")),
+            Msg::Do { op, .. } => ("do", op.to_string(), format!("Please {}.", call_words::<Itc>(op))),
             Msg::Answer { ret, .. } => {
                 let label = if matches!(ret, Ret::Stamp(_)) { "done".to_owned() } else { ret.to_string() };
                 ("answer", label, format!("The result: {ret}."))
@@ -272,7 +272,7 @@ fn ask(alive: &Set<NodeId>, (id, op, at): (OpId, Op, Option<NodeId>), ctx: &mut 
         op => op,
     };
 
-    ctx.note(|| format!("{} sends “{op}” to {at}.", id.client));
+    ctx.note(|| format!("{} sends “{}” to {at}.", id.client, call_words::<Itc>(&op)));
     ctx.send(at, Msg::Do { id, op });
 }
 

@@ -4,7 +4,7 @@ use std::fmt::Display;
 
 use itertools::Itertools;
 use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::protocol::{Ctx, Rank};
+use lightcone_sim::protocol::{Ctx, Rank, call_words};
 use lightcone_sim::stamp::itc::Stamp;
 use lightcone_sim::stamp::version::VersionVector;
 
@@ -58,7 +58,7 @@ pub(super) fn on_do(client: NodeId, id: OpId, op: &Op, ctx: &mut Ctx<'_, Itc>) {
     };
 
     if let Ret::Refused(why) = ret {
-        ctx.headline(Rank::Step, id, || format!("{me} refuses to {op}: {why}"));
+        ctx.headline(Rank::Step, id, || format!("{me} refuses to {}: {why}", call_words::<Itc>(&op)));
     }
 
     let alive = home.life.is_some();

@@ -376,7 +376,7 @@ impl Step<'_, '_> {
 
         let me = self.ctx.me();
         self.ctx.headline(Rank::Step, ("replay", request.id), || {
-            format!("{} → {ret}: {me} has replayed the log", request.op)
+            format!("{} → {ret}: {me} has replayed the log", named::call(&request.op))
         });
         self.ctx.reply(request.id, ret);
         self.ctx.cancel(Timer::Answer);

@@ -14,6 +14,7 @@ use super::Generalized;
 use super::describe::name;
 use super::history::{History, Key, Sequence, answer, common, is_same};
 use super::messages::{Accepted, Msg, Timer};
+use crate::named;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
@@ -35,7 +36,7 @@ impl Client {
     pub(super) fn on_op(&mut self, protocol: &Generalized, id: OpId, op: Op, ctx: &mut Ctx<'_, Generalized>) {
         let me = ctx.me();
         ctx.note(|| match &self.request {
-            Some(open) => format!("{me} first waits for the answer to {}.", open.op),
+            Some(open) => format!("{me} first waits for the answer to {}.", named::call(&open.op)),
             None => format!("{me} sends the command straight to all acceptors."),
         });
         self.calls.submit(Call { id, op, at: None });
@@ -101,8 +102,9 @@ impl Client {
             let agreeing = || most_agreeing(heard, &key, &request);
             ctx.note(|| {
                 format!(
-                    "{me} has {} of the {quorum} histories that must agree up to {op} in ballot {}.",
+                    "{me} has {} of the {quorum} histories that must agree up to {} in ballot {}.",
                     agreeing().len(),
+                    named::call(op),
                     accepted.ballot
                 )
             });
@@ -119,7 +121,10 @@ impl Client {
 
         let all = protocol.quorums.acceptors;
         ctx.note(|| {
-            format!("{quorum} histories agree up to {op}, so {me} learns it, and computes its result.")
+            format!(
+                "{quorum} histories agree up to {}, so {me} learns it, and computes its result.",
+                named::call(op)
+            )
         });
         ctx.headline(Rank::Step, topic, || {
             // Without a reason, the story gives the call's result in its place.

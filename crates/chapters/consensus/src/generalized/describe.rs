@@ -9,6 +9,7 @@ use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 use super::history::{History, Sequence};
 use super::messages::{Accepted, Msg};
 use super::{Generalized, Leader, Stable, State};
+use crate::named;
 
 pub(super) fn status(protocol: &Generalized, state: &State, stable: &Stable) -> Status {
     let State::Server(server) = state else {
@@ -23,9 +24,9 @@ pub(super) fn status(protocol: &Generalized, state: &State, stable: &Stable) -> 
     Status { role, weight, epoch: stable.promised.map(|ballot| protocol.number(ballot)) }
 }
 
-/// A command's name in a heading: `x=1`, or `get x`.
+/// A command's name in a heading: `x=1`, or `read x`.
 pub(super) fn name(op: &Op) -> String {
-    if op.is_read() { op.to_string() } else { op.short() }
+    if op.is_read() { named::call(op) } else { op.short() }
 }
 
 /// The number of recent commands to show per key.
@@ -75,9 +76,12 @@ pub(super) fn pictures(protocol: &Generalized, stable: &Stable) -> Vec<Picture> 
 
 pub(super) fn message(protocol: &Generalized, msg: &Msg) -> MsgView {
     let (kind, label, sentence, ballot) = match msg {
-        Msg::Propose { request, .. } => {
-            ("propose", request.op.short(), format!("Add this to your history: {}.", request.op), None)
-        }
+        Msg::Propose { request, .. } => (
+            "propose",
+            request.op.short(),
+            format!("Add this to your history: {}.", named::call(&request.op)),
+            None,
+        ),
         Msg::Prepare { ballot } => (
             "prepare",
             format!("prepare {ballot}"),

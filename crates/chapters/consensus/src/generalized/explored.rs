@@ -9,6 +9,7 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
 
 use super::{Generalized, Params, State, Variant};
+use crate::named;
 
 /// Learners agree on the order of commands that do not commute.
 const CONSISTENCY: &str = "consistency";
@@ -26,7 +27,7 @@ impl Explored for Generalized {
             property: CONSISTENCY,
             about: digest((self.key(&request.op), place)),
             is: digest((request.client, request.serial)),
-            text: format!("{me} learned that {} is command {place} on its key", request.op),
+            text: format!("{me} learned that {} is command {place} on its key", named::call(&request.op)),
         };
         (1..).zip(&client.learned).map(at).collect_vec()
     }

@@ -6,6 +6,7 @@ use lightcone_sim::sorted::Map;
 
 use super::history::{Key, Sequence, common};
 use super::{Generalized, State};
+use crate::named;
 
 /// Any two clients that have learned commands on a key agree on their order.
 #[derive(Clone, Debug, Default)]
@@ -39,9 +40,9 @@ impl Monitor<Generalized> for Consistency {
                 self.is_broken = true;
                 let text = format!(
                     "{node} learned that {} is command {} on its key, where {who} learned {}.",
-                    one.op,
+                    named::call(&one.op),
                     shared + 1,
-                    two.op
+                    named::call(&two.op)
                 );
                 report.violated(text, [*event]);
             }

@@ -14,6 +14,7 @@ use super::describe::{name, text};
 use super::history::{History, Key};
 use super::messages::{Accepted, Msg};
 use super::{Generalized, Variant};
+use crate::named;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
@@ -127,14 +128,20 @@ impl Step<'_, '_> {
                     self.declare_appended(&accepted.history, &key, request);
                 } else {
                     self.ctx.note(|| {
-                        format!("{me} already has {} in its history, and reports it again.", request.op)
+                        format!(
+                            "{me} already has {} in its history, and reports it again.",
+                            named::call(&request.op)
+                        )
                     });
                 }
                 self.send_accepted(&accepted, &[from]);
             }
             None => {
                 self.ctx.note(|| {
-                    format!("{me} is in no open ballot, and keeps {} until one starts.", request.op)
+                    format!(
+                        "{me} is in no open ballot, and keeps {} until one starts.",
+                        named::call(&request.op)
+                    )
                 });
                 let is_new = self.server.waiting.iter().all(|other| other.id != request.id);
                 self.server.waiting.extend(is_new.then(|| request.clone()));

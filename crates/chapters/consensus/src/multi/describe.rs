@@ -1,7 +1,7 @@
 //! Multi-Paxos: text for lanes, arrows and the inspector.
 
 use itertools::Itertools;
-use lightcone_kit::replicated::{ApplyResult, Index, command_text as text};
+use lightcone_kit::replicated::{ApplyResult, Index, command_text as text, command_words};
 use lightcone_kit::words::{JoinOr, TextOr};
 use lightcone_sim::pictures::{Item, Legend, Picture, Standing};
 use lightcone_sim::protocol::{LogItem, LogView, MsgView, SharedUpTo, Status, View, Weight};
@@ -10,6 +10,7 @@ use super::leader::Role;
 use super::messages::{Answer, Msg, Promise};
 use super::{Multi, Server, Stable, State};
 use crate::drawn;
+use crate::named;
 
 const SHOWN: usize = 20;
 
@@ -71,7 +72,11 @@ fn items(stable: &Stable, before: u64, count: u64) -> Vec<LogItem> {
 
 fn promise_text(promise: &Promise) -> String {
     let accepted = promise.accepted.iter().map(|(slot, proposal)| {
-        format!("in slot {slot} I have accepted {} of ballot {}", text(&proposal.command), proposal.ballot)
+        format!(
+            "in slot {slot} I have accepted {} of ballot {}",
+            command_words(&proposal.command),
+            proposal.ballot
+        )
     });
     let chosen = (!promise.chosen.is_empty())
         .then(|| format!("you lack {} commands that are chosen", promise.chosen.len()));
@@ -150,7 +155,7 @@ pub(super) fn message(multi: &Multi, msg: &Msg) -> MsgView {
         Msg::Request(request) => (
             "Request",
             request.op.short(),
-            format!("{}'s request {}: {}.", request.client, request.serial, request.op),
+            format!("{}'s request {}: {}.", request.client, request.serial, named::call(&request.op)),
             None,
         ),
         Msg::Reply(reply) => {
@@ -176,7 +181,8 @@ pub(super) fn message(multi: &Multi, msg: &Msg) -> MsgView {
         ),
         Msg::Accept { slot, proposal, .. } => {
             let (command, ballot) = (text(&proposal.command), proposal.ballot);
-            let sentence = format!("Accept {command} in slot {slot}, ballot {ballot}.");
+            let sentence =
+                format!("Accept {} in slot {slot}, ballot {ballot}.", command_words(&proposal.command));
             ("Accept", format!("{slot}: {command}"), sentence, Some(ballot))
         }
         Msg::Accepted { ballot, slot } => (

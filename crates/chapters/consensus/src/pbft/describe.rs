@@ -12,6 +12,7 @@ use super::messages::Msg;
 use super::replica::votes;
 use super::{Pbft, Proposal, Replica, Stable, State};
 use crate::drawn;
+use crate::named;
 
 const SHOWN: u64 = 20;
 
@@ -125,7 +126,8 @@ pub(super) fn pictures(pbft: &Pbft, state: Option<&State>, stable: &Stable) -> V
 pub(super) fn message(msg: &Msg) -> MsgView {
     let (kind, label, sentence, view) = match msg {
         Msg::Request(request) => {
-            let sentence = format!("{}'s request {}: {}.", request.client, request.serial, request.op);
+            let sentence =
+                format!("{}'s request {}: {}.", request.client, request.serial, named::call(&request.op));
             ("Request", request.op.short(), sentence, None)
         }
         Msg::PrePrepare { view, n, command, .. } => {

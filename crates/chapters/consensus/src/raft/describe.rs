@@ -9,6 +9,7 @@ use super::messages::{
 };
 use super::state::{Client, Progress, Role, Server, Stable, State};
 use super::{Raft, Variant};
+use crate::named;
 
 const LOG_SHOWN: u64 = 20;
 
@@ -319,7 +320,7 @@ fn client_request(request: &Request) -> MsgView {
     MsgView {
         kind: "Request",
         label: format!("{verb} {}", op.short().trim_end_matches('?')),
-        sentence: format!("{client}'s request {serial}: {op}."),
+        sentence: format!("{client}'s request {serial}: {}.", named::call(op)),
         epoch: None,
         routine: false,
     }

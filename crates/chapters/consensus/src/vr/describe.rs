@@ -11,6 +11,7 @@ use lightcone_sim::protocol::{MsgView, View, Weight};
 use super::messages::{Body, Held, Msg};
 use super::{Stable, State, Status, Vr};
 use crate::drawn;
+use crate::named;
 
 const SHOWN: u64 = 20;
 
@@ -79,7 +80,8 @@ pub(super) fn pictures(vr: &Vr, state: Option<&State>) -> Vec<Picture> {
 pub(super) fn message(msg: &Msg) -> MsgView {
     let (kind, label, sentence, epoch) = match msg {
         Msg::Request(request) => {
-            let sentence = format!("{}'s request {}: {}.", request.client, request.serial, request.op);
+            let sentence =
+                format!("{}'s request {}: {}.", request.client, request.serial, named::call(&request.op));
             ("Request", request.op.short(), sentence, None)
         }
         Msg::Reply { view, serial, outcome: ApplyResult::Done(ret) } => {

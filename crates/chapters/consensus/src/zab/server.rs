@@ -5,7 +5,7 @@ use std::sync::Arc;
 use itertools::Itertools;
 use lightcone_kit::replicated::{ApplyResult, Command, Entry, Index, Log, Machine, Request, Ret, Serial};
 use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::{Ctx, Rank};
+use lightcone_sim::protocol::{Ctx, Rank, call_words};
 use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::time::Ns;
 
@@ -361,7 +361,7 @@ impl Step<'_, '_> {
                 self.ctx
                     .note(|| format!("{me} answers {ret} from its own copy, without asking another server."));
                 self.ctx.headline(Rank::Step, ("read", client, serial), || {
-                    format!("{op} → {ret}: {me} reads its own copy")
+                    format!("{} → {ret}: {me} reads its own copy", call_words::<Zab>(&op))
                 });
                 self.reply(client, serial, Answer::Done(ApplyResult::Done(ret)));
             }

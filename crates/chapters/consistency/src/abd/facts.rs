@@ -5,7 +5,7 @@ use lightcone_kit::register::Op;
 use lightcone_kit::words::{self, TextOr};
 use lightcone_sim::fact::{Count, Fact, Phrase, Teller};
 use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::protocol::Rank;
+use lightcone_sim::protocol::{Rank, call_words};
 
 use super::{Abd, Phase, Running, TRIES, Tag, Tagged, majority, tag_text};
 
@@ -85,7 +85,10 @@ impl Fact<Abd> for CoordinatorFact<'_> {
                 });
             }
             Self::AsksAgain { op } => to.line("resend").decision(|| {
-                format!("{me} has no majority for “{op}” yet, so it asks the silent servers again.")
+                format!(
+                    "{me} has no majority for “{}” yet, so it asks the silent servers again.",
+                    call_words::<Abd>(&op)
+                )
             }),
             Self::GivesUp => {
                 to.line("give-up");

@@ -4,6 +4,7 @@ use itertools::Itertools;
 use lightcone_kit::register::Op;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
+use lightcone_sim::protocol::call_words;
 use lightcone_sim::sorted::Map;
 
 use super::client::CompletedOp;
@@ -68,8 +69,10 @@ impl Monitor<Session> for GuaranteeHolds {
             if let Some((_, (_, event))) = known.iter().find(is_missing) {
                 let CompletedOp { op, server, .. } = last;
                 let text = format!(
-                    "{node} {} at {server} ({op}), which does not have what {node} has {} before.",
-                    later.1, earlier.1
+                    "{node} {} at {server} ({}), which does not have what {node} has {} before.",
+                    later.1,
+                    call_words::<Session>(&op),
+                    earlier.1
                 );
                 report.violated(text, [*event]);
             }

@@ -20,7 +20,7 @@ use lightcone_sim::monitor::Monitor;
 use lightcone_sim::numbers::Gauge;
 use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight, call_words};
 use lightcone_sim::scenario::{self, Scenario};
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
@@ -315,7 +315,13 @@ impl Protocol for Migration {
                         ctx.send(store, Msg::Request(id, op));
                     }
                     None if self.has_wrapper() || op.verb == Action::Migrate => {
-                        ctx.note(|| format!("{} sends “{op}” to {C}, and waits for the answer.", state.me));
+                        ctx.note(|| {
+                            format!(
+                                "{} sends “{}” to {C}, and waits for the answer.",
+                                state.me,
+                                call_words::<Self>(&op)
+                            )
+                        });
                         ctx.send(C, Msg::Request(id, op))
                     }
                     None => self.handle(state, id, &op, ctx),
@@ -388,7 +394,7 @@ impl Protocol for Migration {
 
     fn describe(&self, msg: &Msg) -> MsgView {
         match msg {
-            Msg::Request(_, op) => parts::request(op),
+            Msg::Request(_, op) => parts::request::<Self>(op),
             Msg::Answer(_, answer) => parts::answer(answer),
             Msg::Write(_, key, value, Guard::Follows(version)) => {
                 let sentence = format!("Set {key} to {value}, if it has version {}.", version - 1);

@@ -25,7 +25,7 @@ use lightcone_sim::monitor::Monitor;
 use lightcone_sim::numbers::Gauge;
 use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight, call_words};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 
@@ -369,7 +369,13 @@ impl Protocol for Restore {
             (_, Event::Op { id, op, .. }) => {
                 state.calls.begin(id, op.verb, self.params.timeout, ctx);
                 let server = if matches!(op.verb, Action::Pay | Action::Delete) { A } else { C };
-                ctx.note(|| format!("{} sends “{op}” to {server}, and waits for the answer.", state.me));
+                ctx.note(|| {
+                    format!(
+                        "{} sends “{}” to {server}, and waits for the answer.",
+                        state.me,
+                        call_words::<Self>(&op)
+                    )
+                });
                 ctx.send(server, Msg::Request(id, op));
             }
             (_, Event::Message { msg: Msg::Answer(id, answer), .. }) => {
@@ -448,7 +454,7 @@ impl Protocol for Restore {
 
     fn describe(&self, msg: &Msg) -> MsgView {
         match msg {
-            Msg::Request(_, op) => parts::request(op),
+            Msg::Request(_, op) => parts::request::<Self>(op),
             Msg::Answer(_, answer) => parts::answer(answer),
             Msg::Replicate(_, data) => {
                 let sentence =

@@ -26,7 +26,7 @@ use lightcone_sim::monitor::Monitor;
 use lightcone_sim::numbers::Gauge;
 use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight, call_words};
 use lightcone_sim::scenario::{self, Scenario};
 use lightcone_sim::time::Ns;
 
@@ -151,7 +151,7 @@ impl Sharding {
         match event {
             Event::Message { msg: Msg::Request(id, op), .. } => {
                 if let Some(answer) = self.route(state, *id, op, ctx) {
-                    ctx.note(|| format!("The router answers “{op}” itself: {answer}."));
+                    ctx.note(|| format!("The router answers “{}” itself: {answer}.", call_words::<Self>(op)));
                     ctx.send(id.client, Msg::Answer(*id, answer));
                 }
             }
@@ -412,7 +412,7 @@ impl Protocol for Sharding {
 
     fn describe(&self, msg: &Msg) -> MsgView {
         match msg {
-            Msg::Request(_, op) => parts::request(op),
+            Msg::Request(_, op) => parts::request::<Self>(op),
             Msg::Answer(_, answer) => parts::answer(answer),
             Msg::Map(Map { epoch, members, .. }) => {
                 let sentence = format!("Map {epoch} spreads the keys over {}.", members.iter().join(", "));

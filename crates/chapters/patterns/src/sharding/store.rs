@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, VecDeque};
 use lightcone_kit::tree::TreeMap;
 use lightcone_kit::words::TextOr;
 use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::protocol::{Ctx, Event, Rank};
+use lightcone_sim::protocol::{Ctx, Event, Rank, call_words};
 use lightcone_sim::time::Ns;
 
 use super::{Action, Disk, Map, Msg, Sharding, Variant, Wait};
@@ -133,7 +133,7 @@ impl Sharding {
             (_, Some(shard)) => self.write(id, key, shard, number, ctx),
         };
 
-        ctx.note(|| format!("{me} answers “{op}” with “{answer}”."));
+        ctx.note(|| format!("{me} answers “{}” with “{answer}”.", call_words::<Sharding>(&op)));
         ctx.send(id.client, Msg::Answer(id, answer));
     }
 

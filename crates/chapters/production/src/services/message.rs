@@ -1,11 +1,13 @@
 //! Messages and timers. None of them holds data on the heap.
 
+use std::fmt::Display;
+
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::numbers::CallResult;
 use lightcone_sim::protocol::MsgView;
 use lightcone_sim::time::Ns;
 
-use super::op::{Change, Subject};
+use super::op::{Change, Op, Subject};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
@@ -187,7 +189,7 @@ impl Msg {
             routine,
         };
         match *self {
-            Msg::Request(request) => describe_request(request),
+            Msg::Request(request) => describe_request(request, &Op::Request(request.tag.subject)),
             Msg::Reply(tag, answer) | Msg::Packet(_, tag, answer) => describe_answer(tag.subject, answer),
             Msg::Check(_) => view("check", "healthy?", "Are you healthy, and how many requests do you hold?"),
             Msg::Report { is_ready: false, .. } => view("report", "unhealthy", "Send me no requests."),
@@ -215,16 +217,18 @@ impl Msg {
     }
 }
 
-fn describe_request(
+/// `call` is the request's subject as the label has it.
+pub(super) fn describe_request(
     Request { tag: Tag { subject, .. }, patience, reason, items, version, .. }: Request,
+    call: &dyn Display,
 ) -> MsgView {
     let (kind, mut label, mut sentence) = match reason {
-        Reason::First => ("request", subject.to_string(), format!("Please serve {subject}.")),
+        Reason::First => ("request", call.to_string(), format!("Please serve {subject}.")),
         Reason::Retry => {
-            ("retry", format!("retry {subject}"), format!("Please serve {subject}; this is a retry."))
+            ("retry", format!("retry {call}"), format!("Please serve {subject}; this is a retry."))
         }
         Reason::Hedge => {
-            ("hedge", format!("hedge {subject}"), format!("Please serve {subject}; my first try is slow."))
+            ("hedge", format!("hedge {call}"), format!("Please serve {subject}; my first try is slow."))
         }
     };
     if items > 1 {

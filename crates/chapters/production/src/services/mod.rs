@@ -225,7 +225,7 @@ impl Protocol for Services {
         ("clients", "how clients call: timeout, attempts, retry budget and more"),
         ("tiers", "the tiers of servers: count, workers, work time, queue, calls to other tiers and more"),
     ];
-    const SPOKEN: &'static [(&'static str, &'static str)] = &[("retry get", "retry read"), ("get", "read")];
+    const SPOKEN: &'static [(&'static str, &'static str)] = &[("get", "read")];
     const OPS: &'static [&'static str] = &[
         "get 1",
         "slow db 300%",
@@ -333,6 +333,11 @@ impl Protocol for Services {
 
     fn describe(&self, msg: &Msg) -> MsgView {
         msg.describe()
+    }
+
+    fn label_words(&self, msg: &Msg) -> Option<String> {
+        let Msg::Request(request) = *msg else { return None };
+        Some(message::describe_request(request, &request.tag.subject).label)
     }
 
     fn describe_timer(&self, timer: &Timer) -> String {

@@ -4,6 +4,9 @@ use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::str::FromStr;
 
+use lightcone_sim::protocol::call_words;
+
+use super::Services;
 use super::fields::{NAME_LENGTH, is_name};
 use super::message::{Answer, Error};
 
@@ -57,9 +60,10 @@ pub struct Subject {
     pub(super) key: u32,
 }
 
+/// In words, for sentences: `read 7`. An [`Op`] has the syntax.
 impl fmt::Display for Subject {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if self.key == 0 { self.class.fmt(f) } else { write!(f, "{} {}", self.class, self.key) }
+        f.write_str(&call_words::<Services>(&Op::Request(*self)))
     }
 }
 
@@ -117,7 +121,8 @@ impl Change {
 impl fmt::Display for Op {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Op::Request(subject) => subject.fmt(f),
+            Op::Request(Subject { class, key: 0 }) => class.fmt(f),
+            Op::Request(Subject { class, key }) => write!(f, "{class} {key}"),
             Op::Change(target, server, change) => {
                 let (verb, rest) = change.words();
                 write!(

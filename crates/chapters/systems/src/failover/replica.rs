@@ -6,7 +6,7 @@ use lightcone_kit::register::{self, Answer, Ret};
 use lightcone_kit::words::TextOr;
 use lightcone_sim::fact::Count;
 use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::protocol::{Ctx, Event, Rank};
+use lightcone_sim::protocol::{Ctx, Event, Rank, call_words};
 use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;
 
@@ -112,7 +112,9 @@ impl Replica {
         } else if ctx.stable().taken.contains(&id) {
             ctx.note(|| format!("{me} has handled this write before, and ignores the duplicate."));
         } else if from.is_client() && primary != me {
-            ctx.note(|| format!("{me} is a replica, and forwards {op} to {primary}."));
+            ctx.note(|| {
+                format!("{me} is a replica, and forwards {} to {primary}.", call_words::<Failover>(op))
+            });
             if *op != Op::Tally {
                 ctx.persist(|disk| {
                     disk.taken.insert(id);
@@ -120,7 +122,7 @@ impl Replica {
             }
             ctx.send(primary, Msg::Ask(id, op.clone()));
         } else {
-            ctx.note(|| format!("{me} is no primary, and cannot serve {op}."));
+            ctx.note(|| format!("{me} is no primary, and cannot serve {}.", call_words::<Failover>(op)));
             // Report an unknown outcome, not a refusal: a duplicate of the request may have reached a primary.
             ctx.send(id.client, Msg::Answer(Answer { id, ret: Ret::NoAnswer, version: None }));
         }

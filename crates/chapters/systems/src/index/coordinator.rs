@@ -4,7 +4,7 @@ use itertools::Itertools;
 use lightcone_kit::words::servers;
 use lightcone_sim::fact::Count;
 use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::protocol::{Ctx, Event, Rank};
+use lightcone_sim::protocol::{Ctx, Event, Rank, call_words};
 use lightcone_sim::sorted::{Map, Set};
 
 use super::{Document, Index, Msg, Op, Ret, Timer, Variant, listed};
@@ -29,7 +29,8 @@ struct PendingQuery {
 
 impl PendingQuery {
     fn tell_wait(&self, index: &Index, id: OpId, ctx: &mut Ctx<'_, Index>) {
-        let so_far = || format!("{} has to wait: for {}", self.op, servers(&self.missing));
+        let so_far =
+            || format!("{} has to wait: for {}", call_words::<Index>(&self.op), servers(&self.missing));
         let has_spare_copies = ctx.peers().count() > usize::from(index.shards);
         if has_spare_copies && !matches!(self.op, Op::Index(_)) {
             // A read does not remember which copy of a shard has answered.
@@ -144,8 +145,12 @@ impl Coordinator {
                 Ret::Page(hits.len() as u16, index.shards, page)
             }
             _ if !missing.is_empty() => {
-                ctx.note(|| format!("{me} gives up on {op} at the deadline: {}.", silence()));
-                ctx.headline(Rank::Turn, ("answer", id), || format!("{me} gives up on {op}: {}", silence()));
+                ctx.note(|| {
+                    format!("{me} gives up on “{}” at the deadline: {}.", call_words::<Index>(&op), silence())
+                });
+                ctx.headline(Rank::Turn, ("answer", id), || {
+                    format!("{me} gives up on {}: {}", call_words::<Index>(&op), silence())
+                });
                 Ret::NoAnswer
             }
             Op::Index(document) => {

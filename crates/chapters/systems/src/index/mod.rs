@@ -30,7 +30,7 @@ use lightcone_sim::monitor::Monitor;
 use lightcone_sim::numbers::Gauge;
 use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight, call_words};
 use lightcone_sim::scenario::{Scenario, WeightedOp};
 use lightcone_sim::time::Ns;
 
@@ -331,7 +331,9 @@ impl Index {
         }
 
         if let Some(call) = calls.start_next() {
-            ctx.note(|| format!("{me} sends {} to the coordinator, {AGGREGATOR}.", call.op));
+            ctx.note(|| {
+                format!("{me} sends “{}” to the coordinator, {AGGREGATOR}.", call_words::<Index>(&call.op))
+            });
             let patience = self.params.deadline + Ns::ms(500);
             ctx.send(AGGREGATOR, Msg::Ask(call.id, call.op));
             ctx.set_timer_after(Timer::Patience, patience);
@@ -449,11 +451,13 @@ impl Protocol for Index {
 
     fn describe(&self, msg: &Msg) -> MsgView {
         let (kind, label, sentence) = match msg {
-            Msg::Ask(_, op) => ("ask", op.to_string(), format!("Please {op}.")),
+            Msg::Ask(_, op) => ("ask", op.to_string(), format!("Please {}.", call_words::<Index>(op))),
             Msg::Scatter(_, Op::Search(from, size)) if self.params.variant == Variant::Correct => {
                 ("scatter", format!("best {}?", from + size), format!("Send your best {} hits.", from + size))
             }
-            Msg::Scatter(_, op) => ("scatter", op.to_string(), format!("Please {op} in your copy.")),
+            Msg::Scatter(_, op) => {
+                ("scatter", op.to_string(), format!("Please {} in your copy.", call_words::<Index>(op)))
+            }
             Msg::Hits(_, hits) => ("hits", listed(hits), format!("My copy has: {}.", listed(hits))),
             Msg::Answer(_, Ret::Page(shards, all, page)) => {
                 ("answer", listed(page), format!("From {shards} of {all} shards: {}.", listed(page)))

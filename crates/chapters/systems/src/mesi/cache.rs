@@ -1,7 +1,7 @@
 //! A core: its cache, and the instruction that it runs.
 
 use lightcone_kit::client::{Call, Calls};
-use lightcone_sim::protocol::{Ctx, Event, Rank};
+use lightcone_sim::protocol::{Ctx, Event, Rank, call_words};
 use lightcone_sim::sorted::Map;
 
 use super::{Address, Data, Intent, MEMORY, Mesi, Mode, Msg, Op, Params, Variant, words};
@@ -43,7 +43,7 @@ impl Core {
             Event::Op { id, op, .. } => {
                 if let Some(running) = self.calls.current() {
                     let me = ctx.me();
-                    ctx.note(|| format!("{me} must finish {} first.", running.op));
+                    ctx.note(|| format!("{me} must finish “{}” first.", call_words::<Mesi>(&running.op)));
                 }
                 self.calls.submit(Call { id, op, at: None });
             }

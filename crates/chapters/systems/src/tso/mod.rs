@@ -26,7 +26,7 @@ use lightcone_sim::monitor::Monitor;
 use lightcone_sim::numbers::Gauge;
 use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight, call_words};
 use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
@@ -165,7 +165,7 @@ impl Core {
         match event {
             Event::Op { id, op, .. } => {
                 if let Some(running) = self.calls.current() {
-                    ctx.note(|| format!("{me} must finish {} first.", running.op));
+                    ctx.note(|| format!("{me} must finish “{}” first.", call_words::<Tso>(&running.op)));
                 }
                 self.calls.submit(Call { id, op, at: None });
             }

@@ -2,9 +2,9 @@
 
 use lightcone_kit::words::JoinOr;
 use lightcone_sim::pictures::{Item, Picture, Standing};
-use lightcone_sim::protocol::{MsgView, View};
+use lightcone_sim::protocol::{MsgView, View, call_words};
 
-use super::{Msg, Op, Pane, Stable, State, Timing, Window};
+use super::{Msg, Op, Pane, Stable, State, Timing, Window, Windows};
 use crate::captions::caption;
 
 const SHOWN: usize = 8;
@@ -49,7 +49,9 @@ pub(super) fn pictures(state: Option<&State>, stable: &Stable) -> Vec<Picture> {
 pub(super) fn message(msg: &Msg) -> MsgView {
     let routine = |view| MsgView { routine: true, ..view };
     match *msg {
-        Msg::Append(_, entry) => caption("append", entry, format!("Append {entry} to the log.")),
+        Msg::Append(_, entry) => {
+            caption("append", entry, format!("Append “{}” to the log.", call_words::<Windows>(&entry)))
+        }
         Msg::Appended(_) => caption("appended", "ok", "The entry is in the log."),
         Msg::Fetch(offset) => {
             routine(caption("fetch", format!("from {offset}"), format!("Send the log from offset {offset}.")))

@@ -4,7 +4,7 @@ use std::cmp::Ordering;
 
 use lightcone_kit::client::{Call, Calls};
 use lightcone_kit::register::PATIENCE;
-use lightcone_sim::protocol::{Ctx, Event};
+use lightcone_sim::protocol::{Ctx, Event, call_words};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 
@@ -57,7 +57,9 @@ pub(super) fn client(calls: &mut Calls<Op>, event: Event<'_, Windows>, ctx: &mut
     }
 
     if let Some(call) = if is_overdue { calls.current() } else { calls.start_next() } {
-        ctx.note(|| format!("{me} asks {SOURCE} to append {} to the log.", call.op));
+        ctx.note(|| {
+            format!("{me} asks {SOURCE} to append “{}” to the log.", call_words::<Windows>(&call.op))
+        });
         ctx.send(SOURCE, Msg::Append(call.id, call.op));
         ctx.set_timer_after(Timer::Resend, PATIENCE);
     }
@@ -67,11 +69,19 @@ pub(super) fn source(event: Event<'_, Windows>, ctx: &mut Ctx<'_, Windows>) {
     match event {
         Event::Message { from, msg: &Msg::Append(id, entry) } => {
             if ctx.stable().appended.contains(&id) {
-                ctx.note(|| format!("{SOURCE} has already appended {entry}, and only confirms it."));
+                ctx.note(|| {
+                    format!(
+                        "{SOURCE} has already appended “{}”, and only confirms it.",
+                        call_words::<Windows>(&entry)
+                    )
+                });
             } else {
                 let offset = ctx.stable().log.len();
                 ctx.note(|| {
-                    format!("{SOURCE} appends {entry} at offset {offset}, and passes it to {WORKER}.")
+                    format!(
+                        "{SOURCE} appends “{}” at offset {offset}, and passes it to {WORKER}.",
+                        call_words::<Windows>(&entry)
+                    )
                 });
                 ctx.persist(|disk| {
                     disk.appended.insert(id);

@@ -82,7 +82,7 @@ pub(super) fn keys(op: &Op) -> String {
 pub(super) fn question(question: &Question) -> MessageText {
     match question {
         Question::Run(op) => {
-            ("run", format!("run {}", keys(op)), format!("Put this in order, and run it: {op}."))
+            ("run", format!("run {}", keys(op)), format!("Put this in order, and run it: {op:#}."))
         }
         Question::Open(epoch) => (
             "open",

@@ -50,8 +50,8 @@ pub(super) fn pictures(state: Option<&State>, _: &Disk) -> Vec<Picture> {
 
 pub(super) fn question(question: &Question) -> MessageText {
     let (kind, sentence) = match question {
-        Question::Run(op) => ("run", format!("Run this as a whole: {op}.")),
-        Question::Hold(op) => ("hold", format!("Stop, and send me your values for this: {op}.")),
+        Question::Run(op) => ("run", format!("Run this as a whole: {op:#}.")),
+        Question::Hold(op) => ("hold", format!("Stop, and send me your values for this: {op:#}.")),
         Question::Apply(writes) if writes.is_empty() => ("apply", "Nothing changes. Continue.".to_owned()),
         Question::Apply(writes) => ("apply", format!("Store {}, and continue.", listed(writes))),
         Question::Finished(ret) => ("finished", format!("All shards have applied it: {ret}.")),

@@ -149,6 +149,10 @@ impl Protocol for GlobalGroup {
         msg.describe(&self.groups, describe::question, describe::answer)
     }
 
+    fn label_words(&self, msg: &Msg) -> Option<String> {
+        msg.label_words()
+    }
+
     fn describe_timer(&self, timer: &Timer) -> String {
         match timer {
             Timer::Log(timer) => scaffold::timer_name(timer),

@@ -44,7 +44,7 @@ struct Entry(Call, Question);
 impl fmt::Display for Entry {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.1 {
-            Question::Run(op) => write!(f, "{}: {op}", self.0.client),
+            Question::Run(op) => write!(f, "{}: ", self.0.client).and_then(|()| op.fmt(f)),
             question => f.write_str(&describe::question(question).1),
         }
     }

@@ -3,6 +3,7 @@
 use itertools::Itertools;
 use lightcone_consensus::multi;
 use lightcone_kit::client::Rotation;
+use lightcone_kit::replicated::command_words;
 use lightcone_kit::txn::outcome::Txn;
 use lightcone_kit::words::JoinOr;
 use lightcone_sim::ids::NodeId;
@@ -237,6 +238,12 @@ impl<Q, A> GroupMsg<Q, A> {
             }
         };
         MsgView { kind, label, sentence, epoch: Some(colour(call.client)), routine: false }
+    }
+
+    /// An `Accept` has a client's call in its label.
+    pub fn label_words(&self) -> Option<String> {
+        let GroupMsg::Log(multi::Msg::Accept { slot, proposal, .. }) = self else { return None };
+        Some(format!("{slot}: {}", command_words(&proposal.command)))
     }
 }
 

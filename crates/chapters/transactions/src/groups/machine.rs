@@ -51,7 +51,8 @@ struct Entry<Q> {
 
 impl<Q: Display> Display for Entry<Q> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}: {}", self.call.client, self.question)
+        write!(f, "{}: ", self.call.client)?;
+        self.question.fmt(f)
     }
 }
 

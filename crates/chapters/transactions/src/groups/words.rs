@@ -3,7 +3,7 @@
 use std::hash::Hash;
 
 use lightcone_consensus::multi::{self, Multi};
-use lightcone_kit::replicated::command_text;
+use lightcone_kit::replicated::command_words;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::layer::InnerEffect;
 use lightcone_sim::protocol::{Ctx, Effect, Protocol, Rank};
@@ -63,11 +63,11 @@ pub(super) fn replication(
     match (msg, chosen) {
         (multi::Msg::Accept { slot, proposal, .. }, _) if is_acknowledged => Some(format!(
             "{me} accepts “{}” for slot {slot} of its group's log.",
-            command_text(&proposal.command)
+            command_words(&proposal.command)
         )),
         (multi::Msg::Accepted { .. }, Some(entry)) => Some(format!(
             "{me} has a majority for “{}”, which is now chosen in slot {open} of its group's log.",
-            command_text(&entry.command)
+            command_words(&entry.command)
         )),
         (multi::Msg::Accepted { slot, .. }, None) if *slot < open => {
             Some(format!("{me} does not need this acknowledgement: slot {slot} is chosen already."))

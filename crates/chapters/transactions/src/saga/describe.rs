@@ -1,8 +1,9 @@
 //! Display text for the saga's nodes and messages.
 
 use lightcone_sim::pictures::{Item, Picture, Standing};
-use lightcone_sim::protocol::{MsgView, Status, View, Weight};
+use lightcone_sim::protocol::{MsgView, Status, View, Weight, call_words};
 
+use super::Saga;
 use super::{Disk, Msg, Phase, Ret, State, Step};
 
 pub(super) fn status(state: &State, disk: &Disk) -> Status {
@@ -52,7 +53,7 @@ pub(super) fn pictures(disk: &Disk) -> Vec<Picture> {
 
 pub(super) fn message(msg: &Msg) -> MsgView {
     let (kind, label, sentence) = match msg {
-        Msg::Ask(_, op) => ("ask", op.to_string(), format!("Please: {op}.")),
+        Msg::Ask(_, op) => ("ask", op.to_string(), format!("Please: {}.", call_words::<Saga>(op))),
         Msg::Answer(_, Ret::Booked) => ("answer", "booked".to_owned(), "All steps are done.".to_owned()),
         Msg::Answer(_, Ret::Undone) => {
             ("answer", "undone".to_owned(), "One step failed, and all others are undone.".to_owned())

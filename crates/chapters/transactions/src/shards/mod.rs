@@ -143,6 +143,10 @@ impl Protocol for Shards {
         msg.describe(&self.groups, describe::piece, describe::answer)
     }
 
+    fn label_words(&self, msg: &Msg) -> Option<String> {
+        msg.label_words()
+    }
+
     fn describe_timer(&self, timer: &Timer) -> String {
         match timer {
             Timer::Log(timer) => scaffold::timer_name(timer),

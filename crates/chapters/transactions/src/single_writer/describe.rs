@@ -104,7 +104,9 @@ pub(super) fn message(variant: Variant, msg: &Msg) -> MsgView {
                 Topic::Transaction(_) => plain("record", format!("t={t}"), sentence),
             }
         }
-        Msg::Transact(_, op, _) => plain("transact", op.to_string(), format!("Run this transaction: {op}.")),
+        Msg::Transact(_, op, _) => {
+            plain("transact", op.to_string(), format!("Run this transaction: {op:#}."))
+        }
         Msg::News(database) => plain(
             "news",
             database.to_string(),

@@ -4,7 +4,7 @@ use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::protocol::headline::Headline;
 use lightcone_sim::story::Heading;
 
-use crate::content::focus::reworded::{reworded_parts, with_transaction_names};
+use crate::content::focus::reworded::{QuotedCalls, reworded_parts, with_transaction_names};
 use crate::content::focus::search::Search;
 
 /// The maximum number of headings that one subject adds to a picture. The earliest are kept. Each is a required text,
@@ -30,20 +30,19 @@ impl Search<'_> {
         let parts = reworded_parts(words)
             .filter(|_| !declaring.iter().any(|&id| headings(id).any(|text| text.contains(words.as_str()))))
             .unwrap_or_else(|| vec![words.to_owned()]);
+        let calls = QuotedCalls::of(self.session, words);
 
         let mut found = Vec::new();
         let mut written: Vec<(EventId, String)> = Vec::new();
         let mut others = Vec::new();
         for id in declaring {
-            for ((headline, text), phrase) in
-                self.declared(id).iter().zip(headings(id)).zip(self.session.phrases(id))
-            {
-                // A saved lab may quote a call in the protocol's syntax.
-                let in_syntax = self.session.scenario().named_of_all(Heading::from(phrase).to_string());
+            for (headline, text) in self.declared(id).iter().zip(headings(id)) {
                 let is_match = if words.is_empty() {
                     headline.rank.is_some()
                 } else {
-                    [&text, &in_syntax].iter().any(|text| parts.iter().all(|part| text.contains(part)))
+                    [&text, &calls.earlier_heading(&text)]
+                        .iter()
+                        .any(|text| parts.iter().all(|part| text.contains(part)))
                 };
                 if !is_match {
                     if others.len() < MAX_HINTS && !others.contains(&text) {

@@ -1,5 +1,10 @@
 //! Keeps saved labs and links working when they quote a heading or a label as an earlier release worded it.
 
+use std::cmp::Reverse;
+
+use lightcone_sim::session::Session;
+use lightcone_sim::sorted::Set;
+
 /// Words from the headings of earlier releases, which saved subjects may still quote, each with its current wording.
 /// `#` matches a digit, and `@` the name of a server that the current heading omits. If two rows match overlapping
 /// text, the first applies.
@@ -94,6 +99,32 @@ pub(super) fn with_transaction_names(words: &str) -> String {
         Some(format!("t{}{coordinator}{}", number.parse::<u32>().ok()?, &piece[word.len()..]))
     };
     words.split_inclusive(' ').map(|piece| renamed(piece).unwrap_or_else(|| piece.to_owned())).collect()
+}
+
+/// The calls that a saved subject may quote in the protocol's syntax, as the headings of earlier releases had them.
+pub(super) struct QuotedCalls {
+    /// Each call's words and its syntax, the longest words first.
+    forms: Vec<(String, String)>,
+}
+
+impl QuotedCalls {
+    pub fn of(session: &dyn Session, quote: &str) -> QuotedCalls {
+        let is_quoted = |written: &str| written.split(' ').any(|word| quote.split(' ').any(|it| it == word));
+        let form = |id| {
+            let (written, _) = session.op(id).filter(|(written, _)| is_quoted(written))?;
+            Some((session.call_words(id)?.0, written)).filter(|(words, written)| words != written)
+        };
+        let forms: Set<_> = session.trace().ops().filter_map(|call| form(call.id)).collect();
+
+        let mut forms: Vec<_> = forms.into_iter().collect();
+        forms.sort_by_key(|(words, _)| Reverse(words.len()));
+        QuotedCalls { forms }
+    }
+
+    /// The heading as an earlier release had it: `A commits get x` for `A commits read x`.
+    pub fn earlier_heading(&self, heading: &str) -> String {
+        self.forms.iter().fold(heading.to_owned(), |text, (words, written)| text.replace(words, written))
+    }
 }
 
 /// The wording that a message's label had in earlier releases, if that differs.

@@ -142,7 +142,7 @@ impl Cell {
 
 pub(super) fn log_piece(session: &dyn Session, item: &LogItem, changed: bool) -> Piece {
     let standing = if item.committed { Standing::Firm } else { Standing::Tentative };
-    let text = session.scenario().named_of_all(session.in_words(item.text.clone()));
+    let text = session.scenario().named_of_all(session.words_if_call(item.text.clone()));
 
     // In a run that is played by moves, the logs are short, so there is room to show each entry's term.
     let has_terms =
@@ -163,7 +163,7 @@ pub(crate) fn cell(
     before: Option<&Picture>,
 ) -> Cell {
     let (scenario, before) = (session.scenario(), before.map(|before| &before.form));
-    let named = |text: &str| scenario.named_of_all(session.in_words(text.to_owned()));
+    let named = |text: &str| scenario.named_of_all(session.words_if_call(text.to_owned()));
     let colour = colour(session, (node, now), picture.epoch);
     let piece = |sign, changed| Piece::new(sign, colour, changed);
     let chip = |item: &Item, changed| {

@@ -167,7 +167,7 @@ pub(crate) fn chosen(
 /// `event`.
 fn deadline_of(session: &dyn Session, event: EventId, timer: &str) -> Option<Deadline> {
     let (trace, node) = (session.trace(), event.node);
-    let wanted = session.scenario().named(session.in_words(timer.to_owned()));
+    let wanted = session.scenario().named(timer.to_owned());
     let last = trace.event(event)?.timers;
     (last.saturating_sub(TIMERS) + 1..=last).rev().find_map(|seq| {
         let id = TimerId { node, seq };

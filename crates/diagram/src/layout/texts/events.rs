@@ -155,8 +155,7 @@ impl Collector<'_> {
             }
             let key = format!("violation-{number}");
             let name = format!("“{}” is broken", violation.monitor);
-            let sentence = self.session.in_words(violation.text.clone());
-            let wording = if is_brief { &name } else { &sentence };
+            let wording = if is_brief { &name } else { &violation.text };
             if let Some(text) = self.sentence(key, violation.event, Class::ViolationText.name(), wording) {
                 told.push(violation);
                 let mut headed = self.layout.columns().iter().filter(|column| !column.lines.is_empty());

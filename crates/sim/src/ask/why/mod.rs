@@ -199,7 +199,7 @@ impl<'a> Inquiry<'a> {
     }
 
     fn named(self, text: String) -> String {
-        self.session.scenario().named_of_all(self.session.in_words(text))
+        self.session.scenario().named_of_all(text)
     }
 
     fn label(self, id: MsgId) -> String {

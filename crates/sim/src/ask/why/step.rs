@@ -131,7 +131,7 @@ impl Inquiry<'_> {
 
     /// The sentence in which the handler explained the step's first outcome.
     pub(super) fn outcome_decision(self, step: EventId) -> Option<String> {
-        Some(self.session.scenario().named(self.session.in_words(self.outcome(step)?.decision?)))
+        Some(self.session.scenario().named(self.outcome(step)?.decision?))
     }
 
     fn outcome(self, step: EventId) -> Option<Phrase> {

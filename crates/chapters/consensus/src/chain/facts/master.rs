@@ -3,7 +3,7 @@
 use lightcone_kit::register::Op;
 use lightcone_sim::fact::{Fact, Phrase, Teller};
 use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Rank;
+use lightcone_sim::protocol::{Rank, call_words};
 use lightcone_sim::time::Ns;
 
 use crate::chain::{Chain, describe};
@@ -32,7 +32,10 @@ impl Fact<Chain> for MasterFact<'_> {
                 to.line("confirm").decision(|| format!("{me} tells {node} that the chain is {}.", chain()));
             }
             Self::Forwards { op, server } => to.decision(|| {
-                format!("{me} is the master and stores no data, so it forwards {op} to {server}.")
+                format!(
+                    "{me} is the master and stores no data, so it forwards {} to {server}.",
+                    call_words::<Chain>(&op)
+                )
             }),
             Self::Suspects { node, silence } => to.line("silent").decision(|| {
                 format!("{me}'s timer of {silence} for {node} fires, so it presumes that {node} has failed.")

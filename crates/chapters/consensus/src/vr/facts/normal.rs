@@ -46,7 +46,10 @@ impl Fact<Vr> for NormalFact<'_> {
             }),
             Self::Logs { replica, request, op } => {
                 to.line("log-request").line("send-prepare").decision(|| {
-                    format!("{me} logs {} as operation {op}, and sends it to the backups.", request.op)
+                    format!(
+                        "{me} logs {} as operation {op}, and sends it to the backups.",
+                        named::call(&request.op)
+                    )
                 });
                 let backups = to.servers().count() as u32 - 1;
                 count_confirmations(to.after_effects(backups), replica, op);

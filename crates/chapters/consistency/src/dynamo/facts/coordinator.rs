@@ -4,7 +4,7 @@ use lightcone_kit::register::Op;
 use lightcone_kit::words;
 use lightcone_sim::fact::{Count, Fact, Phrase, Teller};
 use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::protocol::Rank;
+use lightcone_sim::protocol::{Rank, call_words};
 use lightcone_sim::sorted::Map;
 
 use crate::dynamo::coordinator::Request;
@@ -43,6 +43,7 @@ impl Fact<Dynamo> for CoordinatorFact<'_> {
             Self::Asks { params, op, request, targets } => to.line("ask").decision(|| {
                 let servers = words::servers(targets.iter().map(|(node, _)| node));
                 let quorum = quorum_text(params, request);
+                let op = call_words::<Dynamo>(&op);
                 format!("{me} coordinates “{op}”: it asks {servers}, and needs {quorum} answers.")
             }),
             Self::PassesOver { home, stand_in } => {
