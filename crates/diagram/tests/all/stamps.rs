@@ -5,7 +5,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 
-use crate::common::{SPACE, run};
+use crate::common::{SPACE, run, scene};
 
 fn opened(name: &str) -> Box<dyn Session> {
     let entry = lightcone_protocols::find(name).expect("registered");
@@ -116,4 +116,20 @@ fn dotted_version_vectors_and_interval_tree_clocks_stand_as_their_papers_write_t
             assert_eq!(shown, known);
         }
     }
+}
+
+#[test]
+fn the_legend_of_a_vector_has_initials_if_the_names_lack_room() {
+    let legend = |names: &str| {
+        let session = run(lightcone_sketch::scenario(&format!("nodes {names}\nAnn -> Bob: hello")));
+        let view = View { stamps: Stamps::Vector, ..View::default() };
+        let scene = scene(&*session, &view, Ns::s(1));
+        lightcone_diagram::shapes(&scene).find_map(|shape| match &shape.geometry {
+            Geometry::Text { content, .. } if shape.key == "entries" => Some(content.clone()),
+            _ => None,
+        })
+    };
+
+    assert_eq!(legend("Ann, Bob").as_deref(), Some("[Ann Bob]"));
+    assert_eq!(legend("Ann, Bob, Charlotte, Dominique, Evangeline").as_deref(), Some("[A B C D E]"));
 }

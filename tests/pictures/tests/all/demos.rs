@@ -80,3 +80,13 @@ fn on_a_phone_a_deck_has_the_same_words_and_its_question_keeps_the_answer() {
     assert!(upright[1..].iter().all(|slide| slide.is_upright));
     assert!(!svg(&upright[3]).contains("C times out") && svg(&upright[4]).contains("C times out"));
 }
+
+#[test]
+fn on_a_phone_a_figure_that_would_shrink_stays_wide() {
+    const CROWDED: &str = "raft with 15 servers\ntitle: Fifteen servers\nA times out";
+    let maker = SlideMaker::new(all(), Theme::Light, None).for_phone();
+    let on_phone = maker.item(&lecture(CROWDED).items[0], None).expect("slides");
+
+    assert!(!on_phone[1].is_upright);
+    assert_eq!(svg(&on_phone[1]), svg(&slides(CROWDED)[1]));
+}
