@@ -1,9 +1,10 @@
 //! The last pictures of demos.
 
-use lightcone_diagram::{Frame, Geometry, Layout, Scene, Shape, Space, Telling, View};
+use lightcone_diagram::{Focus, Frame, Geometry, Layout, Scene, Shape, Space, Telling, View, focus};
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 use lightcone_sim::story::Story;
+use lightcone_sim::time::Ns;
 use lightcone_test_data::input_text;
 
 pub fn play(text: &str) -> Box<dyn Session> {
@@ -70,4 +71,22 @@ fn a_voter_has_its_candidates_colour_and_each_ballot_its_own() {
     let [a, b, ..] =
         last_hues("paxos; propose tea at A, its accepts lost; propose coffee at B, reaching nobody");
     assert_eq!([a, b], [Some(1), Some(2)]);
+}
+
+#[test]
+fn a_subject_may_quote_a_call_in_its_syntax_but_not_another_call() {
+    let with_moves = play("raft\nA times out\nput colour red at A\nget colour at A");
+    let mut script = with_moves.scenario().clone();
+    script.forget_moves();
+
+    for run in [lightcone_tests::run::run(&script), with_moves] {
+        let finds = |words: &str| {
+            let on = vec![format!("headline \"{words}\"")];
+            focus::find(&*run, &Focus { on, from: Some(Ns::ZERO), to: Some(script.until) }).is_ok()
+        };
+
+        assert!(finds("read colour is committed"));
+        assert!(finds("get colour is committed"), "with {} moves", run.trace().moves().len());
+        assert!(!finds("get size is committed") && !finds("put colour is committed"));
+    }
 }

@@ -111,7 +111,9 @@ impl QuotedCalls {
     pub fn of(session: &dyn Session, quote: &str) -> QuotedCalls {
         let is_quoted = |written: &str| written.split(' ').any(|word| quote.split(' ').any(|it| it == word));
         let form = |id| {
-            let (written, _) = session.op(id).filter(|(written, _)| is_quoted(written))?;
+            // In a run of moves, `op` is in words, and the move has the syntax.
+            let of_move = session.trace().written_call(id).map(str::to_owned);
+            let written = of_move.or_else(|| Some(session.op(id)?.0)).filter(|it| is_quoted(it))?;
             Some((session.call_words(id)?.0, written)).filter(|(words, written)| words != written)
         };
         let forms: Set<_> = session.trace().ops().filter_map(|call| form(call.id)).collect();
