@@ -83,7 +83,8 @@ fn has_syntax(text: &str, written: &str, words: &str) -> bool {
         return text == written;
     }
     text.match_indices(written).any(|(at, _)| {
-        let (before, after) = (&text[..at], &text[at + written.len()..]);
+        let before = &text[..at];
+        let after = &text[at + written.len()..];
         !before.ends_with(char::is_alphanumeric)
             && !after.starts_with(char::is_alphanumeric)
             && !text[at..].starts_with(words)

@@ -140,8 +140,10 @@ impl ProtocolEntry {
     /// A call in the protocol's words: `write x=1` for `put x 1`. Any other text stays as it is.
     pub fn spoken_call(&self, call: &str) -> String {
         let parsed = self.factory().and_then(|factory| (factory.parse_op)(call).ok());
-        let words = parsed.map_or_else(|| call.to_owned(), |op| format!("{op:#}"));
-        spoken::spoken(self.spoken(), &words).unwrap_or(words)
+        match parsed {
+            Some(op) => spoken::words(self.spoken(), &op),
+            None => spoken::words(self.spoken(), &call),
+        }
     }
 
     /// The texts in the protocol's syntax that a call's words may stand for: `put x 1` for `write x=1`.

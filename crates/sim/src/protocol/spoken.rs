@@ -24,8 +24,8 @@ pub fn call_words<P: Protocol>(call: &impl Display) -> String {
     words(P::SPOKEN, call)
 }
 
-/// The non-generic part of [`call_words`], compiled once.
-fn words(own: &Patterns, call: &dyn Display) -> String {
+/// [`call_words`] for a protocol with the patterns `own`.
+pub(crate) fn words(own: &Patterns, call: &dyn Display) -> String {
     let text = format!("{call:#}");
     spoken(own, &text).unwrap_or(text)
 }
