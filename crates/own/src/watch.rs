@@ -20,8 +20,11 @@ use crate::system::Snapshot;
 pub(crate) const NO_EXCEPTION: &str = "no exception";
 const PROPERTY_ERROR: &str = "The property itself fails";
 
-/// A judge sees no further calls once a run has exceeded this number, so that its work stays within a step's fuel.
-const JUDGED_CALLS: usize = 200;
+/// A judge has one step's fuel for this many calls. It may compare each call with every other, so its fuel grows with
+/// the square of their number.
+const CALLS_PER_STEP: usize = 200;
+/// The most fuel of a judge, in steps. It bounds the time that an endless loop takes.
+const MAX_JUDGE_STEPS: usize = 100;
 
 pub(crate) fn monitors(own: &Own) -> Vec<Box<dyn Monitor<Own>>> {
     let mut monitors: Vec<Box<dyn Monitor<Own>>> = vec![Box::new(Exceptions::default())];
@@ -302,6 +305,8 @@ impl Judge {
         let slot = own.rules().sample.slot(Purpose::Judge, self.name)?;
         let servers: Vec<Snapshot> = self.servers.values().cloned().collect();
         let verdict = own.rules().observe_system((&own.world, "judge"), slot, &servers, |machine, _| {
+            let size = self.calls.len().div_ceil(CALLS_PER_STEP);
+            machine.heap.allow_steps(size.saturating_mul(size).min(MAX_JUDGE_STEPS));
             let calls = machine.heap.make(Kind::Array, self.calls.iter().map(|call| call.value.clone()))?;
             let call = machine.heap.item(calls, place)?;
             match own.rules().call_property(machine, slot, &[call, Value::Live(calls)])? {
@@ -332,7 +337,7 @@ impl Monitor<Own> for Judge {
         if let Some(server) = seen.state.and_then(State::server).filter(|_| !seen.protocol.has_rules()) {
             self.servers.insert(server.me, Snapshot::new(Some(server), seen.stable));
         }
-        if !seen.event.node.is_client() || self.is_reported || self.calls.len() > JUDGED_CALLS {
+        if !seen.event.node.is_client() || self.is_reported {
             return;
         }
         if let Some(State::Client(client)) = seen.state

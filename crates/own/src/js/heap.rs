@@ -37,6 +37,8 @@ pub(crate) struct Heap {
     /// The slots of the built-in lists, such as `peers`, that this step has used.
     fixed: Vec<usize>,
     pub burnt: usize,
+    /// The fuel that this step has beyond `FUEL_PER_STEP`.
+    extra_fuel: usize,
     /// Whether the disk may have changed since `Api::write_disk` last cleared this flag.
     pub has_unwritten: bool,
     /// The number of `Freezer`s that have run on this heap. Each marks the objects that it reaches with its own number.
@@ -152,23 +154,32 @@ impl Heap {
         self.slots.iter().any(|slot| slot.is_on_disk)
     }
 
+    /// Gives this step the fuel of `steps` steps.
+    pub fn allow_steps(&mut self, steps: usize) {
+        self.extra_fuel = FUEL_PER_STEP * steps.saturating_sub(1);
+    }
+
+    fn fuel(&self) -> usize {
+        FUEL_PER_STEP + self.extra_fuel
+    }
+
     #[inline]
     pub fn burn(&mut self, fuel: usize) -> Result<()> {
         self.burnt = self.burnt.saturating_add(fuel);
-        if self.burnt <= FUEL_PER_STEP { Ok(()) } else { self.out_of_fuel() }
+        if self.burnt <= self.fuel() { Ok(()) } else { self.out_of_fuel() }
     }
 
     /// Burns `fuel` and returns true if that much is left. Otherwise burns nothing.
     #[inline]
     pub(super) fn try_burn(&mut self, fuel: usize) -> bool {
-        let is_left = self.burnt.saturating_add(fuel) <= FUEL_PER_STEP;
+        let is_left = self.burnt.saturating_add(fuel) <= self.fuel();
         self.burnt += if is_left { fuel } else { 0 };
         is_left
     }
 
     #[cold]
     fn out_of_fuel(&mut self) -> Result<()> {
-        self.burnt = FUEL_PER_STEP;
+        self.burnt = self.fuel();
         refuse(
             "this step needs more than 100,000 operations. Does a loop never end, or does a value keep growing?",
         )
