@@ -81,7 +81,7 @@ fn analyze(flags: &Analysis, host: &mut Host<'_>) -> Result<Next, Refusal> {
             folder.join(saved::FILE).display()
         ))
     })?;
-    record.test.strict |= flags.strict;
+    record.test.lenient = flags.leniency.lenient || record.test.lenient && !flags.leniency.strict;
     if let Some(models) = &flags.consistency_models {
         record.test.consistency_models = options::consistency_models(models).map_err(bad)?;
     }

@@ -48,9 +48,8 @@ pub(crate) struct Analysis {
     /// Judge transactions by these models instead, separated by commas.
     #[arg(long, value_name = "MODELS")]
     pub consistency_models: Option<String>,
-    /// Count the findings that Maelstrom overlooks.
-    #[arg(long)]
-    pub strict: bool,
+    #[command(flatten)]
+    pub leniency: Leniency,
     /// Show the run in the browser.
     #[arg(long)]
     pub open: bool,
@@ -142,6 +141,16 @@ pub(crate) struct Flags {
     pub own: ExtraFlags,
 }
 
+#[derive(Debug, Args)]
+pub(crate) struct Leniency {
+    /// Pass a run despite the faults that Maelstrom overlooks.
+    #[arg(long, overrides_with = "strict")]
+    pub lenient: bool,
+    /// Fail a run for every fault that was found. This is the default.
+    #[arg(long, overrides_with = "lenient")]
+    pub strict: bool,
+}
+
 /// The flags that Maelstrom lacks.
 #[derive(Debug, Args)]
 #[command(next_help_heading = "Only in Lightcone")]
@@ -149,9 +158,8 @@ pub(crate) struct ExtraFlags {
     /// Fill in the flags of a challenge of Gossip Glomers, and say whether its marks are met.
     #[arg(long, value_name = "NAME", value_parser = PossibleValuesParser::new(CHALLENGES.map(|(name, _)| name)))]
     pub challenge: Option<String>,
-    /// Count the findings that Maelstrom overlooks.
-    #[arg(long)]
-    pub strict: bool,
+    #[command(flatten)]
+    pub leniency: Leniency,
     /// Show the run in the browser.
     #[arg(long)]
     pub open: bool,

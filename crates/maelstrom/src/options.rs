@@ -219,7 +219,7 @@ fn test(flags: &Flags, nemeses: &[Nemesis], arguments: &[OsString]) -> Result<Te
         nemeses: nemeses.iter().map(|nemesis| nemesis.name().to_owned()).collect(),
         consistency_models: consistency_models(&flags.consistency_models)?,
         availability: flags.availability,
-        strict: flags.own.strict,
+        lenient: flags.own.leniency.lenient,
         challenge: flags.own.challenge.clone(),
         seed: flags
             .own

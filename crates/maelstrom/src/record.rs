@@ -92,8 +92,9 @@ pub struct Test {
     pub consistency_models: Vec<String>,
     /// The value of `--availability`. If `None`, availability is not checked.
     pub availability: Option<Availability>,
-    /// Whether anomalies that Maelstrom overlooks make the run invalid.
-    pub strict: bool,
+    /// Whether the run is valid despite the faults that Maelstrom overlooks.
+    #[serde(default)]
+    pub lenient: bool,
     /// The challenge of Gossip Glomers, such as `3d`.
     pub challenge: Option<String>,
     /// The seed of the workload and the faults.
@@ -377,4 +378,14 @@ pub struct Problem {
     pub count: u64,
     /// Whether Maelstrom would have dropped all later output of the node. Lightcone skips only the line.
     pub silences: bool,
+    /// Whether the node broke Maelstrom's protocol in a way that does not silence it, as with a malformed reply.
+    #[serde(default)]
+    pub is_bad_message: bool,
+}
+
+impl Problem {
+    /// Whether the program is surely wrong. Other problems may be due to a limit of the runner, or to the nemesis.
+    pub fn is_fault(&self) -> bool {
+        self.silences || self.is_bad_message
+    }
 }

@@ -83,6 +83,9 @@ fn analyze_judges_a_saved_run_by_its_own_flags() {
     assert_eq!((again.code, again.out, &log()), (0, String::from_utf8(first.stdout).unwrap(), &before));
     assert!(before.lines().last().unwrap().starts_with("Everything looks good!"));
     assert_eq!(analyze(&["-t", store.join("latest").to_str().unwrap()]).code, 0);
+    let substituted = analyze(&["--consistency-models", "strong-session-PL-1"]);
+    assert!(substituted.out.contains("the weaker read-uncommitted"), "{}", substituted.out);
+    assert!(log().contains(":weaker :read-uncommitted"), "{}", log());
     assert_eq!(analyze(&["-t", "-2"]).code, 254);
     fs::write(store.join("latest/record.json.gz"), "damaged").unwrap();
     assert_eq!(analyze(&[]).code, 254);

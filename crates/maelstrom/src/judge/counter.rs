@@ -49,8 +49,8 @@ pub(super) fn check(record: &Record, calls: &Calls) -> Findings {
     Findings {
         failures: Vec::from_iter(wrong),
         stricter: diverged.into_iter().chain(set::unread(record, calls)).collect(),
-        doubt: None,
         figures: Figures::Counter(CounterFigures { final_reads, wrong_reads, acceptable }),
+        ..Findings::default()
     }
 }
 

@@ -1,7 +1,7 @@
-//! Judges a finished run by Maelstrom's rules.
+//! Judges a finished run.
 //!
-//! A program that passes there must pass here, so the rules keep Maelstrom's blind spots. Lightcone's additional
-//! findings go into [`Judgement::stricter`], and count only with `--strict`.
+//! Every fault that is found fails the run. With `--lenient`, a program that passes Maelstrom must pass here, so the
+//! findings that Maelstrom overlooks are kept apart, in [`Judgement::stricter`].
 
 mod counter;
 mod cycles;
@@ -20,9 +20,9 @@ pub use self::history::Calls;
 pub use self::marks::{Mark, MarkResult};
 pub use self::set::{Element, QUANTILES, SetFigures};
 pub use self::stats::{Stats, Tally};
-pub use self::transactions::model;
+pub use self::transactions::{Bounds, model};
 use crate::numbers;
-use crate::record::{Ending, Record, Workload};
+use crate::record::{Ending, Problem, Record, Workload};
 
 /// Maelstrom's `:valid?`. The variants go from best to worst, and combining verdicts keeps the worst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -43,13 +43,14 @@ pub struct Findings {
     pub stricter: Vec<Evidence>,
     /// The reason why the checker reached no verdict, such as "the run did not finish".
     pub doubt: Option<String>,
+    /// The requested models that Lightcone has no check for, each with the models that it checked instead.
+    pub substitutes: Vec<(String, Bounds)>,
     pub figures: Figures,
 }
 
 impl Findings {
-    /// The verdict by Maelstrom's rules.
-    pub fn validity(&self) -> Validity {
-        match (self.failures.is_empty(), &self.doubt) {
+    pub fn validity(&self, is_lenient: bool) -> Validity {
+        match (self.failures.is_empty() && (is_lenient || self.stricter.is_empty()), &self.doubt) {
             (false, _) => Validity::Invalid,
             (true, Some(_)) => Validity::Unknown,
             (true, None) => Validity::Valid,
@@ -72,7 +73,7 @@ pub struct Judgement {
     pub workload: Findings,
     /// All anomalies that make the run invalid in Maelstrom: the workload's first, then those from `stats`.
     pub failures: Vec<Evidence>,
-    /// Anomalies that Maelstrom overlooks. They affect the verdict only with `--strict`.
+    /// Anomalies that Maelstrom overlooks. They make the run invalid, except with `--lenient`.
     pub stricter: Vec<Evidence>,
     /// The challenge's performance targets. They do not affect the verdict.
     pub marks: Vec<Mark>,
@@ -97,8 +98,9 @@ pub fn judge(record: &Record) -> Judgement {
         workload.doubt = Some("the run did not finish".to_owned());
     }
     let stricter = workload.stricter.clone();
-    let is_invalid = !failures.is_empty() || record.test.strict && !stricter.is_empty();
-    let validity = if is_invalid { Validity::Invalid } else { workload.validity() };
+    let is_lenient = record.test.lenient;
+    let is_invalid = !failures.is_empty() || !is_lenient && record.problems.iter().any(Problem::is_fault);
+    let validity = if is_invalid { Validity::Invalid } else { workload.validity(is_lenient) };
     let exit_code = match validity {
         _ if record.ending == Ending::Aborted => 255,
         Validity::Valid => 0,

@@ -143,6 +143,11 @@ impl<'h> Facts<'h> {
             |(reader, operation)| {
                 steps(operation).filter(|(is_write, _)| !is_write).find_map(|(_, version)| {
                     let &(writer, anomaly) = self.hidden.get(&version).filter(|hidden| hidden.0 != reader)?;
+                    if operation.is_before(&self.history.operations[writer]) {
+                        let (name, version) = (self.name(reader), format_version(version));
+                        let text = format!("{name} read {version}, which nobody had written by then.");
+                        return Some(evidence("unwritten-read", &[reader], text));
+                    }
                     let how = if anomaly == "G1a" { "which failed" } else { "which then overwrote it" };
                     let text = format!(
                         "{} read {} from {}, {how}.",

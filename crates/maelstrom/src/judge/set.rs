@@ -100,6 +100,7 @@ pub(super) fn check(record: &Record, calls: &Calls, is_finished: bool) -> Findin
         stricter: missing.into_iter().chain(oddities).chain(unread(record, calls)).collect(),
         doubt: figures.stable.is_empty().then(|| "the last read returned none of the values".to_owned()),
         figures: Figures::Set(figures),
+        ..Findings::default()
     }
 }
 

@@ -6,8 +6,8 @@ use lightcone_check::Evidence;
 
 use super::edn::{Edn, operation, quoted};
 use crate::judge::{
-    Calls, CounterFigures, Element, Figures, Judgement, MarkResult, QUANTILES, SetFigures, Stats, Tally,
-    Validity,
+    Bounds, Calls, CounterFigures, Element, Figures, Judgement, MarkResult, QUANTILES, SetFigures, Stats,
+    Tally, Validity,
 };
 use crate::record::{Counts, Record, Workload};
 
@@ -93,7 +93,9 @@ fn net(record: &Record, stats: &Stats) -> String {
 
 fn workload(record: &Record, judgement: &Judgement) -> String {
     let Judgement { workload: findings, calls, .. } = judgement;
-    let names = || list(findings.failures.iter().filter_map(|it| Some(format!(":{}", it.anomaly?))));
+    let counted =
+        || findings.failures.iter().chain(findings.stricter.iter().filter(|_| !record.test.lenient));
+    let names = || list(counted().filter_map(|it| Some(format!(":{}", it.anomaly?))));
     let details = match (&findings.figures, record.test.workload) {
         (Figures::Set(figures), _) => set(figures),
         (Figures::Counter(figures), _) => counter(record, calls, figures),
@@ -104,10 +106,10 @@ fn workload(record: &Record, judgement: &Judgement) -> String {
             let key = |it: &Evidence| calls.history.operations[*it.operations.first()? as usize].key.clone();
             fields!["failures": list(findings.failures.iter().filter_map(key))]
         }
-        _ if findings.failures.is_empty() => Vec::new(),
+        _ if counted().next().is_none() => Vec::new(),
         _ => fields!["anomaly-types": names()],
     };
-    map([fields!["valid?": valid(findings.validity())], details].concat())
+    map([fields!["valid?": valid(findings.validity(record.test.lenient))], details].concat())
 }
 
 fn set(SetFigures { stable, lost, never_read }: &SetFigures) -> Fields {
@@ -181,9 +183,16 @@ fn lightcone_section(record: &Record, judgement: &Judgement) -> String {
         };
         map(fields!["name": quoted(mark.name), "below": mark.below, "met?": met])
     });
+    let substitute = |(name, Bounds { weaker, stronger }): &(String, Bounds)| {
+        map(
+            fields!["requested": format!(":{name}"), "weaker": format!(":{weaker}"), "stronger": format!(":{stronger}")],
+        )
+    };
     let lag = record.lag;
     map(fields![
         "seed": record.test.seed,
+        "lenient?": record.test.lenient,
+        "substitutes": list(judgement.workload.substitutes.iter().map(substitute)),
         "failures": list(judgement.failures.iter().map(finding)),
         "stricter": list(judgement.stricter.iter().map(finding)),
         "problems": list(record.problems.iter().map(|problem| quoted(&problem.sentence))),

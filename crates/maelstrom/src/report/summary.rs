@@ -6,7 +6,7 @@ use lightcone_check::Evidence;
 
 use super::story::{self, Diagnosis};
 use super::{CAVEATS, faults, shortened};
-use crate::judge::{Element, Figures, Judgement, Mark, MarkResult, Tally, Validity};
+use crate::judge::{Bounds, Element, Figures, Judgement, Mark, MarkResult, Tally, Validity};
 use crate::record::{Ending, Problem, Record};
 
 pub(super) const ABORTED: &str = "The run was aborted, so there is no verdict.";
@@ -25,12 +25,12 @@ pub(super) fn text(
     let listed = files.iter().map(|(name, what)| format!("  {name:26}{what}"));
     blocks.push([format!("In {}:", store.display())].into_iter().chain(listed).collect());
     blocks.push(vec![CAVEATS.join("\n")]);
-    blocks.extend(record.problems.iter().map(problem));
+    blocks.extend(record.problems.iter().map(|it| problem(record, it)));
     let mut causes = story.filter(|story| story.crash.is_none()).map(|story| &story.causes[..]);
-    let stricter = if record.test.strict {
-        "Maelstrom lets this pass, but --strict counts it"
+    let stricter = if record.test.lenient {
+        "Maelstrom overlooks this, and --lenient lets it pass"
     } else {
-        "Maelstrom lets this pass; --strict would count it"
+        "Failure that Maelstrom overlooks"
     };
     for (findings, heading) in [(&judgement.failures, "Failure"), (&judgement.stricter, stricter)] {
         for evidence in findings {
@@ -45,6 +45,12 @@ pub(super) fn text(
                 .collect(),
         );
     }
+    blocks.extend(judgement.workload.substitutes.iter().map(|(name, Bounds { weaker, stronger })| {
+        vec![format!(
+            "Lightcone has no check for {name}. A run fails if it violates the weaker {weaker}, and passes if it satisfies \
+             the stronger {stronger}."
+        )]
+    }));
     blocks.extend(Some(faults::without_effect(record)).filter(|lines| !lines.is_empty()));
     blocks.push(vec![verdict(record, judgement)]);
     blocks.iter().map(|lines| lines.join("\n") + "\n").collect::<Vec<_>>().join("\n")
@@ -82,9 +88,10 @@ fn figures(record: &Record, Judgement { stats, workload, .. }: &Judgement) -> Ve
     rows.into_iter().map(|(name, value)| format!("{name:16}{value}")).collect()
 }
 
-fn problem(problem: &Problem) -> Vec<String> {
+fn problem(record: &Record, problem: &Problem) -> Vec<String> {
     let times = if problem.count > 1 { format!(" ({} times)", problem.count) } else { String::new() };
-    let mut lines = vec![format!("Problem{times}: {}", shortened(&problem.sentence, 1_000))];
+    let heading = if problem.is_fault() && !record.test.lenient { "Failure" } else { "Problem" };
+    let mut lines = vec![format!("{heading}{times}: {}", shortened(&problem.sentence, 1_000))];
     lines.extend(problem.lines.iter().map(|line| format!("  | {}", shortened(line, 300))));
     if problem.silences {
         lines.push(

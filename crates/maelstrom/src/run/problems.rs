@@ -67,6 +67,20 @@ impl Mistake {
         )
     }
 
+    /// Whether the message breaks Maelstrom's protocol, though Maelstrom goes on reading the node's output.
+    fn is_bad_message(&self) -> bool {
+        use Mistake::*;
+        matches!(
+            self,
+            TextAfterMessage
+                | NotSwapped
+                | NoInReplyTo
+                | WrongInReplyTo(_)
+                | Malformed(..)
+                | UnknownRequest(_)
+        )
+    }
+
     #[rustfmt::skip]
     fn sentence(&self, node: &str) -> String {
         use Mistake::*;
@@ -177,6 +191,7 @@ impl Problems {
             lines: lines.into_iter().map(quote).collect(),
             count: 1,
             silences: mistake.silences(),
+            is_bad_message: mistake.is_bad_message(),
         });
     }
 }

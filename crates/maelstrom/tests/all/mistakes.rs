@@ -34,6 +34,7 @@ fn slow_a_bad_line_gets_a_sentence_and_does_not_silence_the_node() {
         assert_eq!((problem.count, problem.silences, problem.lines.len()), (2, silences, 1), "{mistake}");
         assert!(problem.lines[0].len() < 600);
         assert_eq!(run.count(OpStatus::Ok), 2, "{mistake}");
+        assert_eq!(run.report().exit_code, u8::from(mistake != "endless-line"), "{mistake}");
     }
 }
 

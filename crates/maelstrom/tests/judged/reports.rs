@@ -294,7 +294,15 @@ fn a_crash_before_the_workload_is_reported_without_a_page() {
     let mut record = Script::new(Workload::Echo, 1).record;
     (record.began, record.ending) = (None, Ending::Aborted);
     let (sentence, lines) = ("n0 exited with code 1.".to_owned(), vec!["KeyError: 'body'".to_owned()]);
-    record.problems.push(Problem { time: MS, node: 0, sentence, lines, count: 1, silences: false });
+    record.problems.push(Problem {
+        time: MS,
+        node: 0,
+        sentence,
+        lines,
+        count: 1,
+        silences: false,
+        is_bad_message: false,
+    });
     let folder = Store::of(&record, "crash").1;
     let report = report::write(&record, &folder, None).unwrap();
     assert_eq!((report.exit_code, report.html), (255, None));

@@ -1,23 +1,24 @@
-//! Tests Maelstrom's verdict for each workload, and the findings that count only with `--strict`.
+//! Tests Maelstrom's verdict for each workload, and the findings that `--lenient` lets pass.
 
 use std::time::Duration;
 
 use lightcone_check::{Evidence, OpStatus};
 use lightcone_maelstrom::judge::{Element, Figures, MarkResult, judge, model};
-use lightcone_maelstrom::record::{Availability, Ending, Error, Fate, Record, Workload};
+use lightcone_maelstrom::record::{Availability, Ending, Error, Fate, Problem, Record, Workload};
 use serde_json::{Value, json};
 
 use crate::script::{MS, Script};
 
-/// Formats the verdict as `EXIT_CODE FAILURES / STRICTER_FINDINGS`.
+/// Formats the verdict as `EXIT_CODE FAILURES / STRICTER_FINDINGS`, with the exit code of `--lenient`. Asserts that
+/// without that flag, any finding fails the run.
 fn verdict(script: &Script) -> String {
-    let judgement = judge(&script.record);
+    let mut lenient = script.record.clone();
+    lenient.test.lenient = true;
+    let judgement = judge(&lenient);
     let names =
         |all: &[Evidence]| all.iter().map(|it| format!(" {}", it.anomaly.unwrap_or("?"))).collect::<String>();
-    let mut strict = script.record.clone();
-    strict.test.strict = true;
     let is_counted = !judgement.stricter.is_empty() && judgement.exit_code != 255;
-    assert_eq!(judge(&strict).exit_code, if is_counted { 1 } else { judgement.exit_code });
+    assert_eq!(judge(&script.record).exit_code, if is_counted { 1 } else { judgement.exit_code });
     format!("{}{} /{}", judgement.exit_code, names(&judgement.failures), names(&judgement.stricter))
 }
 
@@ -209,6 +210,51 @@ fn what_escapes_elle_is_a_stricter_finding() {
     assert!(lists("read-atomic", &fractured).starts_with("0 / "));
     assert!(lists("PL-3", &fractured).starts_with("1 G-single"));
     assert_eq!((model("linearizable"), model("nonsense")), (None, None));
+}
+
+#[test]
+fn a_model_that_lightcone_lacks_passes_only_if_a_stronger_one_holds() {
+    let skew = ["r 1 null, append 2 1", "r 2 null, append 1 1"];
+    let lists = |model, texts| transactions(Workload::TxnListAppend, model, texts, true);
+    assert_eq!(lists("consistent-view", &skew), "0 /");
+    assert_eq!(lists("update-serializable", &skew), "2 /");
+    assert_eq!(lists("update-serializable", &["append 1 1", "r 1 [1]"]), "0 /");
+    assert!(lists("update-serializable", &["append 1 1 fails", "r 1 [1]"]).starts_with("1 G1a"));
+
+    let lost = ["r 1 null, w 1 1", "r 1 null, w 1 2"];
+    assert_eq!(transactions(Workload::TxnRwRegister, "update-atomic", &lost, true), "2 /");
+}
+
+#[test]
+fn a_reply_with_other_steps_is_a_finding() {
+    for (workload, f, expected) in [
+        (Workload::TxnRwRegister, "w", "0 / wrong-reply"),
+        (Workload::TxnListAppend, "append", "2 / wrong-reply"),
+    ] {
+        let mut script = Script::new(workload, 1);
+        assert_eq!(verdict(script.ok(0, "txn", json!([[f, 1, 1]]), json!([[f, 1, 2]]))), expected);
+    }
+}
+
+#[test]
+fn a_message_that_breaks_the_protocol_fails_the_run_and_a_limit_does_not() {
+    for (silences, is_bad_message, expected) in [(true, false, 1), (false, true, 1), (false, false, 0)] {
+        let mut script = Script::new(Workload::UniqueIds, 1);
+        let record = &mut script.ok(0, "generate", Value::Null, json!(1)).record;
+        let (sentence, lines) = (String::new(), Vec::new());
+        record.problems.push(Problem {
+            time: 0,
+            node: 0,
+            sentence,
+            lines,
+            count: 1,
+            silences,
+            is_bad_message,
+        });
+        assert_eq!(judge(record).exit_code, expected);
+        record.test.lenient = true;
+        assert_eq!(judge(record).exit_code, 0);
+    }
 }
 
 #[test]
