@@ -126,6 +126,28 @@ test("a dropped history opens as bars, a stale read is ringed, and the run is as
   assert.deepEqual(await playhead(page), before);
 });
 
+test("a phantom leaves repeatable read alone, and a verdict names the initial value that it assumes", async (t) => {
+  const { page } = await open(t, { url: "#raft", viewport: DESK });
+  await ready(page);
+  const query = (found) => ["r", "t3", found, "t*"];
+  const phantom = [
+    event(0, "invoke", "txn", undefined, [query(null), query(null)]),
+    event(1, "invoke", "txn", undefined, [["w", "t3", 1]]),
+    event(1, "ok", "txn", undefined, [["w", "t3", 1]]),
+    event(0, "ok", "txn", undefined, [query(null), query(1)]),
+  ];
+  await drop(page, "phantom.jsonl", phantom.join("\n"));
+  await until(async () => (await verdict(page, "serializable")) === "violated", "the verdict");
+  assert.equal(await verdict(page, "repeatable-read"), "holds");
+  assert.equal(await page.locator("[data-assumption]").count(), 0);
+  await page.keyboard.press("Escape");
+  await page.getByRole("dialog", { name: "History phantom.jsonl" }).waitFor({ state: "detached" });
+
+  const zero = [event(0, "invoke", "read", "x"), event(0, "ok", "read", "x", 0), event(0, "invoke", "write", "x", 4)];
+  await drop(page, "zero.jsonl", zero.join("\n"));
+  await page.locator('[data-assumption="initial-value"]', { hasText: "--initial 0" }).waitFor();
+});
+
 test("a history opens as an array over many lines too, as an editor on Windows writes it", async (t) => {
   const { page } = await open(t, { url: "#raft", viewport: DESK });
   await ready(page);

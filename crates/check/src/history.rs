@@ -10,6 +10,9 @@ pub use crate::compat::history::*;
 /// (Maelstrom's `:final? true`).
 pub const FINAL: &str = "final";
 
+/// The error of a `cas` that ran and found another value. Any other failed `cas` may not have run at all.
+pub const CAS_MISMATCH: &str = "cas-mismatch";
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum OpStatus {
     Ok,
@@ -31,10 +34,8 @@ pub struct Operation {
     pub key: Option<EcoString>,
     /// The argument.
     pub asked: Value,
-    /// The result, or null if it is unknown. For a failed operation, the error, if one was reported.
-    ///
-    /// A `cas` that failed with an error was not executed. One that failed without an error may have found a different
-    /// value.
+    /// The result, or null if it is unknown. For a failed operation, the error, if one was reported, such as
+    /// [`CAS_MISMATCH`].
     pub told: Value,
     pub outcome: OpStatus,
     /// The position of the invocation in the observed order of all invocations and responses.

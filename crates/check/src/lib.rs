@@ -30,7 +30,9 @@
 //! | [`memory`] | causal models, PRAM and session guarantees, for registers |
 //! | [`transactions`] | isolation levels by Adya's phenomena, for list-append and read-write registers |
 //! | [`workloads`] | workloads with their own validity rule, such as counters, banks and sets |
+//! | [`assumptions`] | whether a verdict rests on something that the history does not say |
 
+pub mod assumptions;
 pub mod availability;
 pub mod history;
 pub mod linear;

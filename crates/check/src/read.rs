@@ -26,10 +26,12 @@ mod faults;
 mod finals;
 mod gzip;
 mod json;
+mod keys;
 mod tuples;
 
 use std::fmt;
 
+use crate::assumptions::Guess;
 use crate::history::History;
 use builder::HistoryBuilder;
 pub(crate) use event::is_transaction;
@@ -79,6 +81,8 @@ pub struct Source {
     pub faults: Vec<Fault>,
     /// Warnings about guesses and skipped input. Each is one sentence without a full stop.
     pub notes: Vec<String>,
+    /// The guesses on which a verdict can depend.
+    pub guesses: Vec<Guess>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -134,12 +138,15 @@ pub fn open(bytes: &[u8], format: Option<Format>) -> Result<Source, BadFile> {
         Format::Edn => notes.extend(edn::read(text, &mut builder)?),
         Format::Etcd => notes.extend(etcd::read(text, &mut builder)?),
     }
-    let (file, faults, more) = builder.finish();
-    notes.extend(more);
-    if format == Format::Etcd {
-        notes.extend(finals::missing(&file.history));
+    let mut source = builder.finish();
+    notes.append(&mut source.notes);
+    if format == Format::Etcd
+        && let Some(note) = finals::missing(&source.file.history)
+    {
+        notes.push(note);
+        source.guesses.push(Guess::NoFinalReads);
     }
-    Ok(Source { file, faults, notes })
+    Ok(Source { notes, ..source })
 }
 
 pub fn is_history(text: &str) -> bool {

@@ -14,8 +14,8 @@ use lightcone_sim::time::Ns;
 use lightcone_sim::trace::OpRecord;
 use serde_json::{Value, json};
 
-use crate::history::{FINAL, History, OpStatus, Operation};
-use crate::model::{Data, Model};
+use crate::history::{CAS_MISMATCH, FINAL, History, OpStatus, Operation};
+use crate::model::Data;
 
 mod transactions;
 
@@ -37,31 +37,14 @@ pub struct RunHistory {
 /// A client runs one operation at a time and queues the rest. So an operation begins when it is submitted or when the
 /// previous one ends, whichever is later.
 pub fn history_of(session: &dyn Session, now: Key) -> RunHistory {
-    recorded_after(&[], session, now).completed()
+    recorded_after(&[], session, now)
 }
 
 /// Like [`history_of`], but begins with the calls that produced the initial state that the scenario gives its servers.
 /// Use this history for consistency checks: without those calls, clients would read values that nobody wrote. Each such
 /// call has a process of its own, and no answer.
 pub fn whole_history_of(session: &dyn Session, now: Key) -> RunHistory {
-    recorded_after(&earlier_calls(session), session, now).completed()
-}
-
-/// Like [`whole_history_of`], for checking one model. Repeatable read allows phantoms, so for that model a predicate
-/// read counts only as a read of the items that it found.
-pub fn history_for(model: Model, session: &dyn Session, now: Key) -> RunHistory {
-    let mut run = recorded_after(&earlier_calls(session), session, now);
-    if model == Model::RepeatableRead {
-        run.history.operations.iter_mut().for_each(transactions::read_found_items);
-    }
-    run.completed()
-}
-
-impl RunHistory {
-    fn completed(mut self) -> RunHistory {
-        transactions::complete(&mut self.history.operations);
-        self
-    }
+    recorded_after(&earlier_calls(session), session, now)
 }
 
 fn earlier_calls(session: &dyn Session) -> Vec<String> {
@@ -115,6 +98,7 @@ fn recorded_after(earlier: &[String], session: &dyn Session, now: Key) -> RunHis
         run.ids.push(*id);
         run.asked.push(invoked.at);
     }
+    transactions::complete(&mut run.history.operations);
     run
 }
 
@@ -171,6 +155,7 @@ fn operation(at: u32, process: u32, call: &TypedCall) -> Operation {
     let outcome = call.status().into();
     let returned = call.answer.as_ref().filter(|_| outcome == OpStatus::Ok).map(|answer| &answer.returned);
     let told = match (returned, &call.request) {
+        (None, Request::Cas { .. }) if call.status() == CallStatus::Failed => CAS_MISMATCH.into(),
         (None, _) | (Some(Returned::Nothing), Request::Txn(_)) => Value::Null,
         (Some(Returned::Nothing), _) => asked.clone(),
         (Some(Returned::Steps(steps)), _) => transactions::steps(steps),

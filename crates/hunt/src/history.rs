@@ -47,7 +47,7 @@ fn verdict(session: &dyn Session, model: &str, until: Ns) -> Result<Option<(Stri
     let name = of_each_key.unwrap_or(model);
     let model: Model = name.parse().map_err(|_| format!("no model is called `{name}`"))?;
 
-    let RunHistory { mut history, ids, .. } = runs::history_for(model, session, Key::end_of(until));
+    let RunHistory { mut history, ids, .. } = runs::whole_history_of(session, Key::end_of(until));
     split_at_restarts(&mut history, &ids, session.trace());
     let parts = if of_each_key.is_some() { by_key(&history) } else { vec![history] };
 

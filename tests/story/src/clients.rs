@@ -35,7 +35,7 @@ pub fn answers(story: &Played) -> Vec<String> {
 /// Whether the run's client history satisfies `model`. Returns `None` if the verdict is unknown.
 pub fn holds(story: &Played, data: Data, model: Model) -> Option<bool> {
     let session = story.session();
-    let history = runs::history_for(model, session, Key::end_of(session.scenario().until)).history;
+    let history = runs::whole_history_of(session, Key::end_of(session.scenario().until)).history;
     let question = Question { models: vec![model], ..Question::all(data) };
     let report = judge(&history, &question).unwrap_or_else(|error| panic!("{error}: {history:?}"));
     report.verdicts[0].1.holds()

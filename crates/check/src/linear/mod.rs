@@ -7,8 +7,9 @@
 //!   Correctly Executes Multiprocess Programs*, 1979). It must cover all objects together, and finding it is NP-hard
 //!   (Gibbons and Korach, *Testing Shared Memories*, 1997), so the verdict on a long history may be unknown.
 //!
-//! A failed operation did not take effect; for `cas`, see [`objects::FailedCas`]. An operation with an unknown outcome
-//! may take effect at any time after it began, even after later operations of its process, or never.
+//! A failed operation did not take effect. Only a `cas` that failed with [`crate::history::CAS_MISMATCH`] says something
+//! about the value. An operation with an unknown outcome may take effect at any time after it began, even after later
+//! operations of its process, or never.
 //!
 //! Each key is a separate object. An `initial` of the form `{key: value, …}` gives each object its own initial value.
 //!
@@ -36,7 +37,7 @@ use crate::model::{Data, Model};
 use crate::value::Numerals;
 use crate::verdict::{Point, Verdict};
 use constraints::{Constraints, constraints};
-use objects::{Consensus, ExactCounter, FailedCas, MultiRegister, Mutex, Queue, Register, Set, Stack, Texts};
+use objects::{Consensus, ExactCounter, MultiRegister, Mutex, Queue, Register, Set, Stack, Texts};
 use parts::Parts;
 use search::{Call, Search, SearchResult};
 use table::Steps;
@@ -72,13 +73,11 @@ pub(crate) fn hold_data(
     let (initial, budget) = (question.initial.as_ref(), [part, question.budget]);
     match question.data {
         Data::Register | Data::RegisterMap => {
-            hold_within(history, &Register { cas: None }, model, initial, budget)
+            hold_within(history, &Register { has_cas: false }, model, initial, budget)
         }
-        Data::CasRegister => {
-            hold_within(history, &Register { cas: Some(FailedCas::of(history)) }, model, initial, budget)
-        }
+        Data::CasRegister => hold_within(history, &Register { has_cas: true }, model, initial, budget),
         Data::MultiRegister => hold_within(history, &MultiRegister, model, initial, budget),
-        Data::Kv => hold_within(history, &Texts { cas: FailedCas::of(history) }, model, initial, budget),
+        Data::Kv => hold_within(history, &Texts::of(history), model, initial, budget),
         Data::Queue => {
             let is_filled =
                 initial.is_some_and(|initial| !initial.is_null() && *initial != Value::Array(Vec::new()));

@@ -8,7 +8,7 @@ use serde_json::Value;
 use super::search::{Call, NEVER};
 use super::sequential::{Answer, Sequential};
 use super::table::Table;
-use crate::history::{History, OpStatus, Operation};
+use crate::history::{CAS_MISMATCH, History, OpStatus, Operation};
 use crate::judge::BadHistory;
 use crate::model::Model;
 
@@ -97,8 +97,9 @@ impl<'a, S: Sequential> Parts<'a, S> {
         };
         Ok(match operation.outcome {
             OpStatus::Ok => [call(Answer::Told(result))?, None],
-            // A `cas` that failed with an error compared nothing, so drop it.
-            OpStatus::Fail => [call(Answer::Failed)?.filter(|_| result.is_null()), None],
+            OpStatus::Fail if f == "cas" && result == CAS_MISMATCH => [call(Answer::Failed)?, None],
+            // An error says that the operation did not run. A `cas` may not have run even without one.
+            OpStatus::Fail => [call(Answer::Failed)?.filter(|_| f != "cas" && result.is_null()), None],
             OpStatus::Unknown => [None, call(Answer::Unknown)?],
         })
     }

@@ -124,16 +124,18 @@ impl Narrator<'_> {
             return None;
         }
         let (client, found) = (self.history.client(read), self.found(read));
-        let has = |outcome| self.writers(read).any(|write| (write.outcome == OpStatus::Fail) == outcome);
+        let has_failed = |write: &Operation| write.outcome == OpStatus::Fail;
         Some(if self.was_appended_to(read) {
             (
                 "unwritten-read",
                 format!("{client} read {found}, and nothing that was written can have given that."),
             )
-        } else if has(false) {
-            ("future-read", format!("{client} read {found} before anybody had begun to write that."))
-        } else if has(true) {
+        } else if self.writers(read).any(|write| has_failed(write) && !read.is_before(write)) {
             ("aborted-read", format!("{client} read {found}, but the write of that had failed."))
+        } else if !self.writers(read).all(has_failed) {
+            ("future-read", format!("{client} read {found} before anybody had begun to write that."))
+        } else if self.writers(read).next().is_some() {
+            ("unwritten-read", format!("{client} read {found}, but nobody had written that by then."))
         } else {
             ("unwritten-read", format!("{client} read {found}, but nobody ever wrote that."))
         })

@@ -149,15 +149,19 @@ impl OpFormatter<'_> {
     fn thin_air(&self, read: u32) -> String {
         let (who, access_text, key, value) =
             (self.who(read), self.access_text(read), self.key(read), self.value(read));
-        let failed = self.history.operations.iter().any(|write| {
-            let read = self.operation(read);
-            writes(write) == Some(true)
-                && write.outcome == OpStatus::Fail
-                && write.key == read.key
-                && write.asked == read.told
-        });
-        if failed {
+        let read = self.operation(read);
+        let failed = || {
+            self.history.operations.iter().filter(|write| {
+                writes(write) == Some(true)
+                    && write.outcome == OpStatus::Fail
+                    && write.key == read.key
+                    && write.asked == read.told
+            })
+        };
+        if failed().any(|write| !read.is_before(write)) {
             format!("{who} {access_text}, but the write of {value} to {key} had failed.")
+        } else if failed().next().is_some() {
+            format!("{who} {access_text}, but nobody had written {value} to {key} by then.")
         } else {
             format!("{who} {access_text}, but nobody ever wrote {value} to {key}.")
         }

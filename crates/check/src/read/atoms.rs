@@ -181,6 +181,12 @@ pub(super) fn settle(operations: &mut [Operation]) {
     }
 }
 
+/// Gives each of some keys, as [`key`] spells them, the plainest name that no other of them has.
+pub(super) fn names<'a>(keys: impl IntoIterator<Item = &'a str>) -> BTreeMap<String, String> {
+    let (atoms, texts) = keys.into_iter().partition(|key| key.starts_with(EDN_PREFIX));
+    Census { atoms, texts, ..Census::default() }.forms().atoms
+}
+
 #[derive(Default)]
 struct Census<'a> {
     /// The distinct atoms, including their `EDN_PREFIX` prefix.

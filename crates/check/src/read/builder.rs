@@ -7,7 +7,8 @@ use serde_json::{Map, Value};
 
 use super::event::{Event, Kind};
 use super::faults::Faults;
-use super::{BadFile, Fault, File, Format, MAX_VALUES, atoms, completions, finals, shown, tuples};
+use super::{BadFile, File, Format, MAX_VALUES, Source, atoms, completions, finals, keys, shown, tuples};
+use crate::assumptions::Guess;
 use crate::history::{History, OpStatus, Operation};
 
 struct Client {
@@ -174,8 +175,8 @@ impl HistoryBuilder {
             return Err(format!("{}, and it has begun nothing that could end", ends()));
         };
         let operation = &mut self.history.operations[open];
-        let is_other =
-            f.is_some_and(|f| f != operation.f) || event.key.is_some() && event.key != operation.key;
+        let is_its_key = |key: &str| operation.key.as_ref().is_some_and(|its| keys::is_alike(its, key));
+        let is_other = f.is_some_and(|f| f != operation.f) || !event.key.as_deref().is_none_or(is_its_key);
         if is_other {
             let began = operation_label(&operation.f, operation.key.as_deref());
             return Err(format!("{}, and what it began on line {} is {began}", ends(), self.lines[open]));
@@ -188,30 +189,32 @@ impl HistoryBuilder {
         Ok(operation)
     }
 
-    pub(super) fn finish(mut self) -> (File, Vec<Fault>, Vec<String>) {
-        let mut notes = Vec::from_iter(tuples::split(&mut self.history));
+    pub(super) fn finish(mut self) -> Source {
+        let mut guesses = Vec::from_iter(tuples::split(&mut self.history).map(|note| (Guess::Pairs, note)));
+        keys::settle(&mut self.history.operations);
         if self.is_edn {
             atoms::settle(&mut self.history.operations);
         }
         if self.alone.is_some() {
             completions::forget_answers(&mut self.history.operations);
         }
-        notes.extend(finals::mark(&mut self.history, &self.finals, self.is_bare_log));
+        let finals = finals::mark(&mut self.history, &self.finals, self.is_bare_log);
+        guesses.extend(finals.map(|note| (Guess::FinalReads, note)));
         let (mut file, mut faults) =
             (File { history: self.history, lines: self.lines }, self.faults.finish());
         if self.alone.is_some() {
             completions::begin(&mut file, &mut faults);
-            notes.push(
-                "no operation has a beginning here: each counts as begun when its client's last one had ended".to_owned(),
-            );
+            let note = "no operation has a beginning here: each counts as begun when its client's last one had ended";
+            guesses.push((Guess::Invocations, note.to_owned()));
         }
-        (file, faults, notes)
+        let (guesses, notes) = guesses.into_iter().unzip();
+        Source { file, faults, notes, guesses }
     }
 }
 
 fn operation_label(f: &str, key: Option<&str>) -> String {
     match key {
-        Some(key) => format!("`{}` of `{}`", shown(f), shown(key)),
+        Some(key) => format!("`{}` of `{}`", shown(f), shown(&keys::plain(key))),
         None => format!("`{}`", shown(f)),
     }
 }

@@ -57,8 +57,8 @@ pub(super) fn read(text: &str, builder: &mut HistoryBuilder) -> Result<Option<St
     }
 }
 
-/// Removes the EDN type marks (see `atoms`) from an event's fields. `value` keeps them, because the checkers compare
-/// its contents.
+/// Removes the EDN type marks (see `atoms`) from an event's fields. `key` and `value` keep them, because the checkers
+/// compare those.
 fn plain_fields(fields: Map<String, Value>) -> Map<String, Value> {
     // The event itself may have a namespace: `#:op{:process 0, …}`.
     let has_process = || fields.keys().any(|name| name.ends_with(":process"));
@@ -68,7 +68,7 @@ fn plain_fields(fields: Map<String, Value>) -> Map<String, Value> {
         let name = atoms::plain_text(name);
         let name =
             prefix.as_ref().and_then(|prefix| name.strip_prefix(prefix)).map(str::to_owned).unwrap_or(name);
-        if name != "value" {
+        if name != "key" && name != "value" {
             atoms::plain(&mut value);
         }
         (name, value)

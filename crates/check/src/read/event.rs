@@ -3,7 +3,7 @@
 use ecow::EcoString;
 use serde_json::{Map, Value};
 
-use super::shown;
+use super::{atoms, shown};
 use crate::history::OpStatus;
 
 /// An invocation, a completion, or an injected fault.
@@ -12,6 +12,7 @@ pub(super) struct Event {
     pub(super) process: EcoString,
     pub(super) kind: Kind,
     pub(super) f: Option<EcoString>,
+    /// The key as `atoms::key` spells it.
     pub(super) key: Option<EcoString>,
     pub(super) value: Value,
     pub(super) index: Option<u64>,
@@ -70,9 +71,12 @@ impl Event {
         };
         let key = match fields.get("key") {
             None | Some(Value::Null) => None,
-            Some(Value::String(key)) => Some(key.as_str().into()),
-            Some(Value::Number(key)) => Some(key.to_string().into()),
-            Some(other) => return Err(format!("`key` is {}; it must be text", quoted(other))),
+            Some(key @ (Value::String(_) | Value::Number(_))) => Some(atoms::key(key.clone()).into()),
+            Some(other) => {
+                let mut other = other.clone();
+                atoms::plain(&mut other);
+                return Err(format!("`key` is {}; it must be text", quoted(&other)));
+            }
         };
         let (index, time) = (number(&fields, "index")?, number(&fields, "time")?);
         let error = match fields.remove("error") {

@@ -3,12 +3,12 @@
 use ecow::EcoString;
 use serde_json::Value;
 
-use super::atoms;
 use super::event::is_transaction;
+use super::{atoms, keys};
 use crate::history::{History, OpStatus, Operation};
 
 /// Splits `[key value]` pairs into key and value, if every operation has such a pair. Returns a warning if only some
-/// do.
+/// do. The keys are left as `atoms::key` spells them.
 ///
 /// A file does not say whether `[1 2]` is a key with a value, or just a list. It counts as a key with a value if every
 /// invocation, reads included, carries a pair, and either the responses repeat the key or a read's argument is `[key
@@ -52,7 +52,7 @@ fn repeats_plain_key(operation: &Operation) -> bool {
 }
 
 fn answers_with_key(operation: &Operation) -> bool {
-    pair(&operation.told).is_some_and(|(other, _)| Some(other) == key(operation))
+    pair(&operation.told).zip(key(operation)).is_some_and(|((other, _), key)| keys::is_alike(&other, &key))
 }
 
 fn take_key(operation: &mut Operation) {
@@ -67,11 +67,7 @@ fn pair(value: &Value) -> Option<(EcoString, &Value)> {
     match value.as_array()?.as_slice() {
         [Value::Null, _] => None,
         values if atoms::set_elements(values).is_some() => None,
-        [key, value] => {
-            let mut key = key.clone();
-            atoms::plain(&mut key);
-            Some((crate::linear::objects::text(&key), value))
-        }
+        [key, value] => Some((atoms::key(key.clone()).into(), value)),
         _ => None,
     }
 }

@@ -8,6 +8,7 @@
 //!   or after being overwritten, the history cannot be checked.
 //! - A predicate read becomes a read of every matching item, including those that do not exist yet (their *unborn*
 //!   version in Adya, *Weak Consistency*, 1999, §4.3). So a phantom is an item that was read before it was written.
+//!   Each such read names its predicate in a fourth element: `["r", "t1", null, "t*"]`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -51,21 +52,6 @@ pub(super) fn complete(operations: &mut [Operation]) {
     guess_computed_writes(operations);
 }
 
-/// Replaces each predicate read by reads of the items that it found.
-pub(super) fn read_found_items(operation: &mut Operation) {
-    let (Value::Array(requests), Value::Array(results)) = (&mut operation.asked, &mut operation.told) else {
-        return;
-    };
-    for (place, result) in results.clone().iter().enumerate().take(requests.len()).rev() {
-        if !result[1].as_str().is_some_and(|key| key.ends_with('*')) {
-            continue;
-        }
-        let found = || result[2].as_object().into_iter().flatten();
-        requests.splice(place..=place, found().map(|(key, _)| json!(["r", key, null])));
-        results.splice(place..=place, found().map(|(key, value)| json!(["r", key, value])));
-    }
-}
-
 fn is_computed(step: &Value) -> bool {
     step[0] == "w" && (step[2].is_null() || step[2].is_number())
 }
@@ -98,9 +84,9 @@ fn expand_predicate_read(step: Value, keys: &BTreeMap<String, bool>, is_result: 
         let is_nil = step[0] == "r" && step[2].is_null();
         return vec![if is_nil { json!(["r", key, nothing(key)]) } else { step }];
     };
-    let read = |key: &String| {
-        let seen = step[2].get(key).cloned();
-        json!(["r", key, seen.unwrap_or_else(|| nothing(key))])
+    let read = |item: &String| {
+        let seen = step[2].get(item).cloned();
+        json!(["r", item, seen.unwrap_or_else(|| nothing(item)), key])
     };
     keys.keys().filter(|key| key.starts_with(beginning)).map(read).collect()
 }

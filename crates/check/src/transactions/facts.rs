@@ -8,10 +8,10 @@ use serde_json::Value;
 use super::transcript::{Access, KeyAccess, Transcript};
 use super::words;
 use crate::history::{History, OpStatus};
-use crate::judge::{BadHistory, Question};
+use crate::judge::BadHistory;
 use crate::model::Data;
 use crate::value::Notation;
-use crate::verdict::Evidence;
+use crate::verdict::{Edge, Evidence, Relation};
 
 /// The facts inferred from a history. Transactions are identified by their index in the history.
 #[derive(Debug)]
@@ -133,12 +133,16 @@ struct ListSources {
 }
 
 impl<'a> Facts<'a> {
-    pub fn new(history: &'a History, question: &'a Question) -> Result<Facts<'a>, BadHistory> {
-        let Transcript { keys, steps } = Transcript::new(history, question)?;
+    pub fn new(
+        history: &'a History,
+        data: Data,
+        transcript: Transcript<'a>,
+    ) -> Result<Facts<'a>, BadHistory> {
+        let Transcript { keys, steps } = transcript;
         let mut facts = Facts {
             history,
             notation: Notation::of(history),
-            data: question.data,
+            data,
             committed: history.operations.iter().map(|operation| operation.outcome == OpStatus::Ok).collect(),
             versions: Vec::new(),
             phenomena: BTreeMap::new(),
@@ -161,6 +165,14 @@ impl<'a> Facts<'a> {
             facts.versions.push(versions);
         }
         Ok(facts)
+    }
+
+    /// Returns whether an edge leads from a query to the write of an item that the query did not find: a predicate
+    /// anti-dependency.
+    pub fn is_phantom(&self, edge: &Edge) -> bool {
+        let steps = self.steps[edge.from as usize].iter();
+        let mut reads = steps.filter(|step| Some(&self.keys[step.key as usize]) == edge.key.as_ref());
+        edge.relation == Relation::ReadWrite && reads.any(|step| step.is_unborn)
     }
 
     fn keep_example(
@@ -210,7 +222,12 @@ impl<'a> Facts<'a> {
                     words::internal(facts, transaction, step.key, whole, own)
                 });
             } else if others.is_some_and(|others| *before.entry(step.key).or_insert(others) != others) {
-                self.keep_example("non-repeatable-read", &[transaction], |facts| {
+                let first = steps
+                    .iter()
+                    .find(|other| other.key == step.key && matches!(other.access, Access::Read(_)));
+                let is_phantom = step.is_unborn || first.is_some_and(|first| first.is_unborn);
+                let anomaly = if is_phantom { "phantom" } else { "non-repeatable-read" };
+                self.keep_example(anomaly, &[transaction], |facts| {
                     words::not_repeated(facts, transaction, step.key, before[&step.key], whole)
                 });
             }
@@ -375,9 +392,16 @@ impl<'a> Facts<'a> {
         }
         if let Some(place) = within(sources.aborted) {
             let writer = writer(self, place);
-            self.keep_example("G1a", &[writer, reader], |facts| {
-                words::aborted(facts, reader, key, &read.others[place], writer)
-            });
+            let operations = &self.history.operations;
+            if operations[reader as usize].is_before(&operations[writer as usize]) {
+                self.keep_example("unwritten-read", &[reader], |facts| {
+                    words::unwritten(facts, reader, key, &read.others[place])
+                });
+            } else {
+                self.keep_example("G1a", &[writer, reader], |facts| {
+                    words::aborted(facts, reader, key, &read.others[place], writer)
+                });
+            }
         }
         if let Some(place) = within(sources.double) {
             self.keep_example("duplicate-elements", &[writer(self, place), reader], |facts| {

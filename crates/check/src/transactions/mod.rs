@@ -13,10 +13,13 @@
 //! | cursor stability | G1c | lost updates |
 //! | consistent view (PL-2+) | with one anti-dependency: G-single | |
 //! | snapshot isolation | without two anti-dependencies in a row | `internal`: own writes not seen |
-//! | repeatable read, serializable | all: G2-item | |
+//! | repeatable read | all but those through a phantom: G2-item | |
+//! | serializable | all: G2 | |
 //!
-//! Without predicate reads, repeatable read (PL-2.99) and serializable are the same. Monotonic atomic view, read
-//! atomic, causal and prefix follow the axioms of Biswas and Enea (*On the Complexity of Checking Transactional
+//! A query reads every item that matches its predicate, also those that do not exist yet. Repeatable read (PL-2.99)
+//! and the levels below it allow phantoms, so for them a query reads only the items that it found.
+//!
+//! Monotonic atomic view, read atomic, causal and prefix follow the axioms of Biswas and Enea (*On the Complexity of Checking Transactional
 //! Consistency*, 2019, section 2.3). Strong-session levels add session order to the dependencies; strong and strict
 //! levels add real-time order.
 //!
@@ -50,43 +53,40 @@ use self::facts::Facts;
 use self::graph::{Arc, Certainty, Reason};
 use self::orders::{Level, Orders, Time, is_split};
 use self::search::SearchResult;
+use self::transcript::Transcript;
 use crate::history::History;
 use crate::judge::{BadHistory, Budget, Question, Report};
+use crate::map;
 use crate::model::{Data, Model};
 use crate::verdict::{Edge, Evidence, Point, Relation, Verdict};
 
 /// The anomalies that every level forbids, because no version order explains them.
 const UNCOMMITTED: &[&str] = &["garbage-read", "duplicate-elements"];
-/// The read anomalies that read committed forbids. They include `incompatible-order`: if two reads return diverging
-/// lists, at most one of the lists can be committed data.
-const COMMITTED: &[&str] =
-    &["garbage-read", "duplicate-elements", "G1a", "G1b", "future-read", "incompatible-order"];
-const CURSOR: &[&str] =
-    &["garbage-read", "duplicate-elements", "G1a", "G1b", "future-read", "incompatible-order", "lost-update"];
-const ATOMIC: &[&str] =
-    &["garbage-read", "duplicate-elements", "G1a", "G1b", "future-read", "incompatible-order", "internal"];
-const SNAPSHOT: &[&str] = &[
-    "garbage-read",
-    "duplicate-elements",
-    "G1a",
-    "G1b",
-    "future-read",
-    "incompatible-order",
-    "internal",
-    "lost-update",
-];
+/// The further read anomalies that read committed and all stronger levels forbid. They include `incompatible-order`: if
+/// two reads return diverging lists, at most one of the lists can be committed data. Adya's levels ignore real time,
+/// so an `unwritten-read`, whose value only a later and failed transaction wrote, counts like G1a.
+const COMMITTED: &[&str] = &["G1a", "unwritten-read", "G1b", "future-read", "incompatible-order"];
+
+/// The read anomalies that a level forbids, most severe first.
+type Forbidden = &'static [&'static [&'static str]];
+
+const WRITTEN: Forbidden = &[UNCOMMITTED];
+const CLEAN: Forbidden = &[UNCOMMITTED, COMMITTED];
+const CURSOR: Forbidden = &[UNCOMMITTED, COMMITTED, &["lost-update"]];
+const ATOMIC: Forbidden = &[UNCOMMITTED, COMMITTED, &["internal"]];
+const SNAPSHOT: Forbidden = &[UNCOMMITTED, COMMITTED, &["internal", "lost-update"]];
 
 /// Returns the read anomalies that a model forbids, and the level and time order that define its forbidden cycles.
-fn rule(model: Model) -> (&'static [&'static str], Level, Time) {
+fn rule(model: Model) -> (Forbidden, Level, Time) {
     use Model as M;
     match model {
-        M::ReadUncommitted => (UNCOMMITTED, Level::Writes, Time::None),
-        M::ReadCommitted => (COMMITTED, Level::Committed, Time::None),
-        M::MonotonicAtomicView => (COMMITTED, Level::Monotonic, Time::None),
+        M::ReadUncommitted => (WRITTEN, Level::Writes, Time::None),
+        M::ReadCommitted => (CLEAN, Level::Committed, Time::None),
+        M::MonotonicAtomicView => (CLEAN, Level::Monotonic, Time::None),
         M::CursorStability => (CURSOR, Level::Committed, Time::None),
         M::ConsistentView => (CURSOR, Level::View, Time::None),
         M::SnapshotIsolation => (SNAPSHOT, Level::Snapshot, Time::None),
-        M::StrongSessionReadCommitted => (COMMITTED, Level::Committed, Time::Session),
+        M::StrongSessionReadCommitted => (CLEAN, Level::Committed, Time::Session),
         M::StrongSessionSnapshotIsolation => (SNAPSHOT, Level::Snapshot, Time::Session),
         M::StrongSessionSerializable => (SNAPSHOT, Level::Serial, Time::Session),
         M::StrongSnapshotIsolation => (SNAPSHOT, Level::Snapshot, Time::Real),
@@ -103,24 +103,40 @@ fn rule(model: Model) -> (&'static [&'static str], Level, Time) {
 }
 
 pub fn judge(history: &History, question: &Question) -> Result<Report, BadHistory> {
-    let facts = Facts::new(history, question)?;
-    let mut checker = Checker {
-        facts: &facts,
-        budget: question.budget,
-        answers: BTreeMap::new(),
-        strict: None,
-        hint: None,
-    };
+    let Question { data, models, budget, .. } = question;
+    let transcript = Transcript::new(history, question)?;
+    if !transcript.has_unborn_reads() {
+        return Ok(judge_facts(&Facts::new(history, *data, transcript)?, models, *budget));
+    }
+
+    let (weak, strong): (Vec<Model>, Vec<Model>) =
+        models.iter().partition(|&&model| map::implies(Model::RepeatableRead, model));
+    let of_items =
+        judge_facts(&Facts::new(history, *data, transcript.without_unborn_reads())?, &weak, *budget);
+    let mut report = judge_facts(&Facts::new(history, *data, transcript)?, &strong, *budget);
+
+    report.verdicts.extend(of_items.verdicts);
+    report.verdicts.sort_by_key(|(judged, _)| models.iter().position(|model| model == judged));
+    for anomaly in of_items.anomalies {
+        if !report.anomalies.contains(&anomaly) {
+            report.anomalies.push(anomaly);
+        }
+    }
+    Ok(report)
+}
+
+fn judge_facts(facts: &Facts<'_>, models: &[Model], budget: Budget) -> Report {
+    let mut checker = Checker { facts, budget, answers: BTreeMap::new(), strict: None, hint: None };
     let mut queries: Vec<(Level, Time)> =
-        question.models.iter().map(|&model| rule(model)).map(|(_, level, time)| (level, time)).collect();
+        models.iter().map(|&model| rule(model)).map(|(_, level, time)| (level, time)).collect();
     queries.sort_unstable();
     queries.dedup();
     checker.try_natural_order(&queries);
     for &(level, time) in &queries {
         checker.find(level, time);
     }
-    let verdicts = question.models.iter().map(|&model| (model, checker.verdict(model))).collect();
-    Ok(Report { verdicts, anomalies: checker.anomalies() })
+    let verdicts = models.iter().map(|&model| (model, checker.verdict(model))).collect();
+    Report { verdicts, anomalies: checker.anomalies() }
 }
 
 #[derive(Clone)]
@@ -210,7 +226,9 @@ impl Checker<'_> {
 
     fn verdict(&self, model: Model) -> Verdict {
         let (forbidden, level, time) = rule(model);
-        if let Some(evidence) = forbidden.iter().find_map(|anomaly| self.facts.phenomena.get(anomaly)) {
+        if let Some(evidence) =
+            forbidden.iter().copied().flatten().find_map(|anomaly| self.facts.phenomena.get(anomaly))
+        {
             return Verdict::Violated(evidence.clone());
         }
         match self.answers.get(&(level, time)) {
@@ -275,10 +293,12 @@ impl Checker<'_> {
         while time < found && holds(class, time) {
             time += 1;
         }
-        CLASSES[time][class]
+        let has_phantom = cycle.iter().any(|edge| self.facts.is_phantom(edge));
+        CLASSES[time][class + usize::from(class == 4 && has_phantom)]
     }
 
-    /// Returns all read anomalies, the most severe class of cycle for each time order, and any write skew or long fork.
+    /// Returns all read anomalies, the most severe class of cycle for each time order, and any phantom, write skew
+    /// or long fork.
     fn anomalies(&self) -> Vec<&'static str> {
         let mut anomalies: Vec<&'static str> = self.facts.phenomena.keys().copied().collect();
         let cycles = || {
@@ -295,6 +315,8 @@ impl Checker<'_> {
         let is = |anomaly, shape: fn(&[Edge]) -> bool| {
             cycles().any(|circle| circle.anomaly == Some(anomaly) && shape(&circle.cycle))
         };
+        let has_phantom = cycles().flat_map(|circle| &circle.cycle).any(|edge| self.facts.is_phantom(edge));
+        anomalies.extend((has_phantom && !anomalies.contains(&"phantom")).then_some("phantom"));
         anomalies.extend(is("G2-item", words::is_write_skew).then_some("write-skew"));
         anomalies.extend(is("G-nonadjacent", words::is_long_fork).then_some("long-fork"));
         anomalies
@@ -302,13 +324,27 @@ impl Checker<'_> {
 }
 
 /// The classes of cycles, most severe first. The rows are for no time order, session order and real-time order.
-const CLASSES: [[&str; 5]; 3] = [
-    ["G0", "G1c", "G-single", "G-nonadjacent", "G2-item"],
-    ["G0-process", "G1c-process", "G-single-process", "G-nonadjacent-process", "G2-item-process"],
-    ["G0-realtime", "G1c-realtime", "G-single-realtime", "G-nonadjacent-realtime", "G2-item-realtime"],
+const CLASSES: [[&str; 6]; 3] = [
+    ["G0", "G1c", "G-single", "G-nonadjacent", "G2-item", "G2"],
+    [
+        "G0-process",
+        "G1c-process",
+        "G-single-process",
+        "G-nonadjacent-process",
+        "G2-item-process",
+        "G2-process",
+    ],
+    [
+        "G0-realtime",
+        "G1c-realtime",
+        "G-single-realtime",
+        "G-nonadjacent-realtime",
+        "G2-item-realtime",
+        "G2-realtime",
+    ],
 ];
 
-/// The weakest level that forbids each column of `CLASSES`.
+/// The weakest level that forbids each column of `CLASSES`. The last also forbids G2.
 const LEVELS: [Level; 5] = [Level::Writes, Level::Committed, Level::View, Level::Snapshot, Level::Serial];
 const TIMES: [Time; 3] = [Time::None, Time::Session, Time::Real];
 

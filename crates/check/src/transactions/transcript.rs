@@ -15,6 +15,8 @@ pub(super) struct KeyAccess<'a> {
     /// An index into `Transcript::keys`.
     pub key: u32,
     pub access: Access<'a>,
+    /// Whether this is a query's read of an item that did not exist. A write of that item is a phantom.
+    pub is_unborn: bool,
 }
 
 /// A read or a write. A register is read as a one-element list, or as an empty list while it has its initial value.
@@ -44,6 +46,17 @@ impl<'a> Transcript<'a> {
             steps.push(reader.operation(operation)?);
         }
         Ok(Transcript { keys: reader.keys, steps })
+    }
+
+    pub fn has_unborn_reads(&self) -> bool {
+        self.steps.iter().flatten().any(|step| step.is_unborn)
+    }
+
+    /// Returns the transcript in which queries read only the items that they found.
+    pub fn without_unborn_reads(&self) -> Transcript<'a> {
+        let found =
+            |steps: &Vec<KeyAccess<'a>>| steps.iter().filter(|step| !step.is_unborn).copied().collect();
+        Transcript { keys: self.keys.clone(), steps: self.steps.iter().map(found).collect() }
     }
 }
 
@@ -85,12 +98,20 @@ impl<'a> Reader<'a> {
             }
             ("read", Some(key)) if committed => {
                 let read = self.read(operation, key, &operation.told)?;
-                Ok(vec![KeyAccess { key: self.key(key.clone()), access: Access::Read(read) }])
+                Ok(vec![KeyAccess {
+                    key: self.key(key.clone()),
+                    access: Access::Read(read),
+                    is_unborn: false,
+                }])
             }
             ("read", Some(_)) => Ok(Vec::new()),
             (f, Some(key)) if f == writes => {
                 let written = self.write(operation, key, &operation.asked)?;
-                Ok(vec![KeyAccess { key: self.key(key.clone()), access: Access::Write(written) }])
+                Ok(vec![KeyAccess {
+                    key: self.key(key.clone()),
+                    access: Access::Write(written),
+                    is_unborn: false,
+                }])
             }
             (f, _) => {
                 let text = format!("`{}` is no transaction; its `f` would be `txn`", excerpt(&f.into()));
@@ -115,10 +136,11 @@ impl<'a> Reader<'a> {
                 return Err(bad_history(operation, text));
             }
         };
-        let mut read = Vec::with_capacity(steps.len());
+        let mut read: Vec<KeyAccess<'a>> = Vec::with_capacity(steps.len());
         for step in steps {
-            let (f, key, value) = match step.as_array().map(Vec::as_slice) {
-                Some([Value::String(f), key, value]) => (f, key, value),
+            let (f, key, value, is_query) = match step.as_array().map(Vec::as_slice) {
+                Some([Value::String(f), key, value]) => (f, key, value, false),
+                Some([Value::String(f), key, value, Value::String(_)]) if f == "r" => (f, key, value, true),
                 _ => {
                     let text =
                         format!("`{}` is no step of a transaction like [\"r\",\"x\",null]", excerpt(step));
@@ -139,7 +161,13 @@ impl<'a> Reader<'a> {
                     return Err(bad_history(operation, text));
                 }
             };
-            read.push(KeyAccess { key: self.key(name), access });
+
+            // A query must find what its own transaction wrote, at every level.
+            let key = self.key(name);
+            let is_own = |step: &KeyAccess<'_>| step.key == key && matches!(step.access, Access::Write(_));
+            let is_missing = value.is_null() || value.as_array().is_some_and(Vec::is_empty);
+            let is_unborn = is_query && is_missing && !read.iter().any(is_own);
+            read.push(KeyAccess { key, access, is_unborn });
         }
         Ok(read)
     }
@@ -154,7 +182,7 @@ impl<'a> Reader<'a> {
     /// Validates a written value. Rejects writing a register's initial value, which would make reads ambiguous.
     fn write(&self, operation: &Operation, key: &str, value: &'a Value) -> Result<&'a Value, BadHistory> {
         let is_first = value.is_null() || Some(value) == self.initial(key);
-        if is_first && self.question.data == Data::RwRegister {
+        if is_first && self.question.data == Data::RwRegister && operation.outcome != OpStatus::Fail {
             let text = format!(
                 "it writes `{}` to `{key}`, which is what was there at the beginning; written values are new",
                 excerpt(value)
@@ -168,7 +196,7 @@ impl<'a> Reader<'a> {
     fn read(&self, operation: &Operation, key: &str, value: &'a Value) -> Result<&'a [Value], BadHistory> {
         let initial = self.initial(key);
         match (self.question.data, value) {
-            (_, Value::Null) => Ok(&[]),
+            (Data::ListAppend, Value::Null) => Ok(&[]),
             (Data::ListAppend, Value::Array(list)) => {
                 let first = initial.and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
                 Ok(list.strip_prefix(first).unwrap_or(list))
@@ -177,7 +205,7 @@ impl<'a> Reader<'a> {
                 let text = format!("it read `{}` of the list `{key}`; a list is like [1,2]", excerpt(other));
                 Err(bad_history(operation, text))
             }
-            (_, value) if Some(value) == initial => Ok(&[]),
+            (_, value) if value == initial.unwrap_or(&Value::Null) => Ok(&[]),
             (_, value) => Ok(slice::from_ref(value)),
         }
     }
@@ -196,7 +224,8 @@ fn check_result_matches_request(operation: &Operation) -> Result<(), BadHistory>
         return Err(bad_history(operation, text));
     }
     let same = |request: &Value, result: &Value| {
-        request[0] == result[0] && request[1] == result[1] && (request[0] == "r" || request[2] == result[2])
+        [0, 1, 3].iter().all(|&part| request[part] == result[part])
+            && (request[0] == "r" || request[2] == result[2])
     };
     match request.iter().zip(result).find(|(request, result)| !same(request, result)) {
         None => Ok(()),

@@ -244,6 +244,11 @@ pub(super) fn garbage(facts: &Facts<'_>, reader: u32, key: u32, what: &Value) ->
     format!("{reader} read {} in {key}, which nobody ever wrote there.", value(facts, what))
 }
 
+pub(super) fn unwritten(facts: &Facts<'_>, reader: u32, key: u32, what: &Value) -> String {
+    let (reader, key) = (name(facts, reader), &facts.keys[key as usize]);
+    format!("{reader} read {} in {key}, which nobody had written there by then.", value(facts, what))
+}
+
 pub(super) fn aborted(facts: &Facts<'_>, reader: u32, key: u32, what: &Value, writer: u32) -> String {
     format!(
         "{} read {} in {}, which {} had written; but {} failed, so nobody should ever see what it did.",

@@ -14,7 +14,7 @@
 //! | `nonmonotonic-send` | a client's sends to one key get falling offsets |
 //! | `lost-write` | an acknowledged message was never polled, but a later one was |
 //! | `unseen` | an acknowledged message was never polled |
-//! | [`UNEXPECTED`] | a poll returned a message that was never sent. Jepsen does not look for this |
+//! | [`UNEXPECTED`] | a poll returned a message that had not been sent. Jepsen does not look for this |
 
 use std::collections::BTreeMap;
 use std::ops::Bound::{Excluded, Unbounded};
@@ -182,9 +182,15 @@ impl<'h> Checker<'h> {
                     message_with_offset(polled)
                 )
             };
+            let operations = &self.history.operations;
             match self.logs[key].senders.get(&identity(polled.message)).copied() {
                 None => self.report(UNEXPECTED, &[polled.at], |checker| text(checker, "nobody sent it")),
-                Some(sender) if self.history.operations[sender].outcome == OpStatus::Fail => {
+                Some(sender) if operations[polled.at].is_before(&operations[sender]) => {
+                    self.report(UNEXPECTED, &[polled.at], |checker| {
+                        text(checker, "nobody had sent it by then")
+                    });
+                }
+                Some(sender) if operations[sender].outcome == OpStatus::Fail => {
                     self.report("G1a", &[sender, polled.at], |checker| text(checker, "its send had failed"));
                 }
                 Some(_) => {}

@@ -6,6 +6,7 @@ use std::io::{self, Read, Write};
 #[expect(clippy::disallowed_types, reason = "how long judging takes is no part of a run")]
 use std::time::Instant;
 
+use lightcone_check::assumptions::{Assumption, assumptions};
 use lightcone_check::read::Source;
 use lightcone_check::{
     BadHistory, Budget, Data, Edge, Evidence, History, Model, OpStatus, Operation, Question, Report, Verdict,
@@ -32,8 +33,8 @@ pub(super) fn run(args: &CheckArgs, streams: &mut Streams<'_>) -> Result<Code, F
     let about = |sentence: String| Failure::BadInput(sentence).about(input_name(&args.file));
     let bytes =
         bytes(&args.file, streams.input).map_err(|error| about(format!("it cannot be read: {error}")))?;
-    let Source { file, notes, .. } = open(&bytes, args).map_err(about)?;
-    for note in notes {
+    let Source { file, notes, guesses, .. } = open(&bytes, args).map_err(about)?;
+    for note in &notes {
         writeln!(streams.err, "lightcone: {}: {note}", input_name(&args.file))?;
     }
     if file.history.operations.is_empty() {
@@ -51,7 +52,15 @@ pub(super) fn run(args: &CheckArgs, streams: &mut Streams<'_>) -> Result<Code, F
     let mut report = judge(&file.history, &question)
         .map_err(|error| about(on_line(&file, &error) + &data_type_hint(&file.history, data)))?;
     report.doubt_if_unanswered(&file.history);
-    let answer = Answer { history: &file.history, report: &report, seconds: begin.elapsed().as_secs_f64() };
+    let assumptions = assumptions(&file.history, &guesses, &question, &report);
+    let answer = Answer {
+        history: &file.history,
+        data,
+        report: &report,
+        assumptions: &assumptions,
+        notes: &notes,
+        seconds: begin.elapsed().as_secs_f64(),
+    };
     unless_closed(if args.json {
         writeln!(streams.out, "{}", answer.json())
     } else {
@@ -197,7 +206,11 @@ fn data_type_hint(history: &History, data: Data) -> String {
 
 struct Answer<'a> {
     history: &'a History,
+    data: Data,
     report: &'a Report,
+    assumptions: &'a [Assumption],
+    /// The parser's warnings.
+    notes: &'a [String],
     seconds: f64,
 }
 
@@ -231,12 +244,19 @@ impl Answer<'_> {
             })
             .map(|place| self.index(place))
             .collect();
+        let assumption = |Assumption { name, text, models }: &Assumption| {
+            let models: Vec<&str> = models.iter().map(|model| model.name()).collect();
+            json!({ "name": name, "text": text, "models": models })
+        };
         json!({
             "models": models,
             "anomalies": self.report.anomalies,
             "evidence": evidence,
             "seconds": self.seconds,
             "why": why,
+            "data": self.data.name(),
+            "assumptions": self.assumptions.iter().map(assumption).collect::<Vec<_>>(),
+            "warnings": self.notes,
         })
     }
 
@@ -281,6 +301,10 @@ impl Answer<'_> {
                 Some((other, _)) => writeln!(out, "{model:width$}  violated, as {other} is")?,
                 None => self.print_verdict(*model, width, verdict, out)?,
             }
+        }
+
+        for assumption in self.assumptions {
+            writeln!(out, "{}", assumption.sentence(self.report.verdicts.len()))?;
         }
         Ok(())
     }

@@ -255,3 +255,64 @@ fn the_verdict_of_jepsen_is_named_as_such() {
     let said = crate::common::lightcone_reading("{:perf {:valid? true},\n :valid? true}\n", &["check", "-"]);
     assert!(said.code == 2 && said.err.contains("results.edn"), "{said:?}");
 }
+
+/// The printed history of transactions at `txn_store`. The first begins at 100 ms, and the second 50 ms later.
+fn history_of_transactions(level: &str, transactions: [&str; 2]) -> String {
+    let scenario = json!({
+        "version": 1, "protocol": "txn_store", "nodes": 1, "seed": 1, "until": "600ms",
+        "network": { "latency": { "constant": "10ms" } },
+        "params": { "level": level, "constraint": "" },
+        "workload": { "clients": 2, "ops": [] },
+        "script": [
+            { "at": "100ms", "do": "op", "client": "c1", "op": transactions[0] },
+            { "at": "150ms", "do": "op", "client": "c2", "op": transactions[1] },
+        ],
+    });
+    lightcone_reading(&scenario.to_string(), &["history", "-"]).out
+}
+
+#[test]
+fn a_phantom_violates_serializability_and_not_repeatable_read() {
+    let skew = ["txn r t*, wait 100ms, w t1 1", "txn r t*, w t2 1"];
+    let both_insert = ["txn r t*, wait 100ms, w t1 1", "txn r t*, w t1 2"];
+    for transactions in [["txn r t*, wait 100ms, r t*", "txn w t3 1"], skew, both_insert] {
+        let history = history_of_transactions("repeatable-read", transactions);
+        let (_, told) = checked(&history, &["rw-register"]);
+        for model in ["repeatable-read", "cursor-stability", "monotonic-atomic-view", "read-committed"] {
+            assert_eq!(told["models"][model], true, "{model}: {history}");
+        }
+        assert_eq!(told["models"]["serializable"], false, "{history}");
+        let has = |anomaly: &str| told["anomalies"].as_array().unwrap().contains(&anomaly.into());
+        assert!(has("phantom") && !has("non-repeatable-read") && !has("G2-item"), "{told}");
+    }
+
+    let history = history_of_transactions("read-committed", ["txn r t3, wait 100ms, r t3", "txn w t3 1"]);
+    assert_eq!(checked(&history, &["rw-register"]).1["models"]["repeatable-read"], false, "{history}");
+}
+
+#[test]
+fn a_verdict_names_the_initial_value_that_it_assumes() {
+    let history = "0 :invoke :read nil\n0 :ok :read 0\n1 :invoke :write 4\n1 :ok :write 4\n";
+    let said = lightcone_reading(history, &["check", "-", "--models", "linearizable"]);
+    let last = said.out.lines().last().unwrap();
+    assert!(
+        last.starts_with("The verdict on linearizable assumes that the initial value is nil."),
+        "{said:?}"
+    );
+    assert!(last.contains("--initial 0"), "{said:?}");
+
+    let assumptions = checked(history, &["register", "--models", "linearizable"]).1["assumptions"].take();
+    assert_eq!(
+        (&assumptions[0]["name"], &assumptions[0]["models"]),
+        (&json!("initial-value"), &json!(["linearizable"]))
+    );
+    let (code, told) = checked(history, &["register", "--initial", "0"]);
+    assert_eq!((code, &told["assumptions"]), (0, &json!([])));
+}
+
+#[test]
+fn a_runs_failed_cas_found_another_value() {
+    let sketch = |from: u8| format!("sketch 1\nnodes A\nA@1..2 write x 1\nA@3..4 cas x {from} 5 -> failed\n");
+    assert_eq!(checked(&sketch(1), &["kv"]).1["models"]["linearizable"], false);
+    assert_eq!(checked(&sketch(2), &["kv"]).1["models"]["linearizable"], true);
+}

@@ -342,6 +342,7 @@ fn real_histories_are_valid_and_broken_ones_are_not() {
         json!({ "index": 6, "process": "nemesis", "type": "info", "f": "pause", "value": { "n1": "paused" } }),
         json!({ "index": 7, "process": 2, "type": "invoke", "f": "txn", "value": [["r", "x", null], ["append", "y", 1]] }),
         json!({ "index": 8, "process": 2, "type": "ok", "f": "txn", "value": [["r", "x", [1, 2]], ["append", "y", 1]] }),
+        json!({ "process": 3, "type": "invoke", "f": "txn", "value": [["r", "t1", null, "t*"]] }),
     ];
     for line in &history {
         assert_valid(&validator, line);
@@ -354,6 +355,7 @@ fn real_histories_are_valid_and_broken_ones_are_not() {
         with(&history[4], "/value", json!(null)),
         with(&history[7], "/value", json!([["r", "x"]])),
         with(&history[7], "/value", json!([["swap", "x", 1]])),
+        with(&history[7], "/value", json!([["w", "t1", 1, "t*"]])),
         without(&history[0], "/f"),
         without(&history[0], "/value"),
         json!([]),

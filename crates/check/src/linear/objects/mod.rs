@@ -5,7 +5,7 @@ mod registers;
 mod small;
 
 pub use collections::{Queue, Set, Stack};
-pub use registers::{FailedCas, MultiRegister, Register, Texts};
+pub use registers::{MultiRegister, Register, Texts};
 pub(super) use small::ExactCounter;
 pub use small::{Consensus, Counter, Mutex};
 

@@ -7,30 +7,10 @@ use serde_json::Value;
 
 use super::super::sequential::{Answer, Hint, Sequential, StateAfter};
 use super::{pair, shown, text, unknown};
-use crate::history::{History, OpStatus, Operation};
-
-/// The meaning of a failed `cas`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum FailedCas {
-    /// The `cas` was executed and found an unexpected value.
-    Compared,
-    /// The `cas` was not executed.
-    Refused,
-}
-
-impl FailedCas {
-    /// Infers the meaning from a history. If reads or writes also fail without an error message, the system refuses
-    /// operations, and may have refused a `cas` too.
-    pub fn of(history: &History) -> FailedCas {
-        let is_refused =
-            |one: &Operation| one.outcome == OpStatus::Fail && one.f != "cas" && one.told.is_null();
-        if history.operations.iter().any(is_refused) { FailedCas::Refused } else { FailedCas::Compared }
-    }
-}
+use crate::history::{History, OpStatus};
 
 pub struct Register {
-    /// `None` if the register does not support `cas`.
-    pub cas: Option<FailedCas>,
+    pub has_cas: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -94,15 +74,14 @@ impl Sequential for Register {
 
     fn call(&self, f: &str, argument: &Value, answer: Answer<'_>) -> Result<Option<Access<Value>>, String> {
         Ok(match (f, answer) {
-            ("cas", Answer::Failed) if self.cas == Some(FailedCas::Refused) => None,
-            ("cas", _) if self.cas.is_some() => {
+            ("cas", _) if self.has_cas => {
                 let (from, to) = pair(argument)?;
                 Some(cas(from.clone(), to.clone(), answer))
             }
             ("read" | "get", Answer::Told(value)) => Some(Access::Read(value.clone())),
             ("write" | "put", Answer::Told(_) | Answer::Unknown) => Some(Access::Write(argument.clone())),
             ("read" | "get" | "write" | "put", _) => None,
-            _ if self.cas.is_some() => return Err(unknown(f, "`read`, `write` and `cas`")),
+            _ if self.has_cas => return Err(unknown(f, "`read`, `write` and `cas`")),
             _ => return Err(unknown(f, "`read` and `write`")),
         })
     }
@@ -116,10 +95,25 @@ impl Sequential for Register {
     }
 }
 
-/// A string register, initially empty, with `get`, `put`, `append` and `cas`. Other JSON values can be stored too, and
+/// A string register with `get`, `put`, `append` and `cas`. Other JSON values can be stored too, and
 /// are read back unchanged.
 pub struct Texts {
-    pub cas: FailedCas,
+    /// Whether a key that was never written holds `""` rather than null.
+    pub starts_empty: bool,
+}
+
+impl Texts {
+    /// Infers the initial value. Porcupine's and other Go clients get `""` for a missing key, and never null.
+    pub fn of(history: &History) -> Texts {
+        let expects = |value: Value| {
+            history.operations.iter().any(|operation| match &*operation.f {
+                "get" | "read" => operation.outcome == OpStatus::Ok && operation.told == value,
+                "cas" => operation.asked.get(0) == Some(&value),
+                _ => false,
+            })
+        };
+        Texts { starts_empty: expects("".into()) && !expects(Value::Null) }
+    }
 }
 
 /// The prefix that marks a stored value as JSON rather than a plain string.
@@ -127,7 +121,8 @@ const JSON_PREFIX: char = '\0';
 
 fn content(value: &Value) -> EcoString {
     match value {
-        Value::Null => EcoString::new(),
+        // The bare prefix differs from `""`, but adds nothing to a concatenation.
+        Value::Null => JSON_PREFIX.into(),
         Value::String(text) if !text.starts_with(JSON_PREFIX) => text.as_str().into(),
         other => ecow::eco_format!("{JSON_PREFIX}{other}"),
     }
@@ -143,7 +138,8 @@ impl Sequential for Texts {
     type Call = Access<EcoString>;
 
     fn begin(&self, initial: Option<&Value>) -> Result<EcoString, String> {
-        Ok(initial.map(content).unwrap_or_default())
+        let default = if self.starts_empty { "".into() } else { Value::Null };
+        Ok(content(initial.unwrap_or(&default)))
     }
 
     fn call(
@@ -153,7 +149,6 @@ impl Sequential for Texts {
         answer: Answer<'_>,
     ) -> Result<Option<Access<EcoString>>, String> {
         Ok(match (f, answer) {
-            ("cas", Answer::Failed) if self.cas == FailedCas::Refused => None,
             ("cas", _) => {
                 let (from, to) = pair(argument)?;
                 Some(cas(content(from), content(to), answer))

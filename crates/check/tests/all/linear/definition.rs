@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use lightcone_check::history::CAS_MISMATCH;
 use lightcone_check::{Data, History, Model, OpStatus, Operation};
 use serde_json::Value;
 
@@ -17,13 +18,12 @@ pub enum Part {
     Absent,
 }
 
-/// Returns the role of each operation. A failed `cas` counts as executed, unless other kinds of operation failed too.
+/// Returns the role of each operation. A failed `cas` counts as executed only if its error says so.
 pub fn parts(history: &History) -> Vec<Part> {
-    let refusals = history.operations.iter().any(|one| one.outcome == OpStatus::Fail && one.f != "cas");
     let part = |one: &Operation| match one.outcome {
         OpStatus::Ok => Part::Told,
         OpStatus::Unknown => Part::Untold,
-        OpStatus::Fail if one.f == "cas" && !refusals => Part::Told,
+        OpStatus::Fail if one.told == CAS_MISMATCH => Part::Told,
         OpStatus::Fail => Part::Absent,
     };
     history.operations.iter().map(part).collect()

@@ -239,22 +239,20 @@ fn what_two_see_in_different_orders_is_told_as_a_circle() {
 }
 
 #[test]
-fn a_cas_that_failed_with_an_error_was_not_done() {
-    let judged = |fail: &str, also: &str| {
+fn a_failed_cas_compared_only_if_its_error_says_so() {
+    let judged = |fail: &str| {
         let edn = format!(
             "{{:process 0, :type :invoke, :f :write, :value 1}} {{:process 0, :type :ok, :f :write, :value 1}}
              {{:process 0, :type :invoke, :f :cas, :value [1 2]}} {{:process 0, :type :fail, :f :cas, :value [1 2]{fail}}}
-             {{:process 0, :type :invoke, :f :read, :value nil}} {{:process 0, :type :ok, :f :read, :value 1}} {also}"
+             {{:process 0, :type :invoke, :f :read, :value nil}} {{:process 0, :type :ok, :f :read, :value 1}}"
         );
         let history = read::history(edn.as_bytes(), None).unwrap();
         verdict(&history, Data::CasRegister, Model::Linearizable, None).holds()
     };
-    assert_eq!(judged("", ""), Some(false), "it compared, and must have found 1");
-    assert_eq!(judged(", :error :connection-refused", ""), Some(true));
-    assert_eq!(judged(", :error [:refused nil]", ""), Some(true));
-    // A read that fails with a stated error does not suggest that the `cas` was refused.
-    let timed_out = "{:process 1, :type :invoke, :f :read, :value nil} {:process 1, :type :fail, :f :read, :value :timed-out}";
-    assert_eq!(judged("", timed_out), Some(false));
+    assert_eq!(judged(""), Some(true));
+    assert_eq!(judged(", :error :connection-refused"), Some(true));
+    assert_eq!(judged(", :error [:refused nil]"), Some(true));
+    assert_eq!(judged(", :error :cas-mismatch"), Some(false), "it compared, and must have found 1");
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! Small random histories, most of them nearly right.
 
+use lightcone_check::history::CAS_MISMATCH;
 use lightcone_check::{Data, History, OpStatus, Operation};
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::SplitMix64;
@@ -120,6 +121,7 @@ pub fn history(data: Data, seed: u64) -> History {
             };
             if !answer(data, &mut contents, &mut operation) {
                 operation.outcome = OpStatus::Fail;
+                operation.told = if f == "cas" { CAS_MISMATCH.into() } else { Value::Null };
             }
             operation = spoiled(data, operation, &mut draw);
             open[client] = Some(history.operations.len());

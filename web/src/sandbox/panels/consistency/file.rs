@@ -6,7 +6,7 @@ mod faults;
 use std::rc::Rc;
 
 use gloo::file::Blob;
-use lightcone_check::History;
+use lightcone_check::assumptions::Guess;
 use lightcone_check::read::{self, Fault, Source};
 use lightcone_check::runs::RunHistory;
 use yew::platform::spawn_local;
@@ -36,7 +36,7 @@ pub struct FileProps {
 #[component]
 pub fn File(props: &FileProps) -> Html {
     let actions = use_actions();
-    let observed = use_state_eq(|| None::<(SharedHistory, Rc<Vec<Fault>>, Vec<String>)>);
+    let observed = use_state_eq(|| None::<(SharedHistory, Rc<Vec<Fault>>, Vec<String>, Vec<Guess>)>);
     use_effect_with(props.file.clone(), {
         let (actions, set) = (actions.clone(), observed.setter());
         move |file: &web_sys::File| {
@@ -44,10 +44,10 @@ pub fn File(props: &FileProps) -> Html {
             let file = file.clone();
             spawn_local(async move {
                 match opened(&file).await {
-                    Ok((history, faults, notes)) => {
+                    Ok(Source { file: read::File { history, .. }, faults, notes, guesses, .. }) => {
                         let observed =
                             SharedHistory(Rc::new(RunHistory { history, ..RunHistory::default() }));
-                        set.set(Some((observed, Rc::new(faults), notes)));
+                        set.set(Some((observed, Rc::new(faults), notes, guesses)));
                     }
                     Err(why) => {
                         let name = file.name();
@@ -66,13 +66,13 @@ pub fn File(props: &FileProps) -> Html {
         None => {
             html! { <p key="reading" class="sheet" role="status">{ format!("Reading {}…", props.file.name()) }</p> }
         }
-        Some((observed, faults, notes)) => {
-            html! { <View key="view" name={props.file.name()} observed={observed.clone()} faults={faults.clone()} notes={notes.clone()} text_px={props.text_px} /> }
+        Some((observed, faults, notes, guesses)) => {
+            html! { <View key="view" name={props.file.name()} observed={observed.clone()} faults={faults.clone()} notes={notes.clone()} guesses={guesses.clone()} text_px={props.text_px} /> }
         }
     }
 }
 
-async fn opened(file: &web_sys::File) -> Result<(History, Vec<Fault>, Vec<String>), String> {
+async fn opened(file: &web_sys::File) -> Result<Source, String> {
     if file.size() > LARGEST {
         return Err("it is larger than the 128 MB that this page reads".to_owned());
     }
@@ -80,12 +80,11 @@ async fn opened(file: &web_sys::File) -> Result<(History, Vec<Fault>, Vec<String
     let bytes = gloo::file::futures::read_as_bytes(&blob)
         .await
         .map_err(|_| "the browser cannot read it".to_owned())?;
-    let Source { file, faults, notes, .. } = read::open(&bytes, None).map_err(|bad| bad.to_string())?;
-    let history = file.history;
-    if history.operations.is_empty() {
+    let source = read::open(&bytes, None).map_err(|bad| bad.to_string())?;
+    if source.file.history.operations.is_empty() {
         return Err("it has no client operations".to_owned());
     }
-    Ok((history, faults, notes))
+    Ok(source)
 }
 
 #[derive(Clone, Properties, PartialEq)]
@@ -95,6 +94,7 @@ struct ViewProps {
     faults: Rc<Vec<Fault>>,
     /// The parser's notes on input that it guessed at or skipped.
     notes: Vec<String>,
+    guesses: Vec<Guess>,
     text_px: f64,
 }
 
@@ -128,7 +128,7 @@ fn View(props: &ViewProps) -> Html {
                 <Bars observed={props.observed.clone()} faults={props.faults.clone()} chosen={(*chosen).clone()} text_px={props.text_px} />
                 <div class="file-side saw" tabindex="0" role="region" aria-label="Verdicts">
                     { for props.notes.iter().map(|note| html! { <p class="small" role="note">{ format!("{}.", labels::sentence(note)) }</p> }) }
-                    <Judged observed={props.observed.clone()} {onchoose} selects_violation=true />
+                    <Judged observed={props.observed.clone()} guesses={props.guesses.clone()} {onchoose} selects_violation=true />
                 </div>
             </div>
         </div>

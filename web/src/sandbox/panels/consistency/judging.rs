@@ -4,6 +4,7 @@ use std::cell::Cell;
 use std::rc::Rc;
 
 use gloo::timers::future::TimeoutFuture;
+use lightcone_check::assumptions::{Assumption, Guess, assumptions};
 use lightcone_check::{Budget, Data, Model, Question, Verdict, judge};
 use yew::platform::spawn_local;
 use yew::prelude::*;
@@ -25,6 +26,8 @@ pub struct Judgement {
     about: Option<(SharedHistory, Data)>,
     /// The verdicts so far, in the order of the models.
     pub verdicts: Vec<(Model, Rc<Verdict>)>,
+    /// The assumptions that decide some of the verdicts.
+    pub assumptions: Vec<Assumption>,
     /// The reason that the history cannot be checked.
     pub refused: Option<String>,
     pub is_under_way: bool,
@@ -35,34 +38,51 @@ impl Judgement {
         self.verdicts.iter().find(|(judged, _)| *judged == model).map(|(_, verdict)| verdict)
     }
 
-    /// Returns the conclusive verdicts, which a larger budget cannot change. Empty if they are for another history or
-    /// data type.
-    fn settled(&self, about: &(SharedHistory, Data)) -> Vec<(Model, Rc<Verdict>)> {
-        let is_same = self.about.as_ref() == Some(about);
-        let known = self.verdicts.iter().filter(|(_, verdict)| is_same && verdict.holds().is_some());
-        known.cloned().collect()
+    /// Returns the conclusive verdicts, which a larger budget cannot change, and their assumptions. Has none if they are
+    /// for another history or data type.
+    fn settled(&self, about: (SharedHistory, Data)) -> Judgement {
+        let mut settled =
+            if self.about.as_ref() == Some(&about) { self.clone() } else { Judgement::default() };
+        settled.verdicts.retain(|(_, verdict)| verdict.holds().is_some());
+        Judgement { about: Some(about), refused: None, is_under_way: true, ..settled }
+    }
+
+    /// Records assumptions. Each is kept once, with all the models that depend on it.
+    fn assume(&mut self, assumptions: Vec<Assumption>) {
+        for new in assumptions {
+            match self.assumptions.iter_mut().find(|known| known.name == new.name) {
+                Some(known) => known.models.extend(new.models),
+                None => self.assumptions.push(new),
+            }
+        }
     }
 }
 
 /// Checks a history, and rechecks when any argument changes. Returns the earlier results meanwhile.
 #[hook]
-pub fn use_judging(observed: &SharedHistory, data: Option<Data>, steps: u64) -> Rc<Judgement> {
+pub fn use_judging(
+    observed: &SharedHistory,
+    guesses: &[Guess],
+    data: Option<Data>,
+    steps: u64,
+) -> Rc<Judgement> {
     let judgement = use_state(Rc::<Judgement>::default);
     let latest = use_mut_ref(Rc::<Judgement>::default);
-    use_effect_with((observed.clone(), data, steps), {
+    use_effect_with((observed.clone(), guesses.to_vec(), data, steps), {
         let set = judgement.setter();
-        move |(observed, data, steps)| {
+        move |(observed, guesses, data, steps)| {
             let is_wanted = Rc::new(Cell::new(true));
             if let Some(data) = *data {
                 let (about, steps, is_wanted) = ((observed.clone(), data), *steps, is_wanted.clone());
+                let guesses = guesses.clone();
                 spawn_local(async move {
-                    let known = latest.borrow().settled(&about);
+                    let known = latest.borrow().settled(about.clone());
                     let publish = move |judgement: Judgement| {
                         let judgement = Rc::new(judgement);
                         *latest.borrow_mut() = judgement.clone();
                         set.set(judgement);
                     };
-                    judge_all_models(about, steps, known, &is_wanted, &publish).await;
+                    judge_all_models(about, &guesses, steps, known, &is_wanted, &publish).await;
                 });
             }
             move || is_wanted.set(false)
@@ -73,16 +93,15 @@ pub fn use_judging(observed: &SharedHistory, data: Option<Data>, steps: u64) -> 
 
 async fn judge_all_models(
     about: (SharedHistory, Data),
+    guesses: &[Guess],
     steps: u64,
-    known: Vec<(Model, Rc<Verdict>)>,
+    mut judgement: Judgement,
     is_wanted: &Cell<bool>,
     publish: &impl Fn(Judgement),
 ) {
     // Yield, so that the page can repaint before the check starts.
     TimeoutFuture::new(0).await;
     let data = about.1;
-    let mut judgement =
-        Judgement { about: Some(about.clone()), verdicts: known, refused: None, is_under_way: true };
     let open: Vec<Model> =
         data.models().iter().copied().filter(|&model| judgement.of(model).is_none()).collect();
     // Check transactional models together, so that their dependency graph is built only once.
@@ -106,6 +125,7 @@ async fn judge_all_models(
                 if about.0.0.ids.is_empty() {
                     report.doubt_if_unanswered(&about.0.0.history);
                 }
+                judgement.assume(assumptions(&about.0.0.history, guesses, &question, &report));
                 let new = report.verdicts.into_iter().map(|(model, verdict)| (model, Rc::new(verdict)));
                 judgement.verdicts.extend(new);
             }

@@ -60,12 +60,12 @@ fn argument(input: &Value) -> Option<String> {
     }
 }
 
-/// A step of a transaction: `["r", "x", 1]` is `r x 1`.
+/// A step of a transaction: `["r", "x", 1]` is `r x 1`. Leaves out the query that a read belongs to.
 fn step(step: &Value) -> String {
     let Some(parts) = step.as_array() else { return value(step) };
     let is_read = parts.first().is_some_and(|f| f == "r" || f == "read");
     let shown_parts =
-        parts.iter().enumerate().filter(|(place, part)| *place < 2 || is_read || !part.is_null());
+        parts.iter().take(3).enumerate().filter(|(place, part)| *place < 2 || is_read || !part.is_null());
     shown_parts.map(|(_, part)| value(part)).collect::<Vec<_>>().join(" ")
 }
 

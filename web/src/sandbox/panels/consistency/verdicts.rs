@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use lightcone_check::assumptions::{Assumption, Guess};
 use lightcone_check::map::MAP;
 use lightcone_check::{Data, Model, Verdict, runs};
 use yew::prelude::*;
@@ -16,6 +17,9 @@ use crate::state::verdict::{Chosen, SharedHistory};
 #[derive(Clone, Properties, PartialEq)]
 pub struct JudgedProps {
     pub observed: SharedHistory,
+    /// The guesses of the parser, if the history comes from a file.
+    #[prop_or_default]
+    pub guesses: Vec<Guess>,
     pub onchoose: Callback<Option<Chosen>>,
     /// Whether the first violated model is selected without a click.
     #[prop_or_default]
@@ -29,7 +33,7 @@ pub fn Judged(props: &JudgedProps) -> Html {
     let data = by_hand.or(*guess);
     let steps = use_state_eq(|| FIRST_STEPS);
     let model = use_state_eq(|| None::<Model>);
-    let judgement = use_judging(&props.observed, data, *steps);
+    let judgement = use_judging(&props.observed, &props.guesses, data, *steps);
     let violated = judgement.verdicts.iter().find(|(_, verdict)| verdict.holds() == Some(false));
     use_effect_with(violated.map(|&(model, _)| model).filter(|_| props.selects_violation), {
         let model = model.clone();
@@ -81,11 +85,18 @@ pub fn Judged(props: &JudgedProps) -> Html {
             <div key="why" class="saw-why" aria-live="polite" hidden={chosen.is_none()}>
                 { chosen.map(|chosen| why(&chosen, onmore)).unwrap_or_default() }
             </div>
+            <div key="assumptions" hidden={judgement.assumptions.is_empty()}>
+                { for judgement.assumptions.iter().map(|one| assumption(one, verdicts.len())) }
+            </div>
             <ul key="all" class="saw-models" aria-label="Models that are defined for this data">
                 { for verdicts.iter().map(|(one, verdict)| row(*one, verdict, *model == Some(*one), &onpick)) }
             </ul>
         </>
     }
+}
+
+fn assumption(assumption: &Assumption, verdicts: usize) -> Html {
+    html! { <p class="small" data-assumption={assumption.name}>{ assumption.sentence(verdicts) }</p> }
 }
 
 /// Returns a verdict's icon, label and CSS class, so that colour is never the only cue.
