@@ -201,7 +201,7 @@ impl<'a> Judge<'a> {
     }
 
     fn judged(&self, wanted: &Judged, now: Key) -> bool {
-        let history = runs::history_for(wanted.model, self.session, now).history;
+        let history = runs::whole_history_of(self.session, now).history;
         let Some(data) = runs::data(&history) else { return false };
         let question = Question { models: vec![wanted.model], ..Question::all(data) };
         let report = checker().and_then(|judge| judge(&history, &question).ok());
