@@ -111,8 +111,8 @@ impl Candidate {
             report.verdicts.iter().filter(|(_, verdict)| is_at_stake(verdict)).collect();
         let models = |verdicts: &[&(Model, Verdict)]| verdicts.iter().map(|(model, _)| *model).collect();
 
-        let reading = self.other.filter(|_| !verdicts.is_empty());
-        if let Some(other) = reading.and_then(|reading| reading.judge(history, question, models(&verdicts))) {
+        if let Some(reading) = self.other.filter(|_| !verdicts.is_empty()) {
+            let other = reading.judge(history, question, models(&verdicts))?;
             verdicts.retain(|(model, verdict)| {
                 !other.verdicts.iter().any(|(its, other)| its == model && is_same(verdict, other))
             });

@@ -196,10 +196,11 @@ impl<'a> Reader<'a> {
     fn read(&self, operation: &Operation, key: &str, value: &'a Value) -> Result<&'a [Value], BadHistory> {
         let initial = self.initial(key);
         match (self.question.data, value) {
-            (Data::ListAppend, Value::Null) => Ok(&[]),
-            (Data::ListAppend, Value::Array(list)) => {
-                let first = initial.and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
-                Ok(list.strip_prefix(first).unwrap_or(list))
+            (Data::ListAppend, Value::Null | Value::Array(_)) => {
+                let elements =
+                    |list: Option<&'a Value>| list.and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
+                // No appends lead to a list that lacks the initial contents, so it counts as a value that nobody wrote.
+                Ok(elements(Some(value)).strip_prefix(elements(initial)).unwrap_or(slice::from_ref(value)))
             }
             (Data::ListAppend, other) => {
                 let text = format!("it read `{}` of the list `{key}`; a list is like [1,2]", excerpt(other));

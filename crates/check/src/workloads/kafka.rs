@@ -9,12 +9,13 @@
 //! | `inconsistent-offsets` | two messages have one offset |
 //! | `duplicate` | one message has two offsets |
 //! | `G1a` | a failed send was polled |
+//! | `unwritten-read` | the same, but the send began only after the poll. Jepsen calls this G1a too |
 //! | `int-nonmonotonic-poll`, `int-poll-skip` | one poll goes backwards, or skips a message |
 //! | `nonmonotonic-poll`, `poll-skip` | a client's next poll does so, while the key stays assigned |
 //! | `nonmonotonic-send` | a client's sends to one key get falling offsets |
 //! | `lost-write` | an acknowledged message was never polled, but a later one was |
 //! | `unseen` | an acknowledged message was never polled |
-//! | [`UNEXPECTED`] | a poll returned a message that had not been sent. Jepsen does not look for this |
+//! | [`UNEXPECTED`] | a poll returned a message that was never sent. Jepsen does not look for this |
 
 use std::collections::BTreeMap;
 use std::ops::Bound::{Excluded, Unbounded};
@@ -185,13 +186,13 @@ impl<'h> Checker<'h> {
             let operations = &self.history.operations;
             match self.logs[key].senders.get(&identity(polled.message)).copied() {
                 None => self.report(UNEXPECTED, &[polled.at], |checker| text(checker, "nobody sent it")),
-                Some(sender) if operations[polled.at].is_before(&operations[sender]) => {
-                    self.report(UNEXPECTED, &[polled.at], |checker| {
-                        text(checker, "nobody had sent it by then")
-                    });
-                }
                 Some(sender) if operations[sender].outcome == OpStatus::Fail => {
-                    self.report("G1a", &[sender, polled.at], |checker| text(checker, "its send had failed"));
+                    let (anomaly, blamed, but) = if operations[polled.at].is_before(&operations[sender]) {
+                        ("unwritten-read", vec![polled.at], "nobody had sent it by then")
+                    } else {
+                        ("G1a", vec![sender, polled.at], "its send had failed")
+                    };
+                    self.report(anomaly, &blamed, |checker| text(checker, but));
                 }
                 Some(_) => {}
             }

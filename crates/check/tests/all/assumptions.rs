@@ -2,6 +2,7 @@
 
 use lightcone_check::assumptions::{Assumption, assumptions};
 use lightcone_check::{Data, Model, Question, Report, Verdict, judge, read, runs, write};
+use serde_json::json;
 
 /// Writes calls as a Jepsen log, one after another. A call is `F ARGUMENT`, `F ARGUMENT -> RESULT` or
 /// `F ARGUMENT fails`.
@@ -156,8 +157,17 @@ fn first_reads_that_agree_suggest_the_initial_value() {
 }
 
 #[test]
-fn nil_is_not_the_initial_value_if_another_is_given() {
-    let history = read::history(log(&["txn [[:r :x nil]]"]).as_bytes(), None).unwrap();
-    let question = Question { initial: Some(0.into()), ..Question::all(Data::RwRegister) };
-    assert!(judge(&history, &question).unwrap().verdicts.iter().all(|(_, it)| it.holds() == Some(false)));
+fn a_transaction_must_read_the_initial_value_that_is_given() {
+    for (data, initial, result, holds) in [
+        (Data::RwRegister, json!(0), "0", true),
+        (Data::RwRegister, json!(0), "nil", false),
+        (Data::ListAppend, json!([1]), "[1]", true),
+        (Data::ListAppend, json!([1]), "[]", false),
+        (Data::ListAppend, json!([1]), "nil", false),
+    ] {
+        let text = log(&[&format!("txn [[:r :x nil]] -> [[:r :x {result}]]")]);
+        let history = read::history(text.as_bytes(), None).unwrap();
+        let report = judge(&history, &Question { initial: Some(initial), ..Question::all(data) }).unwrap();
+        assert!(report.verdicts.iter().all(|(_, it)| it.holds() == Some(holds)), "{data} {result}");
+    }
 }

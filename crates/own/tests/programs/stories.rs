@@ -190,12 +190,12 @@ fn a_judge_sees_a_call_whose_client_crashes_while_sending_it() {
 #[test]
 fn a_judge_sees_every_call_of_a_long_run() {
     let findings = |modulus: u32| {
-        // This judge compares all pairs of calls, which takes more than a handler's fuel.
+        // This judge compares the last 50 calls with all others, which takes more than a handler's fuel.
         let source = format!(
             r#"let count = 0;
             onCall("ticket", (call) => reply(call, count++ % {modulus}));
             judge("unique", (call, calls) => calls.length === 300 &&
-              calls.some((one) => calls.some((other) => one.id !== other.id && one.value === other.value)) && "Twice.");"#
+              calls.slice(-50).some((one) => calls.some((other) => one.id !== other.id && one.value === other.value)) && "Twice.");"#
         );
         let mut scenario = calling(&source, &["ticket"; 300]);
         scenario.until = Ns::s(61);
