@@ -490,11 +490,11 @@ fn a_history_tells_what_was_computed_and_what_a_predicate_did_not_find() {
     let told = runs::history_of(story.session(), Key::end_of(Ns::ms(600))).history.operations;
     assert_eq!(
         told[1].asked,
-        json!([["r", "x", null], ["w", "x", "70"], ["r", "t1", null], ["r", "t2", null]])
+        json!([["r", "x", null], ["w", "x", "70"], ["r", "t1", null, "t*"], ["r", "t2", null, "t*"]])
     );
     assert_eq!(
         told[1].told,
-        json!([["r", "x", "100"], ["w", "x", "70"], ["r", "t1", "1"], ["r", "t2", null]])
+        json!([["r", "x", "100"], ["w", "x", "70"], ["r", "t1", "1", "t*"], ["r", "t2", null, "t*"]])
     );
     // c2 got no reply, but the history must include its writes, because another transaction read one.
     assert_eq!(told[2].asked, json!([["r", "x", null], ["w", "x", "75"], ["w", "t2", "1"]]));
