@@ -3,6 +3,8 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
+use lightcone_formats::csv::quoted_cell;
+
 use crate::hand_in::sort_key;
 use crate::{Cell, HandIn, Item, Mark, Points};
 
@@ -95,12 +97,12 @@ impl Grades {
 
     pub(crate) fn csv_with(&self, items: &[Item], earned: impl Fn(&Row, usize) -> Points) -> String {
         let head = ["name", "file", "points"].into_iter().chain(items.iter().map(|item| item.id.as_str()));
-        let mut csv = format!("\u{feff}{}\r\n", head.map(quoted).collect::<Vec<_>>().join(","));
+        let mut csv = format!("\u{feff}{}\r\n", head.map(quoted_cell).collect::<Vec<_>>().join(","));
         for row in &self.rows {
             let points: Vec<Points> = (0..row.cells.len()).map(|column| earned(row, column)).collect();
             let sum: Points = points.iter().copied().sum();
 
-            csv += &format!("{},{},{sum}", quoted(&row.work.name), quoted(&row.file));
+            csv += &format!("{},{},{sum}", quoted_cell(&row.work.name), quoted_cell(&row.file));
             for (cell, points) in row.cells.iter().zip(points) {
                 csv.push(',');
                 if cell.mark != Mark::Missing {
@@ -111,10 +113,4 @@ impl Grades {
         }
         csv
     }
-}
-
-/// Quotes a CSV field. A leading apostrophe keeps a spreadsheet from reading it as a formula.
-fn quoted(text: &str) -> String {
-    let is_formula = text.trim_start().starts_with(['=', '+', '-', '@', '＝', '＋', '－', '＠']);
-    format!("\"{}{}\"", if is_formula { "'" } else { "" }, text.replace('"', "\"\""))
 }

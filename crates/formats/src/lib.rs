@@ -3,6 +3,7 @@
 
 pub mod checksum;
 mod compat;
+pub mod csv;
 pub mod drawing;
 pub mod evidence;
 pub mod export;
@@ -17,7 +18,7 @@ pub mod schema;
 pub mod slides;
 mod spans;
 #[doc(hidden)]
-mod text;
+pub mod text;
 pub mod zip;
 
 #[doc(hidden)]

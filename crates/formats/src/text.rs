@@ -48,7 +48,7 @@ fn is_plain(byte: u8) -> bool {
     byte.is_ascii_alphanumeric() || b"-._~:,@/".contains(&byte)
 }
 
-pub(crate) fn push_encoded(link: &mut String, text: &str) {
+pub fn push_encoded(link: &mut String, text: &str) {
     for &byte in text.as_bytes() {
         if is_plain(byte) {
             link.push(char::from(byte));
@@ -61,7 +61,7 @@ pub(crate) fn push_encoded(link: &mut String, text: &str) {
     }
 }
 
-pub(crate) fn decode(text: &str) -> Option<String> {
+pub fn decode(text: &str) -> Option<String> {
     let mut bytes = Vec::with_capacity(text.len());
     let mut rest = text.bytes();
     while let Some(byte) = rest.next() {

@@ -51,6 +51,14 @@ fn a_sweep_gives_the_same_numbers_on_any_number_of_threads() {
 }
 
 #[test]
+fn a_label_in_csv_stays_text() {
+    for (label, cell) in [("=1+1", "'=1+1"), ("@A1", "'@A1"), ("a;=1+1", "\"a;=1+1\""), ("slow", "slow")] {
+        let csv = printed(&words(&format!("measure raft --load 5 --plot p99:label={label} --csv")));
+        assert!(csv.lines().nth(1).unwrap().starts_with(&format!("{cell},ms,")), "{csv}");
+    }
+}
+
+#[test]
 fn draw_makes_a_chart_of_quantities() {
     let svg = printed(&words("draw raft --chart p99 --chart goodput:within=1s --at 3s -o -"));
     assert!(

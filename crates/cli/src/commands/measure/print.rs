@@ -90,10 +90,7 @@ pub(super) fn json(figure: &Figure, plan: &Plan, is_summary: bool, out: &mut dyn
 pub(super) fn csv(figure: &Figure, plan: &Plan, is_summary: bool, out: &mut dyn Write) -> Result<()> {
     let cell = |value: Value| match value {
         Value::Null => String::new(),
-        Value::String(text) if text.contains([',', '"', '\n', '\r']) => {
-            format!("\"{}\"", text.replace('"', "\"\""))
-        }
-        Value::String(text) => text,
+        Value::String(text) => lightcone_formats::csv::cell(&text),
         number => number.to_string(),
     };
     writeln!(out, "{}", FIELDS.join(","))?;

@@ -1,7 +1,6 @@
 //! Reads CSV as spreadsheets save it, and writes CSV that is safe to open in one.
 
 use std::cmp::Reverse;
-use std::io;
 
 use lightcone_class::tidy;
 
@@ -107,18 +106,13 @@ pub(super) fn number(cell: &str) -> Option<f64> {
     format!("{whole}.{fraction}").parse().ok().filter(|_| whole.ends_with(|c: char| c.is_ascii_digit()))
 }
 
-/// Puts an apostrophe before a cell that a spreadsheet would read as a formula.
-fn as_text(cell: &str) -> String {
-    // A lone dash is Moodle's empty date.
-    let is_formula = cell != "-" && cell.starts_with(['=', '+', '-', '@', '＝', '＋', '－', '＠']);
-    if is_formula { format!("'{cell}") } else { cell.to_owned() }
-}
-
 /// Writes UTF-8 with commas. The byte order mark tells Excel the encoding.
-pub(super) fn write(rows: &[Vec<String>]) -> io::Result<Vec<u8>> {
-    let mut writer = csv::Writer::from_writer(Vec::from("\u{feff}"));
+pub(super) fn write(rows: &[Vec<String>]) -> String {
+    let mut text = "\u{feff}".to_owned();
     for row in rows {
-        writer.write_record(row.iter().map(|cell| as_text(cell)))?;
+        let cells: Vec<String> = row.iter().map(|cell| lightcone_formats::csv::cell(cell)).collect();
+        text += &cells.join(",");
+        text.push('\n');
     }
-    writer.into_inner().map_err(csv::IntoInnerError::into_error)
+    text
 }
