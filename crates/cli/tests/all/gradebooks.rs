@@ -244,6 +244,40 @@ fn a_moodle_groups_id_is_not_taken_for_a_students() {
 }
 
 #[test]
+fn no_moodle_gives_a_groups_feedback_to_a_participant_outside_it() {
+    let course = Course::new("namesake-ids", CUTS, MOODLE);
+    // Participant 1 is in the group Red, and participant 4 in Green.
+    course.write("in/Blue_1_assignsubmission_file/a.json", hand_in("Bo and Cy", 2));
+    course.write("in/Green_4_assignsubmission_file/a.json", hand_in("Di", 1));
+
+    let graded = course.moodle("--feedback ./out.zip");
+    let files = unzipped(&fs::read(course.0.join("out.zip")).unwrap());
+    assert_eq!(
+        Vec::from_iter(files.keys()),
+        ["for-blue-1.txt", "for-green_4_assignsubmission_file_feedback.txt"]
+    );
+    assert_has(&graded.err, &["upload for-blue-1.txt by hand", "the same id as Ann O'Neil"]);
+    assert_eq!(course.marks().len(), 2);
+}
+
+#[test]
+fn late_work_and_drafts_are_named_in_any_language() {
+    let roster = "Identifiant,Nom complet,Statut,Groupe,Note,Note maximale,Modifiée\n\
+                  Participant1,Ada,Remis - 2 heures 5 min en retard - Noté,TD - 1,,2,-\n\
+                  Participant2,Bo,Brouillon (non remis),TD - 1,,2,-\n\
+                  Participant3,Cy,Remis - Noté,TD - 1,,2,-\n\
+                  Participant4,Di,Remis - Prolongation : 2 mars 2026 09:00,TD - 1,,2,-\n";
+    let course = Course::new("french", CUTS, roster);
+    for (id, name) in (1..).zip(["Ada", "Bo", "Cy", "Di"]) {
+        course.write(&format!("in/{name}_{id}_assignsubmission_file/a.json"), hand_in(name, 1));
+    }
+
+    let graded = course.moodle("");
+    assert_has(&graded.err, &["Ada (id 1) has the status “Remis - 2", "Bo (id 2) has the status “Brouillon"]);
+    assert_eq!(graded.err.matches("has the status").count(), 2, "{}", graded.err);
+}
+
+#[test]
 fn a_translated_worksheet_keeps_its_headings() {
     let roster = "ID;Name;Matrikel;Status;Bewertung;Bestwertung;Änderbar;Zuletzt geändert;Kommentar\n\
                   Teilnehmer/in7;Jörg Maß;4711;Abgegeben;;15,00;Ja;-;Siehe Blatt 2\n";

@@ -67,7 +67,7 @@ pub(super) fn run(
     };
 
     if let (Some(roster), Some(path)) = (&roster, &args.marks) {
-        put(path, roster.import_file(&grader, &mut class)?)?;
+        put(path, roster.import_file(&grader, &mut class))?;
     }
     let feedback = Feedback { grader: &grader, registry, address: args.address.as_deref() };
     if let Some(path) = &args.gradescope {

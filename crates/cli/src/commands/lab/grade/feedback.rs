@@ -49,7 +49,11 @@ impl Feedback<'_> {
             // A group's members share one file.
             if submission.student.is_none() || routes.insert((&submission.name, &submission.feedback_suffix))
             {
-                files.push((file_name(submission, &mut taken), self.text(submission)));
+                let name = file_name(submission, &mut taken);
+                if let Some(why) = &submission.feedback_warning {
+                    class.notes.push(format!("Warning: upload {name} by hand: {why}"));
+                }
+                files.push((name, self.text(submission)));
             }
         }
 

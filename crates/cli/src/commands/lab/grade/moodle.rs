@@ -17,6 +17,8 @@ struct Columns {
     identifier: usize,
     /// `None` if the submissions are anonymous.
     name: Option<usize>,
+    /// The columns that may hold the status.
+    statuses: Vec<usize>,
     /// The columns that may hold the group.
     groups: Vec<usize>,
     grade: usize,
@@ -47,6 +49,7 @@ impl Columns {
             return Ok(Columns {
                 identifier,
                 name,
+                statuses: Vec::from_iter(sheet.column("Status")),
                 groups: Vec::from_iter(sheet.column("Group")),
                 grade,
                 maximum,
@@ -68,7 +71,11 @@ impl Columns {
         // The group's column is one of the two before the grade's, because only the marker's column can come between
         // them.
         let groups = (identifier + 2..grade).rev().take(2).collect();
-        Ok(Columns { identifier, name, groups, grade, maximum, dates })
+        let statuses = match sheet.column("Status") {
+            Some(status) => vec![status],
+            None => (name.unwrap_or(identifier) + 1..grade).collect(),
+        };
+        Ok(Columns { identifier, name, statuses, groups, grade, maximum, dates })
     }
 
     /// Returns a row's cells for the import file. Omits the feedback comments, so that the import cannot change them.
@@ -110,6 +117,21 @@ fn may_be_date(cell: &str) -> bool {
     cell == "-" || (cell.starts_with(char::is_alphanumeric) && numbers.count() >= 4)
 }
 
+/// Goes by the form of a status, which is the same in all languages: a state, and then remarks after dashes. A draft's
+/// state ends in brackets, as “Draft (not submitted)” does. Lateness is a remark with a duration, such as “2 hours
+/// late”. The remark on an extension has numbers too, but also a time of day.
+fn is_draft_or_late(status: &str) -> bool {
+    let has_duration = |remark: &str| {
+        let signs: Vec<char> = remark.chars().collect();
+        let has_unit = signs.windows(3).any(|it| it[0].is_numeric() && it[1] == ' ' && it[2].is_alphabetic());
+        let has_time = signs.windows(3).any(|it| it[0].is_numeric() && it[1] == ':' && it[2].is_numeric());
+        has_unit && !has_time
+    };
+
+    let mut pieces = status.split(" - ");
+    pieces.next().is_some_and(|state| state.ends_with([')', '）'])) || pieces.any(has_duration)
+}
+
 pub(super) fn read(sheet: &Sheet, heading: Option<&str>) -> Result<Roster, String> {
     let columns = Columns::find(sheet, heading)?;
     let maximum = roster::read_maximum(&sheet.rows[0], columns.maximum, number)?;
@@ -136,7 +158,7 @@ fn read_student(sheet: &Sheet, row: &Record, columns: &Columns) -> Result<Studen
         return Err(format!("line {}: “{identifier}” is no identifier such as “Participant 12”", row.line));
     };
 
-    let status = sheet.cell(row, "Status");
+    let mut statuses = columns.statuses.iter().map(|&column| row.cell(column));
     Ok(Student {
         id,
         name: tidy(columns.name.map_or(word, |column| row.cell(column))),
@@ -145,6 +167,6 @@ fn read_student(sheet: &Sheet, row: &Record, columns: &Columns) -> Result<Studen
         line: row.line,
         cells: columns.import_cells(row),
         lock: (sheet.cell(row, "Grade can be changed") == "No").then_some("has a locked grade"),
-        status: (status.starts_with("Draft") || status.contains(" late")).then(|| status.to_owned()),
+        status: statuses.find(|status| is_draft_or_late(status)).map(str::to_owned),
     })
 }

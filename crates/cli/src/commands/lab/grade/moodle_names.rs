@@ -28,6 +28,16 @@ fn claim(students: &[Student], prefix: &str) -> Result<Claim, String> {
             Ok(student) if goes_by(student, name) && !members.contains(&student.id) => {
                 Err(format!("may belong to the group “{group}” or to {student}"))
             }
+            // An older Moodle delivers feedback by a participant's id, and a newer one by the group's. The downloads
+            // do not tell which it is, so give the file a name that both skip.
+            Ok(student) if !members.contains(&student.id) => Ok(Claim {
+                feedback_suffix: Some(format!("-{}", student.id)),
+                feedback_warning: Some(format!(
+                    "the group “{group}” has the same id as {student}, who would get its feedback from an older Moodle"
+                )),
+                group: Some(group),
+                ..Claim::new(Ok(members))
+            }),
             _ => Ok(Claim { feedback_suffix, group: Some(group), ..Claim::new(Ok(members)) }),
         };
     }

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::fmt;
 use std::fs::File;
-use std::io::{self, Read, Write};
+use std::io::{Read, Write};
 
 use lightcone_class::Grader;
 
@@ -60,6 +60,8 @@ pub(super) struct Claim {
     pub is_late: bool,
     /// The end of the feedback file's name, by which Canvas or Moodle delivers that file to the owner.
     pub feedback_suffix: Option<String>,
+    /// The reason why the lecturer must upload the feedback file by hand.
+    pub feedback_warning: Option<String>,
     /// The group that gets one feedback file for all its members.
     pub group: Option<String>,
     /// A warning for the lecturer. The file is still assigned to `owners`.
@@ -68,7 +70,14 @@ pub(super) struct Claim {
 
 impl Claim {
     pub fn new(owners: Result<Vec<u64>, String>) -> Claim {
-        Claim { owners, is_late: false, feedback_suffix: None, group: None, warning: None }
+        Claim {
+            owners,
+            is_late: false,
+            feedback_suffix: None,
+            feedback_warning: None,
+            group: None,
+            warning: None,
+        }
     }
 }
 
@@ -79,6 +88,7 @@ struct Pile<'a> {
     disputed: Option<&'a StudentFile>,
     is_late: bool,
     feedback_suffix: Option<String>,
+    feedback_warning: Option<String>,
     group: Option<String>,
     warning: Option<String>,
 }
@@ -177,6 +187,7 @@ impl Roster {
             let mut submission = Submission::of_files(grader, &pile.files, Some(student));
             submission.name = pile.group.unwrap_or(submission.name);
             submission.feedback_suffix = pile.feedback_suffix.unwrap_or(format!("-{}", student.id));
+            submission.feedback_warning = pile.feedback_warning;
             if let Some(file) = pile.disputed {
                 submission.work = Err(format!("{} may belong to another student", file.name()));
             }
@@ -209,6 +220,7 @@ impl Roster {
                 pile.files.push(file);
                 pile.is_late |= claim.is_late;
                 pile.feedback_suffix.clone_from(&claim.feedback_suffix);
+                pile.feedback_warning.clone_from(&claim.feedback_warning);
                 pile.group.clone_from(&claim.group);
                 pile.warning.clone_from(&claim.warning);
             }
@@ -221,7 +233,7 @@ impl Roster {
     }
 
     /// A student without a mark gets no row, because Canvas reads an empty cell as a change.
-    pub fn import_file(&self, grader: &Grader, class: &mut Class) -> io::Result<Vec<u8>> {
+    pub fn import_file(&self, grader: &Grader, class: &mut Class) -> String {
         let points = grader.total().as_f64();
         let factor = if points > 0.0 { self.maximum / points } else { 1.0 };
 

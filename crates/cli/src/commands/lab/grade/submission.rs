@@ -19,6 +19,8 @@ pub(super) struct Submission {
     pub paths: String,
     /// Follows the student's name in the name of the feedback file.
     pub feedback_suffix: String,
+    /// The reason why the lecturer must upload the feedback file by hand.
+    pub feedback_warning: Option<String>,
     /// The work, or the reason why it gets no mark.
     pub work: Result<HandIn, String>,
     /// A sentence for each file that holds no readable work.
@@ -33,6 +35,7 @@ impl Submission {
             student: None,
             paths: row.file.clone(),
             feedback_suffix: String::new(),
+            feedback_warning: None,
             work: Ok(row.work.clone()),
             unread: Vec::new(),
         }
@@ -56,6 +59,7 @@ impl Submission {
             student: student.cloned(),
             paths: paths.join(", "),
             feedback_suffix: String::new(),
+            feedback_warning: None,
             work,
             unread: few(unread.into_iter()),
         }
