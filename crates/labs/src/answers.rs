@@ -4,6 +4,7 @@
 //! does not see them: they are the right answer and the mistakes that the author expects.
 
 use lightcone_sim::ids::{EventId, MsgId, NodeId};
+use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
 use crate::beats::StepBeat;
@@ -11,6 +12,7 @@ use crate::error::TextError;
 use crate::head::PredictionBlock;
 use crate::lab::{Prediction, Selection};
 use crate::scene::Scenes;
+use crate::typed::{self, NEGATIONS};
 
 /// Stored as the first answer of a reader who gives up, so that seeing the right answer earns no point.
 pub const GAVE_UP: &str = "I don't know";
@@ -97,9 +99,7 @@ impl Answers {
     }
 
     fn number(&self, input: &str) -> Option<f64> {
-        let input = normalized(input.trim_end_matches(['!', '?', ',', ';', ' ']));
-        let digits = input.strip_suffix(&normalized(&self.unit)).unwrap_or(&input);
-        digits.parse().ok().filter(|number: &f64| number.is_finite())
+        typed::number(input, &self.unit)
     }
 
     fn find(&self, input: &str) -> Option<usize> {
@@ -133,15 +133,25 @@ impl Answers {
             rest.drain(..2);
         }
         rest.retain(|word| !fillers.contains(word) && word != "→" && word != "->");
-        self.find(&rest.join(" "))
+        let rest = rest.join(" ");
+        self.find(&rest).or_else(|| self.find_whole_number(&rest))
+    }
+
+    /// Finds the value `2` for “2.0” or “two”. Other numbers may be names, such as the versions 1.1 and 1.10.
+    fn find_whole_number(&self, input: &str) -> Option<usize> {
+        let number = typed::number(input, "").filter(|number| number.fract() == 0.0)?;
+        self.find(&number.to_string())
     }
 }
 
 const PUNCTUATION: &str = ".,:;?!¿¡…。！？*_`'\"“”„‘’«»()";
-const NEGATIONS: [&str; 7] = ["no", "not", "never", "neither", "nor", "without", "except"];
 
 fn words(text: &str) -> Vec<String> {
-    let bare = |word: &str| word.trim_matches(|sign| PUNCTUATION.contains(sign)).to_lowercase();
+    // The first sign of `.5`, `,5` or `!=` changes the meaning.
+    let opens = |sign| PUNCTUATION.contains(sign) && !".,!".contains(sign);
+    let bare = |word: &str| {
+        word.trim_end_matches(|sign| PUNCTUATION.contains(sign)).trim_start_matches(opens).to_lowercase()
+    };
     text.split_whitespace().map(bare).collect()
 }
 
@@ -158,9 +168,8 @@ fn nearest<'a>(word: &str, known: impl Iterator<Item = &'a String>) -> Option<&'
 
 /// Lowercases an input, and removes spaces, quotes and a final full stop. Of `x = 1`, only `1` remains.
 fn normalized(input: &str) -> String {
-    let value = input.split_once('=').map_or(input, |(_, value)| value).trim().trim_end_matches('.');
     let is_noise = |sign: char| sign.is_whitespace() || "\"'“”‘’".contains(sign);
-    value.to_lowercase().replace(['−', '–'], "-").replace(is_noise, "")
+    typed::without_name(&typed::plain(input)).trim().trim_end_matches('.').replace(is_noise, "")
 }
 
 impl Prediction {
@@ -239,10 +248,16 @@ impl Prediction {
 impl Scenes<'_> {
     /// The id and a description of each mark that a reader can point at while the step's question is open.
     pub fn pointable(&self, step: usize) -> Vec<(String, String)> {
+        self.marks_since(step, None)
+    }
+
+    /// `from` defaults to the start of the step's picture.
+    fn marks_since(&self, step: usize, from: Option<Ns>) -> Vec<(String, String)> {
         let kind = self.lab.steps.get(step).and_then(|of| of.prediction.as_ref()).map(Prediction::kind);
         let scene = kind.filter(|kind| kind.is_pointed()).and_then(|_| self.at(step, StepBeat::Ask).ok());
         let Some(scene) = scene else { return Vec::new() };
-        let (run, trace, span) = (&scene.run, scene.run.trace(), scene.span.0..=scene.playhead.at);
+        let (run, trace, span) =
+            (&scene.run, scene.run.trace(), from.unwrap_or(scene.span.0)..=scene.playhead.at);
         let name =
             |node: NodeId| run.scenario().names.get(&node).cloned().unwrap_or_else(|| node.to_string());
         let event = |&id: &EventId| {
@@ -261,14 +276,21 @@ impl Scenes<'_> {
         }
     }
 
-    /// Reports the marks that a question expects the reader to point at, and that its picture lacks.
+    /// Reports the marks that a question expects the reader to point at, and that its picture lacks. If the picture has
+    /// one of a choice's marks, its others may lie earlier: the reader can scroll back to them.
     pub(crate) fn missing_marks(&self, step: usize) -> Vec<String> {
-        let marks = self.pointable(step);
+        let (in_picture, in_run) = (self.pointable(step), self.marks_since(step, Some(Ns::ZERO)));
+        let has = |marks: &[(String, String)], input: &String| marks.iter().any(|(id, _)| id == input);
+
+        let mut missing = Vec::new();
         let questions = self.lab.steps[step].prediction.iter().filter(|it| it.kind().is_pointed());
-        questions
-            .flat_map(|question| question.outcome.answers.inputs.iter().flatten())
-            .filter(|&input| marks.iter().all(|(id, _)| id != input))
-            .map(|input| format!("nobody can point at {input}: it is not in the run between `from` and `at`"))
-            .collect()
+        for inputs in questions.flat_map(|question| &question.outcome.answers.inputs) {
+            let marks =
+                if inputs.iter().any(|input| has(&in_picture, input)) { &in_run } else { &in_picture };
+            missing.extend(inputs.iter().filter(|input| !has(marks, input)).map(|input| {
+                format!("nobody can point at {input}: it is not in the run between `from` and `at`")
+            }));
+        }
+        missing
     }
 }

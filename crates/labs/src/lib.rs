@@ -72,6 +72,7 @@ mod strict;
 mod summary;
 mod table;
 mod tools;
+pub mod typed;
 mod world;
 
 pub use answers::{AnswerKind, GAVE_UP};

@@ -37,6 +37,34 @@ fn an_answer_is_understood_as_people_type_it() {
 }
 
 #[test]
+fn a_sign_that_denies_or_bounds_an_answer_is_not_dropped() {
+    let number = lab("clocks/wall").steps.remove(1).prediction.unwrap();
+    for typed in ["20,0", "t = 20 milliseconds", "(20)", "２０"] {
+        assert_eq!(number.choice_of(typed), Some(0), "{typed}");
+    }
+    for slip in ["<= 20", ">=20 ms", "!= 20", "not t = 20", "± 20", "2 0"] {
+        assert!(number.check_form(slip).is_err() && number.choice_of(slip).is_none(), "{slip}");
+    }
+
+    let value = lab("nodes/reading").steps.remove(6).prediction.unwrap();
+    for typed in ["7.0", "x is 07", "seven"] {
+        assert_eq!(value.choice_of(typed), Some(0), "{typed}");
+    }
+    for typed in ["x != 7", "x >= 7", "not x = 7", ".7", "- 7", "7.5"] {
+        assert_eq!(value.choice_of(typed), None, "{typed}");
+    }
+}
+
+#[test]
+fn every_event_that_could_have_caused_the_echo_is_a_right_answer() {
+    let question = lab("nodes/reading").steps.remove(3).prediction.unwrap();
+    let right = question.choice_of("A sends its pings, at 100 ms").unwrap();
+    let events = ["A:1", "A:2", "A:3", "A:4", "B:1", "B:2", "C:1"];
+    let causes = Vec::from_iter(events.into_iter().filter(|event| question.choice_of(event) == Some(right)));
+    assert_eq!(causes, ["A:1", "A:2"]);
+}
+
+#[test]
 fn each_part_of_a_step_plays_on_from_the_one_before() {
     let lab = lab("paxos/single");
     let (scenes, mut before) = (Scenes::new(&lab, all()), None);
@@ -54,6 +82,8 @@ fn an_authors_slips_are_named() {
         ("is = [\"B#1\"]", "is = [\"B:1\"]", "`B:1` is not a message"),
         ("is = [\"B#1\"]", "is = [\"A#1\"]", "already stands for an earlier choice"),
         ("is = [\"B#1\"]", "is = [\"B#9\"]", "nobody can point at B#9"),
+        ("\"A:2\", \"A:1\"", "\"A:1\"", "nobody can point at A:1"),
+        ("\"A:2\", \"A:1\"", "\"A:2\", \"A:9\"", "nobody can point at A:9"),
         ("is = [\"B#1\"]", "", "list in `is`"),
         ("answer = \"message\"", "", "`is` needs a kind of `answer`"),
         ("[](at:150ms)", "[](at:390ms)", "the pause at 390 ms must lie between"),
