@@ -2,7 +2,7 @@
 
 use lightcone_diagram::{Flow, LayerKind, Scene, Sheet, Stamps, Theme, TimeScale, View, svg_on};
 use lightcone_formats::picture::{Picture, PictureLayout, Size};
-use lightcone_labs::{ExerciseKind, Practice, Room, end};
+use lightcone_labs::{ExerciseKind, Practice, Room, end, typed};
 use lightcone_sim::session::Session;
 use rand::{Rng, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
@@ -59,17 +59,22 @@ impl Blank {
         }
     }
 
-    /// The mistake in an answer, or `None` if it is right. Brackets, commas, spaces and case do not count.
+    /// The mistake in an answer, or `None` if it is right. The spelling of a number does not count, nor do brackets,
+    /// commas, spaces and case.
     pub fn mistake(&self, given: &str) -> Option<&'static str> {
-        let is_malformed = self.needs(given).is_some();
-        let given = words(given);
-        if given == words(&self.answer) {
+        let is_given = |answer: &str| match self.form {
+            Form::YesNo => words(given) == words(answer),
+            _ => self.numbers(given).is_some_and(|given| Some(given) == self.numbers(answer)),
+        };
+        if is_given(&self.answer) {
             return None;
         }
-        let trap = self.traps.iter().find(|(wrong, _)| words(wrong) == given);
+
+        let is_malformed = self.needs(given).is_some();
+        let trap = self.traps.iter().find(|(wrong, _)| is_given(wrong));
         Some(match (trap, self.form) {
             (Some((_, mistake)), _) => mistake,
-            _ if given.is_empty() => "Left blank",
+            _ if words(given).is_empty() => "Left blank",
             (_, Form::YesNo) => "Neither yes nor no",
             (_, Form::Vector) if is_malformed => "Not three numbers with spaces or commas between them",
             (_, Form::Number) if is_malformed => "Not a whole number",
@@ -85,9 +90,16 @@ impl Blank {
             Form::Vector => (NODES.len(), "three numbers, such as 1 0 2"),
             Form::YesNo => return None,
         };
-        let numbers = words(given);
-        let fits = numbers.len() == count && numbers.iter().all(|word| word.parse::<u64>().is_ok());
+        let is_count = |number: &f64| *number >= 0.0 && number.fract() == 0.0;
+        let fits = self.numbers(given).is_some_and(|it| it.len() == count && it.iter().all(is_count));
         (!fits && !given.trim().is_empty()).then_some(form)
+    }
+
+    fn numbers(&self, text: &str) -> Option<Vec<f64>> {
+        match self.form {
+            Form::Number => typed::number(text, "").map(|number| vec![number]),
+            _ => typed::numbers(text),
+        }
     }
 }
 

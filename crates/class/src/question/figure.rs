@@ -53,7 +53,7 @@ impl Question {
             let part = &self.parts[evidence.part];
             let given = answers.get(evidence.part).map_or("", String::as_str);
             match &evidence.choice {
-                Some(choice) => Part::includes(given, choice) != Part::includes(&part.answer, choice),
+                Some(choice) => part.refutes(choice, given),
                 None => !part.accepts(given),
             }
         };

@@ -17,6 +17,7 @@ mod part;
 mod paxos;
 mod raft;
 mod two_phase_commit;
+mod typed;
 
 use lightcone_formats::link::Document;
 use lightcone_labs::Topic;

@@ -1,12 +1,20 @@
 //! One part of a question: its choices, and the right ones.
 
 use itertools::Itertools;
+use serde::Deserialize;
 
-use crate::exercise::words;
+use super::typed;
 
 const SEPARATOR: &str = "; ";
 
 pub(super) const NONE: &str = "none";
+
+#[derive(Clone, Copy, Debug, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub(super) enum Extreme {
+    Smallest,
+    Largest,
+}
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
@@ -20,6 +28,10 @@ pub struct Part {
     pub takes_several: bool,
     /// The right choices in their order, as hand-ins store them.
     pub answer: String,
+    /// Other right answers, such as a node's id in place of its letter.
+    pub(super) also: Vec<String>,
+    /// The unit of a typed number.
+    pub(super) unit: &'static str,
     /// The sentences that explain the answer, if the part asks about the servers' states (a judgement).
     pub reasons: Vec<String>,
     /// Whether the judgement's rule cannot decide the answer. Such a part is never asked.
@@ -48,17 +60,43 @@ impl Part {
         Part { takes_several: true, ..Part::one(id, label, choices.iter().map(|choice| &choice.0), answer) }
     }
 
+    /// Turns a part that takes several numbers into one that asks for the smallest or largest of them. Hand-ins of
+    /// earlier releases list them all, so that stays right.
+    pub(super) fn only(self, extreme: Extreme) -> Part {
+        let mut right = self.answer.split(SEPARATOR);
+        let answer = match extreme {
+            Extreme::Smallest => right.next(),
+            Extreme::Largest => right.last(),
+        };
+        let answer = answer.unwrap_or_default().to_owned();
+        Part { answer, also: vec![self.answer], takes_several: false, ..self }
+    }
+
+    /// Whether the picture of `choice` shows what is wrong with `given`.
+    pub(super) fn refutes(&self, choice: &str, given: &str) -> bool {
+        if self.takes_several {
+            return Part::includes(given, choice) != Part::includes(&self.answer, choice);
+        }
+
+        // A number that fails has its own picture. One that works, but is not the extreme, is refuted by the answer's.
+        let works = self.also.iter().any(|all| Part::includes(all, given));
+        let has_failed = !works && given != NONE && !given.is_empty();
+        !self.accepts(given) && choice == if has_failed { given } else { &self.answer }
+    }
+
     pub(super) fn can_be_asked(&self) -> bool {
         !self.is_open && self.answer.split(SEPARATOR).all(|right| self.choices.iter().any(|it| it == right))
     }
 
-    /// In a typed answer, case, brackets, separators, a plus sign and the unit `ms` do not count.
     pub fn accepts(&self, given: &str) -> bool {
-        if self.choices.is_empty() {
-            typed_words(given) == typed_words(&self.answer)
-        } else {
-            given == self.answer
-        }
+        let is_given = |right: &String| {
+            if self.choices.is_empty() {
+                typed::means(given, right, &self.label, self.unit)
+            } else {
+                given == right
+            }
+        };
+        is_given(&self.answer) || self.also.iter().any(is_given)
     }
 
     pub fn includes(answer: &str, choice: &str) -> bool {
@@ -81,14 +119,4 @@ impl Part {
             words
         }
     }
-}
-
-/// Splits an answer into numbers and letters, so that `B, C` equals `bc`.
-fn typed_words(answer: &str) -> Vec<String> {
-    let plain = answer.to_lowercase().replace(['−', '–'], "-").replace("ms", " ").replace(['+', '→'], " ");
-    let split = |word: String| match word.parse::<f64>() {
-        Ok(number) => vec![(number + 0.0).to_string()],
-        Err(_) => word.chars().filter(|letter| letter.is_alphanumeric()).map(String::from).collect(),
-    };
-    words(&plain).into_iter().flat_map(split).collect()
 }

@@ -1,7 +1,7 @@
 //! A student's typed answers, and the pictures that a wrong answer gets.
 
-use lightcone_class::question::{Question, cases};
-use lightcone_class::{AnyExercise, Exercise, ExerciseKind, Practice, Topic, sheet};
+use lightcone_class::question::{Part, Question, cases};
+use lightcone_class::{AnyExercise, Blank, Exercise, ExerciseKind, Practice, Topic, sheet};
 use lightcone_protocols::all;
 
 fn question(topic: &str, case: &str) -> Question {
@@ -33,6 +33,119 @@ fn a_typed_answer_counts_however_it_is_written() {
     let amount = correction.answer.strip_prefix('-').unwrap();
     assert!(correction.accepts(&format!("−{amount} ms")) && correction.accepts(&format!(" -{amount}.0ms")));
     assert!(!correction.accepts(amount) && !correction.accepts(&format!("-{amount}.5")));
+}
+
+/// Puts the part's answer, without its sign, in place of each `#`.
+#[track_caller]
+fn assert_marks(part: &Part, right: &[&str], wrong: &[&str]) {
+    let accepts = |typed: &&str| part.accepts(&typed.replace('#', part.answer.trim_start_matches('-')));
+    let refused: Vec<_> = right.iter().filter(|typed| !accepts(typed)).collect();
+    let accepted: Vec<_> = wrong.iter().filter(|typed| accepts(typed)).collect();
+    assert!(refused.is_empty() && accepted.is_empty(), "refused {refused:?}, accepted {accepted:?}");
+}
+
+#[test]
+fn a_sign_or_a_unit_changes_a_typed_number() {
+    let negative = &question("clock-berkeley", "An outlier").parts[2];
+    assert_marks(
+        negative,
+        &["- #", "− # ms", "—#", "(-#)", "-#,0", "= -#", "minus #", "-# milliseconds", "adds -#."],
+        &["+ #", "# -", "--#", "± #", "+-#", "< -#", ">-#", "≠ -#", "!= -#", "not -#", "-# s", "-# %"],
+    );
+
+    let [delay, _] = &question("clock-ntp", "Four timestamps").parts[..] else { panic!() };
+    let seconds = format!("{} s", delay.answer.parse::<f64>().unwrap() / 1000.0);
+    assert_marks(
+        delay,
+        &["+ #", "0#", "<#>", "≈ #", "d = #", "#ms", &seconds],
+        &["- #", "− #", "± #", "<#", "> #", "≤ #", ".#", "#,5", "# 0", "# or 1", "1/#", "# µs", ""],
+    );
+
+    let count = &question("mutex-order", "The cost of Lamport's algorithm").parts[0];
+    assert_marks(count, &["# messages"], &["# ms", "-#"]);
+    let balance = &question("snapshot-record", "A payment crosses the marker").parts[0];
+    assert_marks(balance, &["$#", "# €", "#.00"], &["- $#"]);
+}
+
+#[test]
+fn a_bound_may_have_its_own_sign() {
+    let bounds = question("clock-ntp", "The bounds of the offset");
+    for (part, right, wrong) in [(&bounds.parts[0], ">=", "≤"), (&bounds.parts[1], "≤", "≥")] {
+        let with = |sign: &str| part.accepts(&format!("{sign} {}", part.answer));
+        assert_eq!([right, wrong, "±"].map(with), [true, false, false], "{}", part.label);
+    }
+    let error = &question("clock-cristian", "Half the round trip").parts[1];
+    assert_marks(error, &["± # ms", "+/-#", "<= #", "at most #"], &["≥ #", "at least #", "- #"]);
+}
+
+#[test]
+fn a_vector_keeps_its_numbers_apart() {
+    let vector = &question("broadcast-hold", "A delivery frees a held message").parts[1];
+    let joined = |separator| vector.answer.replace(' ', separator);
+    assert_marks(
+        vector,
+        &["[#]", "<#>", &joined(","), &joined("-"), &joined(".")],
+        &["- #", "# 0", &joined("")],
+    );
+}
+
+#[test]
+fn a_node_may_be_named_by_the_id_that_the_question_gives_it() {
+    let ring = Practice::named("election-ring", None).unwrap().topic().unwrap();
+    let winner = &Question::new(ring, 2, all()).unwrap().parts[0];
+    assert_marks(
+        winner,
+        &["C", "3", "id 3", "node c", "C (3)", "C wins"],
+        &["A", "2", "-3", "C (2)", "not C"],
+    );
+
+    let lookup = question("chord-lookup", "A long lookup");
+    let id = |letter: &str| {
+        let (_, rest) = lookup.given[0].split_once(&format!("{letter} = ")).unwrap();
+        rest.chars().take_while(char::is_ascii_digit).collect::<String>()
+    };
+    let mut ids: Vec<String> = lookup.parts[0].answer.split(' ').map(id).collect();
+    assert!(lookup.parts[0].accepts(&ids.join(", ")));
+    ids.reverse();
+    assert!(!lookup.parts[0].accepts(&ids.join(", ")));
+
+    let order = question("mutex-order", "Three requests");
+    let stamp =
+        |letter: &str| order.given[0].split([' ', ',', '.']).find(|it| it.ends_with(&format!(":{letter}")));
+    let stamps: Vec<&str> = order.parts[0].answer.split(' ').map(|it| stamp(it).unwrap()).collect();
+    assert_marks(&order.parts[0], &[&stamps.join(" < "), &order.parts[0].answer.replace(' ', " then ")], &[]);
+}
+
+#[test]
+fn a_quorum_question_takes_its_limit_or_the_list_that_a_release_asked_for() {
+    let topic = Practice::named("quorum-sizes", None).unwrap().topic().unwrap();
+    // N = 6 and W = 3.
+    let crashes = Question::new(topic, 4, all()).unwrap();
+    assert_marks(&crashes.parts[0], &["3", "1; 2; 3"], &["2", "4", "1; 2", "none"]);
+    assert_eq!(crashes.parts[0].after_click("2", "3"), "3");
+    for (given, shown) in [("2", "3"), ("5", "5"), ("none", "3")] {
+        let evidence = crashes.evidence(&[given.into(), "2".into()]).unwrap();
+        assert_eq!(evidence.caption(), Some(&*format!("The picture has {shown} down.")));
+    }
+
+    // N = 3 and R = 2.
+    assert_marks(&Question::new(topic, 2, all()).unwrap().parts[0], &["2", "2; 3"], &["1", "3"]);
+}
+
+#[test]
+fn a_clock_counts_however_it_is_written_but_not_as_a_bound() {
+    let lamport = Exercise::new(Practice::new(ExerciseKind::Lamport, None).unwrap(), 1);
+    let is_right = |blank: &Blank, typed: &str| blank.mistake(&typed.replace('#', &blank.answer)).is_none();
+    for typed in ["0#", "+#", "#.0", "#.", "(#)", "<#>"] {
+        assert!(is_right(&lamport.blanks[0], typed), "{typed}");
+    }
+    for typed in ["<#", "> #", "- #", "#.5"] {
+        assert!(!is_right(&lamport.blanks[0], typed), "{typed}");
+        assert!(lamport.blanks[0].needs(&typed.replace('#', "1")).is_some(), "{typed}");
+    }
+
+    let vector = Exercise::new(Practice::new(ExerciseKind::Vector, None).unwrap(), 1);
+    assert!(is_right(&vector.blanks[0], "⟨#⟩") && !is_right(&vector.blanks[0], "# 0"));
 }
 
 #[test]

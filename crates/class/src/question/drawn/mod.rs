@@ -38,7 +38,7 @@ const MAX_DRAWS: usize = 400;
 /// If more choices than this have a checker's reason, the answer gives only one for and one against.
 const MAX_REASONS: usize = 3;
 
-/// The variable that stands for a choice, while a part's `each` tries it.
+/// The variable that stands for a choice, while a part's `each` tries it, and for the answer in its `also`.
 const CHOICE: &str = "it";
 
 pub(super) fn question(
@@ -152,7 +152,16 @@ impl Draw {
             }
             reasons.extend(finding.sentence.clone());
             evidence.push(self.evidence(place, None, finding, runs)?);
-            return Ok(Part { reasons, ..Part::one("", &label, choices, answer) });
+
+            let answered = self.with_choice(&answer);
+            let also = template.also.iter().map(|other| answered.read(other, runs).map(|(text, _)| text));
+            let also = also.filter_ok(|other| !other.is_empty()).try_collect()?;
+            return Ok(Part {
+                reasons,
+                also,
+                unit: &self.case.unit,
+                ..Part::one("", &label, choices, answer)
+            });
         };
 
         let mut judged = Vec::new();
@@ -176,7 +185,17 @@ impl Draw {
         if judged.iter().all(|(_, is_right)| !is_right) {
             return Err(format!("no choice of “{label}” is right"));
         }
-        Ok(Part { reasons, ..Part::several("", &label, &judged) })
+        let part = Part { reasons, ..Part::several("", &label, &judged) };
+        Ok(match template.only {
+            Some(extreme) => part.only(extreme),
+            None => part,
+        })
+    }
+
+    fn with_choice(&self, choice: &str) -> Draw {
+        let mut draw = self.clone();
+        draw.variables.insert(CHOICE.to_owned(), choice.to_owned());
+        draw
     }
 
     /// Returns whether `test` holds for a choice, a checker's reason if there is one, and the choice's picture.
@@ -188,8 +207,7 @@ impl Draw {
         choice: &str,
         runs: &Runs,
     ) -> Result<(bool, Option<String>, Evidence), String> {
-        let mut tried = self.clone();
-        tried.variables.insert(CHOICE.to_owned(), choice.to_owned());
+        let tried = self.with_choice(choice);
         let moves = [&*self.case.run, &self.case.then].concat();
         let own_runs = if tried.text(&moves)? == self.text(&moves)? { None } else { Some(tried.play()?) };
         let runs = own_runs.as_ref().unwrap_or(runs);

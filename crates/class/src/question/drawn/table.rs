@@ -7,6 +7,8 @@ use lightcone_labs::Topic;
 use serde::Deserialize;
 use serde_json::{Map, Value};
 
+use crate::question::part::Extreme;
+
 const TABLES: [&str; 9] = [
     include_str!("../../../cases/drawn/histories.toml"),
     include_str!("../../../cases/drawn/schedules.toml"),
@@ -42,7 +44,7 @@ struct Defaults {
     shared: toml::Table,
 }
 
-/// All texts but `name`, `convention` and `rule` are templates.
+/// All texts but `name`, `convention`, `unit` and `rule` are templates.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub(in crate::question) struct Case {
@@ -61,6 +63,8 @@ pub(in crate::question) struct Case {
     pub(super) heading: String,
     pub(super) given: Vec<String>,
     pub(super) convention: String,
+    /// The unit of the numbers that the student types.
+    pub(super) unit: String,
     /// The view options of the question's picture, if it has one.
     pub(super) asked: Option<Map<String, Value>>,
     /// The view options of the answer's picture.
@@ -76,8 +80,12 @@ pub(super) struct PartTemplate {
     /// Without choices, the student types the answer.
     pub choices: Vec<String>,
     pub answer: String,
+    /// Other right answers, in which `{it}` is the answer.
+    pub also: Vec<String>,
     /// In place of `answer`, the condition under which a choice is right.
     pub each: Option<String>,
+    /// Asks for only this one of the choices that meet `each`.
+    pub only: Option<Extreme>,
     /// Says which choice a picture shows, if each choice has a run of its own.
     pub tried: Option<String>,
     pub because: Vec<String>,

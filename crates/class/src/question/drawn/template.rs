@@ -72,6 +72,11 @@ fn function(expression: &str) -> Option<Result<String, String>> {
             let (count, list) = text.split_once(" of ")?;
             items(list).into_iter().take(count.parse().ok()?).join(" ")
         }
+        "rename" => {
+            let (list, pairs) = text.split_once(" as ")?;
+            let names: BTreeMap<String, String> = items(pairs).into_iter().tuples().collect();
+            items(list).iter().map(|item| names.get(item).unwrap_or(item)).join(" ")
+        }
         "words" => items(text).join(" "),
         "commas" => items(text).join(", "),
         "listed" => match items(text).split_last() {

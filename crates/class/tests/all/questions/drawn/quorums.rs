@@ -12,15 +12,16 @@ fn size(task: &Task<'_>, letter: &str) -> i64 {
 
 pub fn sizes(task: &Task<'_>) -> String {
     let replicas = size(task, "N");
-    if task.asks("crashes") {
+    let limit = if task.asks("crashes") {
         let quorum = size(task, if task.asks("write") { "W" } else { "R" });
-        task.numbers_where(|down| replicas - down >= quorum)
+        (0..=replicas).rfind(|down| replicas - down >= quorum)
     } else if task.asks("side") {
-        task.numbers_where(|quorum| (0..=replicas).all(|side| side < quorum || replicas - side < quorum))
+        (1..=replicas).find(|&quorum| (0..=replicas).all(|side| side < quorum || replicas - side < quorum))
     } else {
         let other = size(task, if names(task.label).contains(&'R') { "W" } else { "R" });
-        task.numbers_where(|quorum| quorum + other > replicas)
-    }
+        (1..=replicas).find(|quorum| quorum + other > replicas)
+    };
+    limit.filter(|&limit| limit > 0).iter().join("")
 }
 
 pub fn possible_reads(task: &Task<'_>) -> String {
