@@ -133,7 +133,7 @@ test("a lecturer writes an assignment in the page", async (t) => {
   await page.getByLabel("Text of the homework", { exact: true }).fill("assignment 1\ntitle Re\u0301vision");
   await page.getByLabel("Add a lab").selectOption("clocks/lamport");
   assert.deepEqual(await violations(page), []);
-  assert.match(await page.getByLabel("Link for students").inputValue(), /#homework\?assignment.*lamport/);
+  assert.match(await page.getByLabel("Link for students").inputValue(), /#homework\?.*assignment.*lamport/);
   await page.getByRole("link", { name: "Open this homework" }).click();
   await page.locator(".assigned a").first().waitFor();
   assert.equal(await page.getByRole("heading", { level: 1 }).textContent(), "R\u00e9vision");
@@ -146,6 +146,33 @@ test("a lecturer writes an assignment in the page", async (t) => {
   for (let press = 0; press < 2; press++) await page.getByRole("button", { name: "Close, and forget" }).click();
   await page.getByLabel("Text of the homework", { exact: true }).waitFor();
   assert.equal(asked.length, 2, "answers are forgotten only after a yes");
+});
+
+test("a link that was cut short opens no homework", async (t) => {
+  const lecturer = await open(t, { url: "labs/#homework", viewport: DESK });
+  await lecturer.page.getByLabel("Text of the homework", { exact: true }).fill(WEEK);
+  await lecturer.page.getByRole("link", { name: "Open this homework" }).and(lecturer.page.locator('[href*="lamport%203"]')).waitFor();
+  const { hash } = new URL(await lecturer.page.getByLabel("Link for students").inputValue());
+
+  const { page } = await open(t, { url: `labs/${hash.slice(0, hash.indexOf("exercise"))}`, viewport: DESK });
+  await page.getByText("This link was cut short").waitFor();
+  assert.equal(await page.getByLabel("Your name").count(), 0);
+  await go(page, hash);
+  await page.getByLabel("Your name").waitFor();
+  assert.equal(await page.getByText("cut short").count(), 0);
+});
+
+test("a puzzle that cannot open gets an error, and no link", async (t) => {
+  const { page } = await open(t, { url: "labs/#homework", viewport: DESK });
+  const puzzle = readFileSync(new URL("../../crates/class/puzzles/two-leaders.moves", import.meta.url), "utf8");
+  const week = `assignment 2\ntitle T\npuzzle mine\nfile mine.moves\n${puzzle.replace(/^/gm, "| ")}`;
+  const text = page.getByLabel("Text of the homework", { exact: true });
+
+  await text.fill(week.replace(/when: .*/, 'when: violated = "election safty"'));
+  await page.getByText(/mine\.moves, line \d+: Raft has no invariant/).waitFor();
+  assert.equal(await page.getByText(/^(Link for students|Open this homework|Save the file for students)$/).count(), 0);
+  await text.fill(week);
+  await page.getByLabel("Link for students").waitFor();
 });
 
 test("three students hand in, and the lecturer grades their files", async (t) => {

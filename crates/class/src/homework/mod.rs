@@ -1,14 +1,16 @@
 //! An assignment of any version, with its points and the lecturer's own exercises.
 
 mod blocks;
+mod link;
 mod reader;
 
 use lightcone_sim::registry::ProtocolEntry;
 
+pub use self::link::Linked;
 use crate::assignment::{PROGRAM, PUZZLE, bare, lines};
 use crate::program::Problem;
 use crate::puzzle::{Puzzle, Referee, Rung};
-use crate::{Assignment, BadLine, Part, Points};
+use crate::{Assignment, BadLine, MAX_BYTES, Part, Points};
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Homework {
@@ -51,8 +53,12 @@ impl Homework {
         }
     }
 
-    /// Finds errors in the rules, scenarios and solutions of the lecturer's own exercises and puzzles.
+    /// Finds errors in the rules, scenarios and solutions of the lecturer's own exercises and puzzles. Students
+    /// can open homework that passes.
     pub fn validate(&self, registry: &[ProtocolEntry]) -> Result<(), String> {
+        if self.for_students().len() > MAX_BYTES {
+            return Err("with its exercises, this exceeds the limit of 1 MiB".to_owned());
+        }
         for problem in &self.own {
             let entry =
                 registry.iter().find(|entry| entry.is_program()).ok_or("there is no protocol `own`")?;
@@ -109,22 +115,6 @@ impl Homework {
             text += &blocks::write_file(&format!("{name}{}", blocks::MOVES), &puzzle.for_students());
         }
         text
-    }
-
-    /// The students' link, from the `#` that follows the address of the labs.
-    pub fn fragment(&self) -> String {
-        // End with an encoded newline, because mail programs cut a trailing full stop off a link.
-        let text = format!("{}\n", self.for_students().trim());
-
-        let mut fragment = "#homework?".to_owned();
-        for byte in text.bytes() {
-            if byte.is_ascii_alphanumeric() || b"-_.~".contains(&byte) {
-                fragment.push(char::from(byte));
-            } else {
-                fragment += &format!("%{byte:02X}");
-            }
-        }
-        fragment
     }
 
     /// Returns an assignment's `text` with a line that assigns the exercise `name`, and with `files` embedded in place

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use lightcone_class::program::Problem;
-use lightcone_class::{Assignment, Grader, Grades, HandIn, Homework, Mark};
+use lightcone_class::{Assignment, Grader, Grades, HandIn, Homework, Linked, Mark};
 use lightcone_protocols::{all, find};
 
 const WEEK: &str = "assignment 2\ntitle Week 6\n# SECRET remark\nprogram tally points 10 # SECRET\n";
@@ -158,14 +158,31 @@ fn a_text_carries_a_folder_unchanged_and_adding_it_again_replaces_it() {
     assert_eq!(grader(&Homework::with_exercise(&own_text(), "second", &files())).items.len(), 2);
 }
 
-fn decoded(fragment: &str) -> String {
-    let mut pieces = fragment.strip_prefix("#homework?").unwrap().split('%');
-    let mut bytes = pieces.next().unwrap().as_bytes().to_vec();
-    for piece in pieces {
-        bytes.push(u8::from_str_radix(&piece[..2], 16).unwrap());
-        bytes.extend(piece[2..].bytes());
+fn linked(fragment: &str) -> Linked {
+    Linked::read(fragment.strip_prefix("#homework?").unwrap())
+}
+
+#[test]
+fn a_link_says_that_it_was_cut_wherever_it_ends() {
+    for text in ["assignment 1\ntitle Révision\nexercise cut\nexercise vector 5\n", &own_text()] {
+        let fragment = Homework::read(text).unwrap().fragment();
+        assert_eq!(linked(&fragment).warning(), None);
+        for end in "#homework?".len()..fragment.len() {
+            assert_eq!(linked(&fragment[..end]), Linked::Cut, "{}", &fragment[..end]);
+        }
     }
-    String::from_utf8(bytes).unwrap()
+}
+
+#[test]
+fn a_released_link_opens_unless_it_is_surely_cut() {
+    let text = |version| format!("assignment {version}\ntitle W\nexercise lamport");
+    let link = |version, end| {
+        linked(&format!("#homework?assignment%20{version}%0Atitle%20W%0Aexercise%20lamport{end}"))
+    };
+    assert_eq!(link(1, "%0A"), Linked::Whole(text(1) + "\n"));
+    assert_eq!(link(2, "%0A"), Linked::Whole(text(2) + "\n"));
+    assert_eq!(link(1, ""), Linked::PerhapsCut(text(1)));
+    assert_eq!([link(2, ""), link(2, "%0"), link(1, "%")], [Linked::Cut, Linked::Cut, Linked::Cut]);
 }
 
 #[test]
@@ -179,7 +196,7 @@ fn nothing_that_students_get_has_a_hidden_case_or_the_solution() {
     let score = lecturer.score(item, &work);
     let hidden = &score.parts[1].report.cases[0];
     assert_eq!((hidden.name.as_str(), hidden.verdict.word()), ("A restart", "failed"));
-    assert_eq!(decoded(&homework.fragment()), homework.for_students());
+    assert_eq!(linked(&homework.fragment()), Linked::Whole(homework.for_students()));
 
     let given = [
         homework.for_students(),

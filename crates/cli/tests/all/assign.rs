@@ -1,6 +1,8 @@
 use std::fs;
 use std::path::Path;
 
+use lightcone_class::Linked;
+
 use crate::common::lightcone;
 
 #[test]
@@ -16,7 +18,9 @@ fn students_get_an_own_exercise_without_its_secrets_and_the_lecturer_keeps_the_f
 
     assert_eq!(lightcone(&["program", "new", &path("tickets")]).code, 0);
     let assigned = lightcone(&["lab", "assign", &week]);
-    assert!(assigned.out.starts_with("labs/#homework?assignment%202%0A"), "{}", assigned.err);
+    assert!(assigned.out.starts_with("labs/#homework?"), "{}", assigned.err);
+    let linked = Linked::read(assigned.out.trim_end().split_once('?').unwrap().1);
+    assert_eq!(linked, Linked::Whole(fs::read_to_string(path("week.students.txt")).unwrap()));
     for given in [assigned.out, fs::read_to_string(path("week.students.txt")).unwrap()] {
         assert!(given.contains("partition") && !given.contains("recover") && !given.contains("indexOf"));
     }

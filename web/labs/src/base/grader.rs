@@ -28,8 +28,20 @@ pub async fn load(text: &str, seed: u64) -> Result<Grader, String> {
                 .map_err(|_| "An exercise's protocol could not be loaded. Reload to try again.")?;
         }
     }
+    fetch_code(&homework).await?;
+    Grader::for_homework(homework, labs, &code::loaded()).map(|grader| grader.with_seed(seed))
+}
+
+/// Finds the errors that would keep students from opening the homework. Needs none of its labs.
+pub async fn validate(homework: &Homework) -> Result<(), String> {
+    fetch_code(homework).await?;
+    homework.validate(&code::loaded())
+}
+
+/// Fetches the code that the homework's puzzles and programs run on.
+async fn fetch_code(homework: &Homework) -> Result<(), &'static str> {
     for puzzle in homework.puzzles() {
-        // An error in the text is reported below, with its place.
+        // Validation reports an error in the text, with its place.
         let Ok(start) = Opening::Moves(puzzle.given()).document() else { continue };
         let fetched = chunk::fetch(&start.scenario).await;
         fetched.map_err(|_| "A puzzle's protocol could not be loaded. Reload to try again.")?;
@@ -39,5 +51,5 @@ pub async fn load(text: &str, seed: u64) -> Result<Grader, String> {
             .await
             .map_err(|_| "The code that runs programs could not be loaded. Reload to try again.")?;
     }
-    Grader::for_homework(homework, labs, &code::loaded()).map(|grader| grader.with_seed(seed))
+    Ok(())
 }

@@ -5,8 +5,7 @@ use std::rc::Rc;
 
 use gloo::events::EventListener;
 use gloo::utils::window;
-use js_sys::decode_uri_component;
-use lightcone_class::{CAVEAT, Grader, HandIn, Upload};
+use lightcone_class::{CAVEAT, Grader, HandIn, Linked, Upload};
 use lightcone_web::base::dom;
 use lightcone_web::base::icons::{Sign, icon};
 use lightcone_web::base::parts::button::Button;
@@ -64,10 +63,15 @@ pub struct Props {
 
 #[component]
 pub fn Page(props: &Props) -> Html {
-    let desk = use_desk();
+    let (desk, link_warning) = use_desk();
     let seed = use_state_eq(|| 1);
-    let grader = use_grader(desk.text.clone().map(|text| (text, *seed)));
-    let set = use_callback(desk.dispatcher(), |_, desk| desk.dispatch(Change::Set));
+    let grader = use_latest(desk.text.clone().map(|text| (text, *seed)), async |(text, seed)| {
+        grader::load(&text, seed).await.map(Shared::new)
+    });
+    let set = use_callback((desk.dispatcher(), link_warning.setter()), |_, (desk, warning)| {
+        warning.set(None);
+        desk.dispatch(Change::Set);
+    });
     let close = use_callback((desk.dispatcher(), props.progress.dispatcher()), |_, (desk, progress)| {
         if gloo::dialogs::confirm(FORGET_CONFIRMATION) {
             progress.dispatch(ProgressAction::Forget);
@@ -111,6 +115,7 @@ pub fn Page(props: &Props) -> Html {
             }) }
             <main class="home-main homework">
                 <h1>{ ready.map_or("Homework", |grader| grader.assignment.title.as_str()) }</h1>
+                <div role="alert">{ link_warning.map(|why| html! { <p class="alert">{ why }</p> }) }</div>
                 <div role="alert">{ desk.refusal.as_ref().or(failure).map(|why| html! { <p class="alert">{ why }</p> }) }</div>
                 <div>{ ready.filter(|grader| !is_student && grader.items.iter().any(|item| item.program().is_some())).map(|_| seed_field(&seed)) }</div>
                 <div>{ own_file(&desk, &props.progress, &onrestored) }</div>
@@ -184,10 +189,12 @@ fn open_and_grade_section(caveat: &'static str) -> Html {
     }
 }
 
-/// Returns the opened files. Picks up files from `INBOX`, and an assignment from the URL.
+/// Returns the opened files, and a warning if the latest came from a link that is not whole. Picks up files from `INBOX`, and an assignment from the URL.
 #[hook]
-fn use_desk() -> UseReducerHandle<Desk> {
+fn use_desk() -> (UseReducerHandle<Desk>, UseStateHandle<Option<&'static str>>) {
     let desk = use_reducer(Desk::recall);
+    let warning = use_state_eq(|| None);
+    let warn = warning.setter();
     use_effect_with(desk.dispatcher(), |desk| {
         let desk = desk.clone();
         let take = move || {
@@ -195,11 +202,13 @@ fn use_desk() -> UseReducerHandle<Desk> {
                 return;
             }
             let mut files = INBOX.take();
-            let linked =
-                place::take_attached().map(|text| decode_uri_component(&text).map_or(text, String::from));
-            files.extend(
-                linked.map(|text| Upload { path: "The link".to_owned(), content: Ok(text.into_bytes()) }),
-            );
+            let linked = place::take_attached().map(|encoded| Linked::read(&encoded));
+            if linked.is_some() || !files.is_empty() {
+                warn.set(linked.as_ref().and_then(Linked::warning));
+            }
+
+            let text = linked.as_ref().and_then(Linked::text);
+            files.extend(text.map(|text| Upload { path: "The link".to_owned(), content: Ok(text.into()) }));
             if !files.is_empty() {
                 desk.dispatch(Change::Open(files));
             }
@@ -211,27 +220,30 @@ fn use_desk() -> UseReducerHandle<Desk> {
         });
         move || drop(listeners)
     });
-    desk
+    (desk, warning)
 }
 
-type Loaded = Result<Shared<Grader>, String>;
-
-/// Returns the grader for an assignment's text and a seed, or `None` until its labs have loaded.
+/// Returns the result of `load` for the present input, or `None` until it is ready.
 #[hook]
-fn use_grader(text: Option<(String, u64)>) -> Option<Loaded> {
-    let made = use_state(|| None::<((String, u64), Loaded)>);
+pub fn use_latest<I, O, F>(input: Option<I>, load: F) -> Option<O>
+where
+    I: Clone + PartialEq + 'static,
+    O: Clone + 'static,
+    F: AsyncFnOnce(I) -> O + 'static,
+{
+    let made = use_state(|| None::<(I, O)>);
     let (set, latest) = (made.setter(), use_mut_ref(|| None));
-    use_effect_with(text.clone(), move |text| {
-        latest.replace(text.clone());
-        let Some(text) = text.clone() else { return };
+    use_effect_with(input.clone(), move |input| {
+        latest.replace(input.clone());
+        let Some(input) = input.clone() else { return };
         spawn_local(async move {
-            let grader = grader::load(&text.0, text.1).await.map(Shared::new);
-            if latest.borrow().as_ref() == Some(&text) {
-                set.set(Some((text, grader)));
+            let output = load(input.clone()).await;
+            if latest.borrow().as_ref() == Some(&input) {
+                set.set(Some((input, output)));
             }
         });
     });
-    (*made).clone().filter(|made| Some(&made.0) == text.as_ref()).map(|made| made.1)
+    (*made).clone().filter(|made| Some(&made.0) == input.as_ref()).map(|made| made.1)
 }
 
 pub fn chooser(label: &'static str, is_folder: bool, onchoose: impl Fn(FileList) + 'static) -> Html {

@@ -17,7 +17,8 @@ use yew::prelude::*;
 
 use super::desk::{Change, Desk, FOR_STUDENTS, Folder};
 use super::files::read_file;
-use super::homework::chooser;
+use super::homework::{chooser, use_latest};
+use crate::base::grader;
 use crate::reader::storage::WRITTEN;
 
 const EXAMPLE: &str = "assignment 1\ntitle Week 3: clocks\nnote Due on Friday.\nlab clocks/vector\nexercise lamport\nexercise vector 5";
@@ -84,8 +85,9 @@ pub fn Writing(props: &Props) -> Html {
     // Embedded files make the assignment long. Keep the field short, so that the warning below it, not to give the
     // lecturer's copy to students, stays in view.
     let most_rows = if Homework::carries_files(&text) { 9 } else { 20 };
-    let read = Homework::read(&text);
-    let homework = read.as_ref().ok();
+    let read = use_validated(&text);
+    let homework = read.as_ref().and_then(|read| read.as_ref().ok());
+    let error = read.as_ref().and_then(|read| read.as_ref().err());
     html! {
         <>
             <p class="alert" role="status" hidden={!props.has_files}>{ "To grade what you opened, open its homework file too. That is a text file which begins with the line “assignment 1” or “assignment 2”." }</p>
@@ -93,7 +95,7 @@ pub fn Writing(props: &Props) -> Html {
             <p class="home-lead">{ "After the first line “assignment 2”, an item can have points, as in “program abd points 20”. To assign a programming exercise of your own, add its folder or drop it here." }</p>
             <textarea aria-label="Text of the homework" rows={(text.lines().count() + 1).clamp(7, most_rows).to_string()} spellcheck="false" value={(*text).clone()} {oninput} />
             <div role="status" hidden={!is_unsaved}>{ is_unsaved.then(|| html! { <p class="alert">{ "This browser does not keep your text. Save it as a file." }</p> }) }</div>
-            <div role="status">{ read.as_ref().err().map(|bad| html! { <p class="alert">{ bad.to_string() }</p> }) }</div>
+            <div role="status">{ error.map(|why| html! { <p class="alert">{ why }</p> }) }</div>
             <div class="row">
                 // The key remounts the list when the text's length changes, which resets it to the placeholder.
                 <select key={text.len()} aria-label="Add a lab" oninput={add("lab")}>
@@ -112,6 +114,17 @@ pub fn Writing(props: &Props) -> Html {
             <div>{ list }</div>
         </>
     }
+}
+
+/// Reads the text and validates it, as `lightcone lab assign` does. Returns `None` until that is done.
+#[hook]
+fn use_validated(text: &str) -> Option<Result<Homework, String>> {
+    let read = Homework::read(text).map_err(|bad| bad.to_string());
+    // Only the lecturer's own exercises and puzzles can fail, so other homework keeps its link during typing.
+    let own = read.clone().ok().filter(|_| Homework::carries_files(text));
+    let has_own = own.is_some();
+    let validated = use_latest(own, async |homework| grader::validate(&homework).await.map(|()| homework));
+    if has_own { validated } else { Some(read) }
 }
 
 /// The link that opens the assignment. Its URL holds only the students' copy, so a plain click ignores the URL and
@@ -142,7 +155,7 @@ fn folder_chooser(desk: UseReducerDispatcher<Desk>) -> Html {
     })
 }
 
-/// `homework` is `None` while the text has an error.
+/// `homework` is `None` unless the text is valid.
 fn save_controls(text: &str, homework: Option<&Homework>) -> Html {
     if !Homework::carries_files(text) {
         return html! { <div class="row">{ save_button("Save as file", "assignment.txt".to_owned(), text.to_owned()) }</div> };

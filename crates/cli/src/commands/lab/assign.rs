@@ -26,13 +26,6 @@ pub(super) fn run(
     }
 
     let text = homework.for_students();
-    if text.len() > MAX_BYTES {
-        return Failure::bad(format!(
-            "{}: with its exercises, this exceeds the limit of 1 MiB",
-            path.display()
-        ));
-    }
-
     let beside = path.with_extension("students.txt");
     let output = output.unwrap_or(&beside);
     if output.as_os_str() == "-" {
