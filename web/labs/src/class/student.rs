@@ -132,8 +132,7 @@ pub fn Student(props: &Props) -> Html {
 /// The students' link to the open assignment, which the address bar no longer holds.
 fn assignment_address() -> String {
     let homework = stored(ASSIGNMENT).and_then(|text| Homework::read(&text).ok());
-    let text = homework.map(|homework| homework.for_students()).unwrap_or_default();
-    format!("{}#{}?{}", dom::page(), HOMEWORK, js_sys::encode_uri_component(&text))
+    dom::page() + &homework.map_or(format!("#{HOMEWORK}"), |homework| homework.fragment())
 }
 
 type Change = Callback<Box<dyn FnOnce(&mut Draft)>>;
