@@ -9,7 +9,7 @@ import test from "node:test";
 import { undrivable } from "./browser.mjs";
 import { drop } from "./hands.mjs";
 import { open, screenshot } from "./harness.mjs";
-import { DESK, lab, PHONE, sandboxOf, verdict } from "./in-labs.mjs";
+import { DESK, lab, PHONE, sandboxOf, verdict, wholeStep } from "./in-labs.mjs";
 import { sideways, violations } from "./sight.mjs";
 
 const WEEK = "assignment 1\ntitle Week 3: clocks\nnote Due on Friday.\nlab clocks/vector\nexercise lamport 3\n";
@@ -173,6 +173,25 @@ test("a puzzle that cannot open gets an error, and no link", async (t) => {
   assert.equal(await page.getByText(/^(Link for students|Open this homework|Save the file for students)$/).count(), 0);
   await text.fill(week);
   await page.getByLabel("Link for students").waitFor();
+});
+
+test("a wrong answer from before the homework does not count, but one from afterwards does", async (t) => {
+  const { page } = await open(t, { url: "labs/", viewport: DESK });
+  const earlier = { labs: { "clocks/vector": { answered: [1], answers: { 1: ["1"] } } } };
+  await page.evaluate((text) => localStorage.setItem("lightcone.labs", text), JSON.stringify(earlier));
+  await page.reload();
+  await go(page, LINK.split("#")[1]);
+  const question = page.locator(".assigned li", { has: page.locator('a[href="#clocks/vector/2"]') });
+  await question.getByText("to do").waitFor();
+
+  await question.getByRole("link").click();
+  await wholeStep(page);
+  await page.getByLabel("Your answer").fill("2");
+  await page.keyboard.press("Enter");
+  await page.getByText("Not so.").waitFor();
+  await go(page, `homework?${encodeURIComponent(WEEK.replace("Week 3", "Week 4"))}`);
+  await page.getByRole("heading", { name: /^Week 4/ }).waitFor();
+  await question.getByText("wrong").waitFor();
 });
 
 test("three students hand in, and the lecturer grades their files", async (t) => {

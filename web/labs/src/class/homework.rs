@@ -1,11 +1,12 @@
 //! The homework page: opens an assignment, then shows it to a student or grades the hand-ins.
 
+use std::collections::BTreeMap;
 use std::ops::Deref;
 use std::rc::Rc;
 
 use gloo::events::EventListener;
 use gloo::utils::window;
-use lightcone_class::{CAVEAT, Grader, HandIn, Linked, Upload};
+use lightcone_class::{CAVEAT, Grader, HandIn, Item, Linked, Mark, Subject, Upload};
 use lightcone_web::base::dom;
 use lightcone_web::base::icons::{Sign, icon};
 use lightcone_web::base::parts::button::Button;
@@ -23,7 +24,7 @@ use super::writing::Writing;
 use super::{ARRIVED, INBOX, is_open, listed, open_files};
 use crate::base::grader;
 use crate::reader::backup::{self, Restored};
-use crate::reader::progress::{Progress, ProgressAction};
+use crate::reader::progress::{Done, Progress, ProgressAction};
 
 const FORGET_CONFIRMATION: &str = "Forget your name, your exercises and programs, and your answers and solutions in all labs? The next student at this \
     browser starts afresh. To keep your work, cancel, and choose “Export progress” first.";
@@ -87,6 +88,7 @@ pub fn Page(props: &Props) -> Html {
     let ready = open.and(grader.as_ref()).and_then(|grader| grader.as_ref().ok());
     let failure = open.and(grader.as_ref()).and_then(|grader| grader.as_ref().err());
     let is_student = open.is_some() && desk.files.is_empty();
+    use_assigning(&desk, ready.filter(|_| is_student), &props.progress);
     let body = match (ready, open) {
         (Some(grader), _) if is_student => {
             html! { <Student key={grader.assignment.title.clone()} restores={desk.restores} grader={grader.clone()} progress={props.progress.clone()} /> }
@@ -131,6 +133,35 @@ pub fn Page(props: &Props) -> Html {
             </main>
         </>
     }
+}
+
+/// Tells the progress which labs the student's homework assigns, and which of their questions already have a wrong
+/// answer.
+#[hook]
+fn use_assigning(desk: &Desk, grader: Option<&Shared<Grader>>, progress: &UseReducerHandle<Progress>) {
+    // Homework that was already open, or was restored with its answers, is under way: those answers count.
+    let under_way = use_memo(desk.restores, |_| desk.text.clone());
+    let is_new = *under_way != desk.text;
+
+    let progress = progress.clone();
+    use_effect_with(grader.cloned(), move |grader| {
+        let Some(grader) = grader else { return };
+        for lab in grader.assignment.labs() {
+            let wrong = if is_new { wrong_answers(grader, lab, &progress.of(lab)) } else { BTreeMap::new() };
+            progress.dispatch(ProgressAction::Assign(lab.into(), wrong));
+        }
+    });
+}
+
+/// The lab's wrong first answers, by step.
+fn wrong_answers(grader: &Grader, lab: &str, done: &Done) -> BTreeMap<usize, String> {
+    let wrong = |item: &Item| {
+        let Subject::Question(id, step) = &item.subject else { return None };
+        let answer = done.first_answer(*step).filter(|_| id == lab)?.to_owned();
+        let work = HandIn { answers: [(item.id.clone(), vec![answer.clone()])].into(), ..HandIn::default() };
+        (grader.mark(item, &work).mark != Mark::Right).then_some((*step, answer))
+    };
+    grader.items.iter().filter_map(wrong).collect()
 }
 
 /// Offers to restore the reader's work if the only opened file is exported progress, or a hand-in, which may be their

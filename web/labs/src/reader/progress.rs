@@ -69,6 +69,9 @@ pub struct Done {
     /// The reader's own edits for each step's task, as JSON: their last solution, or else their last attempt.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     edits: BTreeMap<usize, String>,
+    /// The wrong first answers that were dropped when homework first assigned this lab. `None` until then.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    dropped: Option<BTreeMap<usize, String>>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -90,6 +93,8 @@ pub enum ProgressAction {
     /// Got a missed question right at the first try, when it was asked again.
     Correct(Rc<str>, usize),
     Solve(Rc<str>, usize),
+    /// Opened homework that assigns the lab, with these wrong first answers from before, by step.
+    Assign(Rc<str>, BTreeMap<usize, String>),
     /// Attempted the step's task with these edits, as JSON. The flag is whether they solve it.
     Edit(Rc<str>, usize, String, bool),
     /// Viewed the task's solution.
@@ -191,6 +196,24 @@ impl Done {
         }
     }
 
+    /// Asks the questions again that the reader got wrong before they knew that the answer would count. This happens
+    /// only once for a lab, so opening homework again gives no second try.
+    fn assign(&mut self, wrong: &BTreeMap<usize, String>) {
+        if self.dropped.is_some() {
+            return;
+        }
+
+        for (step, answer) in wrong {
+            if self.first_answer(*step) == Some(answer) {
+                self.first.remove(step);
+                self.answers.remove(step);
+                self.answered.remove(step);
+                self.again.remove(step);
+            }
+        }
+        self.dropped = Some(wrong.clone());
+    }
+
     /// Restores an answer from a hand-in. It becomes the first answer, since it predates any answer given in this
     /// browser.
     pub(crate) fn restore_answer(&mut self, step: usize, answer: &str, is_right: bool, today: u32) {
@@ -198,6 +221,7 @@ impl Done {
             self.answer(step, answer.to_owned(), is_right, today);
         }
         self.first.insert(step, (0, answer.to_owned()));
+        self.dropped.get_or_insert_default();
     }
 
     pub(crate) fn restore_edits(&mut self, step: usize, edits: String, solves: bool) {
@@ -239,6 +263,12 @@ impl Done {
 
     /// Merges in other progress. For each question, the earlier first answer and the later round win.
     fn merge(&mut self, other: &Done) {
+        // A copy from before the homework must not bring the dropped answers back.
+        let mut other = other.clone();
+        other.dropped.iter().for_each(|wrong| self.assign(wrong));
+        self.dropped.iter().for_each(|wrong| other.assign(wrong));
+        let other = &other;
+
         let is_met = |done: &Done, ask: &(usize, Ask)| done.seen.contains(&ask.0) && !done.open.contains(ask);
         let open = self.open.union(&other.open).filter(|ask| !is_met(self, ask) && !is_met(other, ask));
         self.open = open.copied().collect();
@@ -350,7 +380,8 @@ impl Progress {
     }
 
     pub fn labs(&self) -> impl Iterator<Item = &str> {
-        self.labs.keys().map(String::as_str)
+        let is_begun = |done: &Done| Done { dropped: None, ..done.clone() } != Done::default();
+        self.labs.iter().filter(move |(_, done)| is_begun(done)).map(|(id, _)| id.as_str())
     }
 
     /// Returns the progress to persist. Omits the lab opened from a file, whose id may mean a different file next time.
@@ -413,6 +444,7 @@ impl Progress {
                     progress.done(&id).corrected.insert(step, day);
                 }
             }
+            ProgressAction::Assign(id, wrong) => progress.done(&id).assign(&wrong),
             ProgressAction::Solve(id, step) => {
                 let done = progress.done(&id);
                 done.solved.insert(step);
@@ -504,6 +536,28 @@ mod tests {
                 assert_eq!((done.first_answer(0), done.is_missed(0)), (Some("A"), false));
             }
         }
+    }
+
+    #[wasm_bindgen_test(unsupported = test)]
+    fn a_wrong_answer_from_before_the_homework_is_asked_again_once() {
+        let day = 20_000;
+        let assigned = |progress: &Progress, wrong: &str| {
+            progress
+                .after(ProgressAction::Assign("raft/election".into(), [(0, wrong.to_owned())].into()), day)
+        };
+        let first = |progress: &Progress| progress.of("raft/election").first_answer(0).map(str::to_owned);
+
+        let before = answered(&answered(&Progress::default(), "A", false, day), "C", true, day);
+        let opened = assigned(&before, "A");
+        assert!(first(&opened).is_none() && !opened.of("raft/election").knows(0, day));
+
+        let right = answered(&opened, "C", true, day);
+        for progress in [merged(&before, &right), merged(&right, &before), right] {
+            assert_eq!(first(&progress).as_deref(), Some("C"));
+        }
+        let wrong_again = answered(&opened, "B", false, day);
+        assert_eq!(first(&assigned(&wrong_again, "B")).as_deref(), Some("B"));
+        assert_eq!(assigned(&Progress::default(), "A").labs().count(), 0);
     }
 
     fn merged(one: &Progress, other: &Progress) -> Progress {
