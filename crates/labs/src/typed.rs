@@ -24,7 +24,16 @@ pub fn plain(input: &str) -> String {
     };
     let text = input.chars().map(narrow).collect::<String>().to_lowercase();
 
-    let signs = [("<=", "≤"), (">=", "≥"), ("!=", "≠"), ("/=", "≠"), ("+/-", "±"), ("+-", "±")];
+    let signs = [
+        ("<=", "≤"),
+        (">=", "≥"),
+        ("!=", "≠"),
+        ("/=", "≠"),
+        ("+/-", "±"),
+        ("+-", "±"),
+        ("->", "→"),
+        ("=>", "→"),
+    ];
     signs.into_iter().fold(text, |text, (spelling, sign)| text.replace(spelling, sign))
 }
 
@@ -97,7 +106,7 @@ pub fn numbers(input: &str) -> Option<Vec<f64>> {
 
     let items = text.split(|sign: char| sign.is_whitespace() || ",;→()[]{}⟨⟩".contains(sign));
     let spaced: Option<Vec<f64>> =
-        items.filter(|item| !["", "->", ">", "."].contains(item)).map(|item| number(item, "")).collect();
+        items.filter(|item| !["", ">", "."].contains(item)).map(|item| number(item, "")).collect();
     let joined_by = |sign: &str| text.split(sign).map(|item| number(item, "")).collect();
-    spaced.or_else(|| ["->", ">", "-", ".", "/", "|", ":"].into_iter().find_map(joined_by))
+    spaced.or_else(|| [">", "-", ".", "/", "|", ":"].into_iter().find_map(joined_by))
 }

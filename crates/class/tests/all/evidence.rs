@@ -57,7 +57,7 @@ fn a_sign_or_a_unit_changes_a_typed_number() {
     let seconds = format!("{} s", delay.answer.parse::<f64>().unwrap() / 1000.0);
     assert_marks(
         delay,
-        &["+ #", "0#", "<#>", "≈ #", "d = #", "#ms", &seconds],
+        &["+ #", "0#", "<#>", "≈ #", "=> #", "d = #", "#ms", &seconds],
         &["- #", "− #", "± #", "<#", "> #", "≤ #", ".#", "#,5", "# 0", "# or 1", "1/#", "# µs", ""],
     );
 
