@@ -137,8 +137,8 @@ test("a remark that was pinned to an event stands in the notes when it has happe
   const [notes] = await Promise.all([context.waitForEvent("page"), page.keyboard.press("n")]);
   await notes.locator(".notes-remark").getByText("Say why a majority is enough.").waitFor();
   await press(page, "ArrowLeft");
-  await notes.getByRole("region", { name: "Your notes" }).getByText("Say why a majority is enough.").waitFor();
-  // It is the speaker's now: the audience does not read it.
+  await notes.getByRole("region", { name: "Pinned notes" }).getByText("Say why a majority is enough.").waitFor();
+  // Its event lies ahead now, so a presentation hides it.
   await page.keyboard.press("v");
   await pinned.waitFor({ state: "hidden" });
 });

@@ -66,7 +66,7 @@ impl AnyExercise {
     }
 
     /// The exercise as source text: its sketch or its moves, followed by the question and the answers as `#` comments.
-    pub fn text(&self, version: u64) -> String {
+    pub fn text(&self, seed: u64) -> String {
         let (source, comments): (String, Vec<String>) = match self {
             AnyExercise::Sketch(Exercise { sketch, blanks, .. }) => (
                 sketch.clone(),
@@ -81,6 +81,6 @@ impl AnyExercise {
                 )
             }
         };
-        format!("{source}# Version {version}. {}\n# {}\n", self.question(), comments.join("\n# "))
+        format!("{source}# Seed {seed}. {}\n# {}\n", self.question(), comments.join("\n# "))
     }
 }

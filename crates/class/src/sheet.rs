@@ -1,4 +1,5 @@
-//! Exercises on paper.
+//! Exercises on paper. Anybody who knows an exercise's seed can look up its answer, so only the key shows the seed. A
+//! sheet shows a version number, which counts from 1.
 
 use std::fmt::Write;
 
@@ -17,11 +18,15 @@ const FOOT_PX: f64 = 66.0;
 const MAX_LINE_LENGTH: usize = 96;
 const COLUMNS: usize = 6;
 
-pub fn svg(exercise: &Exercise, version: u64, is_key: bool) -> String {
-    svg_of_any(&AnyExercise::Sketch(exercise.clone()), version, is_key)
+/// One half of a printed exercise.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Side {
+    Sheet,
+    Key { seed: u64 },
 }
 
-pub fn svg_of_any(exercise: &AnyExercise, version: u64, is_key: bool) -> String {
+pub fn svg(exercise: &AnyExercise, version: usize, side: Side) -> String {
+    let is_key = side != Side::Sheet;
     let (width, height) = PAGE_SIZE_PX;
     let mut page = format!(
         r#"<svg xmlns="http://www.w3.org/2000/svg" width="{width}" height="{height}" viewBox="0 0 {width} {height}"><rect width="{width}" height="{height}" fill="white"/>"#
@@ -30,15 +35,12 @@ pub fn svg_of_any(exercise: &AnyExercise, version: u64, is_key: bool) -> String 
         AnyExercise::Sketch(exercise) => exercise.kind.title(),
         AnyExercise::Protocol(question) => question.topic.title(),
     };
-    text(
-        &mut page,
-        (MARGIN, 46.0),
-        19,
-        &format!("{title}, version {version}{}", if is_key { ": key" } else { "" }),
-    );
-    if !is_key {
-        text(&mut page, (500.0, 46.0), 14, "Name: __________________________");
-    }
+    let (heading, corner) = match side {
+        Side::Sheet => (format!("{title}, version {version}"), "Name: __________________________".to_owned()),
+        Side::Key { seed } => (format!("{title}, version {version}: key"), format!("Seed {seed}")),
+    };
+    text(&mut page, (MARGIN, 46.0), 19, &heading);
+    text(&mut page, (if is_key { 630.0 } else { 500.0 }, 46.0), 14, &corner);
 
     let mut y = paragraph(&mut page, 74.0, &exercise.question());
     let (picture, size) = exercise.picture(is_key);
@@ -71,36 +73,31 @@ fn blanks(page: &mut String, y: f64, exercise: &Exercise, is_key: bool) {
     }
 }
 
-/// [`html_of_any`] for sketches.
-pub fn html(versions: &[(u64, Exercise)]) -> String {
-    html_of_any(&Vec::from_iter(
-        versions.iter().map(|(version, it)| (*version, AnyExercise::Sketch(it.clone()))),
-    ))
+/// A printable HTML file with a sheet for each exercise, two to a page. `versions` has the exercises and their seeds.
+pub fn sheets_html(versions: &[(u64, AnyExercise)]) -> String {
+    html("Exercises", versions, |_| Side::Sheet)
 }
 
-/// Returns a printable HTML file with these exercise versions, two per page. The answer keys follow, starting on a new
-/// page.
-pub fn html_of_any(versions: &[(u64, AnyExercise)]) -> String {
-    let mut html = "<!DOCTYPE html>\n<html lang=\"en\"><meta charset=\"utf-8\"><title>Exercises</title>\n<style>@page { margin: 8mm } \
-        img { display: block; width: 100%; max-width: 180mm; break-inside: avoid } section + section { break-before: page }</style>\n"
-        .to_owned();
-    for is_key in [false, true] {
-        html += "<section>\n";
-        for (version, exercise) in versions {
-            let description = match exercise {
-                AnyExercise::Sketch(exercise) => exercise.description.clone(),
-                AnyExercise::Protocol(question) => {
-                    format!("{}. {}", question.heading, question.table(is_key).concat().join(". "))
-                }
-            };
-            let words = escape_markup(&format!("{} {description}", exercise.question()));
-            let _ = writeln!(
-                html,
-                r#"<img alt="{words}" src="{}">"#,
-                data_url(&svg_of_any(exercise, *version, is_key))
-            );
-        }
-        html += "</section>\n";
+/// The answer keys to [`sheets_html`].
+pub fn keys_html(versions: &[(u64, AnyExercise)]) -> String {
+    html("Keys", versions, |seed| Side::Key { seed })
+}
+
+fn html(title: &str, versions: &[(u64, AnyExercise)], side: fn(u64) -> Side) -> String {
+    let mut html = format!(
+        "<!DOCTYPE html>\n<html lang=\"en\"><meta charset=\"utf-8\"><title>{title}</title>\n<style>@page {{ margin: 8mm }} \
+        img {{ display: block; width: 100%; max-width: 180mm; break-inside: avoid }}</style>\n"
+    );
+    for (version, (seed, exercise)) in (1..).zip(versions) {
+        let side = side(*seed);
+        let description = match exercise {
+            AnyExercise::Sketch(exercise) => exercise.description.clone(),
+            AnyExercise::Protocol(question) => {
+                format!("{}. {}", question.heading, question.table(side != Side::Sheet).concat().join(". "))
+            }
+        };
+        let words = escape_markup(&format!("{} {description}", exercise.question()));
+        let _ = writeln!(html, r#"<img alt="{words}" src="{}">"#, data_url(&svg(exercise, version, side)));
     }
     html + "</html>\n"
 }

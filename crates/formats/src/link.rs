@@ -28,11 +28,11 @@ mod form;
 mod moves;
 mod packed;
 pub mod picture;
+pub mod public;
 mod readable;
 
 use std::fmt;
 
-use lightcone_moves::Puzzle;
 use lightcone_sim::order::Key;
 use lightcone_sim::program;
 use lightcone_sim::registry::ProtocolEntry;
@@ -191,6 +191,11 @@ pub trait Names {
     fn protocols(&self) -> Vec<ProtocolEntry> {
         Vec::new()
     }
+
+    /// A sketch's text for other people. The page overrides this, to keep the sketches' parser out of its first download.
+    fn public_sketch(&self, text: &str) -> String {
+        lightcone_sketch::public_text(text)
+    }
 }
 
 impl Names for &[ProtocolEntry] {
@@ -217,13 +222,14 @@ impl<F: Fn(&str) -> Option<Scenario>> Names for F {
     }
 }
 
-/// Encodes a document as a URL fragment, without `#`. Uses the readable form if possible. A link never has a puzzle's
-/// solution.
+/// Encodes the [`public`] copy of a document as a URL fragment, without `#`. Uses the readable form if possible.
 pub fn to_fragment(document: &Document, names: impl Names) -> String {
-    let mut document = document.clone();
-    Puzzle::conceal_solution(&mut document.scenario);
-    let document = &document;
+    let scenario = public::copy(&document.scenario, &names);
+    to_private_fragment(&Document { scenario, ..document.clone() }, names)
+}
 
+/// Like [`to_fragment`], but keeps all of the author's text. Only for the author's own storage.
+pub fn to_private_fragment(document: &Document, names: impl Names) -> String {
     // Always pack a recorded log or a demo: it would not be readable in a URL anyway.
     let scenario = &document.scenario;
     // Pack a program too, unless it is the protocol's default program. Percent-encoded, a program would be four times

@@ -146,9 +146,8 @@ impl Item {
             Item::Run { title, .. } if title.is_empty() => "A run".to_owned(),
             Item::Run { title, .. } => title.clone(),
             Item::Sketch(text) => {
-                let title =
-                    text.lines().map(read::first_word).find(|line| line.0.eq_ignore_ascii_case("title"));
-                one_line(title.map_or("A sketch", |line| line.1))
+                let title = Sketch::read(text).map(|sketch| sketch.title).unwrap_or_default();
+                if title.is_empty() { "A sketch".to_owned() } else { title }
             }
         }
     }

@@ -2,18 +2,33 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use lightcone_formats::link::public;
+use lightcone_sim::registry::ProtocolEntry;
 use miniz_oxide::deflate::compress_to_vec;
 use miniz_oxide::inflate::decompress_to_vec_with_limit;
 
-use crate::{FORMAT, Lecture, MAX_BYTES, course};
+use crate::{FORMAT, Item, Lecture, MAX_BYTES, course};
 
 /// The prefix of a lecture's URL fragment on the labs page.
 pub const ROUTE: &str = "lecture/";
 
 impl Lecture {
-    /// Encodes the lecture as the part of a link after [`ROUTE`].
-    pub fn address(&self) -> String {
-        format!("{FORMAT}~{}", URL_SAFE_NO_PAD.encode(compress_to_vec(self.to_string().as_bytes(), 9)))
+    /// The lecture with the [`public`] copy of each run and sketch. `registry` needs the code of the runs' protocols.
+    pub fn for_students(&self, registry: &[ProtocolEntry]) -> Lecture {
+        let public = |item: &Item| match item {
+            Item::Run { fragment, title } => {
+                Item::Run { fragment: public::fragment(fragment, registry), title: title.clone() }
+            }
+            Item::Sketch(text) => Item::Sketch(lightcone_sketch::public_text(text)),
+            Item::Title(_) | Item::Note(_) | Item::Lab { .. } | Item::Lesson(_) => item.clone(),
+        };
+        Lecture { title: self.title.clone(), items: self.items.iter().map(public).collect() }
+    }
+
+    /// Encodes the copy [for students](Lecture::for_students) as the part of a link after [`ROUTE`].
+    pub fn address(&self, registry: &[ProtocolEntry]) -> String {
+        let text = self.for_students(registry).to_string();
+        format!("{FORMAT}~{}", URL_SAFE_NO_PAD.encode(compress_to_vec(text.as_bytes(), 9)))
     }
 
     /// Decodes an [`address`](Lecture::address), or looks up a course lecture such as `course-7`.

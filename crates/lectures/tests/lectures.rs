@@ -23,7 +23,7 @@ fn a_lecture_reads_back_from_its_text_and_its_link() {
     assert_eq!(kinds, ["sketch", "lab", "title", "lab", "lesson", "run", "note"]);
     assert!(matches!(&typed.items[3], Item::Lab { steps, .. } if *steps == (1..3)));
     assert_eq!(lecture(&typed.to_string()), typed);
-    let address = typed.address();
+    let address = typed.address(all());
     assert_eq!(Lecture::at_address(&address), Ok(typed));
     assert!(Lecture::at_address(&address[..address.len() - 8]).is_err_and(|why| why.contains("damaged")));
     assert!(is_lecture("x.txt", example()) && !is_lecture("x.md", "+++\ntitle = 'lecture 1'"));

@@ -116,5 +116,18 @@ pub(crate) const SKETCH: ChapterEntry = ChapterEntry {
 #[cfg(feature = "split")]
 #[wasm_split_helpers::wasm_split(run_sketch, fallible)]
 fn run_sketch() -> Result<&'static ProtocolEntry, NotFetched> {
+    PUBLIC_SKETCH.get_or_init(|| lightcone_sketch::public_text);
     Ok(Box::leak(Box::new(lightcone_sketch::ENTRY)))
 }
+
+#[cfg(feature = "split")]
+static PUBLIC_SKETCH: OnceLock<fn(&str) -> String> = OnceLock::new();
+
+/// A sketch's text for other people. Empty until the sketches' chunk is fetched, which it is while a sketch is open.
+#[cfg(feature = "split")]
+pub fn public_sketch(text: &str) -> String {
+    PUBLIC_SKETCH.get().map(|write| write(text)).unwrap_or_default()
+}
+
+#[cfg(not(feature = "split"))]
+pub use lightcone_sketch::public_text as public_sketch;

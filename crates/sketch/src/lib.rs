@@ -16,6 +16,7 @@ mod edit;
 mod foreign;
 mod model;
 mod parse;
+mod public;
 mod scripts;
 mod session;
 mod timeline;
@@ -30,6 +31,7 @@ use lightcone_sim::time::Ns;
 pub use self::edit::{EditedText, Tool, add_node, draw, set_clocks};
 pub use self::foreign::{choose_diagram, diagrams};
 pub use self::model::{Diagram, Item, Point, Remark, Sketch, Time};
+pub use self::public::public_text;
 
 #[doc(hidden)]
 pub use self::compat::Drawn;

@@ -17,7 +17,7 @@ const MAX_ANNOTATIONS: usize = 500;
 /// The maximum length of a node name in bytes, as in any scenario.
 const MAX_NAME: usize = 40;
 /// Longer labels and notes are shortened to this many characters.
-const MAX_LABEL: usize = 240;
+pub(crate) const MAX_LABEL: usize = 240;
 
 /// A sketch's unitless time, stored in tenths: `2.5` is `Time(25)`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -174,7 +174,7 @@ pub struct Sketch {
     pub(crate) annotations: Vec<Annotation>,
     /// The source lines whose arrows are dashed.
     pub(crate) dashed: BTreeSet<usize>,
-    /// Whether the text gives any time, as in `A@3`.
+    /// Whether the text gives any time, as in `A@3`, and does not hide its times.
     pub(crate) has_times: bool,
     end: Time,
 }

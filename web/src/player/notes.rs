@@ -89,8 +89,8 @@ fn Notes(props: &NotesProps) -> Html {
             </header>
             <section class="notes-part notes-now" aria-label="Now" tabindex="0"><h2>{ "Now" }</h2><p>{ presenter_state.now }</p>{ for presenter_state.prose.into_iter().map(|text| html! { <p class="notes-prose">{ text }</p> }) }{ for presenter_state.remarks.into_iter().map(|text| html! { <p class="notes-remark">{ text }</p> }) }</section>
             <section class="notes-part next" aria-label="Next"><h2>{ "Next" }</h2><p>{ presenter_state.next }</p><p hidden={presenter_state.next_beat.is_empty()}><kbd translate="no">{ "Page Down" }</kbd>{ " " }{ presenter_state.next_beat }</p></section>
-            <p class="small notes-how" hidden={is_bare}>{ "Your own notes appear here. Click an event and choose “Pin a note”. The note appears when the run reaches that event." }</p>
-            <section class="notes-part" aria-label="Your notes" hidden={presenter_state.coming.is_empty()}><h2>{ "Your notes ahead" }</h2>{ for presenter_state.coming.into_iter().map(|text| html! { <p>{ text }</p> }) }</section>
+            <p class="small notes-how" hidden={is_bare}>{ "Pinned notes are listed here. The class sees each one in the diagram when the run reaches its event." }</p>
+            <section class="notes-part" aria-label="Pinned notes" hidden={presenter_state.coming.is_empty()}><h2>{ "Pinned notes ahead" }</h2>{ for presenter_state.coming.into_iter().map(|text| html! { <p>{ text }</p> }) }</section>
             <footer class="transport-keys" role="group" aria-label="Playhead">
                 { Button::new(Sign::ToStart, "To start", press(PlayerCommand::ToStart)).html() }
                 { Button::new(Sign::StepBack, "Step back", press(PlayerCommand::StepBack)).html() }

@@ -1,8 +1,7 @@
 //! Links and files: the current document as text, and back.
 
 use lightcone_formats::checksum::{Seal, SealVerdict};
-use lightcone_formats::link::{self, Document, MAX_LINK, Names};
-use lightcone_moves::Puzzle;
+use lightcone_formats::link::{self, Document, MAX_LINK, Names, public};
 use lightcone_protocols::chunk;
 use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
@@ -13,11 +12,10 @@ use crate::doc::OpenDocument;
 use crate::run::{Run, protocol, protocols, unknown_protocol};
 use crate::view_state::ViewState;
 
-/// Captures the current document for a link or a file, with a checksum of the run, and without a puzzle's solution.
+/// Captures the [`public`] copy of the current document for a link or a file, with a checksum of the run.
 pub fn document(doc: &OpenDocument, view_state: &ViewState) -> Document {
-    let mut document = with_checksum(doc, view_state, Seal::of(&*doc.run.session(), doc.now));
-    Puzzle::conceal_solution(&mut document.scenario);
-    document
+    let document = with_checksum(doc, view_state, Seal::of(&*doc.run.session(), doc.now));
+    Document { scenario: public::copy(&document.scenario, &LoadedProtocols), ..document }
 }
 
 /// Captures the document for the address bar. The URL changes at every step, so this uses the run's cached checksum.
@@ -53,11 +51,20 @@ impl Names for LoadedProtocols {
             (entry.fit)(scenario);
         }
     }
+
+    fn public_sketch(&self, text: &str) -> String {
+        chunk::public_sketch(text)
+    }
 }
 
-/// The fragment that opens a document, without `#`.
+/// The fragment that opens the public copy of a document, without `#`.
 pub fn fragment(document: &Document) -> String {
     link::to_fragment(document, LoadedProtocols)
+}
+
+/// Like [`fragment`], but keeps all of the author's text. Only for the browser's storage.
+pub fn private_fragment(document: &Document) -> String {
+    link::to_private_fragment(document, LoadedProtocols)
 }
 
 pub fn is_too_long(fragment: &str) -> bool {

@@ -41,7 +41,7 @@ pub(super) fn read(text: &str, folder: Folders<'_>) -> Result<Homework, BadLine>
         points: Vec::new(),
         own: Vec::new(),
         own_puzzles: Vec::new(),
-        public_text: if version == 1 { text.to_owned() } else { without_comments_and_files(text) },
+        public_text: without_comments_and_files(text),
     };
     let blocks = if version == 1 { Vec::new() } else { blocks::read(text)? };
     let mut reader = Reader { homework, blocks: &blocks, folder };

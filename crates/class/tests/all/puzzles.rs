@@ -111,6 +111,18 @@ fn a_faulty_puzzle_gets_an_error_with_its_line() {
 }
 
 #[test]
+fn a_comment_at_the_end_of_a_line_changes_neither_the_puzzle_nor_its_key() {
+    let comment = |line: &str| if line.starts_with("title") { "\n" } else { "  # no partitions\n" };
+    let commented: String = OWN.lines().flat_map(|line| [line, comment(line)]).take(18).collect();
+    let [plain, commented] = [OWN, &commented].map(|text| Puzzle::read(text).unwrap());
+
+    assert_eq!((&commented.allowed, &commented.when, commented.par), (&plain.allowed, &plain.when, 3));
+    assert_eq!(commented.hints, ["Who forgets?"]);
+    assert_eq!(key(&commented), key(&plain));
+    assert_eq!(key(&Puzzle::read(&commented.for_students()).unwrap()), key(&plain));
+}
+
+#[test]
 fn a_puzzle_reads_as_people_save_it() {
     let typed = format!("\u{feff}{}", OWN.replace('\n', "\r\n"))
         .replace("\"election safety\"", "“election safety”")

@@ -76,7 +76,7 @@ pub(super) fn run(
         }
         LectureCommand::Link { lecture } => {
             let (lecture, _) = open(registry, lecture, streams)?;
-            writeln!(streams.out, "labs/#{ROUTE}{}", lecture.address())?;
+            writeln!(streams.out, "labs/#{ROUTE}{}", lecture.address(registry))?;
         }
         LectureCommand::Export { lecture, output, pages, address, theme } => {
             let opened = open(registry, lecture, streams)?;

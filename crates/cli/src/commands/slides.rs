@@ -6,7 +6,7 @@ use std::path::Path;
 use std::rc::Rc;
 
 use lightcone_formats::slides::{Deck, SIZE};
-use lightcone_lectures::deck::{MAX_SLIDES, Pace, SlideMaker, moments};
+use lightcone_lectures::deck::{MAX_SLIDES, NO_LINKS, Pace, SlideMaker, moments};
 use lightcone_raster::{FONTS, Painter};
 use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
@@ -82,6 +82,9 @@ pub(super) fn draw(
         }
     }
     let slides = maker.run(title, run, &document, &screen, &moments);
+    if picture.address.is_some() && slides.iter().all(|slide| slide.link.is_none()) {
+        writeln!(streams.err, "lightcone: {NO_LINKS}")?;
+    }
     write(&Deck::new(title, picture.theme, slides), &picture.output, streams)?;
     Ok(simulation.conclude(streams.err)?)
 }

@@ -98,7 +98,6 @@ fn a_picture_gives_nothing_away() {
     let log = "A {\"A\":1}\nsends\nB {\"A\":1, \"B\":1}\nreceives\n";
     let history =
         "{:process 0, :type :invoke, :f :write, :value 1}\n{:process 0, :type :ok, :f :write, :value 1}\n";
-    let notes = format!("# Private notes\n\n```mermaid\n{MERMAID}```\n");
     let quiz = "#raft?until=400ms&t=200ms&quiz";
     let hidden = "#raft?until=400ms&t=200ms&view.hide_future=true";
 
@@ -113,7 +112,7 @@ fn a_picture_gives_nothing_away() {
             ("log", log, &["-"]),
             ("history", history, &["-"]),
             ("program", "", &["own", "--until", "100ms"]),
-            ("document", &notes, &["-"]),
+            ("part-of-a-sketch", MERMAID, &["-", "--at", "1ms"]),
             ("on-request", MOVES, &["-", "--no-run"]),
             ("chart", "", &["raft", "--until", "3s", "--chart", "p99"]),
         ] {

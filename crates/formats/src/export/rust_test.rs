@@ -8,10 +8,11 @@ use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 
 use super::heading;
+use crate::link::public;
 use crate::text::to_hex;
 
 pub(super) fn write(session: &dyn Session, until: Ns) -> String {
-    let mut scenario = session.scenario().clone();
+    let mut scenario = public::copy(session.scenario(), &|_: &str| None);
     scenario.until = until.min(scenario.until);
     // A scenario is plain data, so serializing it cannot fail.
     let json = serde_json::to_string_pretty(&scenario).unwrap_or_default();

@@ -3,15 +3,13 @@
 //! The run is a packed link, from its `#` on. An SVG has it in `<metadata>`, after the word `lightcone-run`. A PNG has it
 //! in a text chunk with that keyword.
 
-use std::fmt;
-
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::scenario::demo::{PUZZLE, RemarkKind};
 use lightcone_sim::session::Session;
-use lightcone_sim::{program, recorded};
 use miniz_oxide::inflate::decompress_to_vec_zlib_with_limit;
 
+use super::public::{self, Withheld};
 use super::{BadLink, Document, MAX_UNPACKED, file, packed};
 use crate::checksum::Seal;
 use crate::picture::Screen;
@@ -28,45 +26,11 @@ const NO_RUN: &str = "this picture carries no run. It was exported without one, 
                       while saving it. Try the file as Lightcone wrote it";
 const DAMAGED: &str = "the run in this picture is damaged: part of it is missing or was changed";
 
-/// A run that a picture may carry. [`CarriedRun::of`] is the only way to get one, and decides what stays private.
+/// A run that a picture may carry. [`CarriedRun::of`] is the only way to get one.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CarriedRun {
     link: String,
 }
-
-/// The reason why a picture carries no run: the run would give an answer away, or holds more than its author means to
-/// publish.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub enum Withheld {
-    HiddenFuture,
-    Question,
-    Exercise,
-    Puzzle,
-    Log,
-    Program,
-    /// A sketch that keeps the whole text in which its diagram stands.
-    Excerpt,
-    TooLarge,
-}
-
-impl fmt::Display for Withheld {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let subject = match self {
-            Withheld::HiddenFuture => "a hidden future",
-            Withheld::Question => "a question",
-            Withheld::Exercise => "a lab or an exercise",
-            Withheld::Puzzle => "a puzzle",
-            Withheld::Log => "a log",
-            Withheld::Program => "a program",
-            Withheld::Excerpt => "a diagram from a longer text",
-            Withheld::TooLarge => "so many edits",
-        };
-        write!(f, "a picture of {subject} carries no run")
-    }
-}
-
-impl std::error::Error for Withheld {}
 
 impl CarriedRun {
     /// Captures the run that `screen` shows at `now`.
@@ -80,6 +44,10 @@ impl CarriedRun {
         if let Some(reason) = withheld(scenario, screen, last_shown) {
             return Err(reason);
         }
+        let picture = &screen.picture;
+        let (from, to) = picture.view.focus.as_ref().map_or((picture.from, None), |it| (it.from, it.to));
+        let to = to.map_or(last_shown, |to| last_shown.min(Key::end_of(to)));
+        let public = public::copy_of_span(session, scenario, from.unwrap_or_default(), to)?;
 
         // A story, or a view without a time axis, has no range: it ends at the playhead.
         let view = screen.options(session);
@@ -89,7 +57,7 @@ impl CarriedRun {
             playhead: Some(now),
             view,
             sealed: is_computed.then(|| Seal::of(session, now)),
-            ..Document::from(scenario.clone())
+            ..Document::from(public)
         };
         if file::write(&document, false).len() > MAX_UNPACKED {
             return Err(Withheld::TooLarge);
@@ -119,21 +87,11 @@ fn withheld(scenario: &Scenario, screen: &Screen, last_shown: Key) -> Option<Wit
     let has_open_question = remarks.iter().any(|it| it.kind == RemarkKind::Ask && it.at >= last_shown);
 
     let reasons = [
-        (Withheld::Program, program::source(scenario).is_some()),
-        (Withheld::Log, scenario.protocol == recorded::NAME),
         (Withheld::Puzzle, scenario.params.contains_key(PUZZLE)),
         (Withheld::Question, screen.question.is_some() || has_open_question),
         (Withheld::HiddenFuture, screen.picture.view.hide_future),
-        (Withheld::Excerpt, is_excerpt(scenario)),
     ];
     reasons.into_iter().find_map(|(reason, applies)| applies.then_some(reason))
-}
-
-/// Whether a sketch has a diagram or a fence that starts after the start of its text.
-fn is_excerpt(scenario: &Scenario) -> bool {
-    let text = scenario.params.get("text").filter(|_| recorded::is_sketch(scenario));
-    let text = text.and_then(|text| text.as_str()).unwrap_or_default().trim_start();
-    ["sequenceDiagram", "@startuml", "```", "~~~"].iter().any(|start| text.rfind(start) > Some(0))
 }
 
 enum Format {

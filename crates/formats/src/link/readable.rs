@@ -2,6 +2,7 @@
 
 use lightcone_sim::order::Key;
 use lightcone_sim::recorded::SKETCH;
+use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::moves::MOVES;
 use lightcone_sim::time::Ns;
 use lightcone_sim::validate::MAX_SERVERS;
@@ -112,18 +113,44 @@ pub(super) fn read(fragment: &str, names: &dyn Names) -> Result<Document, BadLin
     Ok(document)
 }
 
-/// Removes a link's text of moves from `pairs` and returns it, if there is one. A sketch link may hold moves too,
-/// because the custom element in `web/embed/lightcone.js` passes any text inside it as a sketch.
+/// Writes a link again, with the public copy of its moves or its sketch. `None` if it has no such text.
+pub(super) fn with_public_text(fragment: &str, registry: &[ProtocolEntry]) -> Option<String> {
+    let (name, query) = fragment.split_once('?')?;
+    let name = decode(name).filter(|name| name == "moves" || name == SKETCH)?;
+
+    let mut link = Writer::new(&name);
+    for (key, value) in pairs(query).unwrap_or_default() {
+        let value = match key.as_str() {
+            _ if holds_moves(&name, &key, &value, registry) => lightcone_moves::public_text(&value, registry),
+            "p.text" => {
+                let text = param_value(value);
+                param_text(&lightcone_sketch::public_text(text.as_str().unwrap_or_default()).into())
+            }
+            _ => value,
+        };
+        if value.is_empty() { link.flag(&key) } else { link.pair(&key, &value) }
+    }
+    Some(link.link)
+}
+
+/// Whether a link's pair is a text of moves. A sketch link may hold moves too, because the custom element in
+/// `web/embed/lightcone.js` passes any text inside it as a sketch.
+fn holds_moves(name: &str, key: &str, value: &str, registry: &[ProtocolEntry]) -> bool {
+    match (name, key) {
+        ("moves", "text") => true,
+        (SKETCH, "p.text") => lightcone_moves::is_moves("", value, registry),
+        _ => false,
+    }
+}
+
+/// Removes a link's text of moves from `pairs` and returns it, if there is one.
 fn take_moves(
     name: &str,
     pairs: &mut Vec<(String, String)>,
     names: &dyn Names,
 ) -> Result<Option<String>, BadLink> {
-    let is_text = |(key, text): &(String, String)| match (name, key.as_str()) {
-        ("moves", "text") => true,
-        (SKETCH, "p.text") => lightcone_moves::is_moves("", text, &names.protocols()),
-        _ => false,
-    };
+    let registry = names.protocols();
+    let is_text = |(key, text): &(String, String)| holds_moves(name, key, text, &registry);
     let Some(place) = pairs.iter().position(is_text) else { return Ok(None) };
     let (_, text) = pairs.remove(place);
 

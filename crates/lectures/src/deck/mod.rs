@@ -19,29 +19,56 @@ mod words;
 use std::rc::Rc;
 
 use lightcone_diagram::Theme;
+use lightcone_formats::link::public::{self, Withheld};
 use lightcone_formats::link::{self, Document};
 use lightcone_formats::slides::Slide;
 use lightcone_labs::{Claim, Lab};
 use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::session::Session;
+use lightcone_sim::time::Ns;
 
 pub use self::run::{MAX_SLIDES, Pace, moments};
 pub use self::words::event_title;
 use crate::{Beat, Item};
+
+/// The explanation for a run's slides that have no links in spite of an address.
+pub const NO_LINKS: &str =
+    "The slides do not link to the live run, because a link would hold the whole log, program or sketch.";
 
 /// Makes the slides of runs, labs and the items of lectures.
 #[derive(Clone, Copy)]
 pub struct SlideMaker<'a> {
     registry: &'a [ProtocolEntry],
     theme: Theme,
-    address: Option<&'a str>,
+    links: Links<'a>,
     is_for_phone: bool,
 }
 
+/// The target of the slides' links.
+#[derive(Clone, Copy)]
+enum Links<'a> {
+    None,
+    /// The address of a published page. The deck goes to other people.
+    Published(&'a str),
+    /// The page that shows the slides. It holds their run already.
+    SamePage,
+}
+
 impl<'a> SlideMaker<'a> {
-    /// With the `address` of a published page, each slide links to its live run.
+    /// With the `address` of a published page, each slide links to its live run, unless that is [`Withheld`].
     pub fn new(registry: &'a [ProtocolEntry], theme: Theme, address: Option<&'a str>) -> SlideMaker<'a> {
-        SlideMaker { registry, theme, address, is_for_phone: false }
+        SlideMaker {
+            registry,
+            theme,
+            links: address.map_or(Links::None, Links::Published),
+            is_for_phone: false,
+        }
+    }
+
+    /// For slides that the page shows itself. Each slide's link is the fragment that opens its run.
+    pub fn within_page(registry: &'a [ProtocolEntry], theme: Theme) -> SlideMaker<'a> {
+        SlideMaker { registry, theme, links: Links::SamePage, is_for_phone: false }
     }
 
     /// If the item names a lab, the caller reads that lab and passes it in.
@@ -77,8 +104,22 @@ impl<'a> SlideMaker<'a> {
         claims
     }
 
+    /// The document to link to from slides that show its run between `from` and `to`.
+    fn linked(&self, run: &dyn Session, document: &Document, from: Ns, to: Key) -> Option<Document> {
+        let scenario = match self.links {
+            Links::None => return None,
+            Links::Published(_) => public::copy_of_span(run, &document.scenario, from, to).ok()?,
+            Links::SamePage => document.scenario.clone(),
+        };
+        Some(Document { scenario, ..document.clone() })
+    }
+
     fn link(&self, document: &Document, now: Key) -> Option<String> {
-        let address = self.address.filter(|_| !lightcone_sim::recorded::is_kept(&document.scenario))?;
+        let address = match self.links {
+            Links::Published(address) if Withheld::of_source(&document.scenario).is_none() => address,
+            Links::SamePage if !lightcone_sim::recorded::is_kept(&document.scenario) => "",
+            _ => return None,
+        };
         let mut document = Document { playhead: Some(now), sealed: None, ..document.clone() };
         document.view.remove("plays");
         Some(format!("{address}#{}", link::to_fragment(&document, self.registry)))

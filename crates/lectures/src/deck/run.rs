@@ -122,6 +122,16 @@ impl SlideMaker<'_> {
         let title = narration.as_ref().map(|it| it.title.as_str()).filter(|title| !title.is_empty());
         let label = title.unwrap_or(label);
 
+        // A demo's deck ends with the stop of its last slide.
+        let moments = &moments[..moments.len().min(MAX_SLIDES)];
+        let last_moment = moments.last().copied().unwrap_or(Key::START);
+        let end = narration.as_ref().map_or(last_moment, |narration| {
+            let last = narration.stops.iter().find(|stop| stop.at >= last_moment);
+            last.map_or(Key::end_of(run.trace().reached()), |stop| stop.at)
+        });
+        let from = screen.picture.from.unwrap_or_default();
+        let linked = self.linked(run, document, from, end);
+
         let story = screen.story(run);
         let draft = |now: Key| {
             let mut slide = match &story {
@@ -139,18 +149,14 @@ impl SlideMaker<'_> {
             } else {
                 label.to_owned()
             };
-            slide.link = self.link(document, now);
+            slide.link = linked.as_ref().and_then(|document| self.link(document, now));
             Draft { tells_last_event: true, ..Draft::new(slide, screen.clone(), now) }
         };
-        let mut drafts: Vec<Draft> = moments.iter().copied().take(MAX_SLIDES).map(draft).collect();
+        let mut drafts: Vec<Draft> = moments.iter().copied().map(draft).collect();
         let mut slides = Vec::from_iter(Puzzle::of(run.scenario()).map(|it| remarks::goal_slide(&it)));
         if let Some(narration) = &narration {
             slides.push(remarks::title_slide(narration, label));
-            // The deck ends with the stop of its last slide.
-            let last = narration.stops.iter().find(|stop| Some(&stop.at) >= moments.last());
-            let from = Key::before((screen.picture.from.unwrap_or_default(), 0));
-            let span = from..=last.map_or(Key::end_of(run.trace().reached()), |stop| stop.at);
-            remarks::add_to(&mut drafts, narration, span, draft);
+            remarks::add_to(&mut drafts, narration, Key::before((from, 0))..=end, draft);
         }
         slides.extend(match &story {
             Some(story) => self.episodes(run, story, screen, drafts),

@@ -6,7 +6,7 @@ use lightcone_sim::validate::MAX_TEXT;
 
 use super::{Fault, Puzzle};
 use crate::BadMoves;
-use crate::text::{MAX_BYTES, keyed, lines, remark, statements};
+use crate::text::{MAX_BYTES, keyed, lines, remark, statements, without_comment};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Line {
@@ -46,7 +46,7 @@ fn classified(text: &str) -> Vec<(Line, String)> {
     let mut all = Vec::new();
     let mut is_below_goal = false;
     for line in lines(text) {
-        let (kind, words) = match (keyed(line, &KEYWORDS), remark(line)) {
+        let (kind, words) = match (keyed(without_comment(line), &KEYWORDS), remark(line)) {
             (Some(keyed), _) => keyed,
             (_, Some(remark)) if remark.kind == RemarkKind::Title => (Line::Title, remark.text),
             (_, Some(remark)) => (if is_below_goal { Line::Lesson } else { Line::Opening }, remark.text),

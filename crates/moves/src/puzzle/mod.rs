@@ -17,6 +17,7 @@ pub use self::attempt::OwnMove;
 pub use self::fault::Fault;
 use self::lines::Line;
 pub(crate) use self::lines::is_of_puzzle;
+use crate::text::without_comment;
 use crate::{BadMoves, read_demo};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -51,10 +52,11 @@ impl Puzzle {
         Some(puzzle)
     }
 
-    /// Removes the solution from the puzzle that a run carries.
+    /// Replaces the puzzle that a run carries by the students' copy. Removes a text that is no puzzle.
     pub fn conceal_solution(scenario: &mut Scenario) {
-        if let Some(puzzle) = Puzzle::of(scenario).filter(Puzzle::has_solution) {
-            scenario.params[PUZZLE]["text"] = puzzle.for_students().into();
+        match Puzzle::of(scenario) {
+            Some(puzzle) => scenario.params[PUZZLE]["text"] = puzzle.for_students().into(),
+            None => _ = scenario.params.remove(PUZZLE),
         }
     }
 
@@ -88,14 +90,28 @@ impl Puzzle {
 
     /// The text with a `par:` line in place of the solution, and without comments.
     pub fn for_students(&self) -> String {
-        let is_hidden =
-            |line| matches!(line, Line::Solution | Line::SolutionNote | Line::Par | Line::Comment);
-        let lines = self.lines.iter().filter(|(line, _)| !is_hidden(*line));
-        lines.map(|(_, text)| format!("{text}\n")).collect::<String>() + &format!("par: {}\n", self.par)
+        let mut text = String::new();
+        for (kind, line) in &self.lines {
+            let public = match kind {
+                Line::Given | Line::Goal | Line::When | Line::Allow | Line::Hint | Line::Lab => {
+                    without_comment(line)
+                }
+                // As in a demo, these lines are shown whole.
+                Line::Title | Line::Opening | Line::Lesson => line,
+                Line::Solution | Line::SolutionNote | Line::Par | Line::Comment => continue,
+            };
+            text.extend([public, "\n"]);
+        }
+        text.extend((self.par > 0).then(|| format!("par: {}\n", self.par)));
+        text
     }
 
     /// The first line and the given moves.
     pub fn given(&self) -> String {
+        self.given_with_comments().lines().flat_map(|line| [without_comment(line), "\n"]).collect()
+    }
+
+    pub fn given_with_comments(&self) -> String {
         self.keeping(|line| line == Line::Given).trim_end().to_owned() + "\n"
     }
 

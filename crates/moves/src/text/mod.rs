@@ -151,10 +151,22 @@ pub(crate) fn statements(text: &str) -> impl Iterator<Item = (usize, &str)> {
     let is_remark = |line: &str| ["#", "//", "```", "~~~"].iter().any(|mark| line.starts_with(mark));
     let lines = (1..).zip(lines(text).map(|line| without_list_mark(line.trim())));
     lines.filter(move |(_, line)| !is_remark(line)).flat_map(|(number, line)| {
-        let before = |code, mark| split_outside_brackets(code, mark).first().copied().unwrap_or_default();
-        let code = [" # ", "\t#", " // "].into_iter().fold(line.trim_end_matches(" #"), before);
-        split_outside_brackets(code, ";").into_iter().map(move |statement| (number, statement))
+        split_outside_brackets(before_comment(line), ";")
+            .into_iter()
+            .map(move |statement| (number, statement))
     })
+}
+
+fn before_comment(line: &str) -> &str {
+    let before = |code, mark| split_outside_brackets(code, mark).first().copied().unwrap_or_default();
+    [" # ", "\t#", " // "].into_iter().fold(line.trim_end_matches(" #"), before)
+}
+
+/// A line without the comment at its end. A line that has none stays as it was typed.
+pub(crate) fn without_comment(line: &str) -> &str {
+    let unmarked = without_list_mark(line.trim());
+    let code = before_comment(unmarked);
+    if code == unmarked { line } else { code }
 }
 
 /// Removes `1.`, `2)`, `Step 3:`, `-` or `•` from the start of a line, and backticks from around it.

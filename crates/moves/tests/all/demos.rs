@@ -37,6 +37,16 @@ fn a_text_keeps_its_run() {
 }
 
 #[test]
+fn the_public_text_of_a_demo_has_the_same_run_and_words() {
+    let typed = "moves 2 # two\n1. raft with 3 servers; A times out # first\nnote: Term #1; A leads.\ntitle: T\n\
+                 - \"put x #b\" at A // second\nask: And now?";
+    for text in DEMOS.map(|(name, _)| text(name)).into_iter().chain([typed.to_owned()]) {
+        let public = lightcone_moves::public_text(&text, lightcone_protocols::all());
+        assert_eq!(read(&public), read(&text), "{public}");
+    }
+}
+
+#[test]
 fn a_demo_tells_the_story_of_its_script_written_by_hand() {
     for (name, _) in DEMOS {
         let Some(path) = lightcone_test_data::find(&format!("findings/moves/{name}.json")) else { return };

@@ -30,7 +30,7 @@ const FORMS: &str = "Write a message as `A -> B: hello`, an event as `A: label`,
 
 type Parsed<T> = Result<T, String>;
 
-fn statements(text: &str) -> impl Iterator<Item = (usize, &str)> {
+pub(crate) fn statements(text: &str) -> impl Iterator<Item = (usize, &str)> {
     let is_comment = |line: &str| ["#", "//", "```"].iter().any(|mark| line.starts_with(mark));
     (1..).zip(text.lines().map(str::trim)).filter(move |(_, line)| !line.is_empty() && !is_comment(line))
 }
@@ -52,6 +52,7 @@ fn read_with<'a>(mut reader: Reader<'a>, text: &'a str) -> Result<Sketch, Remark
         (reader.line, reader.rest) = (line, rest);
         reader.statement().map_err(|text| Remark { line, text })?;
     }
+    reader.sketch.has_times &= !reader.hides_times;
     Ok(reader.sketch)
 }
 
@@ -102,6 +103,8 @@ struct Reader<'a> {
     has_version: bool,
     /// Whether a `nodes` line has been read. After that, an unlisted name is rejected as a typo.
     has_nodes: bool,
+    /// Whether a line `times hidden` has been read.
+    hides_times: bool,
     /// Whether spaces also separate names in a comma-separated list.
     spaces_part_names: bool,
     /// Multi-word names that were declared without quotes. Later lines may use them unquoted too.
@@ -258,12 +261,16 @@ impl<'a> Reader<'a> {
         let is_call = arrow.is_none() && (end.is_some() || VERBS.contains(&verb.as_str()));
         let is_event = self.rest.starts_with(':') || (self.rest.is_empty() && time.is_some());
         if arrow.is_none() && !is_call && !is_event {
-            // `frame`, `span` and `clock` are not in `KEYWORDS`, so they can also name nodes. They begin an annotation
-            // only if the line is no message, operation or event.
+            // These words are not in `KEYWORDS`, so they can also name nodes. They begin a statement of their own only
+            // if the line is no message, operation or event.
             return match (name.to_lowercase().as_str(), time) {
                 ("frame", None) => self.frame(),
                 ("span", None) => self.span(),
                 ("clock", None) => self.clock(),
+                ("times", None) if self.rest.eq_ignore_ascii_case("hidden") => {
+                    self.hides_times = true;
+                    Ok(())
+                }
                 _ => Err(unknown()),
             };
         }

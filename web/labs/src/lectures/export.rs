@@ -4,11 +4,13 @@ use std::rc::Rc;
 
 use gloo::file::Blob;
 use gloo::timers::future::TimeoutFuture;
+use lightcone_formats::link::public::Withheld;
 use lightcone_lectures::handout::{self, Page};
 use lightcone_lectures::{Item, Lecture};
 use lightcone_web::base::dom;
 use lightcone_web::base::icons::Sign;
 use lightcone_web::base::parts::button::Button;
+use lightcone_web::sandbox::top::share::lecture::for_students;
 use lightcone_web::sandbox::top::share::link::copy;
 use lightcone_web::sandbox::top::share::slides::{FetchedItem, Pending, SaveSlides, Source, file_stem};
 use lightcone_web::state::link;
@@ -25,13 +27,27 @@ pub struct Props {
 #[component]
 pub fn Export(props: &Props) -> Html {
     let (field, copied, status) = (use_node_ref(), use_state_eq(|| ""), use_state_eq(String::new));
-    let link = format!("{}{}", dom::page(), href(&props.lecture.address(), None));
+    let public = use_students_copy(&props.lecture, status.setter());
+    let link = public
+        .as_ref()
+        .map(|public| format!("{}{}", dom::page(), href(&public.address(&deck::registry()), None)));
+    let link = link.unwrap_or_default();
     let oncopy = {
         let (link, field, copied) = (link.clone(), field.clone(), copied.setter());
         Callback::from(move |_| copy(link.clone(), field.clone(), copied.clone()))
     };
-    let onfile =
-        use_callback(props.lecture.clone(), |_, lecture| save(lecture, "lecture", &lecture.to_string()));
+    let files = match public {
+        Some(public) if public != props.lecture => html! {
+            <>{ file_button("Save the file for students", "lecture", public) }{ file_button("Save your own copy", "own-copy.lecture", props.lecture.clone()) }</>
+        },
+        Some(_) => file_button("Save as file", "lecture", props.lecture.clone()),
+        None => file_button("Save your own copy", "own-copy.lecture", props.lecture.clone()),
+    };
+    let has_source = use_memo(props.lecture.clone(), |lecture| {
+        let registry = deck::registry();
+        let runs = lecture.items.iter().filter(|item| matches!(item, Item::Run { .. }));
+        runs.filter_map(|item| item.needs(&registry)).any(|scenario| Withheld::of_source(&scenario).is_some())
+    });
     let onhandout = use_callback((props.lecture.clone(), status.setter()), |_, (lecture, status)| {
         let (lecture, status) = (lecture.clone(), status.clone());
         spawn_local(
@@ -44,14 +60,37 @@ pub fn Export(props: &Props) -> Html {
             <input ref={field} type="text" readonly=true value={link.clone()} aria-label="Link" />
             <p class="small" hidden={!link::is_too_long(&link)}>{ "Some mail and chat programs cut a link this long. Send the file instead." }</p>
             <div class="row">
-                { Button::new(Sign::Link, "Copy link", oncopy).worded().html() }
-                { Button::new(Sign::Save, "Save as file", onfile).worded().html() }
+                { Button::new(Sign::Link, "Copy link", oncopy).worded().disabled(link.is_empty()).html() }
+                { files }
                 { Button::new(Sign::Book, "Save handout", onhandout).worded().html() }
                 <span role="status" class="small">{ if status.is_empty() { *copied } else { status.as_str() } }</span>
             </div>
-            <p class="small">{ "The link and the file hold the whole lecture. The handout is one HTML file of still pictures, with the answers. It needs no network. Print it for a PDF with one scene a page." }</p>
+            <p class="small" hidden={!*has_source}>{ "This lecture has a run of a log or a program. The link and the file share all of its text." }</p>
+            <p class="small">{ "The link and the students' file hold every item, without comments or the solutions of puzzles. The handout is one HTML file of still pictures, with the answers. It needs no network. Print it for a PDF with one scene a page." }</p>
         </section>
     }
+}
+
+/// `None` until the copy of this very lecture is ready.
+#[hook]
+fn use_students_copy(lecture: &Rc<Lecture>, status: UseStateSetter<String>) -> Option<Rc<Lecture>> {
+    let copied = use_state(|| None::<(Rc<Lecture>, Rc<Lecture>)>);
+    let set = copied.setter();
+    use_effect_with(lecture.clone(), move |lecture| {
+        let lecture = lecture.clone();
+        spawn_local(async move {
+            match for_students(&lecture).await {
+                Ok(public) => set.set(Some((lecture, Rc::new(public)))),
+                Err(why) => status.set(format!("The link could not be made: {why}.")),
+            }
+        });
+    });
+    (*copied).clone().filter(|(own, _)| own == lecture).map(|(_, public)| public)
+}
+
+fn file_button(label: &'static str, ending: &'static str, lecture: Rc<Lecture>) -> Html {
+    let onclick = Callback::from(move |_| save(&lecture, ending, &lecture.to_string()));
+    Button::new(Sign::Save, label, onclick).worded().html()
 }
 
 #[component]

@@ -17,6 +17,7 @@ use lightcone_web::base::icons::{Sign, icon};
 use lightcone_web::base::lazy::{self, Lazy};
 use lightcone_web::base::site::Area;
 use lightcone_web::routes::bar::site_bar;
+use lightcone_web::sandbox::top::share;
 use lightcone_web::sandbox::top::share::mine::{self, MINE};
 use yew::prelude::*;
 
@@ -65,15 +66,18 @@ fn read(address: &str) -> Result<Lecture, String> {
     if address == MINE {
         Lecture::read(&mine::text()).map_err(|bad| bad.to_string())
     } else {
-        Lecture::at_address(address)
+        share::lecture::at(address)
     }
 }
 
 /// Opens a lecture file. Returns `None` if the file is not a lecture.
-pub fn open(name: &str, text: &str) -> Option<Result<(), Refused>> {
-    let lecture = is_lecture(name, text).then(|| Lecture::read(text))?;
-    let opened = lecture.map(|lecture| go(&href(&lecture.address(), None)));
-    Some(opened.map_err(|bad| Refused::Bad(BadLab { file: name.to_owned(), line: bad.line, text: bad.text })))
+pub async fn open(name: &str, text: &str) -> Option<Result<(), Refused>> {
+    let refused = |line, text| Refused::Bad(BadLab { file: name.to_owned(), line, text });
+    let address = match is_lecture(name, text).then(|| Lecture::read(text))? {
+        Ok(lecture) => share::lecture::open(&lecture).await.map_err(|why| refused(1, why.to_string())),
+        Err(bad) => Err(refused(bad.line, bad.text)),
+    };
+    Some(address.map(|address| go(&href(&address, None))))
 }
 
 /// Renders a link that presents the next lab, within the course lecture that contains it.

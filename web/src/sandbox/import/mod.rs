@@ -170,10 +170,12 @@ async fn lecture(actions: &Actions, files: &[File]) {
         all(&files[..1]).await.and_then(|text| Lecture::read(&text).map_err(|bad| bad.to_string()))
     };
     actions.pop.set(None);
-    match read {
-        Ok(lecture) => {
-            drop(gloo::utils::window().location().assign(&format!("labs/#{ROUTE}{}", lecture.address())))
-        }
+    let address = match read {
+        Ok(read) => crate::sandbox::top::share::lecture::open(&read).await.map_err(|why| why.to_string()),
+        Err(why) => Err(why),
+    };
+    match address {
+        Ok(address) => drop(gloo::utils::window().location().assign(&format!("labs/#{ROUTE}{address}"))),
         Err(why) => actions.open.emit(Opening::Unreadable(why)),
     }
 }

@@ -26,6 +26,8 @@ pub struct ScriptProps {
     pub run: Run,
     pub scenario: Rc<Scenario>,
     pub now: Key,
+    /// While the future is hidden, the scenario as it was opened. Its entries are listed only once they have passed.
+    pub veiled: Option<Rc<Scenario>>,
 }
 
 #[component]
@@ -36,6 +38,15 @@ pub fn Script(props: &ScriptProps) -> Html {
     let mut entries: Vec<&Entry> = props.scenario.script.iter().collect();
     entries.sort_by_key(|entry| (entry.at, entry.rank, entry.id));
     let session = props.run.session();
+    let is_ahead = |entry: &Entry| match entry.action {
+        Action::Note { event, .. } => session.trace().event(event).is_none_or(|event| event.key > props.now),
+        _ => (entry.at, entry.rank) > props.now.instant(),
+    };
+    let count = entries.len();
+    entries.retain(|entry| {
+        !(props.veiled.as_ref().is_some_and(|it| it.script.contains(entry)) && is_ahead(entry))
+    });
+    let has_hidden = entries.len() < count;
     let row = |entry: &Entry| {
         let id = entry.id;
         let is_open = *open == Some(id);
@@ -57,6 +68,7 @@ pub fn Script(props: &ScriptProps) -> Html {
     html! {
         <div class="script">
             <ul class="script-list" aria-label="Script">{ for entries.into_iter().map(row) }</ul>
+            <p class="small" hidden={!has_hidden}>{ "Later entries are hidden with the future." }</p>
         </div>
     }
 }

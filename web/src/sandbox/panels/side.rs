@@ -290,7 +290,9 @@ fn script(actions: &Actions, props: &SideProps) -> Html {
         if count == 0 {
             return html! { <p key="none" class="small">{ "Nothing yet. What you do to the run is listed here." }</p> };
         }
-        let with = ScriptProps { run: doc.run.clone(), scenario: doc.scenario.clone(), now: doc.now };
+        // A lab's script is the set-up that its questions are about.
+        let veiled = (doc.hides() && !actions.config.arranges_views).then(|| doc.origin.clone());
+        let with = ScriptProps { run: doc.run.clone(), scenario: doc.scenario.clone(), now: doc.now, veiled };
         html! { <Lazy key="script" part={SCRIPT.with(with)} /> }
     })
 }

@@ -158,7 +158,8 @@ fn each_student_gets_other_questions_and_a_mark_for_them() {
 #[test]
 fn only_the_key_of_a_sheet_has_the_rule() {
     let exercise = AnyExercise::new(Practice::named("raft-vote", None).unwrap(), 1, all()).unwrap();
-    let [sheet, key] = [false, true].map(|is_key| sheet::svg_of_any(&exercise, 1, is_key));
+    let [sheet, key] =
+        [sheet::Side::Sheet, sheet::Side::Key { seed: 1 }].map(|side| sheet::svg(&exercise, 1, side));
     assert!(sheet.contains("grant / refuse") && !sheet.contains("Compare the last"));
     assert!(key.contains(">You reply: refuse<") && key.contains("Compare the last"));
 }

@@ -16,7 +16,8 @@ use yew::prelude::*;
 use super::sheet::{QuestionSheet, run_link};
 use super::tally;
 use crate::class::PracticeStep;
-use crate::class::exercise::{sheets_button, use_drill};
+use crate::class::exercise::use_drill;
+use crate::class::print::PrintButtons;
 use crate::reader::drill::DrillAction;
 use crate::reader::mastery::{Level, Streak};
 use crate::route::{PRACTICE, QUESTION};
@@ -105,7 +106,7 @@ pub fn Drilling(Props { topic, step }: &Props) -> Html {
                 <div class="row sheets">
                     { history }
                     <a class="button quiet" href={format!("#{QUESTION}/{}/{}", topic.name(), drill.seed)}>{ icon(Sign::Link) }<span>{ "Present or embed" }</span></a>
-                    { sheets_button(step.practice, drill.seed) }
+                    <PrintButtons practice={step.practice} />
                     <a class="button quiet to-topics" href={format!("#{PRACTICE}")}>{ "All topics" }</a>
                 </div>
             }}>

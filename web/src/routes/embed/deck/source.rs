@@ -25,7 +25,7 @@ pub fn slides(
     is_phone: bool,
 ) -> Result<Vec<Slide>, String> {
     let registry = code::loaded();
-    let maker = SlideMaker::new(&registry, theme, Some(""));
+    let maker = SlideMaker::within_page(&registry, theme);
     let maker = if is_phone { maker.for_phone() } else { maker };
     let (doc, view_state) = &opened.first;
     match (&opened.content, view_state.lesson.clone().filter(|_| !doc.scenes().is_empty())) {

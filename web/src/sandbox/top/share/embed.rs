@@ -260,7 +260,12 @@ fn Snippet(props: &CodeProps) -> Html {
 pub fn Embed(props: &ShareProps) -> Html {
     let document = link::document(&props.doc, &props.view_state);
     let fragment = link::fragment(&document);
-    html! { <Code page={dom::home()} shown={Shown::of(&props.doc, fragment)} title={title(&document)} /> }
+    html! {
+        <>
+            <Code page={dom::home()} shown={Shown::of(&props.doc, fragment)} title={title(&document)} />
+            { props.disclosure() }
+        </>
+    }
 }
 
 #[cfg(test)]

@@ -18,24 +18,33 @@ use crate::state::link;
 pub fn File(props: &ShareProps) -> Html {
     let actions = use_actions();
     let onfiles = Callback::from(move |files: Option<FileList>| actions.take(files, ImportTarget::Here));
-    let onsave = Callback::from({
-        let document = link::document(&props.doc, &props.view_state);
-        move |_| {
-            let name = format!("{}.lightcone.json", document.scenario.protocol);
-            let scenario = whole(&document.scenario).unwrap_or_else(|_| document.scenario.clone());
-            let whole = Document { scenario, ..document.clone() };
-            dom::download(&name, &lightcone_formats::link::to_json(&whole));
-        }
-    });
+    let public = link::document(&props.doc, &props.view_state);
+    let own = Document { scenario: (*props.doc.scenario).clone(), ..public.clone() };
+    let buttons = if own == public {
+        save_button("Save file", "", public)
+    } else {
+        html! { <>{ save_button("Save file for others", "", public) }{ save_button("Save your own copy", ".own-copy", own) }</> }
+    };
     html! {
         <>
             <p>{ "A file holds the whole run, however many edits it has." }</p>
+            { props.disclosure() }
             <div class="row">
-                { Button::new(Sign::Save, "Save file", onsave).worded().html() }
+                { buttons }
                 <FileField label="Open file" {onfiles} />
             </div>
             <SavePage ..props.clone() />
             <p class="small">{ "You can also drop a file anywhere on the page. Logs and traces of real systems (ShiViz, OpenTelemetry, Perfetto, P, PGo; compressed or not) open as runs. Client histories (JSON lines, Jepsen’s EDN, an etcd log) are shown and checked." }</p>
         </>
     }
+}
+
+fn save_button(label: &'static str, suffix: &'static str, document: Document) -> Html {
+    let onsave = Callback::from(move |_| {
+        let name = format!("{}{suffix}.lightcone.json", document.scenario.protocol);
+        let scenario = whole(&document.scenario).unwrap_or_else(|_| document.scenario.clone());
+        let whole = Document { scenario, ..document.clone() };
+        dom::download(&name, &lightcone_formats::link::to_json(&whole));
+    });
+    Button::new(Sign::Save, label, onsave).worded().html()
 }

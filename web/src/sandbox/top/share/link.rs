@@ -1,6 +1,5 @@
 //! The Share section for a link to the run at the playhead.
 
-use lightcone_formats::link::Document;
 use lightcone_lectures::Item;
 use lightcone_sim::recorded::is_kept;
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
@@ -39,7 +38,7 @@ pub fn Link(props: &ShareProps) -> Html {
     let is_kept = is_kept(&document.scenario);
     let too_long = is_kept || link::is_too_long(&fragment);
     let link = format!("{}#{fragment}", dom::home());
-    let item = item(props, &document, &fragment);
+    let item = item(props, &fragment);
     let link_is_local = link.starts_with("file:");
     let oncopy = {
         let oncopy = config.oncopy.clone();
@@ -57,6 +56,7 @@ pub fn Link(props: &ShareProps) -> Html {
         <>
             <div hidden={too_long}>
                 <p>{ "This link opens the same run at the same moment, edits and all." }</p>
+                { props.disclosure() }
                 <input ref={field} class="link" type="text" readonly=true value={link} aria-label="Link" onclick={Callback::from(select)} />
                 <label class="tick"><input type="checkbox" checked={*quiz} onchange={onquiz} /><span>{ "As a quiz: hide what happens after this moment" }</span></label>
                 <div class="row">
@@ -75,8 +75,8 @@ pub fn Link(props: &ShareProps) -> Html {
 
 /// Converts the document to a lecture item: an unedited lesson is stored by name, a sketch as its text, and any other
 /// run as a link.
-fn item(props: &ShareProps, document: &Document, fragment: &str) -> Item {
-    let scenario = &document.scenario;
+fn item(props: &ShareProps, fragment: &str) -> Item {
+    let scenario = &props.doc.scenario;
     match props.view_state.lesson.clone().filter(|_| !props.doc.scenes().is_empty()) {
         Some(name) => Item::Lesson(name),
         None => Item::of_sketch(scenario).unwrap_or_else(|| Item::Run {

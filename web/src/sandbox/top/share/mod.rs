@@ -6,6 +6,7 @@ pub mod embed;
 mod embed_archive;
 mod file;
 mod frames;
+pub mod lecture;
 pub mod link;
 pub mod mine;
 mod page;
@@ -14,6 +15,8 @@ pub mod slides;
 mod tools;
 
 use gloo::utils::document;
+use lightcone_formats::link::public::Withheld;
+use lightcone_sim::recorded::is_sketch;
 use serde_json::{Map, Value};
 use yew::prelude::*;
 
@@ -55,6 +58,23 @@ impl ShareProps {
         options.insert("story".to_owned(), self.doc.is_story().into());
         options.insert("rule".to_owned(), crate::sandbox::rule::is_shown().into());
         options
+    }
+
+    /// A sentence about what a link to the run, an embed or a saved page gives to others beyond the diagram.
+    fn disclosure(&self) -> Html {
+        let scenario = &self.doc.scenario;
+        let sentence = match Withheld::of_source(scenario) {
+            Some(Withheld::Log) => "This shares the whole log. Anyone who gets it can read every line.",
+            Some(_) => "This shares your program. Anyone who gets it can read the source, with its comments.",
+            None if is_sketch(scenario) => {
+                "This shares what is drawn. Comments and the rest of the text stay with you."
+            }
+            None if self.doc.puzzle.is_some() => {
+                "This shares the puzzle, its hints and the moves on the board. Its solution and comments stay with you."
+            }
+            None => return Html::default(),
+        };
+        html! { <p class="small">{ sentence }</p> }
     }
 
     /// A sentence about the parts of the screen that pictures and slides leave out, if there are any.

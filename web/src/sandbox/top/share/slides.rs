@@ -12,7 +12,7 @@ use lightcone_formats::link::Document;
 use lightcone_formats::picture::Screen;
 use lightcone_formats::slides::{Deck, Slide};
 use lightcone_labs::Lab;
-use lightcone_lectures::deck::{MAX_SLIDES, Pace, SlideMaker, moments};
+use lightcone_lectures::deck::{MAX_SLIDES, NO_LINKS, Pace, SlideMaker, moments};
 use lightcone_lectures::{Item, Lecture};
 use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
@@ -231,6 +231,9 @@ impl Job {
                 "The slides do not link to the live run, because only this machine can open this page."
                     .to_owned(),
             );
+        } else if matches!(self.of.source, Source::Run(..)) && deck.slides.iter().all(|it| it.link.is_none())
+        {
+            sentences.push(NO_LINKS.to_owned());
         }
         if !missing.is_empty() {
             sentences.push(format!(
