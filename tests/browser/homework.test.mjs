@@ -63,7 +63,8 @@ test("a lab ends with exercises that explain a mistake, and last until they are 
   assert.notEqual(await page.locator(".exercise img").getAttribute("alt"), before);
   assert.deepEqual(await violations(page), []);
   const [, sheets] = await saved(page, "Sheets to print");
-  assert.equal(sheets.match(/<img /g).length, 8, "four versions and their keys");
+  const [, keys] = await saved(page, "Their keys");
+  assert.deepEqual([sheets, keys].map((file) => [file.match(/<img /g).length, /Seed \d/.test(file)]), [[4, false], [4, true]]);
 
   const blank = page.getByRole("textbox", { name: "a", exact: true });
   await blank.fill("7");

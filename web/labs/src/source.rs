@@ -53,7 +53,7 @@ pub fn recall() -> Option<LoadedLab> {
 }
 
 async fn open_text(name: &str, text: &str, open: &Callback<Opening>) {
-    match crate::lectures::open(name, text) {
+    match crate::lectures::open(name, text).await {
         Some(Ok(())) => {}
         Some(Err(why)) => open.emit(Err(why)),
         None => open.emit(open_lab_text(name, text).await),

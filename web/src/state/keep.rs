@@ -121,7 +121,7 @@ fn append_moments(text: &mut String, sign: char, moments: &[Moment]) {
         document.playhead = Some(moment.now);
         text.push('\n');
         text.push(sign);
-        text.push_str(&link::fragment(&document));
+        text.push_str(&link::private_fragment(&document));
     }
 }
 
@@ -152,7 +152,7 @@ pub fn keep_branches(number: u32, branches: &Branches) {
         room -= history.len();
         let mut document = Document::from((*branch.scenario).clone());
         document.playhead = Some(branch.now);
-        let link = link::fragment(&document);
+        let link = link::private_fragment(&document);
         KeptBranch { id: branch.id, parent: branch.parent, name: branch.name.clone(), link, history }
     };
     let list: Vec<KeptBranch> = branches.list.iter().map(kept).collect();

@@ -123,14 +123,26 @@ pub fn key(puzzle: &Puzzle) -> String {
         return rung.name.to_owned();
     }
 
+    own_key(&task(puzzle))
+}
+
+/// The key under which earlier releases stored attempts. It differs from [`key`] if a given line ends in a comment.
+pub fn former_key(puzzle: &Puzzle) -> String {
+    own_key(&task_from(&puzzle.given_with_comments(), puzzle))
+}
+
+fn own_key(task: &str) -> String {
     let mut hasher = PortableHasher::default();
-    hasher.write(task(puzzle).as_bytes());
+    hasher.write(task.as_bytes());
     hasher.finish_all().iter().take(8).fold("own/".to_owned(), |key, byte| key + &format!("{byte:02x}"))
 }
 
 /// All that decides which moves solve a puzzle.
 fn task(puzzle: &Puzzle) -> String {
+    task_from(&puzzle.given(), puzzle)
+}
+
+fn task_from(given: &str, puzzle: &Puzzle) -> String {
     let allowed = puzzle.allowed.iter().map(|fault| fault.name());
-    let given = puzzle.given();
     given.split_whitespace().chain([puzzle.when.as_str()]).chain(allowed).collect::<Vec<_>>().join(" ")
 }

@@ -99,7 +99,7 @@ fn version_1_keeps_one_point_an_item_and_its_table() {
     let text = "assignment 1\n# A remark\ntitle Ten points\nprogram counter # points 5\nexercise cut\n";
     let homework = Homework::read_with(text, |_| Ok(Some(files()))).unwrap();
     assert_eq!(homework.assignment, Assignment::read(text).unwrap());
-    assert_eq!(homework.for_students(), text);
+    assert_eq!(homework.for_students(), "assignment 1\ntitle Ten points\nprogram counter\nexercise cut\n");
 
     let grader = grader(text);
     let work = grader.read_work("ada.js", START.as_bytes()).unwrap();

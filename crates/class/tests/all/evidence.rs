@@ -196,7 +196,7 @@ fn slow_every_case_has_a_picture_for_a_wrong_answer_and_a_sheet_that_fits() {
             );
 
             let exercise = AnyExercise::Protocol(Box::new(question));
-            let key = sheet::svg_of_any(&exercise, seed, true);
+            let key = sheet::svg(&exercise, 1, sheet::Side::Key { seed });
             let last_line = key.rsplit("<text x=\"36\" y=\"").next().unwrap().split('"').next().unwrap();
             assert!(last_line.parse::<u32>().unwrap() < 556, "{} {seed} ends at {last_line}", topic.name());
         }

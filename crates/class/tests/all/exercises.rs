@@ -137,11 +137,11 @@ fn seeds_give_fresh_sketches_and_sheets_keep_the_key_apart() {
     assert_eq!(sketches.len(), 50);
     let made = exercise(ExerciseKind::Vector, 4, 1);
     let last = &made.blanks.last().unwrap().answer;
-    assert!(sheet::svg(&made, 1, true).contains(&format!("i: {last}<")));
-    assert!(
-        !sheet::svg(&made, 1, false).contains(&format!("[{last}]"))
-            && !sheet::svg(&made, 1, false).contains(&format!(": {last}"))
-    );
+    let printed = lightcone_class::AnyExercise::Sketch(made.clone());
+    let [sheet, key] =
+        [sheet::Side::Sheet, sheet::Side::Key { seed: 1 }].map(|side| sheet::svg(&printed, 1, side));
+    assert!(key.contains(&format!("i: {last}<")));
+    assert!(!sheet.contains(&format!("[{last}]")) && !sheet.contains(&format!(": {last}")));
 }
 
 #[test]

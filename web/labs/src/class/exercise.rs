@@ -2,17 +2,16 @@
 
 use std::rc::Rc;
 
-use gloo::file::Blob;
-use lightcone_class::{AnyExercise, Blank, Exercise, Form, Practice, sheet};
+use lightcone_class::{Blank, Exercise, Form, sheet};
 use lightcone_diagram::{MIN_TEXT_PX, PRESENTER_TEXT_PX};
 use lightcone_labs::StepBeat;
 use lightcone_web::base::dom;
 use lightcone_web::base::hooks::media::{NARROW, use_media};
 use lightcone_web::base::icons::{Sign, icon};
-use lightcone_web::state::code;
 use yew::prelude::*;
 
 use super::PracticeStep;
+use super::print::PrintButtons;
 use crate::reader::drill::{Drill, DrillAction};
 use crate::reader::mastery::{SKETCH, Streak};
 
@@ -54,7 +53,7 @@ pub fn Practising(props: &PracticeStep) -> Html {
                         { button.clone() }
                     } else {
                         <button type="button" class="button" onclick={another}>{ icon(Sign::Reset) }<span>{ "Another one" }</span></button>
-                        { sheets_button(practice, seed) }
+                        <PrintButtons {practice} />
                         { props.streak_note(SKETCH).filter(|_| drill.is_marked && is_right) }
                     }
                 </div>
@@ -80,17 +79,6 @@ pub fn use_drill<F: FnOnce() -> u32>(step: &PracticeStep, first_seed: F) -> UseR
         }
     });
     drill
-}
-
-/// Downloads this exercise and the next three as printable sheets, with answer keys.
-pub fn sheets_button(practice: Practice, seed: u32) -> Html {
-    let onclick = move |_| {
-        let version = |seed| Some((seed, AnyExercise::new(practice, seed, &code::loaded()).ok()?));
-        let versions: Vec<_> = (u64::from(seed)..).take(4).filter_map(version).collect();
-        let file = Blob::new_with_options(sheet::html_of_any(&versions).as_str(), Some("text/html"));
-        dom::hand_over(&format!("{}-sheets.html", practice.name()), file);
-    };
-    html! { <button type="button" class="button quiet sheets" title="One HTML file to print: four versions, then their keys" {onclick}>{ icon(Sign::Save) }<span>{ "Sheets to print" }</span></button> }
 }
 
 #[derive(Properties, PartialEq)]

@@ -7,6 +7,7 @@ mod grading;
 mod homework;
 mod marking;
 mod practice;
+mod print;
 mod program;
 mod puzzles;
 mod student;

@@ -194,6 +194,7 @@ fn build_hand_in(grader: &Grader, draft: &Draft, progress: &Progress) -> HandIn 
                 );
             }
             Subject::Task(..) if let Some(referee) = grader.referee(item) => {
+                attempts::migrate(&referee.puzzle);
                 let attempt = attempts::recall().remove(&key(&referee.puzzle)).unwrap_or_default();
                 work.answers.extend(attempt.handed_in().map(|moves| (id, vec![moves.to_owned()])));
             }

@@ -21,7 +21,7 @@ use super::homework::{chooser, use_latest};
 use crate::base::grader;
 use crate::reader::storage::WRITTEN;
 
-const EXAMPLE: &str = "assignment 1\ntitle Week 3: clocks\nnote Due on Friday.\nlab clocks/vector\nexercise lamport\nexercise vector 5";
+const EXAMPLE: &str = "assignment 2\ntitle Week 3: clocks\nnote Due on Friday.\nlab clocks/vector\nexercise lamport\nexercise vector 5";
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -92,7 +92,7 @@ pub fn Writing(props: &Props) -> Html {
         <>
             <p class="alert" role="status" hidden={!props.has_files}>{ "To grade what you opened, open its homework file too. That is a text file which begins with the line “assignment 1” or “assignment 2”." }</p>
             <p class="home-lead">{ "Homework is a short text that names labs, questions and exercises. The line “exercise vector” sets a question on a topic of practice." }{ format!(" These ask one question each: {}.", Vec::from_iter(Topic::ALL.iter().map(|it| it.name())).join(", ")) }{ format!(" A line such as “program abd” asks for a protocol in JavaScript: {}.", NAMES.join(", ")) }{ " A line such as “puzzle two-leaders” assigns a " }<a href="#manual/moves/puzzles">{ "puzzle" }</a>{ "." }</p>
-            <p class="home-lead">{ "After the first line “assignment 2”, an item can have points, as in “program abd points 20”. To assign a programming exercise of your own, add its folder or drop it here." }</p>
+            <p class="home-lead">{ "An item can have points, as in “program abd points 20”. To assign a programming exercise of your own, add its folder or drop it here." }</p>
             <textarea aria-label="Text of the homework" rows={(text.lines().count() + 1).clamp(7, most_rows).to_string()} spellcheck="false" value={(*text).clone()} {oninput} />
             <div role="status" hidden={!is_unsaved}>{ is_unsaved.then(|| html! { <p class="alert">{ "This browser does not keep your text. Save it as a file." }</p> }) }</div>
             <div role="status">{ error.map(|why| html! { <p class="alert">{ why }</p> }) }</div>
@@ -157,13 +157,14 @@ fn folder_chooser(desk: UseReducerDispatcher<Desk>) -> Html {
 
 /// `homework` is `None` unless the text is valid.
 fn save_controls(text: &str, homework: Option<&Homework>) -> Html {
-    if !Homework::carries_files(text) {
+    let is_public = homework.is_some_and(|homework| homework.for_students().trim() == text.trim());
+    if is_public && !Homework::carries_files(text) {
         return html! { <div class="row">{ save_button("Save as file", "assignment.txt".to_owned(), text.to_owned()) }</div> };
     }
 
     let is_own = homework.is_none_or(|homework| homework.withheld() == 0);
     let note = if is_own {
-        "The text above is your own copy: keep it to grade with, and do not pass it on. The link and the file for students have no hidden cases, mistakes or solutions."
+        "The text above is your own copy: keep it to grade with, and do not pass it on. The link and the file for students have no comments, hidden cases, mistakes or solutions."
     } else {
         "The text above is the students' copy, which lacks the hidden cases. To grade, open your own file, or add the exercise's folder again."
     };

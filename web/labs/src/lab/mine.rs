@@ -53,7 +53,7 @@ pub fn use_remembering(sandbox: &Actions, known: &LoadedLab, own: Option<(usize,
 
 fn store_run(id: &str, step: usize, made: &Document, helped: bool) {
     let helped = if helped { SOLUTION_REVEALED_MARK } else { "" };
-    keep::set(RUN_KEY, &format!("{id} {step}\n{helped}\n{}", link::fragment(made)));
+    keep::set(RUN_KEY, &format!("{id} {step}\n{helped}\n{}", link::private_fragment(made)));
 }
 
 /// Returns the saved run, if it belongs to this step.

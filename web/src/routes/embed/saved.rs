@@ -21,7 +21,7 @@ pub fn save(player: &Player<dyn Sequence>) -> Option<String> {
     };
 
     let history = keep::text_of(doc.history(), usize::MAX);
-    let text = format!("{}\n{}\n{history}", player.index(), link::fragment(&document));
+    let text = format!("{}\n{}\n{history}", player.index(), link::private_fragment(&document));
     (text.len() <= LONGEST).then_some(text)
 }
 

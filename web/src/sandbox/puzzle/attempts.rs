@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use lightcone_class::puzzle::Verdict;
+use lightcone_class::puzzle::{Puzzle, Verdict, former_key, key};
 use serde::{Deserialize, Serialize};
 
 use crate::state::keep;
@@ -70,6 +70,16 @@ pub fn merge(other: &Attempts) -> bool {
         all.entry(key.clone()).or_insert_with(|| theirs.clone()).keep_shorter(theirs);
     }
     store(all)
+}
+
+/// Copies the attempt that an earlier release stored under the puzzle's former key.
+pub fn migrate(puzzle: &Puzzle) {
+    let (former, present) = (former_key(puzzle), key(puzzle));
+    if former != present
+        && let Some(attempt) = recall().remove(&former)
+    {
+        merge(&Attempts::from([(present, attempt)]));
+    }
 }
 
 pub fn forget() {

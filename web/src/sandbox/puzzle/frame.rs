@@ -138,6 +138,9 @@ fn game(text: &str, has_storage: bool) -> Result<Rc<Game>, String> {
     let puzzle = Puzzle::read(text).map_err(|bad| bad.to_string())?;
     let rung = Rung::of(&puzzle);
     let own_key = key(&puzzle);
+    if has_storage {
+        attempts::migrate(&puzzle);
+    }
     let homework =
         has_storage.then(|| texts::get(ASSIGNMENT)).flatten().and_then(|text| Homework::read(&text).ok());
     let is_assigned = homework.is_some_and(|it| it.puzzles().iter().any(|assigned| key(assigned) == own_key));
