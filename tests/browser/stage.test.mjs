@@ -148,7 +148,7 @@ test("an offset leaves a lease alone and the page says why; a slow clock breaks 
   await click("Skew a clock…", "−90 %");
   assert.equal(await page.getByText("No effect").count(), 0);
   await at("Write", "A");
-  await goTo(/at most one holder/);
+  await goTo(/writes in lease order/);
   await shot("stage-lease");
 });
 

@@ -101,6 +101,9 @@ pub(crate) trait Model: Any + Send + Sync {
     /// Returns whether messages to this node are delivered within the sending step.
     fn sees_at_once(&self, node: NodeId) -> bool;
 
+    /// Whether an invariant has anything to check with the protocol's parameters.
+    fn checks(&self, invariant: &str) -> bool;
+
     /// Checks a state against one invariant, or against all if `property` is `None`.
     fn always(&self, property: Option<&str>, whole: &SystemState<'_>) -> Option<Broken>;
 

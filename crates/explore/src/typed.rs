@@ -79,6 +79,11 @@ impl AnyModel {
         AnyModel { model, nodes, calls: Vec::new(), traits: Typed::<P>::traits(), is_narrowed, runs }
     }
 
+    /// Whether an invariant has anything to check with the protocol's parameters.
+    pub fn checks(&self, invariant: &str) -> bool {
+        self.model.checks(invariant)
+    }
+
     pub(crate) fn with_ops<P: Explored>(
         protocol: P,
         nodes: Nodes,
@@ -300,6 +305,10 @@ impl<P: Explored> Model for Typed<P> {
 
     fn sees_at_once(&self, node: NodeId) -> bool {
         self.protocol.sees_at_once(node)
+    }
+
+    fn checks(&self, invariant: &str) -> bool {
+        self.protocol.checks(invariant)
     }
 
     // In `always` and `between`, a constant condition compiles out the body for most protocols.

@@ -22,7 +22,7 @@ pub use crate::compat::one_log::*;
 /// All servers execute the same operations in the same order.
 pub const ONE_ORDER: &str = "one order";
 /// Every entry that a leader has executed is in the log of every later leader.
-pub const NOTHING_LOST: &str = "nothing executed is lost";
+pub const NOTHING_LOST: &str = "no leader lacks what was executed";
 
 /// A server's log and progress, as the invariants see them.
 #[derive(Clone, Copy, Debug)]

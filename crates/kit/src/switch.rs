@@ -294,6 +294,10 @@ impl<P: Protocol> Protocol for Switched<P> {
         self.monitors_inside()
     }
 
+    fn checks(&self, invariant: &str) -> bool {
+        self.inside.checks(invariant)
+    }
+
     fn promises(&self) -> Promises {
         self.inside.promises()
     }

@@ -1,6 +1,7 @@
 //! Feedback on a failed attempt at a task: describes the outcome, then suggests a fix.
 
 use lightcone_sim::ids::EventId;
+use lightcone_sim::monitor::find_named;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Entry;
 use lightcone_sim::time::Ns;
@@ -107,10 +108,18 @@ impl Judge<'_> {
             Predicate::Violated(_) | Predicate::Safe(_) => {
                 Some(match (since, self.violations(fact.now).next()) {
                     (Some(_), Some(first)) => {
-                        let name = if let Predicate::Violated(name) = fact.predicate { name } else { first };
+                        let name = match fact.predicate {
+                            Predicate::Violated(name) => {
+                                find_named(&self.session.declared_monitors(), name).unwrap_or(name)
+                            }
+                            _ => first,
+                        };
                         format!("the invariant “{name}” broke{then}")
                     }
                     (None, Some(other)) => format!("the invariant “{other}” broke instead"),
+                    (_, None) if self.session.monitors().is_empty() => {
+                        "there are no invariants to check".to_owned()
+                    }
                     (_, None) => "all invariants held".to_owned(),
                 })
             }

@@ -1,5 +1,6 @@
 //! Checks that a predicate names only things that its run has.
 
+use lightcone_sim::monitor::find_named;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::{KINDS, Scenario};
 
@@ -23,7 +24,7 @@ impl Known<'_> {
         let nodes = self.scenario.node_set();
         for name in predicate.names() {
             match name {
-                Name::Monitor(name) if !self.monitors.contains(&name) => {
+                Name::Monitor(name) if find_named(self.monitors, name).is_none() => {
                     let known = instead(name, self.monitors.iter().copied());
                     let title = self.entry.title;
                     return Err(TextError::new(format!("{title} has no invariant `{name}`: {known}"))
@@ -61,7 +62,7 @@ impl Predicate {
         let source = format!("when = {{ {bare} }}");
         let Block { when } = parse(&source).map_err(|error| error.text)?;
 
-        let monitors = &(entry.start)(scenario.clone()).map_err(|bad| bad.to_string())?.monitors();
+        let monitors = &(entry.start)(scenario.clone()).map_err(|bad| bad.to_string())?.declared_monitors();
         let mut scenario = scenario.clone();
         scenario.workload.clients = scenario.workload.clients.max(MAX_CLIENTS);
         let known = Known { entry, monitors, scenario: &scenario, registry: &[*entry] };

@@ -515,7 +515,7 @@ fn text_until_end_tag<'a>(
 }
 
 fn monitors(entry: &ProtocolEntry, scenario: &Scenario) -> Vec<&'static str> {
-    (entry.start)(scenario.clone()).map(|session| session.monitors()).unwrap_or_default()
+    (entry.start)(scenario.clone()).map(|session| session.declared_monitors()).unwrap_or_default()
 }
 
 pub(crate) fn protocol_of<'a>(

@@ -28,10 +28,10 @@ pub struct RunQuestion {
 }
 
 impl RunQuestion {
+    /// Describes what a search watches. `properties` are those that it checks.
     pub fn watched_among(&self, properties: &[&str]) -> Vec<String> {
         match &self.watched {
-            Watched::All => properties.iter().map(|&name| name.to_owned()).collect(),
-            Watched::Only(name) => vec![name.clone()],
+            Watched::All | Watched::Only(_) => properties.iter().map(|&name| name.to_owned()).collect(),
             Watched::Shown(shown) => {
                 let (servers, field, value) = (shown.servers.max(1), &shown.field, &shown.value);
                 vec![format!("{servers} or more servers show {field} {value} at once")]

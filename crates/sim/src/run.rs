@@ -293,6 +293,10 @@ impl<P: Protocol> Session for Run<P> {
         self.engine.monitors()
     }
 
+    fn declared_monitors(&self) -> Vec<&'static str> {
+        self.engine.declared_monitors()
+    }
+
     fn promises(&self) -> Option<Promises> {
         self.engine.promises()
     }

@@ -239,6 +239,11 @@ pub trait Session {
     /// Names of the invariants that are watched.
     fn monitors(&self) -> Vec<&'static str>;
 
+    /// Like [`Session::monitors`], with the invariants that have nothing to check with the scenario's parameters.
+    fn declared_monitors(&self) -> Vec<&'static str> {
+        self.monitors()
+    }
+
     /// The protocol's promises for the scenario's parameters; `None` in a recording.
     fn promises(&self) -> Option<Promises> {
         None

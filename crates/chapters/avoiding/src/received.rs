@@ -5,8 +5,10 @@
 use ecow::EcoString;
 use itertools::Itertools;
 use lightcone_kit::digest::digest;
+use lightcone_kit::tree::TreeMap;
 use lightcone_sim::explored::{Milestone, World};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::protocol::{Ctx, Protocol, View};
 use lightcone_sim::single_step::Local;
@@ -70,6 +72,36 @@ pub fn view(view: View, disk: &Received) -> View {
 pub(crate) fn picture(disk: &Received, announced: impl Iterator<Item = Item>) -> Option<Picture> {
     let items = disk.messages.keys().map(Item::new).chain(announced).collect_vec();
     (!items.is_empty()).then(|| Picture::set("messages", items))
+}
+
+/// Checks [`ONCE`] in a run. After a lost disk, a second arrival can equal the first, so [`milestones`] would miss it.
+#[derive(Clone, Debug, Default)]
+pub struct TakenOnce {
+    /// The messages on each server's disk at its last event.
+    stored: Map<NodeId, Map<EcoString, Arrival>>,
+    /// The sender and the event of each server's first delivery of a message.
+    first: TreeMap<(NodeId, EcoString), (NodeId, EventId)>,
+}
+
+impl<P: Protocol<Stable = Received>> Monitor<P> for TakenOnce {
+    fn name(&self) -> &'static str {
+        ONCE
+    }
+
+    fn observe(&mut self, seen: Seen<'_, P>, report: &mut Report<'_>) {
+        let (me, messages) = (seen.event.node, &seen.stable.messages);
+        let before = self.stored.insert(me, messages.clone()).unwrap_or_default();
+        for (text, arrival) in messages.iter().filter(|(text, arrival)| before.get(*text) != Some(*arrival)) {
+            let key = (me, text.clone());
+            match self.first.get(&key) {
+                Some(&(from, event)) => report.violated(
+                    format!("{me} took “{text}” from {from}, and takes it again from {}.", arrival.from),
+                    [event],
+                ),
+                None => _ = self.first.insert(key, (arrival.from, seen.event)),
+            }
+        }
+    }
 }
 
 /// Returns one milestone per delivered message. Two different arrivals of one message at a server violate [`ONCE`].

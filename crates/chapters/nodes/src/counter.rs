@@ -279,7 +279,7 @@ struct CountedOnce {
 
 impl Monitor<Counter> for CountedOnce {
     fn name(&self) -> &'static str {
-        "counted once"
+        "counted at most once"
     }
 
     fn observe(&mut self, seen: Seen<'_, Counter>, report: &mut Report<'_>) {

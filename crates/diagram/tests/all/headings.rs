@@ -190,7 +190,7 @@ fn a_clock_that_is_set_back_breaks_a_lease() {
             "c1 trusts its clock: 828 ms of lease 1 left; c1's clock is behind",
             "c1's lease 1 expires on the service's clock",
             "c2 is granted lease 2 for 600 ms",
-            "“at most one holder” is broken: c1 writes on old lease 1; c1's clock is behind"
+            "“writes in lease order” is broken: c1 writes on old lease 1; c1's clock is behind"
         ]
     );
 

@@ -259,6 +259,10 @@ impl<P: Protocol, U: ConnectionDefaults> Protocol for Connected<P, U> {
         self.monitors_inside()
     }
 
+    fn checks(&self, invariant: &str) -> bool {
+        self.inside.checks(invariant)
+    }
+
     fn promises(&self) -> Promises {
         self.inside.promises()
     }

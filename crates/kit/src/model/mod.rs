@@ -7,6 +7,7 @@ mod settings;
 use lightcone_explore::{AnyModel, NEVER_STUCK, Narrowed, Network, Runs, Watched};
 use lightcone_sim::explored::{Explored, LINEARIZABLE, Modelled, System};
 use lightcone_sim::ids::Nodes;
+use lightcone_sim::monitor::find_named;
 use lightcone_sim::registry;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::validate::{self, BadScenario};
@@ -245,8 +246,8 @@ fn watched(
     let linearizable = has_object.then_some(LINEARIZABLE);
     let all = properties.iter().chain(sometimes).copied().chain(linearizable).chain([NEVER_STUCK]);
     let all: Vec<&str> = all.collect();
-    if all.contains(&name.as_str()) {
-        return Ok(Watched::Only(name.clone()));
+    if let Some(property) = find_named(&all, name) {
+        return Ok(Watched::Only(property.to_owned()));
     }
     Err(format!("`{name}` is not checked here. The properties are {}", all.join(", ")))
 }

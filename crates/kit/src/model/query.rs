@@ -118,6 +118,9 @@ impl Setup {
         narrowed: Option<&str>,
     ) -> Result<Query, String> {
         self.calls.iter().try_for_each(|calls| model.add_client(calls))?;
+        let mut properties = watched_among(self.properties, &self.watched);
+        properties.retain(|property| model.checks(property));
+
         let Setup { network, budgets, idle_waits, ticks, .. } = self;
         let assumptions =
             AnyAssumptions { network, budgets, watched: self.watched.clone(), idle_waits, ticks };
@@ -132,7 +135,6 @@ impl Setup {
                 .push("messages arrive before any timer fires that was set after they were sent".to_owned());
         }
         let search = AnySearch::new(space, self.limits, self.strategy).map_err(|error| error.to_string())?;
-        let properties = watched_among(self.properties, &self.watched);
         Ok(Query { search: Box::new(ActiveSearch { search, base: self.base, properties }), assumed })
     }
 }

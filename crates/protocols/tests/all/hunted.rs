@@ -97,11 +97,11 @@ const MISSING_RULES: &[(&str, &str, Guarantee)] = &[
     ("mesi", "plain-store", Invariant("no lost update")),
     ("mesi", "grant-early", Invariant("single writer")),
     ("failover", "promote-any", Invariant("no acknowledged write is lost")),
-    ("index", "own-page", Invariant("true page")),
+    ("index", "own-page", Invariant("complete pages are right until a write")),
     ("chain", "no-resend", Invariant("update propagation")),
     ("chain", "tail-before-copy", Invariant("no stale read")),
     ("chain", "dirty-reads", Invariant("no stale read")),
-    ("vr", "no-nonce", Invariant("nothing executed is lost")),
+    ("vr", "no-nonce", Invariant("no leader lacks what was executed")),
     ("pbft", "no-commit", Invariant("one command a slot")),
     ("plumtree", "no-announcements", Model("convergence of message")),
     ("swim", "same-life", Invariant("no living member is declared dead")),
@@ -114,8 +114,8 @@ const MISSING_RULES: &[(&str, &str, Guarantee)] = &[
     ("cache", "set-on-write", Invariant("no stale value stays")),
     ("kafka", "truncate-to-watermark", Invariant("no acknowledged message is lost")),
     ("locks", "no-fencing", Invariant("writes in lock order")),
-    ("windows", "no-checkpoint", Invariant("each event counts once")),
-    ("windows", "offset-only", Invariant("each event counts once")),
+    ("windows", "no-checkpoint", Invariant("no event counts twice or is lost unnoticed")),
+    ("windows", "offset-only", Invariant("no event counts twice or is lost unnoticed")),
 ];
 
 #[test]

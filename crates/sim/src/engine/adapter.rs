@@ -257,6 +257,7 @@ pub(crate) trait AnyProtocol: Any {
     fn timer_name(&self, timer: &dyn Any) -> String;
     fn awaited(&self, timer: &dyn Any) -> Option<Awaited>;
     fn epoch_name(&self, epoch: u64) -> String;
+    fn checks(&self, invariant: &str) -> bool;
     fn promises(&self) -> Promises;
 }
 
@@ -440,6 +441,10 @@ impl<P: Protocol> AnyProtocol for Adapter<P> {
 
     fn epoch_name(&self, epoch: u64) -> String {
         self.0.epoch_name(epoch)
+    }
+
+    fn checks(&self, invariant: &str) -> bool {
+        self.0.checks(invariant)
     }
 
     fn promises(&self) -> Promises {

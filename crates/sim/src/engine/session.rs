@@ -257,6 +257,12 @@ impl Session for Engine {
     }
 
     fn monitors(&self) -> Vec<&'static str> {
+        let mut names = self.declared_monitors();
+        names.retain(|name| self.machine.protocol.checks(name));
+        names
+    }
+
+    fn declared_monitors(&self) -> Vec<&'static str> {
         self.machine.monitor_names()
     }
 

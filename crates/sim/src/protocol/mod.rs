@@ -89,6 +89,11 @@ pub trait Protocol: Sized + Send + Sync + 'static {
         Vec::new()
     }
 
+    /// Whether this invariant has anything to check with these parameters. If not, runs and searches do not list it.
+    fn checks(&self, _invariant: &str) -> bool {
+        true
+    }
+
     /// The protocol's guarantees with these parameters, and the faults that they tolerate. `lightcone hunt` tries to
     /// break them.
     fn promises(&self) -> Promises {

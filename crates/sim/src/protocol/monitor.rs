@@ -57,6 +57,31 @@ pub trait Monitor<P: Protocol>: Copied<P> {
     fn observe(&mut self, seen: Seen<'_, P>, report: &mut Report<'_>);
 }
 
+/// Invariants' former and current names. Saved labs, puzzles and commands may quote a former one.
+const RENAMED: &[(&str, &str)] = &[
+    ("at most one holder", "writes in lease order"),
+    ("counted once", "counted at most once"),
+    ("each event counts once", "no event counts twice or is lost unnoticed"),
+    ("each point has one owner", "no point has two owners"),
+    ("money is conserved", "the snapshot adds up"),
+    ("no dangling pointer", "no client follows a dangling pointer"),
+    ("nothing executed is lost", "no leader lacks what was executed"),
+    ("once in effect", "at most once in effect"),
+    ("one owner", "at most one owner"),
+    ("sequential consistency", "sequential consistency up to 10 accesses"),
+    ("true page", "complete pages are right until a write"),
+];
+
+/// Whether `name` is the invariant's current or former name.
+pub fn is_named(invariant: &str, name: &str) -> bool {
+    invariant == name || RENAMED.contains(&(name, invariant))
+}
+
+/// Returns the invariant among `invariants` that [`is_named`] `name`.
+pub fn find_named<'a>(invariants: &[&'a str], name: &str) -> Option<&'a str> {
+    invariants.iter().copied().find(|invariant| is_named(invariant, name))
+}
+
 /// Clones a boxed monitor. Implemented for every monitor that is [`Clone`].
 pub trait Copied<P: Protocol> {
     fn copied(&self) -> Box<dyn Monitor<P>>;

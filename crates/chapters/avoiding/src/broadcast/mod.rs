@@ -139,7 +139,7 @@ impl Protocol for Broadcast {
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Broadcast>>> {
-        lightcone_sim::explored::monitors()
+        vec![Box::<received::TakenOnce>::default()]
     }
 
     fn promises(&self) -> Promises {

@@ -4,6 +4,7 @@ use itertools::Itertools;
 use lightcone_kit::digest::digest;
 use lightcone_sim::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
+use lightcone_sim::protocol::Protocol;
 use lightcone_sim::single_step::Local;
 use lightcone_sim::sorted::Map;
 
@@ -13,7 +14,7 @@ use super::{Calm, Name, Params};
 
 /// Servers that have the same facts have drawn the same conclusions, in whatever order the facts came (*confluence*).
 const ONE_ANSWER: &str = "one answer";
-const MINIMUM: &str = "minimum balance";
+pub(super) const MINIMUM: &str = "minimum balance";
 const HEARD: &str = "a server has heard every client";
 
 impl Explored for Calm {
@@ -35,7 +36,7 @@ impl Explored for Calm {
     /// Checks the minimum balance over the facts of all servers, so a withdrawal counts as soon as one server has
     /// allowed it.
     fn always(&self, world: &World<'_, Calm>) -> Result<(), Broken> {
-        if self.params.program != Program::Balance {
+        if !self.checks(MINIMUM) {
             return Ok(());
         }
         let facts: Map<&Name, &Fact> =

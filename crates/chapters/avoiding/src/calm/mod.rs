@@ -209,6 +209,10 @@ impl Protocol for Calm {
         lightcone_sim::explored::monitors()
     }
 
+    fn checks(&self, invariant: &str) -> bool {
+        invariant != explored::MINIMUM || self.params.program == Program::Balance
+    }
+
     fn promises(&self) -> Promises {
         let is_monotone = matches!(self.params.program, Program::Reachable | Program::Deadlock);
         let ops: &[&str] = match self.params.program {

@@ -265,6 +265,11 @@ impl Monitor<Epidemic> for StaysDeleted {
         if before == seen.stable {
             return;
         }
+        // Losing a disk is no deletion: the site's items should come back.
+        if seen.state.is_none() && seen.stable.is_empty() {
+            return before.clear();
+        }
+
         for (key, item) in before.iter().filter(|(_, item)| item.value.is_some()) {
             if seen.stable.get(key).is_none_or(|item| item.value.is_none()) {
                 self.deleted.insert((site, key.clone()), (item.stamp, event));

@@ -394,7 +394,7 @@ impl Protocol for Plumtree {
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Plumtree>>> {
-        lightcone_sim::explored::monitors()
+        vec![Box::<received::TakenOnce>::default()]
     }
 
     fn promises(&self) -> Promises {

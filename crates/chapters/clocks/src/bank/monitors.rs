@@ -80,7 +80,7 @@ pub struct Conserved(Album);
 
 impl Monitor<Bank> for Conserved {
     fn name(&self) -> &'static str {
-        "money is conserved"
+        "the snapshot adds up"
     }
 
     fn observe(&mut self, seen: Seen<'_, Bank>, report: &mut Report<'_>) {

@@ -74,7 +74,7 @@ pub struct OneOwner {
 
 impl Monitor<Itc> for OneOwner {
     fn name(&self) -> &'static str {
-        "each point has one owner"
+        "no point has two owners"
     }
 
     fn observe(&mut self, seen: Seen<'_, Itc>, report: &mut Report<'_>) {

@@ -15,7 +15,7 @@ pub(super) struct OneHolder {
 
 impl Monitor<Lease> for OneHolder {
     fn name(&self) -> &'static str {
-        "at most one holder"
+        "writes in lease order"
     }
 
     fn observe(&mut self, seen: Seen<'_, Lease>, report: &mut Report<'_>) {

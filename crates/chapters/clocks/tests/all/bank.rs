@@ -51,7 +51,7 @@ fn balances_alone_hardly_ever_make_up_the_money() {
 #[test]
 fn the_naive_way_miscounts_as_it_opens() {
     let story = play::<Bank>(example::<Bank>("Naive: everybody writes down a balance"));
-    assert!(story.broken().contains(&"money is conserved"), "{:?}", story.answers());
+    assert!(story.broken().contains(&"the snapshot adds up"), "{:?}", story.answers());
     assert!(
         story.findings()[0].contains("are not counted") || story.findings()[0].contains("are counted twice")
     );
@@ -262,7 +262,7 @@ fn slow_the_naive_cut_loses_money_or_counts_it_twice() {
         little += u64::from(total.ends_with("too little"));
         much += u64::from(total.ends_with("too much"));
         let broken = story.broken();
-        assert_eq!(broken.contains(&"money is conserved"), total.contains("too"), "{seed}: {total}");
+        assert_eq!(broken.contains(&"the snapshot adds up"), total.contains("too"), "{seed}: {total}");
         // The monitor and the independent vector clock check must agree.
         let is_consistent = cut(story.session()).consistent;
         assert_eq!(

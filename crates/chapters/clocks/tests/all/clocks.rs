@@ -175,7 +175,7 @@ fn a_clock_that_stands_still_or_runs_back_is_a_stopwatch_that_does_so() {
 
 #[test]
 fn the_scenarios_that_open_show_what_they_are_about() {
-    assert_eq!(play::<Lease>(Lease::scenario(None)).broken(), ["at most one holder"]);
+    assert_eq!(play::<Lease>(Lease::scenario(None)).broken(), ["writes in lease order"]);
     assert_eq!(play::<Lease>(with(Lease::scenario(None), "fencing", true)).findings(), [""; 0]);
     assert_eq!(play::<LastWriteWins>(LastWriteWins::scenario(None)).broken(), ["no later write is lost"]);
     let hasty = with(TrueTime::scenario(None), "commit_wait", false);
@@ -204,7 +204,7 @@ fn one_after_the_other_holds_the_lock() {
 #[test]
 fn a_holder_that_pauses_past_its_lease_still_believes_and_two_act() {
     let story = lease("monotonic", false, pause(false));
-    assert_eq!(story.broken(), ["at most one holder"]);
+    assert_eq!(story.broken(), ["writes in lease order"]);
     assert_eq!(
         (story.role(C1, Ns::ms(1_000)), story.role(C2, Ns::ms(1_000))),
         (Some("holds"), Some("holds"))
@@ -241,7 +241,7 @@ fn a_wall_clock_set_back_makes_a_lease_longer_than_it_was_granted() {
     };
     assert_eq!(story("wall", Vec::new()).findings(), [""; 0]);
     assert_eq!(story("monotonic", back().into()).findings(), [""; 0]);
-    assert_eq!(story("wall", back().into()).broken(), ["at most one holder"]);
+    assert_eq!(story("wall", back().into()).broken(), ["writes in lease order"]);
 }
 
 #[test]

@@ -82,7 +82,7 @@ fn a_gift_that_is_taken_twice_gives_one_part_two_owners() {
     let story = play::<Itc>(with(scenario, "remember", false));
     assert_eq!(
         story.broken(),
-        ["each point has one owner", "stamps tell who knows what"],
+        ["no point has two owners", "stamps tell who knows what"],
         "{:?}",
         story.findings()
     );

@@ -1,6 +1,7 @@
 //! Invariants.
 
 use lightcone_kit::replicated::Index;
+use lightcone_kit::synod::Ballot;
 use lightcone_kit::tree::TreeMap;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
@@ -13,6 +14,8 @@ use super::messages::Proposal;
 #[derive(Clone, Debug, Default)]
 pub(super) struct PromisesKept {
     accepted: Map<NodeId, TreeMap<Index, Proposal>>,
+    /// The highest ballot that each acceptor has promised, even on a disk that it has lost.
+    promised: Map<NodeId, Option<Ballot>>,
     told: Set<NodeId>,
 }
 
@@ -24,7 +27,9 @@ impl Monitor<Multi> for PromisesKept {
     fn observe(&mut self, seen: Seen<'_, Multi>, report: &mut Report<'_>) {
         let (node, disk) = (seen.event.node, seen.stable);
         let before = self.accepted.insert(node, disk.accepted.clone()).unwrap_or_default();
-        let Some(promised) = disk.promised else { return };
+        let highest = self.promised.or_default(node);
+        *highest = disk.promised.max(*highest);
+        let Some(promised) = *highest else { return };
         let broken = disk.accepted.iter().find(|&(slot, proposal)| {
             proposal.ballot < promised
                 && before.get(slot).is_none_or(|before| before.ballot != proposal.ballot)

@@ -25,7 +25,7 @@ const ELECTED: &str = "a leader is elected";
 const COMMITTED: &str = "an entry is committed";
 
 /// With PreVote, a server only enters terms that a candidate has started (dissertation, §9.6).
-const NO_NEEDLESS_TERM: &str = "no needless term";
+pub(super) const NO_NEEDLESS_TERM: &str = "no needless term";
 /// Client sessions ensure that no request is executed twice (§8).
 const EXECUTED_ONCE: &str = "executed once";
 
@@ -33,7 +33,7 @@ const EXECUTED_ONCE: &str = "executed once";
 const BEGUN: u64 = 1 << 63;
 
 /// A read that bypasses the log sees every operation that completed before the read began (dissertation, §6.4).
-const NO_STALE_READ: &str = "no stale read";
+pub(super) const NO_STALE_READ: &str = "no stale read";
 /// A flag in `Milestone::about`: set for a read that bypassed the log, clear for an applied entry.
 const LOCALLY: u64 = 1 << 63;
 

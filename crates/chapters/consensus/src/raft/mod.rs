@@ -304,6 +304,14 @@ impl Protocol for Raft {
         monitors::all(self)
     }
 
+    fn checks(&self, invariant: &str) -> bool {
+        match invariant {
+            explored::NO_STALE_READ => self.reads_locally(),
+            explored::NO_NEEDLESS_TERM => self.params.pre_vote,
+            _ => true,
+        }
+    }
+
     fn promises(&self) -> Promises {
         let under = hunted::with_lease(self.params.lease);
         // Without CheckQuorum, a server that was removed calls elections for ever (dissertation, §4.2.3).

@@ -353,6 +353,12 @@ impl Protocol for Vote {
         monitors::all()
     }
 
+    fn checks(&self, invariant: &str) -> bool {
+        // Recovery mends a split vote, and a foregone vote cannot split.
+        invariant != monitors::DECIDABLE
+            || !self.params.recovery && self.params.variant == Variant::FirstHeard
+    }
+
     fn promises(&self) -> Promises {
         Promises::default().invariant(monitors::DECIDABLE, None).sizes(&[3, 4, 5])
     }

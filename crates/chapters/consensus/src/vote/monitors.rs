@@ -3,9 +3,10 @@
 use itertools::Itertools;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
+use lightcone_sim::protocol::Protocol;
 use lightcone_sim::sorted::{Map, Set};
 
-use super::{Op, State, Value, Variant, Vote};
+use super::{Op, State, Value, Vote};
 
 /// No two learners learn different values.
 pub(super) const AGREEMENT: &str = "agreement";
@@ -27,7 +28,7 @@ pub(super) fn all() -> Vec<Box<dyn Monitor<Vote>>> {
 /// Describes the split if no value can reach a quorum any more. `votes` yields each acceptor's votes; an acceptor that
 /// has not voted may still vote for any value.
 pub(super) fn split<'a>(protocol: &Vote, votes: impl Iterator<Item = &'a [Value]>) -> Option<String> {
-    if protocol.params.recovery || protocol.params.variant != Variant::FirstHeard {
+    if !protocol.checks(DECIDABLE) {
         return None;
     }
     let (mut counts, mut open) = ([0_usize; Value::ALL.len()], usize::from(protocol.nodes.servers));

@@ -281,7 +281,7 @@ impl Protocol for Dynamo {
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Dynamo>>> {
-        vec![Box::<NoStaleRead<Stamp>>::default(), Box::<monitors::NothingLost>::default()]
+        vec![Box::<NoStaleRead>::default(), Box::<monitors::NothingLost>::default()]
     }
 
     fn promises(&self) -> Promises {

@@ -1,25 +1,98 @@
 //! Invariants other than *no stale read* ([`NoStaleRead`](lightcone_kit::register::NoStaleRead)).
 
 use ecow::EcoString;
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_kit::register::{Client, Op};
+use lightcone_kit::tree::TreeMap;
+use lightcone_sim::ids::{EventId, NodeId, OpId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::sorted::Map;
 
-use super::{Disk, Dynamo, Stamp, State};
+use super::{Disk, Dynamo, Stamp, State, Written};
 
-/// *Nothing acknowledged is lost*: every version that a client has seen, or a newer one, is on some disk. Losing disks
-/// can violate this, most easily soon after a write with a low `w` (the durability window of §6).
+/// *Nothing acknowledged is lost*: every version that a client has seen is on some disk, unless a later or concurrent
+/// write has replaced it.
+///
+/// A wrong clock violates this by giving an earlier write the later timestamp. So does a lost disk, most easily soon
+/// after a write with a low `w` (the durability window of §6).
 #[derive(Clone, Debug, Default)]
 pub struct NothingLost {
-    /// For each key, the newest version that a client has seen: stamp, value and event.
-    heard: Map<EcoString, (Stamp, EcoString, EventId)>,
+    order: RealOrder,
+    /// For each key, the versions that clients have seen and that precede no other such version, with the event of the
+    /// first answer.
+    latest: Map<EcoString, Vec<(Written, EventId)>>,
     disks: Map<NodeId, Disk>,
 }
 
+/// The order of writes as clients see it, whatever their timestamps.
+#[derive(Clone, Debug, Default)]
+struct RealOrder {
+    /// The writes that clients have seen in answers, numbered from 0.
+    answered: TreeMap<OpId, usize>,
+    /// The length of `answered` when each write was sent.
+    sent: TreeMap<OpId, usize>,
+}
+
+impl RealOrder {
+    /// Whether a client had seen `one` before `other` was sent.
+    fn precedes(&self, Stamp(_, one): Stamp, Stamp(_, other): Stamp) -> bool {
+        self.answered.get(&one).zip(self.sent.get(&other)).is_some_and(|(answered, sent)| answered < sent)
+    }
+}
+
 impl Disk {
-    fn has(&self, key: &EcoString, stamp: Stamp) -> bool {
-        let hints = self.hints.iter().filter(|((_, kept), _)| kept == key).map(|(_, written)| written);
-        hints.chain(self.store.get(key)).any(|written| written.stamp >= stamp)
+    fn versions<'a>(&'a self, key: &'a EcoString) -> impl Iterator<Item = &'a Written> {
+        let hints = self.hints.iter().filter(move |((_, kept), _)| kept == key).map(|(_, written)| written);
+        hints.chain(self.store.get(key))
+    }
+}
+
+impl NothingLost {
+    fn on_client(&mut self, client: &Client<Stamp>, event: EventId) {
+        let order = &mut self.order;
+        for (key, told) in &client.told {
+            let Some((stamp, value)) = &told.value else { continue };
+            if order.answered.contains_key(&stamp.1) {
+                continue;
+            }
+            order.answered.insert(stamp.1, order.answered.len());
+            let latest = self.latest.or_default(key.clone());
+            latest.retain(|(older, _)| !order.precedes(older.stamp, *stamp));
+            latest.push((Written { stamp: *stamp, value: value.clone() }, event));
+        }
+
+        if let Some(call) = client.calls.current()
+            && matches!(call.op, Op::Put(..))
+            && !order.sent.contains_key(&call.id)
+        {
+            order.sent.insert(call.id, order.answered.len());
+        }
+    }
+
+    /// Reports and forgets the versions that are lost.
+    fn check(&mut self, report: &mut Report<'_>) {
+        let NothingLost { order, latest, disks } = self;
+        for (key, versions) in latest.iter_mut() {
+            versions.retain(|(Written { stamp, value }, answer)| {
+                let stored = disks.values().flat_map(|disk| disk.versions(key));
+                let mut winner = None;
+                for other in stored.filter(|other| other.stamp >= *stamp) {
+                    if !order.precedes(other.stamp, *stamp) {
+                        return true;
+                    }
+                    winner = Some(&other.value);
+                }
+
+                let lost = format!("{key}={value} was acknowledged, but no disk has it");
+                let text = match winner {
+                    Some(earlier) => {
+                        format!("{lost}: the earlier write {key}={earlier} has the later timestamp.")
+                    }
+                    None => format!("{lost} any more."),
+                };
+                report.violated(text, [*answer]);
+                false
+            });
+        }
     }
 }
 
@@ -29,25 +102,14 @@ impl Monitor<Dynamo> for NothingLost {
     }
 
     fn observe(&mut self, seen: Seen<'_, Dynamo>, report: &mut Report<'_>) {
-        if let Some(State::Client(client)) = seen.state {
-            for (key, told) in &client.told {
-                let Some((stamp, value)) = &told.value else { continue };
-                if self.heard.get(key).is_none_or(|(heard, ..)| heard < stamp) {
-                    self.heard.insert(key.clone(), (*stamp, value.clone(), seen.event));
-                }
-            }
-            return;
-        }
         let node = seen.event.node;
-        if node.is_client() || self.disks.get(&node).is_some_and(|disk| disk == seen.stable) {
+        if let Some(State::Client(client)) = seen.state {
+            self.on_client(client, seen.event);
+        } else if node.is_client() || self.disks.get(&node) == Some(seen.stable) {
             return;
+        } else {
+            self.disks.insert(node, seen.stable.clone());
         }
-        let before = self.disks.insert(node, seen.stable.clone()).unwrap_or_default();
-        for (key, (stamp, value, event)) in &self.heard {
-            if before.has(key, *stamp) && !self.disks.values().any(|disk| disk.has(key, *stamp)) {
-                let text = format!("{key}={value} was on a last disk, of {node}, and is not there any more.");
-                report.violated(text, [*event]);
-            }
-        }
+        self.check(report);
     }
 }

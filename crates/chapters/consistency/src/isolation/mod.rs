@@ -214,6 +214,10 @@ impl Protocol for TxnStore {
         vec![Box::new(monitors::ConstraintHolds::default())]
     }
 
+    fn checks(&self, _: &str) -> bool {
+        self.constraint.is_some()
+    }
+
     fn promises(&self) -> Promises {
         let model = match self.params.level {
             _ if self.params.behind > 0 => "read-uncommitted",

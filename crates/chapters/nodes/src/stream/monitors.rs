@@ -1,6 +1,6 @@
 //! Account invariants.
 
-use lightcone_kit::tree::{TreeMap, TreeSet};
+use lightcone_kit::tree::TreeMap;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::sorted::{Map, Set};
@@ -95,15 +95,13 @@ impl Monitor<Deposits> for Order {
 /// Every deposit acknowledged to a client is in the account.
 #[derive(Clone, Default)]
 struct NoLostDeposit {
+    cursor: AppliedCursor,
     /// The numbers of each client's unacknowledged deposits.
     unanswered: Map<NodeId, Set<u32>>,
     /// The event that received each acknowledgement, by client and deposit number.
     answered: TreeMap<(NodeId, u32), EventId>,
-    applied: Map<NodeId, usize>,
-    cursor: AppliedCursor,
-    /// Server, client and number of every deposit that has been on a disk.
-    stored: TreeSet<(NodeId, NodeId, u32)>,
-    lost: TreeSet<(NodeId, u32)>,
+    /// The server whose disk has each deposit, by client and deposit number.
+    stored: TreeMap<(NodeId, u32), NodeId>,
 }
 
 impl Monitor<Deposits> for NoLostDeposit {
@@ -113,40 +111,53 @@ impl Monitor<Deposits> for NoLostDeposit {
 
     fn observe(&mut self, seen: Seen<'_, Deposits>, report: &mut Report<'_>) {
         let node = seen.event.node;
-        let (_, applied) = self.cursor.at(node, seen.stable);
-        for &Applied { from, number, .. } in applied {
-            self.stored.insert((node, from, number));
+        let (has_lost_disk, applied) = self.cursor.at(node, seen.stable);
+        if has_lost_disk {
+            self.on_lost_disk(node, report);
         }
+        for &Applied { from, number, .. } in applied {
+            self.stored.insert((from, number), node);
+        }
+
         match seen.state {
             None => drop(self.unanswered.remove(&node)),
             Some(State::Sender(unanswered)) => {
-                let now: Set<u32> = unanswered.keys().copied().collect();
-                let before = self.unanswered.insert(node, now).unwrap_or_default();
-                for number in before.iter().filter(|number| !unanswered.contains_key(*number)) {
-                    self.answered.insert((node, *number), seen.event);
-                }
+                self.on_client(seen.event, unanswered.keys().copied().collect(), report)
             }
-            Some(State::Receiver) => {
-                let count = seen.stable.applied.len();
-                let before = self.applied.insert(node, count).unwrap_or(0);
-                if count < before {
-                    self.look_for(seen, report);
-                }
-            }
+            Some(State::Receiver) => {}
         }
     }
 }
 
 impl NoLostDeposit {
-    fn look_for(&mut self, seen: Seen<'_, Deposits>, report: &mut Report<'_>) {
-        let server = seen.event.node;
-        for (&(client, number), &told) in &self.answered {
-            let was_stored = self.stored.contains(&(server, client, number));
-            if was_stored && !seen.stable.has(client, number) && self.lost.insert((client, number)) {
+    fn on_lost_disk(&mut self, server: NodeId, report: &mut Report<'_>) {
+        let before = self.stored.clone();
+        for (&(client, number), _) in before.iter().filter(|(_, holder)| **holder == server) {
+            self.stored.remove(&(client, number));
+            if let Some(told) = self.answered.remove(&(client, number)) {
                 let text = format!(
                     "{client} was told that its deposit {number} is in the account, and {server} has lost it."
                 );
                 report.violated(text, [told]);
+            }
+        }
+    }
+
+    fn on_client(&mut self, event: EventId, unanswered: Set<u32>, report: &mut Report<'_>) {
+        let client = event.node;
+        let before = self.unanswered.insert(client, unanswered.clone()).unwrap_or_default();
+        // A client that has lost its disk gives an old number to a new deposit.
+        for &number in unanswered.iter().filter(|number| !before.contains(*number)) {
+            self.stored.remove(&(client, number));
+        }
+
+        for &number in before.iter().filter(|number| !unanswered.contains(*number)) {
+            if self.stored.contains_key(&(client, number)) {
+                self.answered.insert((client, number), event);
+            } else {
+                let text =
+                    format!("{client} is told that its deposit {number} is in the account, but it is not.");
+                report.violated(text, []);
             }
         }
     }

@@ -91,7 +91,7 @@ fn a_copy_counts_once_unless_the_node_forgets() {
     assert!(careful.broken().is_empty() && careful.noted(A, "A ignores the duplicate"));
     let careless = play::<Counter>(with(scenario, "remembers", false));
     assert_eq!(careless.field(A, Ns::ms(500), "value"), ["8"]);
-    assert_eq!(careless.broken(), ["counted once"]);
+    assert_eq!(careless.broken(), ["counted at most once"]);
     assert_eq!(careless.findings(), ["A has added 3 times, though the number of calls is 2."]);
 }
 

@@ -444,7 +444,7 @@ impl Protocol for Immutable {
     }
 }
 
-const NO_DANGLING: &str = "no dangling pointer";
+const NO_DANGLING: &str = "no client follows a dangling pointer";
 
 impl Explored for Immutable {
     const PROPERTIES: &'static [&'static str] = &[NO_DANGLING];

@@ -454,7 +454,7 @@ impl Protocol for Sharding {
     }
 }
 
-const ONE_OWNER: &str = "one owner";
+const ONE_OWNER: &str = "at most one owner";
 
 impl Explored for Sharding {
     const PROPERTIES: &'static [&'static str] = &[ONE_OWNER];

@@ -1,7 +1,14 @@
 //! Failover's invariants, and a small system to explore.
 
+use ecow::EcoString;
+use lightcone_consistency::backup::log::Version;
+use lightcone_consistency::backup::monitors::AcknowledgedWrites;
 use lightcone_kit::declare::numbered;
-use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World};
+use lightcone_kit::tree::TreeMap;
+use lightcone_sim::explored::{self, Broken, Explored, Modelled, Setting, System, World};
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::monitor::{Monitor, Report, Seen};
+use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 
 use super::{Failover, Params, State, Variant};
@@ -10,6 +17,39 @@ use super::{Failover, Params, State, Variant};
 const NOTHING_LOST: &str = "no acknowledged write is lost";
 /// A client reads nothing older than its own acknowledged write.
 pub(super) const OWN_WRITES: &str = "read your writes";
+
+pub(super) fn monitors() -> Vec<Box<dyn Monitor<Failover>>> {
+    let mut monitors = explored::monitors::<Failover>();
+    monitors.retain(|monitor| monitor.name() != NOTHING_LOST);
+    monitors.insert(0, Box::<NoLostWrite>::default());
+    monitors
+}
+
+/// Checks [`NOTHING_LOST`] in a run. Unlike a state, it remembers the acknowledgements of a client that has crashed.
+#[derive(Clone, Debug, Default)]
+struct NoLostWrite {
+    writes: AcknowledgedWrites,
+    /// Each client's acknowledged writes at its last event.
+    checked: Map<NodeId, TreeMap<Version, (EcoString, EcoString)>>,
+}
+
+impl Monitor<Failover> for NoLostWrite {
+    fn name(&self) -> &'static str {
+        NOTHING_LOST
+    }
+
+    fn observe(&mut self, seen: Seen<'_, Failover>, report: &mut Report<'_>) {
+        let node = seen.event.node;
+        if let Some(State::Client(client)) = seen.state {
+            let checked = self.checked.insert(node, client.acknowledged.clone()).unwrap_or_default();
+            for (version, (key, value)) in client.acknowledged.news(&checked) {
+                self.writes.on_acknowledged(*version, format!("{key}={value}"), seen.event, report);
+            }
+        } else if !node.is_client() {
+            self.writes.on_log(node, &seen.stable.log, report);
+        }
+    }
+}
 
 impl Explored for Failover {
     const PROPERTIES: &'static [&'static str] = &[NOTHING_LOST, OWN_WRITES];

@@ -21,7 +21,6 @@ use lightcone_kit::tree::TreeSet;
 use lightcone_kit::words::TextOr;
 use lightcone_kit::{hunted, waits};
 use lightcone_kit::{params, variants};
-use lightcone_sim::explored;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::numbers::Gauge;
@@ -380,7 +379,7 @@ impl Protocol for Failover {
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Failover>>> {
-        explored::monitors()
+        invariants::monitors()
     }
 
     fn promises(&self) -> Promises {

@@ -10,7 +10,7 @@ use super::{Index, Op, Params, Ret, State, Variant, listed};
 /// Two copies with the same searchable documents rank them in the same order.
 pub(super) const RANK_ALIKE: &str = "copies rank alike";
 /// Until the first write, a page built from all shards has the same scores as an unsharded index would return.
-const TRUE_PAGE: &str = "true page";
+const TRUE_PAGE: &str = "complete pages are right until a write";
 
 impl Index {
     fn misranked(&self, world: &World<'_, Index>) -> Option<String> {

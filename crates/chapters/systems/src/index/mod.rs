@@ -489,6 +489,10 @@ impl Protocol for Index {
         explored::monitors()
     }
 
+    fn checks(&self, invariant: &str) -> bool {
+        invariant != invariants::RANK_ALIKE || self.servers - 1 > self.shards
+    }
+
     fn promises(&self) -> Promises {
         Promises::invariants(Hazards::ASYNCHRONOUS)
             .invariant(invariants::RANK_ALIKE, self.params.tiebreak.then_some(Hazards::ASYNCHRONOUS))

@@ -2,6 +2,7 @@
 
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
+use lightcone_sim::protocol::Protocol;
 use lightcone_sim::single_step::Local;
 use lightcone_sim::time::Ns;
 
@@ -9,8 +10,8 @@ use super::{Ack, Database, Dedupe, Id, Params, Queue, Routing, State};
 
 /// Some server keeps each accepted message until the database has it. Not checked with `ack=never`, where the queue
 /// forgets a message on sending it.
-const NOTHING_LOST: &str = "no message is lost";
-pub(super) const ONCE: &str = "once in effect";
+pub(super) const NOTHING_LOST: &str = "no message is lost";
+pub(super) const ONCE: &str = "at most once in effect";
 /// Messages with the same producer and key take effect in the order in which they were sent, ignoring duplicates.
 pub(super) const IN_ORDER: &str = "in order";
 const APPLIED: &str = "a message is applied";
@@ -18,7 +19,7 @@ const APPLIED: &str = "a message is applied";
 impl Queue {
     fn lost(&self, world: &World<'_, Queue>, database: &Database) -> Option<Id> {
         let servers = || world.nodes.iter().filter(|(node, _)| !node.is_client()).map(|(_, local)| *local);
-        if self.params.ack == Ack::Never || servers().count() <= usize::from(self.database().number()) {
+        if !self.checks(NOTHING_LOST) || servers().count() <= usize::from(self.database().number()) {
             return None;
         }
         let keeps = |local: &Local<Queue>, id: &Id| match &local.state {

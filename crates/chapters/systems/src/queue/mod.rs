@@ -253,6 +253,10 @@ impl Protocol for Queue {
         monitors()
     }
 
+    fn checks(&self, invariant: &str) -> bool {
+        invariant != explored::NOTHING_LOST || self.params.ack != Ack::Never
+    }
+
     fn promises(&self) -> Promises {
         let Params { ack, dedupe, routing, resequence, queues, .. } = self.params;
         let when = |holds: bool| holds.then_some(Hazards::ASYNCHRONOUS);

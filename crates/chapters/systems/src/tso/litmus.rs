@@ -8,12 +8,13 @@ use std::fmt;
 use itertools::Itertools;
 use lightcone_kit::words::JoinOr;
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World};
+use lightcone_sim::protocol::Protocol;
 use lightcone_sim::sorted::Map;
 
 use super::{Op, Params, State, Tso};
 
 /// Some interleaving of the cores' accesses explains all loaded values, and the final memory (Lamport, 1979).
-pub const SEQUENTIAL: &str = "sequential consistency";
+pub const SEQUENTIAL: &str = "sequential consistency up to 10 accesses";
 /// The outcome given in `Params::outcome` never occurs.
 pub const OUTCOME: &str = "outcome never occurs";
 /// The invariants try all interleavings, so they skip runs with more accesses than this.
@@ -112,12 +113,14 @@ impl Explored for Tso {
     const LOOKS_AT_ALL: bool = true;
 
     fn always(&self, world: &World<'_, Tso>) -> Result<(), Broken> {
-        // When searching for a given outcome, check only that. Otherwise the search could stop early, at a violation of
-        // sequential consistency.
-        self.holds(if self.params.outcome.is_empty() { SEQUENTIAL } else { OUTCOME }, world)
+        Self::PROPERTIES.iter().try_for_each(|property| self.holds(property, world))
     }
 
     fn holds(&self, property: &str, world: &World<'_, Tso>) -> Result<(), Broken> {
+        if !self.checks(property) {
+            return Ok(());
+        }
+
         let (mut histories, mut memory, mut is_drained) = (Vec::new(), None, true);
         for state in world.nodes.iter().filter_map(|(_, local)| local.state.as_ref()) {
             match state {
@@ -141,7 +144,7 @@ impl Explored for Tso {
             let text = format!("No order of the accesses explains {}.", outcome());
             return Err(Broken { property: SEQUENTIAL, text });
         }
-        if property == OUTCOME && !self.params.outcome.is_empty() && outcome() == self.params.outcome {
+        if property == OUTCOME && outcome() == self.params.outcome {
             return Err(Broken { property: OUTCOME, text: format!("The outcome is {}.", outcome()) });
         }
         Ok(())

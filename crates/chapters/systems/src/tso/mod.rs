@@ -431,6 +431,11 @@ impl Protocol for Tso {
         explored::monitors()
     }
 
+    fn checks(&self, invariant: &str) -> bool {
+        // A search for an outcome must not stop early, at a violation of sequential consistency.
+        invariant == if self.params.outcome.is_empty() { litmus::SEQUENTIAL } else { litmus::OUTCOME }
+    }
+
     fn promises(&self) -> Promises {
         Promises::invariants((!self.params.buffers).then_some(hunted::NO_RESTART))
             .invariant(litmus::OUTCOME, None)

@@ -8,7 +8,7 @@ use lightcone_sim::single_step::Local;
 use super::{Op, Params, SOURCE, State, Variant, WORKER, Windows};
 
 /// The worker's window sums, plus the events that it dropped, equal the sum of all events in the log before its offset.
-const COUNTED_ONCE: &str = "each event counts once";
+const COUNTED_ONCE: &str = "no event counts twice or is lost unnoticed";
 const REPORTED: &str = "the sink has a result";
 
 impl Explored for Windows {

@@ -39,7 +39,10 @@ fn a_page_costs_from_plus_size_hits_from_each_shard() {
 fn a_shard_that_pages_by_itself_gives_a_false_page() {
     let scenario = calling(5, &[(100, 0, "search 2 2")]);
     assert_eq!(told(scenario.clone()), ["2/2: e69 g54"]);
-    assert_eq!(play::<Index>(with(scenario, "variant", "own-page")).broken(), ["true page"]);
+    assert_eq!(
+        play::<Index>(with(scenario, "variant", "own-page")).broken(),
+        ["complete pages are right until a write"]
+    );
 }
 
 #[test]

@@ -96,7 +96,7 @@ fn the_story_shows_both_loads_overtake_the_stores() {
             "c1 buffers x=1: no other core sees it",
             "c2 buffers y=1: no other core sees it",
             "c1 loads y=0 with x=1 still buffered",
-            "“sequential consistency” is broken: c2 loads x=0",
+            "“sequential consistency up to 10 accesses” is broken: c2 loads x=0",
             "x=1 reaches memory: all cores can read it",
             "y=1 reaches memory: all cores can read it"
         ]

@@ -121,7 +121,7 @@ fn without_checkpoints_a_crash_counts_twice_or_not_at_all() {
         let story = play::<Windows>(with(scenario.clone(), "variant", variant));
         assert_eq!(
             (last(&story, C, "sums").as_str(), story.broken()),
-            (sums, vec!["each event counts once"])
+            (sums, vec!["no event counts twice or is lost unnoticed"])
         );
     }
 }

@@ -168,6 +168,10 @@ impl Protocol for Spanner {
         all
     }
 
+    fn checks(&self, invariant: &str) -> bool {
+        invariant != monitors::EXTERNAL_CONSISTENCY || self.params.behind == Ns::ZERO
+    }
+
     fn promises(&self) -> Promises {
         let true_time = hunted::LEASES.without(&[Hazard::Skew, Hazard::Jump]);
         let is_strict = self.params.behind == Ns::ZERO;

@@ -7,13 +7,15 @@ use lightcone_sim::time::Ns;
 use super::messages::Timestamp;
 use super::{Spanner, State};
 
+pub(super) const EXTERNAL_CONSISTENCY: &str = "external consistency";
+
 /// A transaction that begins after another one was acknowledged has the greater timestamp (§4.1.2).
 #[derive(Clone, Debug, Default)]
 pub(super) struct ExternalConsistency(RealTime<Timestamp>);
 
 impl Monitor<Spanner> for ExternalConsistency {
     fn name(&self) -> &'static str {
-        "external consistency"
+        EXTERNAL_CONSISTENCY
     }
 
     fn observe(&mut self, seen: Seen<'_, Spanner>, report: &mut Report<'_>) {

@@ -1,6 +1,7 @@
 //! Follows causes: the path of a call, and the evidence of a violation.
 
 use lightcone_sim::ids::{EventId, MsgId, NodeId};
+use lightcone_sim::monitor::is_named;
 use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Cause, OpRecord};
@@ -118,10 +119,13 @@ impl Search<'_> {
     /// Adds the violations of the invariant `name` (all if empty), their evidence, and the messages that those events
     /// handled.
     pub fn add_violations(&mut self, name: &str) -> Result<(), String> {
+        let is_meant = |invariant: &str| {
+            invariant.eq_ignore_ascii_case(name) || is_named(invariant, &name.to_lowercase())
+        };
         let (mut is_found, mut others) = (false, Vec::new());
         for (place, violation) in self.trace.violations().iter().enumerate() {
             let at = self.time(violation.event);
-            if !self.holds(at) || !name.is_empty() && !violation.monitor.eq_ignore_ascii_case(name) {
+            if !self.holds(at) || !name.is_empty() && !is_meant(violation.monitor) {
                 others.push(format!("`violation {}` at {at}", violation.monitor));
                 continue;
             }

@@ -97,6 +97,7 @@ impl Outcome {
         match (&self.story, self.over) {
             (Some(story), _) if story.property == ASKED_FOR => ("yes", "Yes, this can happen.".to_owned()),
             (Some(story), _) => ("broken", words::violated(story.property)),
+            (None, _) if self.watched.is_empty() => ("open", "No invariants to check.".to_owned()),
             (None, Over::Ended) if self.is_idle() => {
                 ("open", "Nothing happens here, so nothing can break.".to_owned())
             }
@@ -116,6 +117,9 @@ impl Outcome {
     /// Summarises a search that found nothing.
     pub fn summary(&self) -> String {
         let report = &self.under.report;
+        if self.watched.is_empty() {
+            return "With these settings, the search has nothing to look for.".to_owned();
+        }
         if self.is_idle() {
             return "No message is under way, no client calls anything, and no timer may fire.".to_owned();
         }

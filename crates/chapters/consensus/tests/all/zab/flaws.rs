@@ -36,12 +36,12 @@ fn c_has_an_old_tail(stage: &mut Stage) {
 
 #[test]
 fn a_new_leader_may_lack_what_others_have() {
-    breaks_without_the_rule("own-history", "nothing executed is lost", only_a_has_x);
+    breaks_without_the_rule("own-history", "no leader lacks what was executed", only_a_has_x);
 }
 
 #[test]
 fn a_long_history_may_be_an_old_one() {
-    breaks_without_the_rule("longest-history", "nothing executed is lost", |stage| {
+    breaks_without_the_rule("longest-history", "no leader lacks what was executed", |stage| {
         c_has_an_old_tail(stage);
         stage.at(Ns::ms(1_220), Action::Crash { node: B });
     });
@@ -55,7 +55,7 @@ fn a_follower_takes_over_the_history_and_nothing_else() {
 /// A has promised epoch 2 to B and reported its history. Then a proposal of epoch 1 arrives from C.
 #[test]
 fn a_promise_ends_the_old_epoch() {
-    breaks_without_the_rule("ignore-promise", "nothing executed is lost", |stage| {
+    breaks_without_the_rule("ignore-promise", "no leader lacks what was executed", |stage| {
         stage.cut(C, B, span(860, 1_500));
         let mut cut = Stage::new("correct", 3);
         cut.cut(C, B, span(860, 1_500)).cut(C, A, span(860, 1_500));

@@ -1,6 +1,6 @@
 use std::collections::BTreeSet;
 
-use lightcone_check::{History, OpStatus};
+use lightcone_check::{History, Model, OpStatus};
 use lightcone_consistency::dynamo::Dynamo;
 use lightcone_consistency::dynamo::coordinator::ring;
 use lightcone_sim::ids::{MsgId, NodeId};
@@ -158,6 +158,25 @@ fn what_one_disk_alone_has_is_lost_with_it() {
     assert_eq!(lose(1).answers(), [Some("ok".to_owned())]);
     assert_eq!(lose(1).broken(), ["nothing acknowledged is lost"]);
     assert_eq!(lose(2).broken(), [""; 0], "nobody was told that it is written");
+}
+
+#[test]
+fn with_wrong_clocks_a_read_is_stale_exactly_if_the_history_is_not_linearizable() {
+    let mut verdicts = BTreeSet::new();
+    for seed in 1..=60 {
+        let mut dice = Dice::new(seed);
+        let mut scenario = Scenario { seed, until: Ns::s(1), ..Dynamo::scenario(None) };
+        scenario.network.latency = Latency::Exponential { min: Ns::ms(1), mean: Ns::ms(15) };
+        scenario.network.loss_ppm = 20_000;
+        (scenario.workload.clients, scenario.workload.every) = (3, Ns::ms(60));
+        scenario.clocks.or_default(A).offset = dice.around_zero(200_000_000);
+
+        let story = play::<Dynamo>(scenario);
+        let is_stale = story.broken().contains(&"no stale read");
+        assert_eq!(clients::is(&story, Model::Linearizable), Some(!is_stale), "seed {seed}");
+        verdicts.insert(is_stale);
+    }
+    assert_eq!(verdicts.len(), 2);
 }
 
 #[test]

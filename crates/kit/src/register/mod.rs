@@ -3,6 +3,8 @@
 //! The client asks one server at a time. After a time-out it gives up, and sends its next operation to the next server.
 //! It does not retry, because a write may have taken effect and would be applied twice.
 
+mod stale_read;
+
 use std::fmt::{self, Debug};
 use std::hash::Hash;
 use std::str::FromStr;
@@ -10,14 +12,13 @@ use std::str::FromStr;
 use ecow::EcoString;
 use lightcone_sim::call::{self, CallStatus};
 use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, View};
 use lightcone_sim::scenario::{Scenario, WeightedOp};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 
+pub use self::stale_read::NoStaleRead;
 use crate::client::{Call, Caller, Calls, Fallback, Timeout};
-use crate::readings::RealTime;
 use crate::words::TextOr;
 
 pub const PATIENCE: Ns = Ns::ms(500);
@@ -105,7 +106,7 @@ pub struct Answer<V> {
 
 /// The interface that the shared client needs from a register protocol.
 pub trait Registers: Protocol<Op = Op, Ret = Ret> {
-    /// Orders the values of a key from older to newer.
+    /// The servers' order of a key's values. With wrong clocks or lost disks, it can differ from the real order.
     type Version: Clone + Debug + Ord + Hash + Send + Sync;
 
     fn ask(id: OpId, op: Op) -> Self::Msg;
@@ -245,54 +246,6 @@ pub fn usual_scenario(protocol: &str, nodes: Option<u16>, clients: u16) -> Scena
     scenario.workload.every = Ns::ms(200);
     scenario.workload.ops = usual_ops();
     scenario
-}
-
-/// *No stale read*: once any client has read or written a version, no read that begins later returns an older one.
-#[derive(Clone, Debug)]
-pub struct NoStaleRead<V>(Map<EcoString, RealTime<Option<(V, EcoString)>>>);
-
-impl<V> Default for NoStaleRead<V> {
-    fn default() -> NoStaleRead<V> {
-        NoStaleRead(Map::new())
-    }
-}
-
-impl<P: Registers> Monitor<P> for NoStaleRead<P::Version>
-where
-    P::Version: 'static,
-{
-    fn name(&self) -> &'static str {
-        "no stale read"
-    }
-
-    fn observe(&mut self, seen: Seen<'_, P>, report: &mut Report<'_>) {
-        let node = seen.event.node;
-        if !node.is_client() {
-            return;
-        }
-        let Some(client) = seen.state.and_then(P::client) else {
-            return self.0.iter_mut().for_each(|(_, times)| times.forget(node));
-        };
-        if let Some(op) = seen.asked {
-            self.0.or_default(op.key().clone()).begins(node);
-        }
-        for (key, told) in &client.told {
-            let times = self.0.or_default(key.clone());
-            let Some((Some((latest, value)), event)) =
-                times.acknowledged(seen.event, told.count, &told.value)
-            else {
-                continue;
-            };
-            if told.is_read && told.value.as_ref().is_none_or(|(version, _)| *version < latest) {
-                let now = told.value.as_ref().map_or("nil", |(_, value)| value);
-                let text = format!(
-                    "{node} reads {key}={now}, though {} had heard of {key}={value} before {node} asked.",
-                    event.node
-                );
-                report.violated(text, [event]);
-            }
-        }
-    }
 }
 
 #[doc(hidden)]
