@@ -280,6 +280,9 @@ impl Answer<'_> {
                     (None, Err(why)) => writeln!(out, "cannot be shown as a run: {why}"),
                 }
             }
+            None if *finished && properties.is_empty() && self.report.sometimes.is_empty() => {
+                writeln!(out, "no invariants to check")
+            }
             None if *finished && properties.is_empty() => Ok(()),
             None if *finished => writeln!(
                 out,
