@@ -3,6 +3,7 @@
 use lightcone_check::{Question, runs};
 use lightcone_diagram::focus::has_label;
 use lightcone_sim::ids::{EntryId, EventId, MsgId, NodeId};
+use lightcone_sim::monitor::is_named;
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::View;
 use lightcone_sim::scenario::{Action, Entry};
@@ -50,7 +51,7 @@ impl<'a> Judge<'a> {
             Predicate::At(moment) => self.holds(&moment.that, Key::end_of(moment.time)),
             Predicate::Ever(part) => self.first(part, now).is_some(),
             Predicate::Always(part) => self.moments(now).all(|moment| self.holds(part, moment)),
-            Predicate::Violated(name) => self.violations(now).any(|monitor| monitor == name),
+            Predicate::Violated(name) => self.violations(now).any(|monitor| is_named(monitor, name)),
             Predicate::Safe(safe) => self.violations(now).next().is_none() == *safe,
             Predicate::Role(role) => self.role(role, now),
             Predicate::Condition(condition) => self.condition(condition, now),

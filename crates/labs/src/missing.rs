@@ -1,6 +1,7 @@
 //! Explains to the reader why a predicate does not yet hold for their run.
 
 use lightcone_measure::Keys;
+use lightcone_sim::monitor::find_named;
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 
@@ -109,7 +110,10 @@ pub(crate) fn clause(session: &dyn Session, predicate: &Predicate, holds: bool) 
         Predicate::Ever(part) => format!("{}, at any moment", clause(session, part, false)),
         Predicate::Always(part) if holds => format!("all the time, {}", clause(session, part, true)),
         Predicate::Always(part) => format!("at some moment, {}", clause(session, part, false)),
-        Predicate::Violated(name) => format!("the invariant “{name}” {is} violated"),
+        Predicate::Violated(name) => {
+            let name = find_named(&session.declared_monitors(), name).unwrap_or(name);
+            format!("the invariant “{name}” {is} violated")
+        }
         Predicate::Safe(safe) if *safe == holds => "no invariant is violated".to_owned(),
         Predicate::Safe(_) => "some invariant is violated".to_owned(),
         Predicate::Role(role) => self::role(session, role, holds),

@@ -20,6 +20,7 @@ mod findings;
 mod gradebooks;
 mod guide;
 mod hunt;
+mod invariants;
 mod leaks;
 mod legible;
 mod logs;
