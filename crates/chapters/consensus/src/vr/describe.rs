@@ -130,7 +130,7 @@ fn between_replicas(body: &Body) -> MessageText {
 fn change_or_recovery(body: &Body) -> MessageText {
     match body {
         Body::StartViewChange { view } => {
-            let sentence = format!("The primary is silent. I want view {view}.");
+            let sentence = format!("I suspect the primary, and want view {view}.");
             ("StartViewChange", format!("view {view}?"), sentence, Some(*view))
         }
         Body::DoViewChange { view, held } => {

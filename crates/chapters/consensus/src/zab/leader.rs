@@ -96,7 +96,7 @@ impl Step<'_, '_> {
         let promised = self.disk().promised;
         self.ctx.note(|| format!("{me} times out waiting for a leader, and is ready to lead."));
         self.ctx
-            .headline(Rank::Turn, ("offer", promised), || format!("{me} offers to lead: it hears no leader"));
+            .headline(Rank::Turn, ("offer", promised), || format!("{me} offers to lead: it has timed out"));
 
         let promised = Map::from([(me, promised)]);
         self.server.role = Role::Leading(LeaderState { promised, ..LeaderState::default() });

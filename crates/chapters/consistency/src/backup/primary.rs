@@ -45,7 +45,7 @@ impl Primary {
             (last.saturating_add(1)..).find(|&epoch| primary_of(epoch, servers) == me).unwrap_or(last);
 
         ctx.note(|| {
-            format!("{me} hears nothing from {silent}, and takes over as the primary of epoch {epoch}.")
+            format!("{me} times out waiting for {silent}, and takes over as the primary of epoch {epoch}.")
         });
         ctx.persist(|disk| disk.log.epoch = epoch);
         ctx.headline(Rank::Turn, ("takeover", epoch), || {

@@ -377,7 +377,9 @@ impl Store {
             });
             return ctx.set_timer_after(Timer::Silence(client), params.idle);
         }
-        ctx.note(|| format!("{me} aborts {client}'s transaction after {} of silence.", params.idle));
+        ctx.note(|| {
+            format!("{me} aborts {client}'s transaction: its timer of {} for {client} fires.", params.idle)
+        });
         self.abort(params, client, AbortReason::Silence, false, ctx);
     }
 }

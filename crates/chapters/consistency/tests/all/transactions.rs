@@ -445,7 +445,7 @@ fn a_client_that_falls_silent_loses_its_locks_after_a_while() {
     let mut scenario = store_at(Level::Serializable, &ops);
     scenario.push(Ns::ms(50), Action::Crash { node: C1 });
     let story = play::<TxnStore>(scenario);
-    assert!(story.noted(A, "A aborts c1's transaction after 5 s of silence"));
+    assert!(story.noted(A, "A aborts c1's transaction: its timer of 5 s for c1 fires"));
     assert_eq!(story.answers()[1].as_deref(), Some("r x nil"));
 }
 

@@ -48,7 +48,7 @@ impl Controller {
             }
             Event::Timer(Timer::Silent(broker)) => {
                 ctx.note(|| {
-                    format!("{me} has had no heartbeat from {broker} for {SESSION}, and takes it to be down.")
+                    format!("{me}'s timer of {SESSION} for {broker} fires, so it takes {broker} to be down.")
                 });
                 self.alive.remove(&broker);
                 fence(broker, &mut next);

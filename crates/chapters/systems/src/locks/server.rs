@@ -79,9 +79,9 @@ impl Server {
             Event::Message { from, msg } => self.serve(locks, from, msg, ctx),
             Event::Timer(Timer::Expire(token)) if self.was_leading && self.znodes.contains_key(&token) => {
                 let me = ctx.me();
-                ctx.note(|| format!("{me} has heard nothing of session {token}, and proposes to end it."));
+                ctx.note(|| format!("{me} times out waiting for session {token}, and proposes to end it."));
                 ctx.headline(Rank::Turn, ("silent", token), || {
-                    format!("Session {token} times out: {me} hears nothing for {}", locks.params.session)
+                    format!("Session {token} times out: {me}'s timer of {} fires", locks.params.session)
                 });
                 renew(locks, token, ctx);
 

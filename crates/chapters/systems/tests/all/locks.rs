@@ -197,7 +197,7 @@ fn the_story_passes_on_the_lock_of_a_crashed_holder() {
         [
             "c1 takes the lock with token 1",
             "c2 waits for the lock: it watches znode 1",
-            "Session 1 times out: C hears nothing for 600 ms",
+            "Session 1 times out: C's timer of 600 ms fires",
             "c2 wakes up",
             "c2 takes the lock with token 2"
         ]

@@ -35,21 +35,24 @@ impl Fact<Vr> for ViewChangeFact<'_> {
 
         match self {
             Self::TimesOut { vr, replica, view } => {
-                let why = || match replica.status {
-                    Status::Normal => format!("{} is silent", vr.primary(replica.view)),
+                // The script can fire this timer at any time, so it is no proof of silence.
+                let why = |suspicion: &str| match replica.status {
+                    Status::Normal => format!("{suspicion} {}", vr.primary(replica.view)),
                     _ => format!("no news of view {}", replica.view),
                 };
                 to.line("timeout").decision(|| {
                     format!(
                         "{me} starts a view change to view {view}, whose primary is {}: {} (VR Revisited, §4.2).",
                         vr.primary(view),
-                        why()
+                        why("it suspects")
                     )
                 });
 
                 // A replica that is cut off tries one view after another, and that is one outcome.
                 to.outcome(Rank::Turn, ("view change", replica.last_normal), || {
-                    Phrase::new(me, "asks", format!("for view {view}")).because(why())
+                    Phrase::new(me, "asks", format!("for view {view}"))
+                        .because(why("it suspects"))
+                        .or_they(why("they suspect"))
                 });
             }
             Self::KeepsView { view, mine } => {

@@ -70,7 +70,7 @@ fn the_story_tells_a_view_change_and_a_recovery() {
         play::<Vr>(with_script(quiet::<Vr>(), script)).headings(),
         [
             "write x=1 has to wait: A is down",
-            "C asks for view 1: A is silent",
+            "C asks for view 1: it suspects A",
             "B begins view 1 with its own log",
             "B commits x=1: it counts 2 of 3",
             "A restarts empty: its log was in memory",
