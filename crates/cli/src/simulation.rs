@@ -201,7 +201,10 @@ impl<'a> Simulation<'a> {
         // A text of moves has warnings of its own, in its own words.
         let of_moves = self.session.trace().moves().iter().flat_map(|it| &it.entries);
         let of_moves: std::collections::BTreeSet<_> = of_moves.collect();
-        let script = self.document.scenario.script.iter().filter(|entry| !of_moves.contains(&entry.id));
+        let postponements = lightcone_sim::scenario::postpone::postponements(&*self.session);
+        let script = self.document.scenario.script.iter();
+        let script =
+            script.filter(|entry| !of_moves.contains(&entry.id) && !postponements.contains(&entry.id));
         let mut idle = script.filter_map(|entry| Some((entry, self.why_idle(entry)?)));
         for (entry, why) in idle.by_ref().take(SHOWN) {
             let (id, name, at) = (entry.id, entry.action.name(), entry.at);

@@ -153,9 +153,12 @@ impl Actions {
         let title = protocol(&wanted.protocol).map_or("", |entry| entry.title);
         let (actions, request) = (self.clone(), self.next_request(true));
         spawn_local(async move {
-            let doc = actions.doc.clone();
+            let waiting = actions.clone();
             let slow = Timeout::new(SLOW_MS, move || {
-                doc.dispatch(DocumentAction::Banner(BannerAction::Await(title)))
+                // Nothing would remove the banner of a request that another has replaced.
+                if waiting.scenes.get().request == request {
+                    waiting.banner(BannerAction::Await(title));
+                }
             });
             let fetched = chunk::fetch(&wanted).await;
             drop(slow);
@@ -211,7 +214,7 @@ impl Actions {
     pub(crate) fn moved(&self, target: &Document) -> Option<(OpenDocument, ViewState)> {
         let doc = self.doc.get();
         let now = target.playhead.filter(|_| *doc.scenario == target.scenario)?;
-        let mut doc = (*doc).clone();
+        let mut doc = doc.revisited();
         let view_state = ViewState::of(target);
         (doc.now, doc.presenting.quiz, doc.playback.playing, doc.playback.stop) =
             (now, target.quiz, view_state.opens.plays, None);

@@ -92,7 +92,7 @@ pub fn start(
     let mut doc = OpenDocument::open(number, document.scenario.clone(), now, document.quiz, clock)?;
     if let Some(wild) = wild {
         let (wild, end) = (words::clock(wild.at), words::clock(end));
-        doc.complain(format!(
+        doc.banners.complain_of_playhead(format!(
             "This run ends at {end}, so the playhead is there. The link asks for {wild}, which is too far past the end."
         ));
     }

@@ -1,13 +1,13 @@
 //! The moment at which a move starts: goes to the one that a `Start` names, and finds the `Start` for a playhead.
 //!
-//! Many messages arrive at one time, in the engine's order. A move can act between two of them. It takes the next rank
-//! of that time, and the remaining messages and timers are put off to the rank after it.
+//! Many messages arrive at one time, in the engine's order. A move can act between two of them. The remaining
+//! messages and timers are then [postponed](lightcone_sim::scenario::postpone).
 
 use std::collections::BTreeMap;
 
 use lightcone_sim::ids::MsgId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Entry};
+use lightcone_sim::scenario::postpone::{ScriptChange, postpone};
 use lightcone_sim::session::{PendingItem, Session};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{FateKind, Instant};
@@ -54,6 +54,9 @@ impl Player<'_> {
             }
             Start::After(which, fate) => {
                 let message = self.go_past(which)?;
+                if std::mem::take(&mut which.is_late) && !self.is_held_by_move(message) {
+                    return Err("no late message arrives during the move before".to_owned());
+                }
                 *fate = fate_for_start(self.session(), message);
                 self.end_wait();
                 Ok(self.flights.get(&message).map_or(round, |flight| flight.round))
@@ -144,23 +147,10 @@ impl Player<'_> {
         due: Vec<(Key, PendingItem)>,
     ) -> Result<(), String> {
         for (key, item) in due {
-            let (stop, go) = match item {
-                PendingItem::Message { id: message, .. } => {
-                    (Action::Hold { message }, Action::Deliver { message })
-                }
-                PendingItem::Timer(timer) => (Action::Suppress { timer }, Action::Fire { timer }),
-            };
-            let script = &self.session().scenario().script;
-            let earlier = script.iter().rfind(|entry| entry.action == go && entry.at == start.0).cloned();
-            match earlier {
-                // The move itself fires this timer.
-                Some(entry) if entry.rank == start.1 && key.rank < start.1 => {
-                    self.add(key.instant(), stop)?
-                }
-                Some(entry) => self.run.put(Entry { rank: start.1 + 1, ..entry }).map_err(|bad| bad.0)?,
-                None => {
-                    self.add(key.instant(), stop)?;
-                    self.add((start.0, start.1 + 1), go)?;
+            for change in postpone(&self.session().scenario().script, item, key.instant(), start) {
+                match change {
+                    ScriptChange::Add(at, action) => self.add(at, action)?,
+                    ScriptChange::Replace(entry) => self.run.put(entry).map_err(|bad| bad.0)?,
                 }
             }
         }

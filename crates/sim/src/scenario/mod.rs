@@ -14,6 +14,7 @@ mod node_names;
 pub(crate) mod params;
 mod place;
 pub(crate) mod plan;
+pub mod postpone;
 mod serde_errors;
 pub mod shorthand;
 pub mod spelling;

@@ -154,7 +154,7 @@ impl Director {
     fn select_delayed(&self) {
         let doc = self.sandbox.doc.get();
         let given = &self.lab.scenario_of(self.step).script;
-        let last = doc.scenario.script.iter().filter(|it| !given.contains(it)).max_by_key(|it| it.id);
+        let last = doc.own_entries().into_iter().filter(|it| !given.contains(it)).max_by_key(|it| it.id);
         if let Some(&Action::Deliver { message }) = last.map(|it| &it.action) {
             self.sandbox.pick.set(Some(Pick::Message(message)));
         }

@@ -2,6 +2,7 @@
 
 use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
+use lightcone_sim::scenario::postpone::postponements;
 use lightcone_sim::scenario::{Action, Entry, Scenario};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{FateKind, MessageRecord, Trace};
@@ -40,7 +41,10 @@ pub fn message(actions: &Actions, doc: &OpenDocument, id: MsgId) -> Html {
         None => ("Deliver next", Intervention::Deliver(id)),
     };
     // Find the latest script entry that targets this message.
-    let by_hand = |entry: &&Entry| words::target(entry) == Some(Pick::Message(id));
+    let postponements = postponements(&*session);
+    let by_hand = |entry: &&Entry| {
+        words::target(entry) == Some(Pick::Message(id)) && !postponements.contains(&entry.id)
+    };
     let last = scenario.script.iter().filter(by_hand).max_by_key(|entry| entry.id);
     let is_lost = last.is_some_and(|entry| matches!(entry.action, Action::Drop { .. }));
     let is_gone = is_lost || record.never_left() || trace.replaced_by(id).is_some();

@@ -1,4 +1,7 @@
 //! The banners over the diagram: an error, a download that takes long, and the way back to the previous document.
+//!
+//! A banner is about the document as it was when the banner appeared. So it goes with any edit, undo or redo, and when
+//! the reader returns to the document from another one.
 
 use std::rc::Rc;
 
@@ -24,6 +27,8 @@ pub struct Trouble {
     pub count: u32,
     /// `None` unless a download has failed.
     pub retry: Option<Retry>,
+    /// Whether the text holds only for the playhead at which it appeared.
+    is_about_playhead: bool,
 }
 
 /// The way to try a failed download again.
@@ -60,7 +65,24 @@ impl Banners {
 
     pub(super) fn complain(&mut self, text: impl Into<IString>, retry: Option<Retry>) {
         self.errors += 1;
-        self.trouble = Some(Trouble { text: text.into(), count: self.errors, retry });
+        self.trouble =
+            Some(Trouble { text: text.into(), count: self.errors, retry, is_about_playhead: false });
         self.awaited = None;
+    }
+
+    pub(crate) fn complain_of_playhead(&mut self, text: impl Into<IString>) {
+        self.complain(text, None);
+        self.trouble.iter_mut().for_each(|trouble| trouble.is_about_playhead = true);
+    }
+
+    /// Removes the banners about a scenario that has been replaced. A download goes on.
+    pub(super) fn outdate(&mut self) {
+        self.trouble = None;
+        self.left = None;
+    }
+
+    /// Removes an error about the playhead, unless it has appeared since `before`.
+    pub(super) fn follow_playhead(&mut self, before: &Banners) {
+        self.trouble.take_if(|trouble| trouble.is_about_playhead && trouble.count <= before.errors);
     }
 }

@@ -31,7 +31,8 @@ impl OpenDocument {
 
     pub(super) fn changes_of_script(&self) -> Vec<(String, Value)> {
         let session = self.run.session();
-        let mut entries: Vec<&Entry> = self.scenario.script.iter().filter(|it| !self.is_step(it)).collect();
+        let mut entries: Vec<&Entry> =
+            self.own_entries().into_iter().filter(|it| !self.is_step(it)).collect();
         sorted::sort_by_key(&mut entries, |it| (is_call(it), it.at > self.now.at, Reverse((it.at, it.rank))));
         entries.truncate(MAX_ENTRIES);
 
@@ -56,7 +57,7 @@ impl OpenDocument {
     /// Whether the last edit has added script entries, and each is a call or satisfies `is_step`.
     fn has_only_gone_on(&self, before: &Scenario) -> bool {
         let is_added = |entry: &&Entry| before.script.iter().all(|it| it.id != entry.id);
-        let added: Vec<&Entry> = self.scenario.script.iter().filter(is_added).collect();
+        let added: Vec<&Entry> = self.own_entries().into_iter().filter(is_added).collect();
         !added.is_empty() && added.iter().all(|entry| is_call(entry) || self.is_step(entry))
     }
 
@@ -80,8 +81,13 @@ impl OpenDocument {
             Action::Hold { message, .. } | Action::Deliver { message } => Some(message),
             _ => None,
         };
-        let belongs =
-            |it: &&Entry| it.id == entry.id || delayed(it).is_some() && delayed(it) == delayed(entry);
+        // Postponements go with the only entry that they wait for.
+        let own = self.own_entries();
+        let is_alone = own.iter().all(|it| it.id == entry.id || it.at != entry.at || it.rank == 0);
+        let belongs = |it: &&Entry| {
+            let waits_for_it = is_alone && entry.rank > 0 && it.at == entry.at && !own.contains(it);
+            it.id == entry.id || waits_for_it || delayed(it).is_some() && delayed(it) == delayed(entry)
+        };
         json!({ "without": self.scenario.script.iter().filter(belongs).map(|it| it.id.0).collect::<Vec<_>>() })
     }
 }

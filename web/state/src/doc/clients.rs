@@ -31,14 +31,16 @@ impl OpenDocument {
             if self.keeps_past(&larger, NodeId::server(scenario.nodes)) {
                 scenario = larger;
             } else {
-                return self.complain(
+                return self.banners.complain_of_playhead(
                     "One more server would change what has happened so far. Add it earlier in the run.",
                 );
             }
         }
 
         let Some(client) = self.spare_client(server) else {
-            return self.complain("No client is up to make this call. Recover one, or add one under Set-up.");
+            return self.banners.complain_of_playhead(
+                "No client is up to make this call. Recover one, or add one under Set-up.",
+            );
         };
         scenario.workload.clients = scenario.workload.clients.max(client.number() + 1);
 

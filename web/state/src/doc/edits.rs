@@ -10,7 +10,7 @@ use lightcone_sim::scenario::{Action, Entry, Scenario};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Instant;
 
-use crate::doc::{Editing, Fault, Intervention, Moment, OpenDocument, Touch};
+use crate::doc::{Editing, Fault, Intervention, Moment, OpenDocument, Touch, between};
 use crate::run::{Run, fitted};
 use crate::{gesture, words};
 
@@ -27,8 +27,8 @@ impl OpenDocument {
     }
 
     fn edited(&mut self, scenario: Scenario) -> Result<(), String> {
-        let scenario = fitted(scenario);
-        let mut run = self.run.edited(&scenario)?;
+        let mut scenario = fitted(scenario);
+        let mut run = self.run_of(&mut scenario)?;
         let moment = Moment { scenario: self.scenario.clone(), now: self.now };
         if Editing::of(&scenario).ends_with_edits {
             self.now = self.now.min(Key::end_of(scenario.until));
@@ -44,7 +44,7 @@ impl OpenDocument {
 
     pub(super) fn take(&mut self, scenario: Rc<Scenario>, run: Run, back: bool) {
         self.touched = touch(self, &scenario, &run, back);
-        self.banners.left = None;
+        self.banners.outdate();
         self.playback.presses.clear();
         self.playback.has_offered_turn = false;
         self.follow_remarks(&scenario);
@@ -81,9 +81,9 @@ impl OpenDocument {
         if self.edit(scenario) {
             match goal {
                 Some(goal) => {
-                    self.now = gesture::after(goal).max(self.now);
-                    if goal.0 > self.scenario.until {
-                        self.reach(goal.0);
+                    self.now = goal.max(self.now);
+                    if goal.at > self.scenario.until {
+                        self.reach(goal.at);
                     }
                 }
                 None if is_removal => {}
@@ -108,8 +108,8 @@ impl OpenDocument {
         }
     }
 
-    /// The scenario with an intervention applied, and the instant that the playhead moves to.
-    pub(super) fn resolve(&self, intervention: Intervention) -> (Scenario, Option<Instant>) {
+    /// The scenario with an intervention applied, and the moment that the playhead moves to.
+    pub(super) fn resolve(&self, intervention: Intervention) -> (Scenario, Option<Key>) {
         let mut scenario = (*self.scenario).clone();
         let session = self.run.session();
         let here = gesture::here(&*session, &scenario.script, self.now);
@@ -139,9 +139,7 @@ impl OpenDocument {
                 None
             }
             Intervention::Change(changed) => {
-                for entry in scenario.script.iter_mut().filter(|entry| entry.id == changed.id) {
-                    *entry = changed.clone();
-                }
+                between::replace(&mut scenario, changed);
                 None
             }
             Intervention::Remove(id) => {
@@ -163,11 +161,8 @@ impl OpenDocument {
                 None
             }
         };
-        let instant = goal.map(|(instant, action)| {
-            self.add(&mut scenario, instant, action);
-            instant
-        });
-        (scenario, instant)
+        let playhead = goal.map(|(instant, action)| self.add_next(&mut scenario, instant, action));
+        (scenario, playhead)
     }
 
     /// Makes a message arrive at `at`. To arrive later than it naturally would, it must be held from the moment it is

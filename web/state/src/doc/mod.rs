@@ -5,6 +5,7 @@
 
 mod banners;
 mod beats;
+mod between;
 pub mod branches;
 mod changes;
 mod clients;
@@ -203,6 +204,15 @@ impl OpenDocument {
         })
     }
 
+    /// The document as the reader finds it on coming back: paused, and without the banners of the last visit.
+    pub fn revisited(&self) -> OpenDocument {
+        let mut doc = self.clone();
+        doc.playback.playing = false;
+        doc.banners.outdate();
+        doc.banners.awaited = None;
+        doc
+    }
+
     /// Returns a copy without the fields that a step changes, for subscribers that ignore steps.
     pub fn without_playhead(&self) -> OpenDocument {
         OpenDocument {
@@ -271,6 +281,7 @@ impl Reducer for OpenDocument {
         };
         let mut doc = (*base).clone();
         let old_notice = doc.notice.take();
+        let is_playback = matches!(action, DocumentAction::Tick(_) | DocumentAction::Advance(_));
         doc.playback.is_dragged = matches!(action, DocumentAction::Drag(_));
         doc.playback.is_stepped = match action {
             DocumentAction::Go(now) => doc.run.session().trace().step(doc.now) == Some(now),
@@ -369,6 +380,10 @@ impl Reducer for OpenDocument {
             DocumentAction::Banner(action) => doc.banners.apply(action),
         }
         doc.playback.has_offered_turn &= doc.now >= base.now;
+        // During playback, the reader would have no time to read the error.
+        if doc.now != base.now && !is_playback {
+            doc.banners.follow_playhead(&base.banners);
+        }
         let has_changed = doc.now != base.now || !doc.run.is_of(&base.run);
         doc.notice = doc.notice.or(old_notice.filter(|_| !has_changed));
         doc.playback.stop = doc.playback.stop.filter(|_| doc.playback.playing);

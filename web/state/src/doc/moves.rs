@@ -64,7 +64,7 @@ impl OpenDocument {
     fn take_edit(&mut self, edit: Result<Edit, String>) {
         let Edit { scenario, opening, obstacle, .. } = match edit {
             Ok(edit) => edit,
-            Err(why) => return self.complain(format!("Nothing has changed: {why}.")),
+            Err(why) => return self.banners.complain_of_playhead(format!("Nothing has changed: {why}.")),
         };
 
         let from = self.now;
@@ -72,7 +72,6 @@ impl OpenDocument {
             return;
         }
         self.playback.playing = false;
-        self.banners.trouble = None;
         self.arrive(opening.unwrap_or(self.now));
         // Once the solver has lost a move's last message, nothing is left to wait for.
         let end = Key::end_of(self.scenario.until);

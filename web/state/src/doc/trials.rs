@@ -8,7 +8,7 @@ use lightcone_sim::time::Ns;
 
 use crate::doc::{Intervention, OpenDocument};
 use crate::run::{Run, protocol};
-use crate::{gesture, words};
+use crate::words;
 
 /// Limits the total number of events that trial runs may compute, because more would block the page.
 const MAX_EVENTS: usize = 20_000;
@@ -34,14 +34,14 @@ impl OpenDocument {
 
     fn is_futile(&self, id: MsgId) -> Option<bool> {
         let (scenario, at) = self.resolve(Intervention::Deliver(id));
-        let run = self.run.edited(&Scenario { until: at?.0, ..scenario }).ok()?;
+        let run = self.run.edited(&Scenario { until: at?.at, ..scenario }).ok()?;
         let session = run.session();
         let message = session.trace().message(id)?;
         let node = message.to;
         if message.fate.event == 0 {
             // The message was not handled. It counts as lost, and so as futile, unless it is still under way or waits
             // for a paused or busy receiver.
-            return Some(!message.is_under_way(at?) && message.waits_from().is_none());
+            return Some(!message.is_under_way(at?.instant()) && message.waits_from().is_none());
         }
 
         let event = EventId { node, index: message.fate.event };
@@ -49,7 +49,7 @@ impl OpenDocument {
             (session.node(node, now).map(|state| (state.status, state.view)), session.pictures(node, now))
         };
         let is_silent = session.explain(event)?.effects.is_empty() && session.headlines(event).is_empty();
-        Some(is_silent && state(self.now) == state(gesture::after(at?)))
+        Some(is_silent && state(self.now) == state(at?))
     }
 
     /// Whether the protocol reads wall clocks, as far as the beginning of its usual workload shows.

@@ -2,7 +2,9 @@
 
 #![allow(clippy::unwrap_used)]
 
+mod banners;
 mod beats;
+mod between;
 mod by_hand;
 mod challenges;
 mod demos;

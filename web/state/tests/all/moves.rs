@@ -162,10 +162,32 @@ fn a_time_of_arrival_has_a_line() {
 }
 
 #[test]
+fn a_pinned_note_survives_putting_a_rule_back_and_editing_the_text() {
+    let mut reader = Reader::of_moves("raft, variant = vote-not-persisted; A times out; B crashes");
+    let note = Action::Note { event: "A:2".parse().unwrap(), text: "Who votes?".to_owned() };
+    reader.press(DocumentAction::Do(Intervention::At(Ns::ms(1), note.clone())));
+    let notes = |reader: &Reader| reader.doc.scenario.script.iter().filter(|it| it.action == note).count();
+
+    let mut sound = (*reader.doc.scenario).clone();
+    sound.params.remove("variant");
+    reader.press(DocumentAction::Apply(Box::new(sound)));
+    assert_eq!(
+        (notes(&reader), reader.text().as_str()),
+        (1, "raft with 3 servers\nA times out\nB crashes\n")
+    );
+
+    let registry = [*protocol("raft").unwrap()];
+    let checked =
+        lightcone_moves::check(&(reader.text() + "B recovers"), &registry, Some(&reader.doc.scenario));
+    reader.press(DocumentAction::Apply(Box::new(checked.scenario.unwrap())));
+    assert_eq!((notes(&reader), reader.doc.run.session().trace().moves().len()), (1, 3));
+}
+
+#[test]
 fn a_replay_removes_an_edit_that_is_no_move_and_says_so() {
     let mut reader = Reader::of_moves("raft");
     reader.does("time-out A");
-    reader.act(Action::Note { event: "A:2".parse().unwrap(), text: "Who votes?".to_owned() });
+    reader.act(Action::clock(C, Some(5), Some(5)));
     reader.does("next, put x 1 A");
     assert_says(&reader.text(), "# This text lacks the edits that are no moves");
 

@@ -5,7 +5,8 @@ use std::fmt;
 use super::Promises;
 use crate::faults::RandomFaultKind;
 use crate::ids::NodeId;
-use crate::scenario::{Action, How, Latency, Network, Scenario, Timing};
+use crate::scenario::{Action, How, Latency, Network, Scenario, Timing, postpone};
+use crate::sorted::Set;
 use crate::time::Ns;
 
 /// The drift of an ordinary quartz clock, which every protocol here allows for.
@@ -165,7 +166,8 @@ impl Promises {
             );
         }
         let (mut crashed, mut liars) = (Vec::new(), Vec::new());
-        for entry in &scenario.script {
+        let postponements: Set<_> = postpone::pairs(&scenario.script).flatten().map(|it| it.id).collect();
+        for entry in scenario.script.iter().filter(|entry| !postponements.contains(&entry.id)) {
             let kinds = Hazards::of(of_action(&entry.action));
             found.0 |= kinds.0;
             let (nodes, node) = match entry.action {
