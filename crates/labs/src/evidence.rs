@@ -209,7 +209,11 @@ impl Judge<'_> {
             Predicate::Sent(sent) => has_come_about && fact.holds == sent.at_most.is_none(),
             Predicate::Judged(judged) => has_come_about && judged.is != fact.holds,
             // A later fault could change a node's state again.
-            Predicate::Role(_) | Predicate::Condition(_) | Predicate::Field(_) | Predicate::Log(_) => {
+            Predicate::Role(_)
+            | Predicate::Condition(_)
+            | Predicate::Field(_)
+            | Predicate::Log(_)
+            | Predicate::Copies(_) => {
                 let is_later = |at: Ns| since.is_some_and(|key| at > key.at);
                 has_come_about
                     && scenario.faults.is_empty()
@@ -222,7 +226,14 @@ impl Judge<'_> {
 
 impl Operation {
     pub(crate) fn whatever_the_answer(&self) -> Operation {
-        Operation { answered: None, answer: None, within: None, ..self.clone() }
+        Operation {
+            answered: None,
+            answer: None,
+            within: None,
+            answered_by: None,
+            misses: None,
+            ..self.clone()
+        }
     }
 }
 

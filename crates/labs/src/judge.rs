@@ -6,15 +6,16 @@ use lightcone_sim::ids::{EntryId, EventId, MsgId, NodeId};
 use lightcone_sim::monitor::is_named;
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::View;
+use lightcone_sim::scenario::postpone::postponements;
 use lightcone_sim::scenario::{Action, Entry};
 use lightcone_sim::session::{Condition as Runs, Session};
 use lightcone_sim::time::Ns;
-use lightcone_sim::trace::{FateKind, OpRecord};
+use lightcone_sim::trace::{Cause, FateKind, OpRecord};
 
 use crate::checkers::checker;
-use crate::history::acknowledged_write_lost;
+use crate::history::missed_writes;
 use crate::predicate::{
-    Bound, Condition, Done, FateWord, Field, Judged, Log, Measured, Operation, Predicate, Role,
+    Bound, Condition, Copies, Done, FateWord, Field, Judged, Log, Measured, Operation, Predicate, Role,
     Runs as RunsWord, Sent,
 };
 use crate::{causal, changes};
@@ -57,9 +58,10 @@ impl<'a> Judge<'a> {
             Predicate::Condition(condition) => self.condition(condition, now),
             Predicate::Field(field) => self.field(field, now),
             Predicate::Log(log) => self.log(log, now),
+            Predicate::Copies(copies) => self.copies(copies, now),
             Predicate::Sent(sent) => self.sent(sent, now),
             Predicate::Operation(operation) => self.operation(operation, now),
-            Predicate::AcknowledgedWriteLost(lost) => acknowledged_write_lost(self.session, now) == *lost,
+            Predicate::AcknowledgedWriteLost(lost) => missed_writes(self.session, now).is_empty() != *lost,
             Predicate::Judged(judged) => self.judged(judged, now),
             Predicate::Measured(measured) => self.measured(measured, now),
             Predicate::Done(done) => self.done(done, now),
@@ -148,6 +150,14 @@ impl<'a> Judge<'a> {
             })
     }
 
+    fn copies(&self, copies: &Copies, now: Key) -> bool {
+        let logs = self.session.trace().nodes().iter().filter_map(|node| self.view_of_log(node, now));
+        let items = logs.flat_map(|view| view.log).filter(|item| item.text == copies.of);
+        let entries: Vec<_> = items.map(|item| (item.index, item.epoch)).collect();
+        let most = entries.iter().map(|entry| entries.iter().filter(|other| *other == entry).count()).max();
+        Bound { at_least: copies.at_least, at_most: copies.at_most }.admits(most.unwrap_or(0))
+    }
+
     fn sent(&self, sent: &Sent, now: Key) -> bool {
         Bound { at_least: sent.at_least, at_most: sent.at_most }.admits(self.messages(sent, now).len())
     }
@@ -182,6 +192,9 @@ impl<'a> Judge<'a> {
         let by_now = |node, index| trace.event(EventId { node, index }).is_some_and(|event| event.key <= now);
         let ops = trace.ops().filter(|op| by_now(op.id.client, op.invoked));
         let ops = ops.filter(|op| wanted.client.is_none_or(|client| client == op.id.client));
+        let ops = ops.filter(|op| wanted.answered_by.is_none_or(|node| self.answerer(op, now) == Some(node)));
+        let ops = ops.filter(|op| wanted.caused.as_ref().is_none_or(|sent| self.has_caused(op, sent, now)));
+        let ops = ops.filter(|op| wanted.misses.as_ref().is_none_or(|write| self.misses(op, write, now)));
         ops.filter(|op| {
             let answered = op.returned.is_some_and(|index| by_now(op.id.client, index));
             let Some((text, answer)) = self.session.op(op.id) else { return false };
@@ -199,6 +212,31 @@ impl<'a> Judge<'a> {
                     .is_none_or(|is| answered && [&answer, &result].contains(&&Some(is.clone())))
         })
         .collect()
+    }
+
+    /// The sender of the message with which a call has returned by `now`.
+    fn answerer(&self, call: &OpRecord, now: Key) -> Option<NodeId> {
+        let event = self.session.trace().event(EventId { node: call.id.client, index: call.returned? })?;
+        match event.cause {
+            Cause::Message(id) if event.key <= now => Some(id.node),
+            _ => None,
+        }
+    }
+
+    fn has_caused(&self, call: &OpRecord, sent: &Sent, now: Key) -> bool {
+        let trace = self.session.trace();
+        let invocation = EventId { node: call.id.client, index: call.invoked };
+        let is_caused = |&id: &MsgId| {
+            std::iter::successors(trace.sender(id), |&event| trace.cause(event)).any(|it| it == invocation)
+        };
+        let count = self.messages(sent, now).into_iter().filter(is_caused).count();
+        Bound { at_least: sent.at_least, at_most: sent.at_most }.admits(count)
+    }
+
+    fn misses(&self, read: &OpRecord, write: &Operation, now: Key) -> bool {
+        let missed = missed_writes(self.session, now);
+        let writes = self.calls(write, now).into_iter().filter(|it| missed.contains(&(read.id, it.id)));
+        Bound { at_least: write.at_least, at_most: write.at_most }.admits(writes.count())
     }
 
     fn judged(&self, wanted: &Judged, now: Key) -> bool {
@@ -220,7 +258,9 @@ impl<'a> Judge<'a> {
 
     pub(crate) fn added(&self) -> impl Iterator<Item = &'a Entry> + use<'a> {
         let given = self.given;
-        self.session.scenario().script.iter().filter(move |entry| !given.contains(entry))
+        let postponements = postponements(self.session);
+        let script = self.session.scenario().script.iter();
+        script.filter(move |entry| !given.contains(entry) && !postponements.contains(&entry.id))
     }
 
     /// The times of the first and the last entry that the reader has added or removed, apart from notes.

@@ -10,7 +10,8 @@ use crate::judge::Judge;
 use crate::measure::{Calls, Measure};
 use crate::place::Place;
 use crate::predicate::{
-    Bound, Condition, Done, FateWord, Field, Log, Measured, Moment, Operation, Predicate, Role, Runs, Sent,
+    Bound, Condition, Copies, Done, FateWord, Field, Log, Measured, Moment, Operation, Predicate, Role, Runs,
+    Sent,
 };
 
 impl Judge<'_> {
@@ -127,6 +128,10 @@ pub(crate) fn clause(session: &dyn Session, predicate: &Predicate, holds: bool) 
         }
         Predicate::Field(field) => self::field(field, holds),
         Predicate::Log(log) => self::log(log, holds),
+        Predicate::Copies(Copies { of, at_least, at_most }) => {
+            let (count, is_one) = count(Bound { at_least: *at_least, at_most: *at_most }, holds);
+            format!("{count} {} the same entry “{of}”", if is_one { "log has" } else { "logs have" })
+        }
         Predicate::Sent(sent) => self::sent(sent, holds),
         Predicate::Operation(operation) => self::operation(operation, holds),
         Predicate::AcknowledgedWriteLost(lost) if *lost == holds => "a confirmed write is lost".to_owned(),
@@ -248,7 +253,21 @@ fn sent(sent: &Sent, holds: bool) -> String {
 }
 
 fn operation(operation: &Operation, holds: bool) -> String {
-    let Operation { is, contains, client, answered, answer, within, at_least, at_most } = operation;
+    let details = [
+        operation.answered_by.map(|node| format!("{node} answers it")),
+        operation.caused.as_ref().map(|messages| format!("because of it, {}", sent(messages, true))),
+        operation
+            .misses
+            .as_ref()
+            .map(|write| format!("it misses a write for which {}", self::operation(write, true))),
+    ];
+    let details: Vec<String> = details.into_iter().flatten().collect();
+    let details = if details.is_empty() { String::new() } else { format!(" ({})", details.join(", and ")) };
+    call(operation, holds) + &details
+}
+
+fn call(operation: &Operation, holds: bool) -> String {
+    let Operation { is, contains, client, answered, answer, within, at_least, at_most, .. } = operation;
     let bound = Bound { at_least: *at_least, at_most: *at_most };
     let text = is.as_ref().or(contains.as_ref()).map(|text| format!(" “{text}”")).unwrap_or_default();
     let within = within.map(|within| format!(" within {within}")).unwrap_or_default();
@@ -259,6 +278,7 @@ fn operation(operation: &Operation, holds: bool) -> String {
             (Some(answer), _) => format!("{who} gets the answer “{answer}”{to}{within}"),
             (None, Some(true)) => format!("{who} gets an answer{to}{within}"),
             (None, Some(false)) => format!("{who} gets no answer{to}"),
+            (None, None) if text.is_empty() => format!("{who} makes a call"),
             (None, None) => format!("{who} calls{text}"),
         };
     }

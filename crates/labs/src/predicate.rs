@@ -38,11 +38,13 @@ pub enum Predicate {
     Field(Field),
     /// A node's log: `log = { node = "B", epochs = [1, 1, 4] }`.
     Log(Log),
+    /// Counts the logs that hold one and the same entry: `copies = { of = "x=1", at-least = 2 }`.
+    Copies(Copies),
     /// Counts matching messages: `sent = { kind = "AppendEntries", from = "C", fate = "dropped", at-least = 1 }`.
     Sent(Sent),
     /// Counts matching client operations: `operation = { is = "put x 1", answer = "ok" }`.
     Operation(Operation),
-    /// A read missed an earlier acknowledged write of its key, and no other write explains it.
+    /// A read missed an earlier acknowledged write of its key, and no other call explains its value.
     AcknowledgedWriteLost(bool),
     /// Checks the clients' history against a consistency model: `judged = { model = "linearizable", is = false }`. If
     /// the checker gives up, the predicate is false for either value of `is`.
@@ -142,6 +144,15 @@ pub struct Log {
     pub same_as: Option<NodeId>,
 }
 
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields)]
+pub struct Copies {
+    /// The entry's exact text. Of several entries with this text, the one with the most copies counts.
+    pub of: String,
+    pub at_least: Option<u32>,
+    pub at_most: Option<u32>,
+}
+
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct Sent {
@@ -187,8 +198,25 @@ pub struct Operation {
     /// The maximum time from call to answer.
     #[serde(default, deserialize_with = "maybe_written", serialize_with = "maybe_write")]
     pub within: Option<Ns>,
+    /// The sender of the message with which the call returned.
+    #[serde(default, deserialize_with = "maybe_written", skip_serializing_if = "Option::is_none")]
+    pub answered_by: Option<NodeId>,
+    /// Counts the messages that the call has caused, through a chain of messages and timers.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub caused: Option<Box<Sent>>,
+    /// The call is a read that misses such a write, as in [`Predicate::AcknowledgedWriteLost`].
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub misses: Option<Box<Operation>>,
     pub at_least: Option<u32>,
     pub at_most: Option<u32>,
+}
+
+impl Operation {
+    fn nodes(&self) -> Vec<NodeId> {
+        let of_messages = self.caused.iter().flat_map(|sent| [sent.from, sent.to]);
+        let own = [self.client, self.answered_by].into_iter().chain(of_messages).flatten();
+        own.chain(self.misses.iter().flat_map(|write| write.nodes())).collect()
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -315,6 +343,7 @@ impl Predicate {
             }
             Predicate::Judged(judged) if judged.is != holds => vec![judged.model],
             Predicate::AcknowledgedWriteLost(lost) if *lost == holds => vec![Model::Linearizable],
+            Predicate::Operation(call) if holds && call.misses.is_some() => vec![Model::Linearizable],
             _ => Vec::new(),
         }
     }
@@ -336,7 +365,7 @@ impl Predicate {
             Predicate::Field(field) => vec![Name::Node(field.node)],
             Predicate::Log(log) => one(&log.same_as).into_iter().chain([Name::Node(log.node)]).collect(),
             Predicate::Sent(sent) => [sent.from, sent.to].iter().flat_map(one).collect(),
-            Predicate::Operation(operation) => one(&operation.client),
+            Predicate::Operation(operation) => operation.nodes().into_iter().map(Name::Node).collect(),
             Predicate::Measured(Measured { what: Measure::Quantity(quantity), .. }) => {
                 vec![Name::Quantity(quantity)]
             }
@@ -349,6 +378,7 @@ impl Predicate {
             Predicate::ConsistentCut(claim) => of(&claim.last),
             Predicate::Done(done) => one(&done.node).into_iter().chain([Name::Deed(&done.what)]).collect(),
             Predicate::Safe(_)
+            | Predicate::Copies(_)
             | Predicate::AcknowledgedWriteLost(_)
             | Predicate::Judged(_)
             | Predicate::Added(_) => Vec::new(),

@@ -19,6 +19,10 @@ const TEXTS: &[(&str, &str, &str)] = groups! {
     "Raft": "split-vote" "two-leaders" "stale-read" "generous-voters" "majority-not-enough" "figure-8";
 };
 
+/// Each line has a puzzle's name, and a `when:` that it had in an earlier release. Links and files carry a puzzle's
+/// text, and must still open as that puzzle.
+const FORMER_GOALS: &str = include_str!("former-goals.txt");
+
 /// A puzzle of the ladder.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -43,7 +47,15 @@ impl Rung {
 
     /// The rung that a puzzle is a copy of, with or without its solution.
     pub fn of(puzzle: &Puzzle) -> Option<Rung> {
-        ladder().find(|rung| rung.puzzle.title == puzzle.title && task(&rung.puzzle) == task(puzzle))
+        let has_task = |rung: &Rung| {
+            let mut goals = rung.former_goals().chain([rung.puzzle.when.as_str()]);
+            goals.any(|when| task(&rung.puzzle, when) == task(puzzle, &puzzle.when))
+        };
+        ladder().find(|rung| rung.puzzle.title == puzzle.title && has_task(rung))
+    }
+
+    fn former_goals(&self) -> impl Iterator<Item = &str> {
+        FORMER_GOALS.lines().filter_map(|line| line.strip_prefix(self.name)?.strip_prefix(": "))
     }
 
     pub fn next(&self) -> Option<Rung> {

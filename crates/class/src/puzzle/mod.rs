@@ -47,7 +47,9 @@ impl Referee {
         let at_goal = |why| BadMoves::new(puzzle.line_of_predicate(), why);
         let entry = registry.iter().find(|entry| entry.name == start.protocol);
         let entry = *entry.ok_or_else(|| at_goal("the protocol is missing".to_owned()))?;
-        let goal = Predicate::read(&puzzle.when, &start, &entry).map_err(at_goal)?;
+        // A saved copy of one of the course's puzzles may have a former goal.
+        let when = Rung::of(&puzzle).map_or_else(|| puzzle.when.clone(), |rung| rung.puzzle.when);
+        let goal = Predicate::read(&when, &start, &entry).map_err(at_goal)?;
         if let Some(id) = puzzle.lab.as_ref().filter(|&id| course().iter().all(|lab| lab.id != *id)) {
             let why = format!("the course has no lab `{id}`. Write its id, as in `lab: raft/election`");
             return Err(BadMoves::new(puzzle.line_of_lab(), why));
@@ -123,12 +125,12 @@ pub fn key(puzzle: &Puzzle) -> String {
         return rung.name.to_owned();
     }
 
-    own_key(&task(puzzle))
+    own_key(&task(puzzle, &puzzle.when))
 }
 
 /// The key under which earlier releases stored attempts. It differs from [`key`] if a given line ends in a comment.
 pub fn former_key(puzzle: &Puzzle) -> String {
-    own_key(&task_from(&puzzle.given_with_comments(), puzzle))
+    own_key(&task_from(&puzzle.given_with_comments(), puzzle, &puzzle.when))
 }
 
 fn own_key(task: &str) -> String {
@@ -137,12 +139,12 @@ fn own_key(task: &str) -> String {
     hasher.finish_all().iter().take(8).fold("own/".to_owned(), |key, byte| key + &format!("{byte:02x}"))
 }
 
-/// All that decides which moves solve a puzzle.
-fn task(puzzle: &Puzzle) -> String {
-    task_from(&puzzle.given(), puzzle)
+/// All that decides which moves solve a puzzle with the predicate `when`.
+fn task(puzzle: &Puzzle, when: &str) -> String {
+    task_from(&puzzle.given(), puzzle, when)
 }
 
-fn task_from(given: &str, puzzle: &Puzzle) -> String {
+fn task_from(given: &str, puzzle: &Puzzle, when: &str) -> String {
     let allowed = puzzle.allowed.iter().map(|fault| fault.name());
-    given.split_whitespace().chain([puzzle.when.as_str()]).chain(allowed).collect::<Vec<_>>().join(" ")
+    given.split_whitespace().chain([when]).chain(allowed).collect::<Vec<_>>().join(" ")
 }
