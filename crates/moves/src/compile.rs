@@ -27,8 +27,14 @@ pub(crate) fn play_beginning<'a>(
     statements: &[impl AsRef<str>],
 ) -> Result<Player<'a>, Stuck> {
     let language = Language { entry, scenario };
-    let parsed: Vec<_> =
-        (1..).zip(statements).map(|(number, it)| parse(language, it.as_ref(), number)).collect();
+    // If the whole text is in capitals, they say nothing about its values.
+    let ignores_case =
+        !language.has_no_verbs() && !statements.iter().any(|it| it.as_ref().contains(char::is_lowercase));
+    let read = |(number, statement): (usize, &str)| match ignores_case && !statement.contains('"') {
+        true => parse(language, &statement.to_ascii_lowercase(), number),
+        false => parse(language, statement, number),
+    };
+    let parsed: Vec<_> = (1..).zip(statements.iter().map(AsRef::as_ref)).map(read).collect();
     check_duration(parsed.iter().flatten().flatten())?;
 
     // A client that joins later must leave the past as it is. One that synchronises its clock would not.

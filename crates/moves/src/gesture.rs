@@ -12,7 +12,7 @@ use lightcone_sim::trace::FateKind;
 
 use crate::model::{CrashInStep, Deed, Fate, Messages, Move, Start, Treatment};
 use crate::play::{Made, Player, Stuck, late_messages, records, timer_deed, timer_words, too_long};
-use crate::setup::bare;
+use crate::setup::{bare, with_pinned_notes};
 use crate::text::Language;
 
 #[derive(Clone, Debug, PartialEq)]
@@ -78,9 +78,11 @@ impl<'a> Demo<'a> {
         Ok(Demo { entry, scenario: scenario.clone(), played: records(scenario)?, moves })
     }
 
-    /// Plays the moves again with the scenario's settings, and removes the script entries that belong to no move.
+    /// Plays the moves again with the scenario's settings, and removes the other script entries, except pinned notes.
     pub fn replay(self) -> Result<Edit, String> {
-        Demo { scenario: bare(self.scenario), ..self }.play(0, 0)
+        let old = self.scenario.clone();
+        let edit = Demo { scenario: bare(self.scenario), ..self }.play(0, 0)?;
+        Ok(Edit { scenario: with_pinned_notes(edit.scenario, &old), ..edit })
     }
 
     /// Plays the moves again from time `at`, where a script entry that belongs to no move has changed.

@@ -125,6 +125,8 @@ pub(crate) struct Messages {
     pub nth: Option<usize>,
     /// Whether the filter is for the messages that are sent during a move, but that the move has not caused.
     pub is_meanwhile: bool,
+    /// Whether the text calls the messages late, as in `the late accepts`. The player checks that, and clears this.
+    pub is_late: bool,
 }
 
 impl Move {

@@ -1,10 +1,12 @@
 //! The "tidy" run on which moves are played: no faults, no workload and, by default, a constant latency. Also reads and
 //! writes the first line of a text, which changes these settings.
 
+use lightcone_sim::ids::NodeId;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::demo::{PUZZLE, REMARKS};
 use lightcone_sim::scenario::moves::MOVES;
-use lightcone_sim::scenario::{CutRule, Latency, Network, Scenario, spelling};
+use lightcone_sim::scenario::{Action, CutRule, Entry, Latency, Network, Scenario, spelling};
+use lightcone_sim::sorted;
 use lightcone_sim::time::Ns;
 use lightcone_sim::validate::MAX_SERVERS;
 use serde_json::{Map, Value};
@@ -46,6 +48,18 @@ pub(crate) fn bare(mut scenario: Scenario) -> Scenario {
     scenario.faults.clear();
     scenario.workload.count = Some(0);
     scenario.forget_moves();
+    scenario
+}
+
+pub(crate) fn is_pinned_note(entry: &Entry) -> bool {
+    matches!(entry.action, Action::Note { .. })
+}
+
+/// Adds the notes that are pinned to the events of `old`. They come last, so that the moves' entries keep their ids.
+pub(crate) fn with_pinned_notes(mut scenario: Scenario, old: &Scenario) -> Scenario {
+    for note in old.script.iter().filter(|entry| is_pinned_note(entry)) {
+        scenario.push(note.at, note.action.clone());
+    }
     scenario
 }
 
@@ -228,4 +242,48 @@ pub(crate) fn is_all_written(scenario: &Scenario, entry: &ProtocolEntry) -> bool
     read(&write(scenario, entry), &[*entry], program).is_ok_and(|(_, read)| {
         read.network == scenario.network && read.clocks == scenario.clocks && read.names == scenario.names
     })
+}
+
+/// Like `read`, but keeps the settings of `base` that a first line cannot express: names, clocks and most of the network.
+pub(crate) fn read_edited<'a>(
+    line: &str,
+    registry: &'a [ProtocolEntry],
+    base: Option<&Scenario>,
+) -> Result<(&'a ProtocolEntry, Scenario), String> {
+    let (entry, mut scenario) = read(line, registry, base)?;
+    let is_edited = |base: &&Scenario| base.protocol == entry.name && base.has_moves();
+    let Some(base) = base.filter(is_edited).filter(|_| !example::is_named_in(line)) else {
+        return Ok((entry, scenario));
+    };
+    let program = Some(base).filter(|_| entry.is_program());
+    let Ok((_, written)) = read(&write(base, entry), &[*entry], program) else {
+        return Ok((entry, scenario));
+    };
+
+    // The protocol's own names and clocks depend on its parameters, so keep only those that a person has set.
+    keep_changes(&mut scenario.names, &written.names, &base.names);
+    keep_changes(&mut scenario.clocks, &written.clocks, &base.clocks);
+
+    let is_latency_edited = scenario.network.latency != written.network.latency;
+    let latency = if is_latency_edited { &scenario.network.latency } else { &base.network.latency }.clone();
+    let has_own_network =
+        base.network != Network { latency: base.network.latency.clone(), ..written.network };
+    let network = if has_own_network { &base.network } else { &scenario.network }.clone();
+    scenario.network = Network { latency, ..network };
+    Ok((entry, scenario))
+}
+
+/// Makes the changes to `settings` that lead from `usual` to `own`.
+fn keep_changes<T: Clone + PartialEq>(
+    settings: &mut sorted::Map<NodeId, T>,
+    usual: &sorted::Map<NodeId, T>,
+    own: &sorted::Map<NodeId, T>,
+) {
+    let nodes = usual.iter().chain(own.iter()).map(|(&node, _)| node);
+    for node in nodes.filter(|node| usual.get(node) != own.get(node)) {
+        match own.get(&node) {
+            Some(value) => _ = settings.insert(node, value.clone()),
+            None => _ = settings.remove(&node),
+        }
+    }
 }

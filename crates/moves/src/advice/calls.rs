@@ -72,7 +72,8 @@ fn ops(player: &Player<'_>, sentence: &Sentence) -> Vec<String> {
     }
     // A call without values is no guess for a sentence that has a number, such as a payment in a bank's snapshot.
     let has_number = text.contains(|c: char| c.is_ascii_digit()) && !text.contains('=');
-    let fallback = examples.first().filter(|op| !reads && (op.contains(' ') || !has_number));
+    let deletes = wanted.first() == Some(&"remove");
+    let fallback = examples.first().filter(|op| !reads && !deletes && (op.contains(' ') || !has_number));
     for example in fitting.chain(fallback).take_while(|op| !releases || **op == "unlock") {
         all.extend(filled(player, example, &values));
     }

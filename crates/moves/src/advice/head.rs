@@ -35,7 +35,7 @@ pub(super) fn started<'a>(
     registry: &'a [ProtocolEntry],
     base: Option<&Scenario>,
 ) -> Result<(&'a ProtocolEntry, Scenario), String> {
-    let (entry, scenario) = setup::read(line, registry, base)?;
+    let (entry, scenario) = setup::read_edited(line, registry, base)?;
     if entry.carried(&scenario.params).is_loaded() {
         (entry.start)(scenario.clone()).map_err(|bad| bad.0)?;
     }

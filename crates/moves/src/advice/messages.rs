@@ -77,7 +77,9 @@ fn best(player: &Player<'_>, sentence: &Sentence, pool: &[MsgId]) -> Option<(Msg
         .iter()
         .find_map(|it| if let Token::Nodes(nodes, true) = it { Some(&nodes[..]) } else { None });
     let from = owner.or(sentence.nodes_after("from by between"));
-    let to = sentence.nodes_after("to for reach reaches reached and");
+    let recipient =
+        sentence.subject().filter(|_| owner.is_none() && sentence.find("get receive hear").is_some());
+    let to = sentence.nodes_after("to for reach reaches reached and").or(recipient);
     // The sentence names a receiver that the run does not have.
     if to.is_none()
         && sentence
@@ -167,8 +169,23 @@ pub(super) fn arrivals(player: &Player<'_>, sentence: &Sentence) -> Vec<String> 
 pub(super) fn reaches(player: &Player<'_>, sentence: &Sentence) -> Vec<String> {
     let session = player.session();
     let language = player.language();
-    let Some(reach) = sentence.groups().last().filter(|it| !it[0].is_client()) else {
-        return sentence.find("nobody none no").map(|_| "it reaches nobody".to_owned()).into_iter().collect();
+    // In "D reaches only B", D need not be the node that has just acted. It is then cut off from the others.
+    let is_about_links = matches!(sentence.tokens.first(), Some(Token::Nodes(_, false)))
+        && sentence.find("reach talk").is_some();
+    let sender = sentence.subject().filter(|_| is_about_links);
+    let reach = sentence.groups().skip(sender.iter().count()).last().filter(|it| !it[0].is_client());
+    if reach.is_none() && sentence.find("nobody none no").is_none() {
+        return Vec::new();
+    }
+    let partition =
+        sender.filter(|_| sentence.find("only just nobody none no").is_some()).and_then(|sender| {
+            let is_left_out = |it: &NodeId| !sender.contains(it) && !reach.unwrap_or_default().contains(it);
+            let others: Vec<NodeId> = language.servers().filter(is_left_out).collect();
+            (!others.is_empty())
+                .then(|| format!("partition {} | {}", language.names(sender), language.names(&others)))
+        });
+    let Some(reach) = reach else {
+        return ["it reaches nobody".to_owned()].into_iter().chain(partition).collect();
     };
 
     let pool = latest(player);
@@ -183,7 +200,11 @@ pub(super) fn reaches(player: &Player<'_>, sentence: &Sentence) -> Vec<String> {
         to.dedup();
         format!("{} was lost", language.messages(&Messages { to, ..like }, None))
     });
-    of_kind.into_iter().chain([format!("it reaches only {}", language.names(reach))]).collect()
+    of_kind
+        .into_iter()
+        .chain([format!("it reaches only {}", language.names(reach))])
+        .chain(partition)
+        .collect()
 }
 
 /// For `A crashes before it sends the decision`, or `C crashes after voting`, the lines that crash the node within the

@@ -5,6 +5,7 @@
 
 mod calls;
 mod head;
+mod meaning;
 mod messages;
 mod nearest;
 mod offers;
@@ -41,7 +42,8 @@ pub struct Checked {
 
 /// Like [`read_over`](crate::read_over), but goes on after a bad line as if its first suggestion stood there.
 ///
-/// If `base` is an attempt at a puzzle, then a text of the same protocol that has no goal is another attempt.
+/// If `base` is a run of moves of the same protocol, the text is an edit of it: its names, clocks, network and pinned
+/// notes stay. If `base` is an attempt at a puzzle, then a text of the same protocol that has no goal is another attempt.
 pub fn check(text: &str, registry: &[ProtocolEntry], base: Option<&Scenario>) -> Checked {
     if Lines::of(text, registry).is_ok_and(|it| it.is_puzzle) {
         return check_puzzle(text, registry)
@@ -51,7 +53,12 @@ pub fn check(text: &str, registry: &[ProtocolEntry], base: Option<&Scenario>) ->
     let mut checked = check_demo(text, registry, base);
     let has_protocol =
         |base: &&Scenario| checked.scenario.as_ref().is_some_and(|it| it.protocol == base.protocol);
-    if let Some(puzzle) = base.filter(has_protocol).and_then(Puzzle::of) {
+    let base = base.filter(has_protocol).filter(|base| base.has_moves());
+    if let Some(base) = base {
+        checked.scenario = checked.scenario.map(|it| setup::with_pinned_notes(it, base));
+        checked.scenario.iter_mut().for_each(Scenario::confirm_remarks);
+    }
+    if let Some(puzzle) = base.and_then(Puzzle::of) {
         checked.scenario = checked.scenario.map(|it| puzzle.carried_by(it, puzzle.is_given_away));
     }
     checked
@@ -100,7 +107,7 @@ fn mend<'a>(
         Err(why) => {
             let nearest = head::nearest(head.1, registry, base).filter(|_| !example::is_named_in(head.1));
             checked.errors.push(error(text, head, why, nearest.iter().cloned()));
-            setup::read(&nearest?, registry, base).ok()?
+            setup::read_edited(&nearest?, registry, base).ok()?
         }
     };
     if !entry.carried(&scenario.params).is_loaded() {

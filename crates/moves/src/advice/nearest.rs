@@ -8,7 +8,7 @@ use lightcone_sim::protocol::Weight;
 
 use super::sentence::{Sentence, Token};
 use super::warnings::has_idle_reach;
-use super::{Trials, calls, messages};
+use super::{Trials, calls, meaning, messages};
 use crate::model::Deed;
 use crate::play::Player;
 use crate::text::{exact, plain};
@@ -23,12 +23,27 @@ const DELAYS: &str = "late delay hold slow stuck linger";
 const RETURNS: &str =
     "recover restart reboot back rejoin reconnect wake online return resume revive unpause unfreeze";
 
-const SPLITS: &[&str] = &["partition {n} | {m}", "partition {pair}", "{n} {is} cut off"];
+const RECEIPTS: &str = "get receive hear see arrive reach deliver";
+
+const SPLITS: &[&str] = &[
+    "partition {n} | {m} for {t}",
+    "partition {n} | {m}",
+    "partition {pair}",
+    "{n} {is} cut off for {t}",
+    "{n} {is} cut off",
+];
+
+/// Like `INTENTS`, for a sentence that says what does not happen. The other intents would suggest its opposite.
+const NEGATED_INTENTS: &[(&str, Intent)] = &[
+    ("cannot can't + hear", Intent::Lines(&["{n} no longer hears {m}"])),
+    ("cannot can't + reach talk communicate contact see connect hear send", Intent::Lines(SPLITS)),
+    (RECEIPTS, Intent::Fate("lost")),
+];
 
 /// The words that point to an intent, and its lines. ` + ` joins lists of words that must all have a match.
 ///
-/// In a line, `{n}` and `{m}` are the sentence's first two lists of nodes, and `{t}` is its duration. `{pair}` sets
-/// the two nodes of its first list against each other.
+/// In a line, `{n}` and `{m}` are the sentence's first two lists of nodes, `{t}` is its duration, and `{p}` its
+/// percentage. `{pair}` sets the two nodes of its first list against each other.
 const INTENTS: &[(&str, Intent)] = &[
     ("clock + half", Intent::Lines(&["{n}'s clock runs 50% slow"])),
     ("clock + twice double", Intent::Lines(&["{n}'s clock runs 2 times as fast"])),
@@ -36,9 +51,20 @@ const INTENTS: &[(&str, Intent)] = &[
     ("tell send say propose + different differently conflicting", Intent::Lines(&["{n} equivocates"])),
     (
         "clock + behind slow back backward late lag",
-        Intent::Lines(&["{n}'s clock is {t} behind", "{n}'s clock runs 30% slow"]),
+        Intent::Lines(&[
+            "{n}'s clock is {t} behind",
+            "{n}'s clock runs {p} slow",
+            "{n}'s clock runs 30% slow",
+        ]),
     ),
-    ("clock + fast drift", Intent::Lines(&["{n}'s clock is {t} ahead", "{n}'s clock runs 30% fast"])),
+    (
+        "clock + fast quick drift",
+        Intent::Lines(&[
+            "{n}'s clock is {t} ahead",
+            "{n}'s clock runs {p} fast",
+            "{n}'s clock runs 30% fast",
+        ]),
+    ),
     ("clock + fix correct sync synchronize right", Intent::Lines(&["{n}'s clock is right again"])),
     ("clock skew", Intent::Lines(&["{n}'s clock is {t} ahead", "{n}'s clock is 1 s ahead"])),
     (
@@ -58,7 +84,8 @@ const INTENTS: &[(&str, Intent)] = &[
     ),
     ("link network connection + down fail break cut", Intent::Lines(SPLITS)),
     ("crash kill die fail down + before after during while mid midway", Intent::CrashWithin),
-    ("reach get arrive deliver receive accept + only just nobody", Intent::Reach),
+    ("reach talk + again", Intent::Lines(&["{m} hears {n} again", "the partition heals"])),
+    ("reach get arrive deliver receive accept talk + only just nobody", Intent::Reach),
     ("late delay hold stale old + arrive deliver land release", Intent::Arrival),
     ("finally eventually + receive get see", Intent::Arrival),
     ("release flush + message all everything", Intent::Arrival),
@@ -68,14 +95,14 @@ const INTENTS: &[(&str, Intent)] = &[
     ("vote say answer + no abort against", Intent::Lines(&["transact ({n} against) at A"])),
     ("amnesia forget wipe", Intent::Lines(&["{n} loses its disk"])),
     ("pause freeze hang gc stall sleep suspend", Intent::Lines(&["{n} pauses for {t}", "{n} pauses"])),
-    ("crash kill die dead fail down stop halt power shut unplug", Intent::Lines(&["{n} {crashes}"])),
+    (
+        "crash kill die dead fail down stop halt power shut unplug",
+        Intent::Lines(&["{n} {crashes} for {t}", "{n} {crashes}"]),
+    ),
     (RETURNS, Intent::Lines(&["{n} {recovers}", "{n} resumes", "the partition heals", "{n} restarts"])),
     ("heal restore reunite merge + network partition side", Intent::Lines(&["the partition heals"])),
     ("heal restore reunite", Intent::Lines(&["the partition heals", "{n} {recovers}"])),
-    (
-        "partition split isolate disconnect offline cut unreachable separate cannot can't",
-        Intent::Lines(SPLITS),
-    ),
+    ("partition split isolate disconnect offline cut unreachable separate", Intent::Lines(SPLITS)),
     ("elect election leader candidate campaign win lead primary coordinator", Intent::Election),
     ("promote over takeover failover", Intent::Lines(&["{n} {times} out", "time passes"])),
     ("heartbeat", Intent::Lines(&["{n}'s heartbeat fires"])),
@@ -119,10 +146,13 @@ const WHILE: &str = " while ";
 /// The lines that apply after the player's moves, and may mean what `typed` does. The last one is a comment.
 pub(super) fn lines(player: &Player<'_>, typed: &str, trials: &Trials) -> Vec<String> {
     let mut found: Vec<(bool, String)> = Vec::new();
+    let sentence = sentence(player, typed);
     for guess in guesses(player, &plain(typed), trials, MAX_PARTS) {
         let is_new = guess != plain(typed) && found.iter().all(|(_, other)| *other != guess);
         if is_new && found.iter().filter(|(is_idle, _)| !is_idle).count() + 1 < MAX_SUGGESTIONS {
-            found.extend(trials.after(player, &guess).map(|after| (has_idle_reach(&after), guess)));
+            let after =
+                trials.after(player, &guess).filter(|it| meaning::is_kept(&sentence, &guess, player, it));
+            found.extend(after.map(|after| (has_idle_reach(&after), guess)));
         }
     }
 
@@ -136,7 +166,11 @@ pub(super) fn lines(player: &Player<'_>, typed: &str, trials: &Trials) -> Vec<St
 /// The first guess that applies, and the player after it.
 fn first<'a>(player: &Player<'a>, line: &str, trials: &Trials, parts: usize) -> Option<(String, Player<'a>)> {
     let guesses = [line.to_owned()].into_iter().chain(guesses(player, line, trials, parts));
-    guesses.into_iter().find_map(|guess| trials.after(player, &guess).map(|after| (guess, after)))
+    let sentence = sentence(player, line);
+    guesses.into_iter().find_map(|guess| {
+        let after = trials.after(player, &guess)?;
+        (guess == line || meaning::is_kept(&sentence, &guess, player, &after)).then_some((guess, after))
+    })
 }
 
 fn guesses(player: &Player<'_>, line: &str, trials: &Trials, parts: usize) -> Vec<String> {
@@ -193,7 +227,7 @@ fn intents(player: &Player<'_>, sentence: &Sentence) -> Vec<Intent> {
     let has_value = sentence.words().any(|word| word.contains('='));
 
     let mut found = Vec::new();
-    for (words, intent) in INTENTS {
+    for (words, intent) in if sentence.is_negated() { NEGATED_INTENTS } else { INTENTS } {
         let places: Option<Vec<usize>> = words.split(" + ").map(|list| sentence.find(list)).collect();
         found.extend(places.map(|places| ((places.len() == 1, places.into_iter().min()), *intent)));
     }
@@ -202,7 +236,7 @@ fn intents(player: &Player<'_>, sentence: &Sentence) -> Vec<Intent> {
         found.iter().any(|(_, it)| matches!(it, Intent::Fate(_) | Intent::Reach | Intent::Arrival));
     let verb =
         sentence.find(&verbs).map(|place| if is_about_messages && place > 0 { usize::MAX } else { place });
-    let call = verb.or((is_clients || has_value).then_some(usize::MAX));
+    let call = verb.or((is_clients || has_value).then_some(usize::MAX)).filter(|_| !sentence.is_negated());
     // A sentence that begins with a call and its values is about no earlier move.
     let is_call_first = verb == Some(0) && sentence.words().any(|it| it.contains(char::is_numeric));
     found.splice(..0, call.map(|place| ((!is_call_first, Some(place)), Intent::Call)));
@@ -248,6 +282,7 @@ fn filled(player: &Player<'_>, sentence: &Sentence, line: &str) -> Option<String
         ("{m}", groups.next().map(|nodes| language.names(nodes))),
         ("{pair}", subject.filter(|it| it.len() == 2).map(|it| language.join_names(it, " | "))),
         ("{t}", sentence.time().map(exact)),
+        ("{p}", sentence.words().find(|word| word.ends_with('%')).map(str::to_owned)),
         ("{crashes}", verb("crashes", "crash")),
         ("{times}", verb("times", "time")),
         ("{recovers}", verb("recovers", "recover")),
@@ -281,6 +316,7 @@ fn in_two(player: &Player<'_>, line: &str, trials: &Trials, parts: usize) -> Opt
         let rest = sentence(&after, end);
         let intent = *intents(&after, &rest).first()?;
         if let Intent::Fate(fate) = intent
+            && !rest.names_late_messages()
             && let Some(clause) = messages::clause(&after, &rest, fate)
         {
             return Some(format!("{begun}, {clause}"));
@@ -288,7 +324,8 @@ fn in_two(player: &Player<'_>, line: &str, trials: &Trials, parts: usize) -> Opt
 
         let subject =
             opening.groups().next().filter(|_| !matches!(rest.tokens.first(), Some(Token::Nodes(..))));
-        let subject = subject.filter(|_| !matches!(intent, Intent::Reach | Intent::Arrival));
+        let subject = subject
+            .filter(|_| !matches!(intent, Intent::Reach | Intent::Arrival) && !rest.names_late_messages());
         let end = subject.map_or(end.to_owned(), |nodes| format!("{} {end}", player.language().names(nodes)));
         let Some((rest, _)) = first(&after, &end, trials, parts - 1) else {
             // In "C times out and wins", the protocol does the rest.

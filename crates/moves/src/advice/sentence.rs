@@ -90,7 +90,27 @@ impl Sentence {
                 (_, token) => tokens.push(token),
             }
         }
-        Sentence { tokens }
+        Sentence { tokens: without_exceptions(player, tokens) }
+    }
+
+    /// The nodes with which the sentence begins.
+    pub fn subject(&self) -> Option<&[NodeId]> {
+        if let Some(Token::Nodes(nodes, _)) = self.tokens.first() { Some(nodes) } else { None }
+    }
+
+    /// Whether the sentence says that something does not happen.
+    pub fn is_negated(&self) -> bool {
+        let is_negation = |word: &str| ["not", "never", "cannot"].contains(&word) || word.ends_with("n't");
+        self.words().any(|word| is_negation(&word.to_ascii_lowercase()))
+    }
+
+    /// Whether it speaks of messages that are late already, as in "the late accepts".
+    pub fn names_late_messages(&self) -> bool {
+        self.tokens.windows(2).any(|pair| match pair {
+            [Token::Word(owner), word] if ["the", "its", "all"].contains(&owner.as_str()) => is_late(word),
+            [Token::Nodes(_, true), word] => is_late(word),
+            _ => false,
+        })
     }
 
     /// The lists of nodes, in order.
@@ -152,6 +172,25 @@ impl Sentence {
         };
         self.tokens.iter().map(text).collect::<Vec<_>>().join(" ").trim_end_matches(" |").to_owned()
     }
+}
+
+fn is_late(token: &Token) -> bool {
+    matches!(token, Token::Word(word) if ["late", "delayed", "held"].contains(&word.as_str()))
+}
+
+/// Replaces `everyone but A` by the other servers.
+fn without_exceptions(player: &Player<'_>, mut tokens: Vec<Token>) -> Vec<Token> {
+    let servers: Vec<NodeId> = player.language().servers().collect();
+    let found = tokens.windows(3).enumerate().find_map(|(place, three)| {
+        let [all, Token::Word(but), Token::Nodes(left_out, false)] = three else { return None };
+        let is_all = [Token::Word("all".to_owned()), Token::Nodes(servers.clone(), false)].contains(all);
+        let rest: Vec<NodeId> = servers.iter().copied().filter(|it| !left_out.contains(it)).collect();
+        (is_all && ["but", "except"].contains(&but.as_str()) && !rest.is_empty()).then_some((place, rest))
+    });
+    if let Some((place, rest)) = found {
+        tokens.splice(place..place + 3, [Token::Nodes(rest, false)]);
+    }
+    tokens
 }
 
 /// In `A crashes and B times out`, B begins a sentence of its own.

@@ -5,15 +5,22 @@ use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::scenario::Action;
 use lightcone_sim::session::Condition;
 
+use super::deeds::NO_DURATION;
 use super::{Made, Player, Stuck, late_messages};
 use crate::model::{Deed, Fate, Messages, Move, Start, Tense, Treatment, receiver};
 use crate::text::quoted;
+
+const NO_START: &str = "a line about a move's messages has no start of its own";
 
 impl Player<'_> {
     /// Returns the move that is still to be made, or `None` if the line has gone into another move.
     pub(super) fn amend(&mut self, one: Move) -> Result<Option<Move>, Stuck> {
         let stuck = Stuck::at(one.number);
         let (place, changed) = match one.deed.clone() {
+            Deed::Boot | Deed::Reach(_) | Deed::About(..) if one.lasts.is_some() => {
+                return Err(stuck(NO_DURATION.to_owned()));
+            }
+            Deed::Reach(_) if one.start != Start::Afterwards => return Err(stuck(NO_START.to_owned())),
             Deed::Boot if self.made.len() == 1 => {
                 (0, with_clauses_of(&one, Move { number: one.number, ..self.made[0].own.clone() }))
             }
@@ -21,17 +28,26 @@ impl Player<'_> {
                 let place = self.made.iter().rposition(|it| !it.messages.is_empty()).unwrap_or(0);
                 (place, with_clauses_of(&one, Move { reach: Some(reach), ..self.made[place].own.clone() }))
             }
-            Deed::Fault(Action::Amnesia { node }) if let Some(place) = self.last_crash(node) => {
+            Deed::Fault(Action::Amnesia { node })
+                if let Some(place) = self.last_crash(node).filter(|_| one.lasts.is_none()) =>
+            {
                 (place, Move { deed: one.deed.clone(), ..self.made[place].own.clone() })
             }
             Deed::About(mut which, treatment, tense) => {
                 let actor = self.made.iter().rev().find_map(|it| it.own.deed.node());
                 which = which.sent_by(actor).map_err(&stuck)?;
+                let says_late = std::mem::take(&mut which.is_late);
+                let may_be_late = |fate| {
+                    tense != Tense::Next
+                        && (fate == Fate::Arrives || tense == Tense::Present && self.has_late(&which))
+                };
                 if let Treatment::Fate(fate @ (Fate::Arrives | Fate::Lost)) = treatment
-                    && tense != Tense::Next
-                    && (fate == Fate::Arrives || tense == Tense::Present && self.has_late(&which))
+                    && (says_late || may_be_late(fate))
                 {
                     return Ok(Some(Move { deed: Deed::Late(which, fate), ..one }));
+                }
+                if says_late {
+                    return Err(stuck("a late message can only arrive, or be lost".to_owned()));
                 }
                 let is_about_all = which.kind.is_none() && which.nth.is_none() && tense == Tense::Present;
                 if is_about_all && treatment == Treatment::Fate(Fate::Lost) {
@@ -39,7 +55,7 @@ impl Player<'_> {
                     return Err(stuck(why.to_owned()));
                 }
                 if one.start != Start::Afterwards {
-                    return Err(stuck("a line about a move's messages has no start of its own".to_owned()));
+                    return Err(stuck(NO_START.to_owned()));
                 }
 
                 let Some((place, own)) = self.sender_of(&which, tense) else {

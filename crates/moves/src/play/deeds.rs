@@ -17,6 +17,8 @@ use crate::text::{kind_of, quoted};
 /// An error lists at most this many names.
 const MAX_LISTED: usize = 12;
 
+pub(super) const NO_DURATION: &str = "only a crash, a pause, a partition or a lie lasts for a time";
+
 impl Player<'_> {
     /// Returns the script actions of a move, each with its delay from the move's start. Also fills in what the run has
     /// to tell for the record, such as the move's timer name or server.
@@ -50,7 +52,7 @@ impl Player<'_> {
                 *until = Some(later(self.now.at, time)?);
                 None
             }
-            _ => return Err("only a crash, a pause, a partition or a lie lasts for a time".to_owned()),
+            _ => return Err(NO_DURATION.to_owned()),
         };
         Ok(actions.into_iter().map(|action| (Ns::ZERO, action)).chain(ending).collect())
     }

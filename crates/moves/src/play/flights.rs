@@ -197,7 +197,7 @@ impl Player<'_> {
         }
     }
 
-    fn is_held_by_move(&self, message: MsgId) -> bool {
+    pub(super) fn is_held_by_move(&self, message: MsgId) -> bool {
         self.session().scenario().script.iter().any(|entry| entry.action == Action::Hold { message })
     }
 

@@ -101,6 +101,11 @@ impl Language<'_> {
         takes_any_text(self.entry)
     }
 
+    /// Whether a call is one value from its first word on, as a line of a chat is.
+    pub fn has_no_verbs(self) -> bool {
+        self.takes_any_text() && !self.entry.is_program()
+    }
+
     /// The ways to take `at A` and `by c1` off the end of a call. Those with `at` come first, then the whole text.
     fn without_places(self, words: &str) -> Vec<(&str, Vec<NodeId>)> {
         let lower = words.to_ascii_lowercase();
@@ -139,13 +144,14 @@ impl Language<'_> {
         })
     }
 
-    /// Converts a typed call to a spelling that the protocol accepts. A value keeps its letter case, unless the whole
-    /// call is in capitals.
+    /// Converts a typed call to a spelling that the protocol accepts. A value keeps its letter case.
     pub fn op(self, typed: &str) -> Result<String, String> {
+        if self.has_no_verbs() && (self.entry.check_op)(typed).is_ok() {
+            return Ok(typed.to_owned());
+        }
+
         let unquoted = if self.takes_any_text() { typed.to_owned() } else { without_quotes(typed) };
-        let lower = unquoted.to_ascii_lowercase();
-        let own = if unquoted.contains(char::is_lowercase) { &unquoted } else { &lower };
-        let (verb, rest) = own.split_at(own.find(' ').unwrap_or(own.len()));
+        let (verb, rest) = unquoted.split_at(unquoted.find(' ').unwrap_or(unquoted.len()));
         let verb = verb.to_ascii_lowercase();
 
         let known = self.verbs().into_iter().filter(|known| stem(known) == stem(&verb));

@@ -165,6 +165,7 @@ impl Language<'_> {
             rest = kind;
         }
 
+        messages.is_late = rest.split(' ').any(|word| ["late", "delayed", "held"].contains(&word));
         let mut words = rest.split(' ').filter(|word| !FILLERS.contains(word)).peekable();
         messages.nth = words.next_if(|word| ordinal(word).is_some()).and_then(ordinal);
         messages.kind = Some(words.collect::<Vec<_>>().join(" ")).filter(|kind| !kind.is_empty());

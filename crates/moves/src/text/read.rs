@@ -48,7 +48,13 @@ impl Language<'_> {
             let words = line[start.min(end)..end].trim();
             let deeds = match &exact_op {
                 Some(op) => self.quoted_call(op.clone(), words).map(|deed| Ok(vec![deed])),
-                None => self.deeds(words),
+                None => match self.deeds(words) {
+                    // In a chat's `now we eat`, the connective is a part of the value.
+                    Some(Ok(deeds)) if self.has_no_verbs() && matches!(deeds[..], [Deed::Call { .. }]) => {
+                        self.deeds(line[..end].trim())
+                    }
+                    deeds => deeds,
+                },
             };
             let clauses =
                 ends[place..].windows(2).map(|pair| lower[pair[0]..pair[1]].trim_matches([',', ' ']));
@@ -149,17 +155,12 @@ impl Language<'_> {
 
     /// `the late messages arrive`, `A's message to B is lost`.
     fn about_messages(self, line: &str) -> Option<Deed> {
-        let says_late = line.split(' ').rev().skip(1).any(|word| ["late", "delayed", "held"].contains(&word));
         // A kind of several words is more likely a sentence.
         let is_short = |(which, ..): &(Messages, _, _)| {
             which.kind.as_ref().is_none_or(|it| it.matches(' ').count() < 3 && !it.contains('%'))
         };
-        Some(match self.exception(line, None).filter(is_short)? {
-            (which, Treatment::Fate(fate @ (Fate::Arrives | Fate::Lost)), _) if says_late => {
-                Deed::Late(which, fate)
-            }
-            (which, treatment, tense) => Deed::About(which, treatment, tense),
-        })
+        let (which, treatment, tense) = self.exception(line, None).filter(is_short)?;
+        Some(Deed::About(which, treatment, tense))
     }
 
     fn clause(self, one: &mut Move, words: &str) -> Result<(), String> {
@@ -167,9 +168,14 @@ impl Language<'_> {
         let bad = || format!("{} cannot follow a move", quoted(words));
 
         if let Some(start) = self.start(words) {
+            if one.start != Start::Afterwards && one.start != start {
+                return Err("a move has one start".to_owned());
+            }
             one.start = start;
         } else if let Some(time) = words.strip_prefix("for ") {
-            one.lasts = Some(duration(time)?);
+            if one.lasts.replace(duration(time)?).is_some() {
+                return Err("a move has one duration".to_owned());
+            }
         } else if let Some(reach) = words.strip_prefix("reaching ") {
             if one.reach.is_some() {
                 return Err("a move has one reach, which lists all its servers".to_owned());
@@ -189,6 +195,10 @@ impl Language<'_> {
             one.crashes.extend(nodes_in(&slots, "node").into_iter().map(crash));
         } else if !words.is_empty() {
             let (which, treatment, _) = self.exception(words, one.deed.node()).ok_or_else(bad)?;
+            if which.is_late {
+                let why = "is about messages that are late already, so it is a move of its own";
+                return Err(format!("{} {why}", quoted(words)));
+            }
             one.exceptions.push((which, treatment));
         }
         Ok(())

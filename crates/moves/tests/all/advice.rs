@@ -18,9 +18,13 @@ const MISTAKES: &[(&str, &str, &str)] = &[
     ("raft with lease = 100", "needs a unit", "raft with lease = 100 ms"),
     ("raft; A times out; S1 crashed", "The run has A B C c1", "A crashed"),
     ("raft; A times out; put x 3 at A, reaching B, reaching C", "one reach", "put x 3 at A, reaching B C"),
-    ("raft; A times out; B's clock runs 100% slow", "less than 100% slow", "B's clock runs 30% slow"),
-    ("raft; A times out; 18446744073709551615 ns pass", "at most 3600 s", "time passes"),
-    ("raft; A times out, its vote? to B early by 1 s", "before it is sent", "A times out"),
+    ("raft; A times out; B's clock runs 100% slow", "less than 100% slow", "# B's clock runs 100% slow"),
+    ("raft; A times out; 18446744073709551615 ns pass", "at most 3600 s", "# 18446744073709551615 ns pass"),
+    (
+        "raft; A times out, its vote? to B early by 1 s",
+        "before it is sent",
+        "# A times out, its vote? to B early by 1 s",
+    ),
     ("2pc; transact at A; A crashes before it decides", "is no move", "A crashes after B's yes arrives"),
     ("raft; A becomes leader", "is no move", "A times out"),
     ("leases without fencing", "no protocol", "lease with fencing = false"),
@@ -58,6 +62,41 @@ fn a_bad_line_is_refused_with_the_nearest_that_applies() {
             "{bad}"
         );
         assert_eq!(bad.suggestions[0], nearest, "{text}");
+    }
+}
+
+#[test]
+fn a_suggestion_means_what_the_line_says() {
+    for (typed, nearest) in [
+        ("D reaches only B", "partition D | A C E"),
+        ("C reaches only B", "it reaches only B"),
+        ("D can only talk to B and C", "partition D | A E"),
+        ("D reaches nobody", "partition D | A B C E"),
+        ("D cannot hear B", "D no longer hears B"),
+        ("D never gets the message from C", "C's messages to D were lost"),
+        ("everyone but A crashes", "B and C and D and E crashes"),
+        ("A goes offline for 2 s", "A is cut off for 2 s"),
+        ("A's clock drifts by 10%", "A's clock runs 10% fast"),
+        (
+            "put x 1 at C, its appends late; put y 2 at C, the late messages are lost",
+            "put y 2 at C; the late messages are lost",
+        ),
+    ] {
+        let errors = check(&format!("raft with 5 servers; C times out; {typed}")).errors;
+        assert_eq!(errors[0].suggestions[0], nearest, "{typed}");
+    }
+
+    for typed in [
+        "B does not crash",
+        "D is not cut off",
+        "D doesn't time out",
+        "D never recovers",
+        "A loses the election",
+        "A is down until B recovers",
+        "delete x at C",
+    ] {
+        let errors = check(&format!("raft with 5 servers; C times out; {typed}")).errors;
+        assert_eq!(errors[0].suggestions, [format!("# {typed}")]);
     }
 }
 

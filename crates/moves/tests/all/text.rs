@@ -2,6 +2,9 @@
 
 use lightcone_moves::is_moves;
 use lightcone_protocols::all;
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::scenario::{Action, ClockSpec};
+use lightcone_sim::time::Ns;
 use lightcone_test_data::input_text;
 
 use crate::{read, write};
@@ -159,8 +162,9 @@ fn a_call_has_one_name_in_its_title_its_bar_and_the_text() {
         let run = crate::run(&scenario);
         assert_eq!(run.trace().moves()[0].title, format!("{spoken} {place}"));
         assert_eq!(run.op(run.trace().ops().next().unwrap().id).unwrap().0, spoken);
-        for typed in [spoken.to_owned(), spoken.to_uppercase()] {
-            assert_eq!(read(&format!("{protocol}; {typed} at A")), scenario, "{typed}");
+        let text = format!("{protocol}; {spoken} at A");
+        for typed in [text.to_uppercase(), text] {
+            assert_eq!(read(&typed), scenario, "{typed}");
         }
     }
 }
@@ -187,7 +191,7 @@ fn a_message_that_is_late_by_some_time_is_overtaken_and_then_arrives_by_itself()
     let scenario = with(", its append to C late by 20 ms");
     let run = crate::run(&scenario);
     let (_, late) = run.trace().messages().find(|(_, it)| it.by_hand).unwrap();
-    assert_eq!(late.fate.at.0, late.natural.0 + lightcone_sim::time::Ns::ms(20));
+    assert_eq!(late.fate.at.0, late.natural.0 + Ns::ms(20));
     assert!(late.fate.event > 0 && run.trace().moves()[2].end < late.fate.at.0);
     assert_eq!(read(&write(&scenario)), scenario);
 
@@ -198,4 +202,64 @@ fn a_message_that_is_late_by_some_time_is_overtaken_and_then_arrives_by_itself()
     ] {
         assert_eq!(with(wording), scenario, "{wording}");
     }
+}
+
+#[test]
+fn a_call_s_values_stay_as_they_are_typed() {
+    for (text, call) in [
+        ("chat; I am in at B", "I am in"),
+        ("chat; OK at B", "OK"),
+        ("chat; Now we eat at B", "Now we eat"),
+        ("chat; x = 1 holds at B", "x = 1 holds"),
+        ("paxos; PROPOSE TEA at A", "propose TEA"),
+        ("raft; A times out; PUT K V; get K", "put K V"),
+    ] {
+        let scenario = read(text);
+        let mut calls = scenario.script.iter().filter_map(|entry| match &entry.action {
+            Action::Op { op, .. } => Some(op),
+            _ => None,
+        });
+        assert_eq!(calls.next().unwrap(), call);
+        assert_eq!(read(&write(&scenario)), scenario, "{text}");
+    }
+}
+
+#[test]
+fn no_word_of_a_line_is_passed_over() {
+    for (line, error) in [
+        ("put y 2 at A, the late messages are lost", "a move of its own"),
+        ("put y 2 at A, A's delayed appends arrive", "a move of its own"),
+        ("the late messages are duplicated", "can only arrive, or be lost"),
+        ("put y 2 at A; B crashes after the late messages arrive", "no late message arrives"),
+        ("B times out; its late appends are lost", "no such message is late"),
+        ("put y 2 at A; A's append was lost for 2 s", "lasts for a time"),
+        ("put y 2 at A; it reaches B, at once", "no start of its own"),
+        ("put y 2 at A; B crashes at once, after round 2", "one start"),
+        ("B crashes for 1 s, for 2 s", "one duration"),
+        ("B crashes; B loses its disk for 2 s", "B is down"),
+    ] {
+        let text = format!("raft; A times out; put x 1 at A, its appends late; {line}");
+        let said = lightcone_moves::read(&text, all()).map(|it| write(&it)).unwrap_err().to_string();
+        assert!(said.contains(error), "{line}: {said}");
+    }
+    read(
+        "raft; A times out, its vote? late; the late messages arrive; B crashes after the late messages arrive",
+    );
+}
+
+#[test]
+fn editing_the_first_line_keeps_names_clocks_and_the_network() {
+    let mut base = read("raft, latency 5 ms; A times out");
+    let server = NodeId::server(1);
+    base.names.insert(server, "Berlin".to_owned());
+    base.clocks.insert(server, ClockSpec { offset: 7, ..ClockSpec::default() });
+    base.network.duplicate_ppm = 1;
+
+    let text = "raft with 5 servers, latency 2 ms\nBerlin times out";
+    let edited = lightcone_moves::check(text, all(), Some(&base)).scenario.unwrap();
+    assert_eq!((&edited.names, &edited.clocks), (&base.names, &base.clocks));
+    assert_eq!((edited.network.duplicate_ppm, edited.network.latency.usual()), (1, Ns::ms(2)));
+
+    let other = lightcone_moves::check("paxos", all(), Some(&base)).scenario;
+    assert_eq!(other, Some(read("paxos")));
 }
