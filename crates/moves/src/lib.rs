@@ -137,15 +137,16 @@ pub fn line_of_move(text: &str, registry: &[ProtocolEntry], nth: usize) -> Optio
     Some([head].iter().chain(&moves).nth(nth)?.0)
 }
 
-/// Plays the moves again with the scenario's settings, and removes all other script entries. An error names the first
+/// Plays the moves again with the scenario's settings, and removes the [`plain_entries`]. An error names the first
 /// move that does not apply.
 pub fn replay(scenario: &Scenario, entry: &ProtocolEntry) -> Result<Scenario, String> {
     let Edit { scenario, obstacle, .. } = Demo::of(scenario, entry)?.replay()?;
     obstacle.map_or(Ok(scenario), Err)
 }
 
-/// The number of script entries that belong to no move.
+/// The number of script entries that belong to no move, apart from pinned notes.
 pub fn plain_entries(scenario: &Scenario) -> usize {
     let played = scenario.played_moves().ok().flatten().unwrap_or_default();
-    scenario.script.iter().filter(|entry| !played.iter().any(|it| it.entries.contains(&entry.id))).count()
+    let edits = scenario.script.iter().filter(|entry| !setup::is_pinned_note(entry));
+    edits.filter(|entry| !played.iter().any(|it| it.entries.contains(&entry.id))).count()
 }

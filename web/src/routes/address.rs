@@ -261,9 +261,7 @@ fn navigate(actions: &Actions) {
     }
     let (fragment, number) = (dom::fragment(), state_number());
     if let Some((doc, view_state)) = ADDRESS.with_borrow(|address| address.documents.get(&number?).cloned()) {
-        let mut doc = (*doc).clone();
-        (doc.playback.playing, doc.banners.awaited) = (false, None);
-        return actions.replace((doc, (*view_state).clone()));
+        return actions.replace((doc.revisited(), (*view_state).clone()));
     }
     let stored = number.and_then(|number| stored_document(number, &fragment));
     let is_kept = stored.is_some();

@@ -5,6 +5,7 @@ mod causes;
 mod checks;
 mod evidence;
 mod exercises;
+mod goals;
 mod homework;
 mod lab_programs;
 mod parts;

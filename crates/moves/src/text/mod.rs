@@ -20,7 +20,7 @@ pub(crate) use self::calls::{is_open_ended, takes_any_text};
 pub(crate) use self::messages::kind_of;
 pub(crate) use self::remarks::{keyed, remark, remark_line};
 pub(crate) use self::words::{duration, exact, in_digits, is_one_of, stem};
-use crate::model::{Deed, Fate, Move, Treatment};
+use crate::model::{Deed, Fate, Messages, Move, Treatment};
 use crate::play::records;
 use crate::puzzle::is_of_puzzle;
 use crate::{BadMoves, setup};
@@ -69,7 +69,7 @@ impl Language<'_> {
         let mut one = language.moves(exact_call.as_ref().unwrap_or(&played.line))?.remove(0);
         // In a record, a line about messages is always about late ones.
         if let Deed::About(which, Treatment::Fate(fate @ (Fate::Arrives | Fate::Lost)), _) = one.deed {
-            one.deed = Deed::Late(which, fate);
+            one.deed = Deed::Late(Messages { is_late: false, ..which }, fate);
         }
         Ok(one)
     }

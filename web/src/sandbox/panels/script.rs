@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use lightcone_sim::ids::EntryId;
 use lightcone_sim::order::Key;
+use lightcone_sim::scenario::postpone::postponements;
 use lightcone_sim::scenario::{Action, Entry, Scenario};
 use lightcone_sim::time::Ns;
 use yew::prelude::*;
@@ -35,9 +36,11 @@ pub fn Script(props: &ScriptProps) -> Html {
     style::adopt_file("script.css");
     let actions = use_actions();
     let open = use_state_eq(|| None::<EntryId>);
-    let mut entries: Vec<&Entry> = props.scenario.script.iter().collect();
-    entries.sort_by_key(|entry| (entry.at, entry.rank, entry.id));
     let session = props.run.session();
+    let postponements = postponements(&*session);
+    let mut entries: Vec<&Entry> =
+        props.scenario.script.iter().filter(|entry| !postponements.contains(&entry.id)).collect();
+    entries.sort_by_key(|entry| (entry.at, entry.rank, entry.id));
     let is_ahead = |entry: &Entry| match entry.action {
         Action::Note { event, .. } => session.trace().event(event).is_none_or(|event| event.key > props.now),
         _ => (entry.at, entry.rank) > props.now.instant(),

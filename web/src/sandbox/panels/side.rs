@@ -283,7 +283,7 @@ fn checks(actions: &Actions, props: &SideProps) -> Html {
 
 fn script(actions: &Actions, props: &SideProps) -> Html {
     let doc = &props.doc;
-    let count = doc.scenario.script.len();
+    let count = doc.own_entries().len();
     let aside =
         html! { <span class="small">{ if count == 0 { String::new() } else { count.to_string() } }</span> };
     fold(actions, "script", "Script", aside, folded(props, "script"), &|| {
