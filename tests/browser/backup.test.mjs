@@ -13,7 +13,7 @@ turnStoryOff();
 
 const WEEK = "assignment 2\ntitle Week 3\nlab paxos/single\nexercise cut\nprogram counter\n";
 const LINK = `labs/#homework?${encodeURIComponent(WEEK)}`;
-const COUNTER = "lightcone.program.counter";
+const COUNTER = "/some/where/lightcone.program.counter";
 
 const save = (page, name) => download(page, () => page.getByRole("button", { name }).click());
 const store = (page, values) => page.evaluate((values) => void Object.assign(localStorage, values), values);
@@ -36,7 +36,7 @@ test("one file restores all work, a hand-in restores its part, and neither repla
   const { page, shot } = await open(t, { url: LINK, viewport: LAPTOP });
   await page.getByLabel("Your name").fill("Ada");
   await page.getByRole("button", { name: "yes", exact: true }).click();
-  await store(page, { [COUNTER]: "let mine; }", "lightcone.program.": "let free;", "lightcone.lecture": "lecture 1\ntitle Mine\nlab txn/2pc\n" });
+  await store(page, { [COUNTER]: "let mine; }", "/some/where/lightcone.program.": "let free;" });
   await page.locator('a[href="#paxos/single/3"]').click();
   await sandboxOf(page);
   await answer(page, "cofee");
@@ -52,7 +52,7 @@ test("one file restores all work, a hand-in restores its part, and neither repla
 
   const { page: wiped } = await open(t, { url: "labs/" });
   await restore(wiped, all);
-  await wiped.getByText("Added your progress in 1 lab, your homework, 2 programs and your lecture.").waitFor();
+  await wiped.getByText("Added your progress in 1 lab, your homework and 2 programs.").waitFor();
   assert.equal((await save(wiped, "Export progress")).text, all.text);
 
   const fresh = await open(t, { url: LINK, viewport: LAPTOP });
@@ -64,12 +64,21 @@ test("one file restores all work, a hand-in restores its part, and neither repla
   await fresh.page.getByText("You have tried 3 of").waitFor();
   assert.equal((await save(fresh.page, "Hand in")).text, handIn.text);
 
-  await store(fresh.page, { [COUNTER]: "let later;", "lightcone.lecture": "lecture 1\ntitle Here\nlab raft/election\n" });
+  await store(fresh.page, { [COUNTER]: "let later;" });
   for (let time = 0; time < 2; time++) await restore(fresh.page, all);
   await fresh.page.getByText("this browser's program still counts").waitFor();
   const merged = JSON.parse((await save(fresh.page, "Export progress")).text);
-  assert.deepEqual(merged.programs, { "": ["let free;"], counter: ["let later;", "let mine; }"] });
-  assert.deepEqual(merged.lecture.match(/^lab \S+/gm), ["lab raft/election", "lab txn/2pc"]);
+  const programs = Object.entries(merged.progress).filter(([key]) => key.startsWith("program."));
+  assert.deepEqual(programs.map(([key, text]) => [key.replace(/\d+$/, ""), text]), [["program.", "let free;"], ["program.counter", "let later;"], ["program.counter~", "let mine; }"]]);
+
+  await store(wiped, { "/some/where/lightcone.lecture": "lecture 1\ntitle Mine\nlab txn/2pc\n" });
+  await wiped.reload();
+  const teaching = await save(wiped, "Export your teaching");
+  await store(fresh.page, { "/some/where/lightcone.lecture": "lecture 1\ntitle Here\nlab raft/election\n" });
+  await restore(fresh.page, teaching);
+  await fresh.page.getByText("Added your lecture.").waitFor();
+  const lecture = await fresh.page.evaluate(() => localStorage["/some/where/lightcone.lecture"]);
+  assert.deepEqual(lecture.match(/^lab \S+/gm), ["lab raft/election", "lab txn/2pc"]);
 
   fresh.page.on("dialog", (dialog) => dialog.dismiss());
   await restore(fresh.page, { name: "bo.json", text: handIn.text.replace("Ada", "Bo") });
@@ -102,7 +111,7 @@ test("a lab says when the storage is full, and its file has the answer", async (
   await answer(page, "tea");
   await page.getByText("does not save your answers").waitFor();
   await shot("backup-full");
-  assert.deepEqual(JSON.parse((await save(page, "Save a copy")).text).progress.labs["paxos/single"].answers, { 2: ["Tea"] });
+  assert.deepEqual(JSON.parse(JSON.parse((await save(page, "Save a copy")).text).progress.labs).labs["paxos/single"].answers, { 2: ["Tea"] });
 });
 
 test("a frame of another site warns, and its work can move to a tab", async (t) => {

@@ -86,7 +86,7 @@ test("on a phone the two diagrams stand one under the other", async (t) => {
 test("branches outlive a reload", async (t) => {
   const { page, leader } = await twoBranches(t);
   // What is on the page is written down a moment later.
-  await until(() => page.evaluate(() => Object.keys(sessionStorage).some((key) => key.startsWith("lightcone.branches."))), "the branches to be kept");
+  await until(() => page.evaluate(() => Object.keys(sessionStorage).some((key) => key.startsWith("/some/where/lightcone.branches."))), "the branches to be kept");
   await page.reload();
   await ready(page);
   await pause(page);
@@ -110,7 +110,7 @@ test("in a quiz the second diagram hides what lies ahead as the first one does",
 test("each branch keeps its undo over a reload, the one that is not at work too", async (t) => {
   const { page, leader } = await twoBranches(t);
   await telling(page, () => page.locator(".beside").getByRole("button", { name: "Go to First" }).click());
-  await until(() => page.evaluate(() => Object.entries(sessionStorage).some(([key, text]) => key.startsWith("lightcone.branches.") && text.startsWith("[1,"))), "the branches to be kept as they are now");
+  await until(() => page.evaluate(() => Object.entries(sessionStorage).some(([key, text]) => key.startsWith("/some/where/lightcone.branches.") && text.startsWith("[1,"))), "the branches to be kept as they are now");
   await page.reload();
   await ready(page);
   await pause(page);

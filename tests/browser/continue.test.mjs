@@ -89,7 +89,7 @@ test("a right answer brings its explanation into sight", async (t) => {
 
 test("Skip leaves a question open, and giving up earns no point", async (t) => {
   const { page } = await lab(t, "txn/2pc", { context });
-  const answers = () => page.evaluate(() => JSON.parse(localStorage["lightcone.labs"]).labs["txn/2pc"].answers?.[0]);
+  const answers = () => page.evaluate(() => JSON.parse(localStorage["/some/where/lightcone.labs"]).labs["txn/2pc"].answers?.[0]);
   const skip = page.getByRole("link", { name: "Skip" });
   await continueUntil(page, skip);
   await skip.click();
@@ -113,7 +113,7 @@ test("neither double clicks nor a held key give a question or a task away", asyn
 
     await giveUp(page).waitFor();
     await shot(`your-turn-${step}`);
-    const { answered, open } = await page.evaluate(() => JSON.parse(localStorage["lightcone.labs"]).labs["txn/2pc"]);
+    const { answered, open } = await page.evaluate(() => JSON.parse(localStorage["/some/where/lightcone.labs"]).labs["txn/2pc"]);
     assert.deepEqual([answered, open.length], [[], 1]);
   }
 });

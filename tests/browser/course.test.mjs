@@ -13,7 +13,7 @@ for (const [id, what] of Object.entries(KINDS)) {
     for (let step = 1; step <= steps; step += 1) {
       await page.getByText(`Step ${step} of ${steps}`).waitFor();
       // The visit is recorded once all parts of the step are rendered.
-      await page.waitForFunction(([id, step]) => JSON.parse(localStorage["lightcone.labs"] ?? "{}").labs?.[id]?.seen.includes(step - 1), [id, step]);
+      await page.waitForFunction(([id, step]) => JSON.parse(localStorage["/some/where/lightcone.labs"] ?? "{}").labs?.[id]?.seen.includes(step - 1), [id, step]);
       await wholeStep(page);
       const isOpen = (await page.locator(".open-answer").count()) > 0;
       if (isOpen) {

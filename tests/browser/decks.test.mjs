@@ -70,14 +70,14 @@ test("a picture is copied as PNG", undrivable("its harness cannot read pictures 
 test("an outline adds a lab, renames a sketch, and saves both as slides", async (t) => {
   const { page } = await open(t, { url: "labs/#lectures" });
   await page.evaluate(() => {
-    localStorage.setItem("lightcone.lecture", "lecture 1\ntitle Likes\nsketch\n  A -> B: hello\n");
+    localStorage.setItem("/some/where/lightcone.lecture", "lecture 1\ntitle Likes\nsketch\n  A -> B: hello\n");
     location.hash = "lecture/mine";
   });
   const name = page.getByRole("textbox", { name: "Text of item 1" });
   await name.fill("A greeting");
   await name.press("Enter");
   await page.getByRole("combobox", { name: "Add a lab" }).selectOption("crdt/counters");
-  const stored = () => page.evaluate(() => localStorage.getItem("lightcone.lecture") ?? "");
+  const stored = () => page.evaluate(() => localStorage.getItem("/some/where/lightcone.lecture") ?? "");
   await until(async () => /title A greeting[^]*lab crdt\/counters/.test(await stored()), "both edits");
   const deck = await download(page, () => page.getByRole("button", { name: "Save PowerPoint" }).click());
   assert.equal(deck.name, "likes.pptx");

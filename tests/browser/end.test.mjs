@@ -26,7 +26,10 @@ const region = (page, name) => page.getByRole("region", { name });
 /** @type {(page: Page, name: string) => Promise<void>} */
 const follow = (page, name) => page.getByRole("link", { name, exact: true }).click();
 /** @type {(page: Page) => Promise<any>} */
-const stored = (page) => page.evaluate(() => JSON.parse(localStorage["lightcone.labs"]));
+async function stored(page) {
+  const { version, ...progress } = await page.evaluate(() => JSON.parse(localStorage["/some/where/lightcone.labs"]));
+  return progress;
+}
 /** @type {(labs: object) => Record<string, string>} */
 const progress = (labs) => ({ "lightcone.labs": JSON.stringify({ labs }) });
 

@@ -5,6 +5,8 @@ import globals from "globals";
 
 import oldestBrowsers from "./eslint.browsers.mjs";
 
+const STORAGES = ["localStorage", "sessionStorage", "indexedDB"];
+
 export default [
   { ignores: ["target/", "dist/", "tests/inputs/"] },
   { files: ["**/*.{js,mjs,cjs}"], ...js.configs.recommended },
@@ -13,6 +15,14 @@ export default [
   { files: ["**/*.{js,mjs,cjs}"], rules: { "no-unused-vars": ["error", { ignoreRestSiblings: true }] } },
   // The page's own scripts.
   { files: ["web/**"], languageOptions: { sourceType: "script", globals: globals.browser } },
+  // web/src/state/storage owns the browser's storage.
+  {
+    files: ["web/**/*.{js,mjs}"],
+    rules: {
+      "no-restricted-globals": ["error", ...STORAGES],
+      "no-restricted-properties": ["error", ...STORAGES.map((property) => ({ property })), { object: "document", property: "cookie" }],
+    },
+  },
   { files: ["web/sw.js"], languageOptions: { globals: globals.serviceworker } },
   { files: ["web/editor/**"], languageOptions: { sourceType: "module" } },
   // Parts of scripts: what one defines, another uses.

@@ -102,7 +102,7 @@ test("skipping through a lab earns no tick; answers, and a look at each solution
 
   // Progress from before ticks had to be earned.
   const seen = [...names("raft/election").headings.keys()];
-  await page.evaluate((seen) => (localStorage["lightcone.labs"] = JSON.stringify({ labs: { "raft/election": { seen } } })), seen);
+  await page.evaluate((seen) => (localStorage["/some/where/lightcone.labs"] = JSON.stringify({ labs: { "raft/election": { seen } } })), seen);
   await page.reload();
   await page.getByText("You have finished this lab.").waitFor();
   await page.getByRole("link", { name: "Labs", exact: true }).click();

@@ -7,7 +7,7 @@ import { idle, renderSlowly, telling, toNode, until } from "./hands.mjs";
 import { address, open } from "./harness.mjs";
 import { at, atStep, continueUntil, DESK, heading, lab, LAPTOP, names, own, sandboxOf, showControls, verdict } from "./in-labs.mjs";
 
-const kept = (page) => page.evaluate(() => JSON.parse(localStorage.getItem("lightcone.labs")));
+const kept = (page) => page.evaluate(() => JSON.parse(localStorage.getItem("/some/where/lightcone.labs")));
 
 test("the list leads to the first lab, back to where one was, and to what was answered wrongly", async (t) => {
   const { page } = await own(t);
@@ -29,9 +29,9 @@ test("the list leads to the first lab, back to where one was, and to what was an
   assert.equal(await page.getByRole("region", { name: "Review" }).count(), 0, "not on the same day");
   // Some days later.
   await page.evaluate(() => {
-    const kept = JSON.parse(localStorage.getItem("lightcone.labs"));
+    const kept = JSON.parse(localStorage.getItem("/some/where/lightcone.labs"));
     kept.labs["raft/election"].again[0] -= 3;
-    localStorage.setItem("lightcone.labs", JSON.stringify(kept));
+    localStorage.setItem("/some/where/lightcone.labs", JSON.stringify(kept));
   });
   await page.reload();
   await page.getByRole("region", { name: "Review" }).getByRole("link", { name: names("raft/election").headings[0] }).click();

@@ -167,7 +167,7 @@ test("a solution that was shown does not count as the reader's own, and not afte
   const shown = page.locator(".verdict").getByText("Done, with the solution shown.");
   await shown.waitFor();
   // What is kept for a reload follows a moment later.
-  await page.waitForFunction(() => sessionStorage["lightcone.labs.run"]?.includes("helped"));
+  await page.waitForFunction(() => sessionStorage["/some/where/lightcone.labs.run"]?.includes("helped"));
   await page.reload();
   await shown.waitFor();
   assert.equal(await page.locator(".dot.solved").count(), 0);

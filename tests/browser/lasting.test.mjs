@@ -109,12 +109,12 @@ test("a history that is damaged, or of another release, is no history, and nobod
   await toNode(page, "B", "Crash");
   const stored = (value) =>
     page.evaluate((value) => {
-      const place = Object.keys(sessionStorage).find((key) => key.startsWith("lightcone.history."));
+      const place = Object.keys(sessionStorage).find((key) => key.startsWith("/some/where/lightcone.history."));
       // The page writes it down once more as it goes away; so it is changed after that.
       addEventListener("pagehide", () => sessionStorage.setItem(place, value));
       return sessionStorage.getItem(place);
     }, value);
-  await until(() => page.evaluate(() => Object.keys(sessionStorage).some((key) => key.startsWith("lightcone.history."))), "a history");
+  await until(() => page.evaluate(() => Object.keys(sessionStorage).some((key) => key.startsWith("/some/where/lightcone.history."))), "a history");
   for (const damaged of ["", "1", "1\n-", "1\n*raft", "1\n-nobody?t=3", "2\n-raft", "1\n-1~AAAA", "{}"]) {
     await stored(damaged);
     await page.reload();

@@ -70,7 +70,7 @@ test("a clicker shows a question's answer and then the next one, and nothing is 
   await page.getByText("Here are all 5 servers").waitFor();
   assert.equal(await page.locator(".asked-verdict").count(), 0);
   assert.match(await page.locator(".single-question code").textContent(), /<iframe src=".*labs\/#question\/paxos-chosen\/2"/);
-  assert.equal(await page.evaluate(() => localStorage.getItem("lightcone.labs")), null);
+  assert.equal(await page.evaluate(() => localStorage.getItem("/some/where/lightcone.labs")), null);
 });
 
 test("the lab on 2PC ends with a no vote, and stays finished for a reader of its earlier steps", async (t) => {
@@ -80,7 +80,7 @@ test("the lab on 2PC ends with a no vote, and stays finished for a reader of its
   await press(page, "Check");
   await page.getByText("1 of 7 mastered").waitFor();
 
-  await page.evaluate(() => localStorage.setItem("lightcone.labs", '{"labs":{"txn/2pc":{"seen":[0,1,2,3,4,5,6]}}}'));
+  await page.evaluate(() => localStorage.setItem("/some/where/lightcone.labs", '{"labs":{"txn/2pc":{"seen":[0,1,2,3,4,5,6]}}}'));
   await go(page, "txn/2pc/11");
   await page.locator(".lab-result").waitFor();
 });

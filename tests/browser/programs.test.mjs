@@ -101,7 +101,7 @@ const button = (page, name) => page.getByRole("button", { name, exact: true });
 const rows = (page) => page.locator(".kept-open");
 /** A program whose run shows `word`. */
 const saying = (word) => `// ${word}\nsend(servers, "${word}", {});\non("${word}", () => {});\n`;
-const stored = (page, name) => page.evaluate((key) => localStorage.getItem(key), `lightcone.program.${name}`);
+const stored = (page, name) => page.evaluate((key) => localStorage.getItem(key), `/some/where/lightcone.program.${name}`);
 
 async function append(page, text) {
   await field(page).press("ControlOrMeta+End");
@@ -115,7 +115,7 @@ async function openKept(page, title, place = 0) {
 
 test("a fresh protocol leaves the kept programs alone, and even a wrong one opens again", async (t) => {
   const { page, context } = await open(t, { url: "#own", viewport: DESK });
-  await page.evaluate((text) => localStorage.setItem("lightcone.program.", text), saying("Monday"));
+  await page.evaluate((text) => localStorage.setItem("/some/where/lightcone.program.", text), saying("Monday"));
   const start = await program(page);
   await append(page, "note(");
 

@@ -74,7 +74,7 @@ test("the first puzzle is solved by mouse, and the ladder remembers it through a
   await page.getByRole("link", { name: "Labs", exact: true }).click();
   const file = await saved(page, "Export progress");
   await button(page, "Forget everything in labs").click();
-  assert.equal(await page.evaluate(() => localStorage.getItem("lightcone.puzzles")), null);
+  assert.equal(await page.evaluate(() => localStorage.getItem("/some/where/lightcone.puzzles")), null);
   await page.locator(".import-progress input").setInputFiles({ name: "p.json", mimeType: "application/json", buffer: Buffer.from(file) });
   await page.getByText("Added your moves in 1 puzzle.").waitFor();
 });

@@ -17,7 +17,7 @@ const heading = (page, name) => page.getByRole("heading", { level: 1, name });
 /** Opens `place` for a reader with this stored progress. */
 async function returning(t, progress, place, options = { viewport: LAPTOP }) {
   const { page } = await open(t, { url: "labs/", ...options });
-  await page.evaluate((json) => localStorage.setItem("lightcone.labs", json), JSON.stringify(progress));
+  await page.evaluate((json) => localStorage.setItem("/some/where/lightcone.labs", json), JSON.stringify(progress));
   await page.reload();
   await go(page, place);
   return page;

@@ -41,7 +41,7 @@ test("a typed slip is no answer, and the first real answer is the one that count
     await page.keyboard.press("Enter");
     await page.getByText(said).waitFor();
   }
-  assert.deepEqual(await page.evaluate(() => JSON.parse(localStorage["lightcone.labs"]).labs["clocks/wall"].answers[0]), ["960", "−960 ms"]);
+  assert.deepEqual(await page.evaluate(() => JSON.parse(localStorage["/some/where/lightcone.labs"]).labs["clocks/wall"].answers[0]), ["960", "−960 ms"]);
 });
 
 const arrow = (page, id) => page.locator(`svg.body line.arrow[data-target="message ${id}"]`).first();

@@ -41,7 +41,7 @@ test("an unreachable state gets no approval, and no draft hides the state of a l
   const start = { A: { accepted: "x 1" }, B: { accepted: "y 2" }, C: { accepted: "z 3" } };
   const url = `#paxos?quiet&p.start=${encodeURIComponent(JSON.stringify(start))}&t=0s`;
   const { page } = await open(t, { url });
-  await page.evaluate(() => sessionStorage.setItem("lightcone.start.paxos", '{"edited":'));
+  await page.evaluate(() => sessionStorage.setItem("/some/where/lightcone.start.paxos", '{"edited":'));
   await openSheet(page);
   await page.getByText("Not checked: whether any run can reach this state.").waitFor();
 

@@ -13,7 +13,7 @@ turnStoryOff();
 /** @typedef {import("playwright-core").Page} Page */
 
 /** @type {(page: Page, key?: string) => Promise<any>} */
-const stored = (page, key = "lightcone.labs") => page.evaluate((key) => JSON.parse(localStorage.getItem(key)), key);
+const stored = (page, key = "/some/where/lightcone.labs") => page.evaluate((key) => JSON.parse(localStorage.getItem(key)), key);
 
 /** @type {(page: Page, url: string) => Promise<Page>} */
 async function another(page, url) {

@@ -137,7 +137,7 @@ test("a lecturer's exercise comes back after a reload, from the list and from a 
   const file = await download(page, () => page.keyboard.press("ControlOrMeta+s"));
   await page.reload();
   await hasProgram(page, typed);
-  assert.equal(await page.evaluate(() => localStorage.getItem("lightcone.program.till")), typed);
+  assert.equal(await page.evaluate(() => localStorage.getItem("/some/where/lightcone.program.till")), typed);
 
   const later = await context.newPage();
   await later.goto(new URL("#own", page.url()).href);

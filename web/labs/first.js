@@ -1,6 +1,9 @@
 // Shows what a lab says, and then a figure of its run, before the program has come. The build has made both from the labs
 // (`lightcone lab texts` and `lightcone lab figures`). The program takes the place of all this once it runs.
 (() => {
+  // The keys that this script uses are rows of web/src/state/storage/list.rs, which all sites of a host share.
+  /* eslint no-restricted-globals: "off" */
+
   /** Readers' seeds are below this. The texts have an order of the choices for each (`SEEDS` in texts.rs). */
   const SEEDS = 24;
   /** The text waits this long for its typeface, and then shows in a fallback. */

@@ -21,6 +21,7 @@ use crate::lab::origin;
 use crate::lab::page::Page;
 use crate::lectures;
 use crate::manual;
+use crate::reader::backup::Unsaved;
 use crate::reader::progress::use_progress;
 use crate::reader::short;
 use crate::route::Route;
@@ -54,7 +55,10 @@ pub fn App() -> Html {
         let refused = refused.setter();
         Callback::from(move |_: MouseEvent| refused.set(None))
     };
-    let shown = match Route::of(&place) {
+    let route = Route::of(&place);
+    // A lab has the warning beside its text, so that no presentation shows it.
+    let warns = !matches!(route, Route::Lab { .. } | Route::Lecture { .. });
+    let shown = match route {
         Route::Home => html! { <Home key="home" {progress} strange={None::<String>} {open} /> },
         Route::ShortCourse => home::short::page(&progress),
         Route::End(course) => end::closing_page(place.fragment(), course, progress),
@@ -83,6 +87,7 @@ pub fn App() -> Html {
     html! {
         <div class={classes!("labs", shade, size)} ondragover={Callback::from(|event: DragEvent| event.prevent_default())} {ondrop}>
             <div class="alerts" role="alert">{ refused.as_ref().map(|refused| alert(refused, dismiss)) }</div>
+            <div>{ warns.then(|| html! { <Unsaved /> }) }</div>
             <ContextProvider<Store<Preferences>> context={preferences.store()}>{ shown }</ContextProvider<Store<Preferences>>>
         </div>
     }

@@ -8,7 +8,7 @@ use gloo::utils::window;
 use lightcone_web::base::fetch::fetched;
 use lightcone_web::base::lazy;
 use lightcone_web::routes::lab::place::OPENED;
-use lightcone_web::state::keep;
+use lightcone_web::state::storage::Store;
 use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::{DragEvent, FileList, Url};
@@ -18,8 +18,6 @@ use crate::base::course::{LoadedLab, Refused, lab};
 use crate::class;
 use crate::reader::backup;
 
-/// The session storage key of the open lab file, for restoring it after a reload.
-const OPEN_LAB_STORAGE_KEY: &str = "lightcone.labs.opened";
 const MAX_BYTES: f64 = 1_048_576.0;
 
 pub type Opening = Result<LoadedLab, Refused>;
@@ -31,7 +29,7 @@ async fn open_lab_text(name: &str, text: &str) -> Opening {
         return Err(Refused::Missing(format!("This file holds progress, not a lab. {way}")));
     }
     let lab = lab(name, text).await?;
-    keep::set(OPEN_LAB_STORAGE_KEY, &format!("{name}\n{text}"));
+    Store::LabFile.set(&format!("{name}\n{text}"));
     Ok(LoadedLab { id: OPENED.into(), lab: Rc::new(lab) })
 }
 
@@ -42,7 +40,7 @@ thread_local! {
 
 /// Restores this tab's lab file from session storage, before the first render.
 pub async fn ahead() {
-    let kept = keep::get(OPEN_LAB_STORAGE_KEY);
+    let kept = Store::LabFile.get();
     if let Some((name, text)) = kept.as_deref().and_then(|kept| kept.split_once('\n')) {
         BEFORE.set(open_lab_text(name, text).await.ok());
     }

@@ -10,6 +10,7 @@ use lightcone_web::player::notes::{self, NotesPage, NotesProps};
 use lightcone_web::routes::app::App;
 use lightcone_web::routes::lab::place;
 use lightcone_web::routes::{address, embed, failure, welcome};
+use lightcone_web::state::storage;
 use yew::platform::spawn_local;
 
 lazy::chunk! {
@@ -25,6 +26,9 @@ fn main() {
     failure::show_failures(failure::APOLOGY);
     style::begin();
     idle::publish();
+    if !embed::is_requested() {
+        storage::start();
+    }
     if place::is_labs() {
         return spawn_local(async {
             match LABS.fetch().await {
@@ -42,6 +46,9 @@ fn main() {
     }
     if welcome::is_requested() {
         return welcome::start();
+    }
+    if address::is_forgotten() {
+        return storage::leave();
     }
     match address::scenario_at_start().filter(|wanted| !chunk::is_here(wanted)) {
         None => start(),

@@ -120,6 +120,12 @@ fn path_to_root() -> String {
     document().document_element().and_then(|page| page.get_attribute("data-home")).unwrap_or_default()
 }
 
+/// The path of the site's root folder, such as `/course/`.
+pub(crate) fn site_path() -> String {
+    let root = web_sys::Url::new_with_base(&format!("./{}", path_to_root()), &page());
+    root.map_or_else(|_| "/".to_owned(), |root| root.pathname())
+}
+
 /// Returns the address of the sandbox's own page, which is at the site's root.
 pub fn home() -> String {
     let page = page();

@@ -28,15 +28,12 @@ use crate::state::doc::branches::Branches;
 use crate::state::doc::{History, OpenDocument};
 use crate::state::opening::Opening;
 use crate::state::opening::not_opened;
+use crate::state::storage::{self, Store};
 use crate::state::view_state::ViewState;
 use crate::state::{keep, link};
 
 /// The address is written this many ms after the last change.
 const WRITE_DELAY_MS: u32 = 250;
-/// The storage key of the highest document number in this tab.
-const DOCUMENT_COUNT_KEY: &str = "lightcone.count";
-/// The storage key that records which document (by number) last rewrote its URL. See `number_at_start`.
-const LAST_URL_WRITER_KEY: &str = "lightcone.replaced";
 
 thread_local! {
     /// Global, because a window has only one URL and the panic hook needs access to it.
@@ -58,14 +55,20 @@ struct Address {
 
 /// Whether this tab has had a run in its sandbox.
 pub(crate) fn has_stored_run() -> bool {
-    keep::get(DOCUMENT_COUNT_KEY).is_some()
+    Store::DocumentCount.get().is_some()
+}
+
+/// Whether the browser's history has led back to a run that was forgotten. The address holds that run, with its moves
+/// or its program.
+pub fn is_forgotten() -> bool {
+    state_number().is_some_and(storage::is_forgotten_document)
 }
 
 fn next_number() -> u32 {
-    let stored = keep::get(DOCUMENT_COUNT_KEY).and_then(|count| count.parse().ok()).unwrap_or(0);
+    let stored = Store::DocumentCount.get().and_then(|count| count.parse().ok()).unwrap_or(0);
     ADDRESS.with_borrow_mut(|address| {
         address.highest = address.highest.max(stored) + 1;
-        keep::set(DOCUMENT_COUNT_KEY, &address.highest.to_string());
+        Store::DocumentCount.set(&address.highest.to_string());
         address.highest
     })
 }
@@ -185,9 +188,9 @@ fn state_number() -> Option<u32> {
 }
 
 /// The number of the document that the page starts with, from `history.state`. After a reload, falls back on
-/// `LAST_URL_WRITER_KEY`, because Chromium loses that state if the URL is replaced while the reload is under way.
+/// `Store::LastUrlWriter`, because Chromium loses that state if the URL is replaced while the reload is under way.
 fn number_at_start() -> Option<u32> {
-    state_number().or_else(|| keep::get(LAST_URL_WRITER_KEY).filter(|_| dom::is_reloaded())?.parse().ok())
+    state_number().or_else(|| Store::LastUrlWriter.get().filter(|_| dom::is_reloaded())?.parse().ok())
 }
 
 /// The stored document with this number, if it matches the fragment.
@@ -232,7 +235,7 @@ fn write(address: &mut Address) {
     if dom::fragment().trim_start_matches('#') != fragment || !is_own {
         // If the history entry is not this document's, as after a link that failed to open, clear the key so that a
         // reload retries the link.
-        keep::set(LAST_URL_WRITER_KEY, &if is_own { doc.number.to_string() } else { String::new() });
+        Store::LastUrlWriter.set(&if is_own { doc.number.to_string() } else { String::new() });
         let _ = history_replace(doc.number, &fragment);
     }
     let is_kept =
@@ -258,6 +261,10 @@ fn navigate(actions: &Actions) {
         drop(ADDRESS.take());
         let _ = window().location().reload();
         return;
+    }
+    if is_forgotten() {
+        drop(ADDRESS.take());
+        return storage::leave();
     }
     let (fragment, number) = (dom::fragment(), state_number());
     if let Some((doc, view_state)) = ADDRESS.with_borrow(|address| address.documents.get(&number?).cloned()) {

@@ -5,14 +5,13 @@
 
 use std::rc::Rc;
 
-use gloo::utils::window;
 use lightcone_formats::link::Document;
 use serde::{Deserialize, Serialize};
-use web_sys::Storage;
 
 use crate::state::doc::branches::{Branch, Branches};
 use crate::state::doc::{History, Moment};
 use crate::state::link;
+use crate::state::storage::Store;
 
 /// The version of the history format.
 const HISTORY_FORMAT_VERSION: &str = "1";
@@ -20,29 +19,6 @@ const HISTORY_FORMAT_VERSION: &str = "1";
 const MAX_UNDO_ENTRIES: usize = 60;
 /// The size limit of a stored history.
 const MAX_BYTES: usize = 400_000;
-
-/// Returns session storage, or `None` if it is blocked.
-fn tab_storage() -> Option<Storage> {
-    window().session_storage().ok().flatten()
-}
-
-pub fn get(place: &str) -> Option<String> {
-    tab_storage()?.get_item(place).ok().flatten()
-}
-
-/// Writes to session storage. On failure, removes the key so that no stale value remains.
-pub fn set(place: &str, text: &str) {
-    if let Some(store) = tab_storage()
-        && store.set_item(place, text).is_err()
-    {
-        let _ = store.remove_item(place);
-    }
-}
-
-/// Returns local storage, or `None` if it is blocked.
-pub fn browser() -> Option<Storage> {
-    window().local_storage().ok().flatten()
-}
 
 /// A stored document: a line with its URL fragment, a line with the previous fragment, then its JSON.
 #[derive(Debug)]
@@ -65,12 +41,8 @@ impl Kept {
     }
 }
 
-fn document_place(number: u32) -> String {
-    format!("lightcone.document.{number}")
-}
-
 pub fn document(number: u32) -> Option<Kept> {
-    get(&document_place(number)).map(Kept)
+    Store::Documents.at(number).get().map(Kept)
 }
 
 /// Stores a document with its fragment. `stands` is the fragment currently in the address bar.
@@ -78,30 +50,22 @@ pub fn keep_document(number: u32, fragment: &str, stands: &str, file: &str) {
     // An unloading page saves twice. The second save must keep the previous fragment that the first one recorded.
     let again = if stands == fragment { document(number) } else { None };
     let before = again.as_ref().map_or(stands, |kept| kept.part(1));
-    set(&document_place(number), &[fragment, before, file].join("\n"));
-}
-
-fn draft_place(number: u32) -> String {
-    format!("lightcone.draft.{number}")
+    Store::Documents.at(number).set(&[fragment, before, file].join("\n"));
 }
 
 /// Stores an editor's text while it differs from the document's `source`, for example because it has an error.
 pub fn keep_draft(number: u32, source: &str, text: &str) {
-    set(&draft_place(number), &if text == source { String::new() } else { format!("{source}\0{text}") });
+    Store::Drafts.at(number).set(&if text == source { String::new() } else { format!("{source}\0{text}") });
 }
 
 pub fn draft(number: u32, source: &str) -> Option<String> {
-    Some(get(&draft_place(number))?.strip_prefix(source)?.strip_prefix('\0')?.to_owned())
-}
-
-fn history_place(number: u32) -> String {
-    format!("lightcone.history.{number}")
+    Some(Store::Drafts.at(number).get()?.strip_prefix(source)?.strip_prefix('\0')?.to_owned())
 }
 
 /// Stores a history as one link per line, prefixed with `-` for undo or `+` for redo. Each stack is written with its
 /// top entry last.
 pub fn keep_history(number: u32, history: &History) {
-    set(&history_place(number), &text_of(history, MAX_BYTES));
+    Store::Histories.at(number).set(&text_of(history, MAX_BYTES));
 }
 
 /// Serialises a history. Returns an empty string if it exceeds `most` bytes.
@@ -127,11 +91,7 @@ fn append_moments(text: &mut String, sign: char, moments: &[Moment]) {
 
 /// Returns a document's stored history, or an empty one if it is missing, damaged or of another version.
 pub fn history(number: u32) -> History {
-    get(&history_place(number)).and_then(|text| history_from(&text)).unwrap_or_default()
-}
-
-fn branches_place(number: u32) -> String {
-    format!("lightcone.branches.{number}")
+    Store::Histories.at(number).get().and_then(|text| history_from(&text)).unwrap_or_default()
 }
 
 #[derive(Serialize, Deserialize)]
@@ -157,13 +117,13 @@ pub fn keep_branches(number: u32, branches: &Branches) {
     };
     let list: Vec<KeptBranch> = branches.list.iter().map(kept).collect();
     if let Ok(text) = serde_json::to_string(&(branches.current, branches.beside, list)) {
-        set(&branches_place(number), &text);
+        Store::Branches.at(number).set(&text);
     }
 }
 
 /// Returns a document's stored branches, or none if they are damaged.
 pub fn branches(number: u32) -> Branches {
-    let kept = get(&branches_place(number)).and_then(|text| serde_json::from_str(&text).ok());
+    let kept = Store::Branches.at(number).get().and_then(|text| serde_json::from_str(&text).ok());
     let Some((current, beside, list)): Option<(u32, Option<u32>, Vec<KeptBranch>)> = kept else {
         return Branches::default();
     };

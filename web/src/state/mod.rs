@@ -8,6 +8,7 @@ pub mod keep;
 pub mod persistence;
 pub mod preferences;
 pub mod requests;
+pub mod storage;
 pub mod texts;
 pub mod warnings;
 

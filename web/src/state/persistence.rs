@@ -9,9 +9,7 @@ use js_sys::Promise;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use yew::prelude::*;
 
-use crate::state::keep;
-
-const ASKED_STORAGE_KEY: &str = "lightcone.persistence.asked";
+use crate::state::storage::Store;
 
 thread_local! {
     static ANSWER: OnceCell<Option<Promise>> = const { OnceCell::new() };
@@ -23,8 +21,8 @@ pub fn ask() -> Option<Promise> {
     let request = || {
         let storage = window().navigator().storage();
         let answer =
-            if keep::get(ASKED_STORAGE_KEY).is_some() { storage.persisted() } else { storage.persist() };
-        keep::set(ASKED_STORAGE_KEY, "yes");
+            if Store::PersistenceAsked.get().is_some() { storage.persisted() } else { storage.persist() };
+        Store::PersistenceAsked.set("yes");
         let answer = answer.ok()?;
 
         // Await the promise here, so that a rejection is never unhandled: a sandboxed iframe rejects it, and most

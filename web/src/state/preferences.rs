@@ -8,7 +8,7 @@ use yew::hook;
 
 use crate::base::hooks::media::{DARK, use_media};
 use crate::base::store::Reducer;
-use crate::state::keep;
+use crate::state::storage::Store;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Shade {
@@ -95,8 +95,6 @@ pub enum PreferencesAction {
     Story(bool),
 }
 
-const STORAGE_KEY: &str = "lightcone.habits";
-
 /// Panels that start folded, and are unfolded only if [`Preferences::folded`] lists them.
 ///
 /// Add a new panel here to make it start folded: changing the default list would not affect readers with stored
@@ -105,10 +103,8 @@ const FOLDED_UNLESS_LISTED: &[&str] = &["hunt"];
 
 impl Preferences {
     pub fn recall() -> Preferences {
-        let mut preferences: Preferences = keep::browser()
-            .and_then(|store| store.get_item(STORAGE_KEY).ok().flatten())
-            .and_then(|text| serde_json::from_str(&text).ok())
-            .unwrap_or_default();
+        let mut preferences: Preferences =
+            Store::Preferences.get().and_then(|text| serde_json::from_str(&text).ok()).unwrap_or_default();
         if !SPEEDS.contains(&preferences.speed) {
             preferences.speed = Preferences::default().speed;
         }
@@ -156,9 +152,8 @@ impl Reducer for Preferences {
         if self.is_stored {
             // Apply the action to freshly loaded preferences, so that changes stored by other tabs are not overwritten.
             let stored = Preferences::recall().after(&action, &self);
-            // Ignore storage failures.
-            if let (Some(store), Ok(text)) = (keep::browser(), serde_json::to_string(&stored)) {
-                let _ = store.set_item(STORAGE_KEY, &text);
+            if let Ok(text) = serde_json::to_string(&stored) {
+                Store::Preferences.set(&text);
             }
         }
         Rc::new((*self).clone().after(&action, &self))

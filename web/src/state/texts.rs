@@ -8,7 +8,8 @@ use std::cell::Cell;
 use std::cmp::Reverse;
 
 use crate::base::dom;
-use crate::state::{keep, persistence};
+use crate::state::persistence;
+use crate::state::storage::{Key, Store};
 
 /// An undo or a replacement must lose at least this many lines for a copy of the old text to be kept.
 const MANY_LINES: usize = 3;
@@ -19,13 +20,18 @@ thread_local! {
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Kept {
-    key: String,
+    key: Key,
     pub text: String,
 }
 
 impl Kept {
-    pub fn family(&self) -> &str {
-        self.key.split('~').next().unwrap_or_default()
+    /// `None` for the entry that holds the time of a text's last change.
+    pub fn of(key: Key, text: String) -> Option<Kept> {
+        (!key.name.ends_with('@')).then_some(Kept { key, text })
+    }
+
+    pub fn family(&self) -> Key {
+        self.key.store.at(self.key.name.split('~').next().unwrap_or_default())
     }
 
     pub fn is_main(&self) -> bool {
@@ -34,67 +40,60 @@ impl Kept {
 
     /// The time of the last change in ms since 1970, if it is known.
     pub fn changed(&self) -> Option<u64> {
-        get(&time_key(&self.key))?.parse().ok()
+        time_key(&self.key).get()?.parse().ok()
     }
 
     fn is_current(&self) -> bool {
-        get(&self.key).as_ref() == Some(&self.text)
+        self.key.get().as_ref() == Some(&self.text)
     }
 
     /// Deletes the text from storage, unless another tab has changed it.
     pub fn remove(&self) {
-        if let Some(storage) = keep::browser().filter(|_| self.is_current()) {
-            let _ = storage.remove_item(&self.key);
-            let _ = storage.remove_item(&time_key(&self.key));
+        if self.is_current() {
+            self.key.remove();
+            time_key(&self.key).remove();
         }
     }
 }
 
-fn time_key(key: &str) -> String {
-    format!("{key}@")
+fn time_key(key: &Key) -> Key {
+    key.store.at(format!("{}@", key.name))
 }
 
-fn new_key(family: &str) -> String {
-    format!("{family}~{}{}", dom::ms() as u64, dom::chance())
+fn new_key(family: &Key) -> Key {
+    family.store.at(format!("{}~{}{}", family.name, dom::ms() as u64, dom::chance()))
 }
 
-pub fn get(key: &str) -> Option<String> {
-    keep::browser()?.get_item(key).ok()?
-}
-
-fn write(key: String, text: &str) -> Option<Kept> {
-    let storage = keep::browser()?;
+fn write(key: Key, text: &str) -> Option<Kept> {
     // Two texts that are written in the same millisecond must keep their order.
     let now = (dom::ms() as u64).max(LAST_WRITE.get() + 1);
     LAST_WRITE.set(now);
 
-    storage.set_item(&key, text).ok()?;
-    let _ = storage.set_item(&time_key(&key), &now.to_string());
+    if !key.try_set(text) {
+        return None;
+    }
+    time_key(&key).try_set(&now.to_string());
     persistence::ask();
     Some(Kept { key, text: text.to_owned() })
 }
 
-/// The texts of all families that begin with `prefix`, the latest first.
-pub fn all(prefix: &str) -> Vec<Kept> {
-    let Some(storage) = keep::browser() else { return Vec::new() };
-    let mut texts: Vec<Kept> = (0..storage.length().unwrap_or(0))
-        .filter_map(|place| storage.key(place).ok()?)
-        .filter(|key| key.starts_with(prefix) && !key.ends_with('@'))
-        .filter_map(|key| Some(Kept { text: get(&key)?, key }))
-        .collect();
+/// The texts of all families in a store, the latest first.
+pub fn all(store: Store) -> Vec<Kept> {
+    let mut texts: Vec<Kept> =
+        store.keys().into_iter().filter_map(|key| key.get().and_then(|text| Kept::of(key, text))).collect();
     texts.sort_by_cached_key(|kept| Reverse(kept.changed()));
     texts
 }
 
 /// Adds a text from a file, unless its family has it. It becomes the main text if there is none. Returns `None` if the
 /// storage refuses.
-pub fn add(family: &str, text: &str) -> Option<Kept> {
+pub fn add(family: &Key, text: &str) -> Option<Kept> {
     find(family, text)
-        .or_else(|| write(if get(family).is_none() { family.to_owned() } else { new_key(family) }, text))
+        .or_else(|| write(if family.get().is_none() { family.clone() } else { new_key(family) }, text))
 }
 
-fn find(family: &str, text: &str) -> Option<Kept> {
-    let equal = all(family).into_iter().filter(|kept| kept.family() == family && kept.text == text);
+fn find(family: &Key, text: &str) -> Option<Kept> {
+    let equal = all(family.store).into_iter().filter(|kept| kept.family() == *family && kept.text == text);
     equal.max_by_key(Kept::is_main)
 }
 
@@ -109,7 +108,7 @@ fn lost_lines(old: &str, new: &str) -> usize {
 
 /// Stores the changes of one text in one editor.
 pub struct Keeper {
-    family: String,
+    family: Key,
     /// The stored text that this editor may overwrite.
     own: Option<Kept>,
     /// The text before the current series of undos and redos.
@@ -124,7 +123,7 @@ pub struct Keeper {
 impl Keeper {
     /// Creates a keeper that overwrites the family's stored text that equals `text`. If there is none, the first change
     /// adds a new one.
-    pub fn new(family: String, text: &str) -> Keeper {
+    pub fn new(family: Key, text: &str) -> Keeper {
         let mut keeper =
             Keeper { family, own: None, typed: text.to_owned(), is_apart: false, has_failed: false };
         keeper.own = find(&keeper.family, text);
@@ -166,12 +165,12 @@ impl Keeper {
 
     /// Makes `text` the family's main text. The former main text is kept under a new key.
     pub fn make_main(&mut self, text: &str) {
-        self.has_failed = self.move_to(self.family.clone(), text, get(&self.family)).is_none();
+        self.has_failed = self.move_to(self.family.clone(), text, self.family.get()).is_none();
     }
 
     fn store(&mut self, text: &str, spare: Option<String>) -> Option<()> {
         let key = match &self.own {
-            _ if get(&self.family).is_none() => self.family.clone(),
+            _ if self.family.get().is_none() => self.family.clone(),
             Some(own) if own.is_current() => own.key.clone(),
             _ => new_key(&self.family),
         };
@@ -180,7 +179,7 @@ impl Keeper {
 
     /// Stores `text` under `key`, and the backup copy `spare` under a new key. If either write fails, neither is
     /// stored.
-    fn move_to(&mut self, key: String, text: &str, spare: Option<String>) -> Option<()> {
+    fn move_to(&mut self, key: Key, text: &str, spare: Option<String>) -> Option<()> {
         let spare = match spare {
             Some(spare) => Some(write(new_key(&self.family), &spare)?),
             None => None,

@@ -4,12 +4,10 @@ use std::rc::Rc;
 
 use lightcone_class::program::FILES;
 use lightcone_class::{Assignment, Homework, MAX_BYTES, Upload};
-use lightcone_web::sandbox::program::ASSIGNMENT;
+use lightcone_web::state::storage::Store;
 use yew::prelude::*;
 
 use super::homework::Shared;
-use super::student;
-use crate::reader::storage::{store, stored};
 
 /// Ends the name of a file for students.
 pub const FOR_STUDENTS: &str = ".students.txt";
@@ -29,6 +27,8 @@ pub struct Desk {
     /// Counts the restores of the student's work from a file. Each changes the storage, which the student's page must
     /// then read again.
     pub restores: u32,
+    /// Whether the desk was cleared for the next student, who must not be shown a lecturer's last text.
+    pub is_afresh: bool,
 }
 
 /// The folder of a lecturer's own exercise.
@@ -47,7 +47,7 @@ pub enum Change {
     Restored,
     /// Closes any hand-ins, and shows the lecturer's page.
     Set,
-    /// Closes the assignment, and forgets the student.
+    /// Clears the desk, once the student is forgotten.
     Close,
 }
 
@@ -65,11 +65,7 @@ impl Reducible for Desk {
                 desk.is_setting = true;
                 desk.files.clear();
             }
-            Change::Close => {
-                store(ASSIGNMENT, None);
-                student::forget();
-                desk = Desk::default();
-            }
+            Change::Close => desk = Desk { is_afresh: true, ..Desk::default() },
         }
         Rc::new(desk)
     }
@@ -77,7 +73,7 @@ impl Reducible for Desk {
 
 impl Desk {
     pub fn recall() -> Desk {
-        Desk { text: stored(ASSIGNMENT), ..Desk::default() }
+        Desk { text: Store::Assignment.get(), ..Desk::default() }
     }
 
     fn add_exercise(&mut self, files: &[Upload]) -> Result<(), String> {
@@ -139,7 +135,7 @@ impl Desk {
 
         match read {
             Ok(_) => {
-                store(ASSIGNMENT, Some(&whole));
+                Store::Assignment.set(&whole);
                 self.text = Some(whole);
                 self.is_setting = false;
             }

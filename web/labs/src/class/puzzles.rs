@@ -1,12 +1,12 @@
 //! The ladder of puzzles. The route `puzzles/NAME` leads to one of them in the sandbox.
 
-use gloo::events::EventListener;
 use gloo::utils::window;
 use lightcone_class::puzzle::{Rung, ladder};
 use lightcone_web::base::site::Area;
 use lightcone_web::routes::bar::site_bar;
 use lightcone_web::sandbox::puzzle::attempts::{self, Attempt};
 use lightcone_web::sandbox::puzzle::{address, moves};
+use lightcone_web::state::storage::use_storage;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
@@ -21,13 +21,7 @@ pub fn Page(Props { name }: &Props) -> Html {
         rung.iter().for_each(|rung| _ = window().location().replace(&address(&rung.puzzle)));
     });
     // Puzzles are solved on another page, perhaps in another tab.
-    let render = use_force_update();
-    use_memo((), |()| {
-        ["storage", "pageshow"].map(|event| {
-            let render = render.clone();
-            EventListener::new(&window(), event, move |_| render.force_update())
-        })
-    });
+    use_storage();
     if let Some(Some(_)) = wanted {
         return html! { <main class="home-main"><h1>{ "Puzzles" }</h1><p role="status">{ "Opening the puzzle…" }</p></main> };
     }

@@ -2,8 +2,7 @@
 
 use std::rc::Rc;
 
-use gloo::events::EventListener;
-use gloo::utils::window;
+use lightcone_class::program::Problem;
 use lightcone_class::puzzle::key;
 use lightcone_class::question::Question;
 use lightcone_class::{Grader, HandIn, Homework, Item, Mark, PartScore, Points, Subject, tidy};
@@ -11,10 +10,11 @@ use lightcone_protocols::own::{Warning, syntax_error};
 use lightcone_web::base::dom;
 use lightcone_web::base::icons::{Sign, icon};
 use lightcone_web::routes::lab::place::Place;
-use lightcone_web::sandbox::program::{self, ASSIGNMENT, LastCheck};
+use lightcone_web::sandbox::program::{self, LastCheck};
 use lightcone_web::sandbox::puzzle::{self, attempts};
 use lightcone_web::sandbox::top::banner::with_code;
 use lightcone_web::state::code;
+use lightcone_web::state::storage::{Store, has_unsaved, use_storage};
 use yew::prelude::*;
 
 use super::exercise::Sheet;
@@ -22,19 +22,14 @@ use super::homework::Shared;
 use super::practice::QuestionSheet;
 use super::program::start_address;
 use crate::base::course::summary_of;
-use crate::reader::backup::{is_unsaved, use_keeping};
+use crate::reader::backup::use_keeping;
+use crate::reader::draft::Draft;
 use crate::reader::progress::Progress;
 use crate::reader::standing::counted;
-use crate::reader::storage::{DRAFT, Draft, store, stored};
 use crate::route::{HOMEWORK, PROGRAM};
 
 const OWN_COPY: &str = "You have opened the lecturer's own copy, with hidden cases or solutions. Do not pass it on. \
     “For lecturers” has the link and the file for students.";
-
-pub fn forget() {
-    store(DRAFT, None);
-    program::forget_exercises();
-}
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -49,13 +44,7 @@ pub fn Student(props: &Props) -> Html {
     let grader = &props.grader;
     let draft = Draft::recall();
     // Programs are written on another page, perhaps in another tab.
-    let render = use_force_update();
-    use_memo((), |()| {
-        ["storage", "pageshow"].map(|event| {
-            let render = render.clone();
-            EventListener::new(&window(), event, move |_| render.force_update())
-        })
-    });
+    let render = use_storage();
     let change = Change::from(move |change: Box<dyn FnOnce(&mut Draft)>| {
         // Start from the stored draft, since another tab may have added or erased answers.
         let mut draft = Draft::recall();
@@ -69,7 +58,7 @@ pub fn Student(props: &Props) -> Html {
     let work = build_hand_in(grader, &draft, &props.progress);
     let keeping = use_keeping(&props.progress, assignment_address);
     // If the browser has refused to store the answers, leaving this page would lose them, so open links in a new tab.
-    let target = is_unsaved(&props.progress).then_some("_blank");
+    let target = has_unsaved().then_some("_blank");
     let has_name = !work.name.is_empty();
     let tried = grader.items.iter().filter(|item| is_tried(grader, item, &work)).count();
     let status = match *saved == Some(work.clone()) {
@@ -131,7 +120,7 @@ pub fn Student(props: &Props) -> Html {
 
 /// The students' link to the open assignment, which the address bar no longer holds.
 fn assignment_address() -> String {
-    let homework = stored(ASSIGNMENT).and_then(|text| Homework::read(&text).ok());
+    let homework = Store::Assignment.get().and_then(|text| Homework::read(&text).ok());
     dom::page() + &homework.map_or(format!("#{HOMEWORK}"), |homework| homework.fragment())
 }
 
@@ -190,7 +179,7 @@ fn build_hand_in(grader: &Grader, draft: &Draft, progress: &Progress) -> HandIn 
         match &item.subject {
             Subject::Task(..) if item.program().is_some() => {
                 work.answers.extend(
-                    item.program().and_then(program::saved_exercise).map(|source| (id, vec![source])),
+                    grader.problem(item).and_then(program::saved_exercise).map(|source| (id, vec![source])),
                 );
             }
             Subject::Task(..) if let Some(referee) = grader.referee(item) => {
@@ -267,7 +256,7 @@ fn assigned_part(PartScore { possible, report, .. }: &PartScore) -> Html {
     html! { <li>{ format!("{}: {}{hidden}", report.name, in_words(*possible)) }</li> }
 }
 
-fn program_state(item: &Item, source: &str, error: Option<&Warning>) -> String {
+fn program_state(problem: Option<&Problem>, source: &str, error: Option<&Warning>) -> String {
     let state = match error {
         Some(error) => format!(
             "Your program does not run, and would earn no points: line {}: {}.",
@@ -279,7 +268,7 @@ fn program_state(item: &Item, source: &str, error: Option<&Warning>) -> String {
             counted(source.lines().count(), "line")
         ),
     };
-    let Some(check) = item.program().and_then(LastCheck::recall) else {
+    let Some(check) = problem.and_then(LastCheck::recall) else {
         return format!("{state} “Check”, in the exercise, tests it.");
     };
 
@@ -297,7 +286,7 @@ fn programming_task(
     let source = grader.source(item, work);
     let error = source.and_then(syntax_error);
     let state = match source {
-        Some(source) => program_state(item, source, error.as_ref()),
+        Some(source) => program_state(grader.problem(item), source, error.as_ref()),
         None => "To do. This browser keeps what you type there, and the hand-in takes it.".to_owned(),
     };
     html! {

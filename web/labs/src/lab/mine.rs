@@ -5,12 +5,12 @@ use gloo::utils::window;
 use lightcone_formats::link::Document;
 use lightcone_web::base::hooks::latest::use_latest;
 use lightcone_web::state::actions::Actions;
+use lightcone_web::state::link;
 use lightcone_web::state::pick::Pick;
-use lightcone_web::state::{keep, link};
+use lightcone_web::state::storage::Store;
 use yew::prelude::*;
 
 use crate::base::course::LoadedLab;
-use crate::reader::progress::RUN_KEY;
 
 /// Marks a stored run as containing a revealed solution.
 const SOLUTION_REVEALED_MARK: &str = "helped";
@@ -53,12 +53,12 @@ pub fn use_remembering(sandbox: &Actions, known: &LoadedLab, own: Option<(usize,
 
 fn store_run(id: &str, step: usize, made: &Document, helped: bool) {
     let helped = if helped { SOLUTION_REVEALED_MARK } else { "" };
-    keep::set(RUN_KEY, &format!("{id} {step}\n{helped}\n{}", link::private_fragment(made)));
+    Store::LabRun.set(&format!("{id} {step}\n{helped}\n{}", link::private_fragment(made)));
 }
 
 /// Returns the saved run, if it belongs to this step.
 pub fn recall(known: &LoadedLab, step: usize) -> Option<SavedRun> {
-    let kept = keep::get(RUN_KEY)?;
+    let kept = Store::LabRun.get()?;
     let mut lines = kept.splitn(3, '\n');
     let (place, helped, fragment) = (lines.next()?, lines.next()?, lines.next()?);
     let made = link::from_link(fragment).ok().filter(|_| place == format!("{} {step}", known.id))?;

@@ -3,27 +3,24 @@
 use lightcone_web::base::icons::{Sign, icon};
 use lightcone_web::base::site::{self, Area};
 use lightcone_web::routes::lab::place::Place;
-use lightcone_web::state::keep;
+use lightcone_web::state::storage::Store;
 use yew::prelude::*;
 
 use crate::lectures;
 use crate::reader::short;
 use crate::route::Route;
 
-/// The session storage key of the origin page's URL fragment.
-const ORIGIN_STORAGE_KEY: &str = "lightcone.labs.origin";
-
 pub fn remember(place: &Place) {
     match Route::of(place) {
         Route::Home | Route::Homework | Route::ShortCourse => {
-            keep::set(ORIGIN_STORAGE_KEY, &place.fragment())
+            Store::LabOrigin.set(&place.fragment());
         }
         Route::Lecture { path } => {
-            keep::set(ORIGIN_STORAGE_KEY, lectures::outline_of(path).as_deref().unwrap_or("#"))
+            Store::LabOrigin.set(lectures::outline_of(path).as_deref().unwrap_or("#"));
         }
         // A fresh tab has no origin, but its reader may be in the middle of the short course.
-        Route::Lab { id, .. } if short::place_of(id).is_some() && keep::get(ORIGIN_STORAGE_KEY).is_none() => {
-            keep::set(ORIGIN_STORAGE_KEY, &format!("#{}", short::ROUTE));
+        Route::Lab { id, .. } if short::place_of(id).is_some() && Store::LabOrigin.get().is_none() => {
+            Store::LabOrigin.set(&format!("#{}", short::ROUTE));
         }
         _ => {}
     }
@@ -35,7 +32,7 @@ pub fn links() -> Html {
 }
 
 fn link() -> Html {
-    let href = keep::get(ORIGIN_STORAGE_KEY).unwrap_or_else(|| "#".to_owned());
+    let href = Store::LabOrigin.get().unwrap_or_else(|| "#".to_owned());
     let name = match Route::of(&Place::parse(&href)) {
         Route::Home => "Labs",
         Route::Homework => "Homework",

@@ -10,6 +10,7 @@ use lightcone_web::routes::lab::place::Place;
 use lightcone_web::routes::lab::stage;
 use lightcone_web::state::lecture::PlayerCommand;
 use lightcone_web::state::persistence::is_in_foreign_frame;
+use lightcone_web::state::storage;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
@@ -32,7 +33,7 @@ use crate::lab::steps::{steps, tick};
 use crate::lab::task::{Task, invitation};
 use crate::lab::tools;
 use crate::lab::verdict::Verdict;
-use crate::reader::backup::Keeping;
+use crate::reader::backup::{Keeping, Unsaved};
 use crate::reader::drill;
 use crate::reader::progress::{Ask, Progress, today};
 use crate::reader::short;
@@ -101,8 +102,9 @@ pub fn Page(props: &Props) -> Html {
     // In another site's iframe, stored work may be deleted. Warn on the first step visited, so that the reader can
     // switch to a tab of its own before doing any work.
     let arrival_step = *use_memo((), |()| step);
-    let warns_of_frame = !progress.is_unsaved() && step == arrival_step && is_in_foreign_frame();
-    let tells_risk = !progress.is_unsaved()
+    let is_unsaved = storage::has_unsaved();
+    let warns_of_frame = !is_unsaved && step == arrival_step && is_in_foreign_frame();
+    let tells_risk = !is_unsaved
         && !warns_of_frame
         && (done.answered.first() == Some(&step) || step + 1 == lab.steps.len());
     let terms = use_memo((known.clone(), step), |(known, step)| explained(&known.lab, *step));
@@ -167,7 +169,7 @@ pub fn Page(props: &Props) -> Html {
                     <Share known={known.clone()} {step} {solved} />
                     { present_button(&execute) }
                 </header>
-                <div>{ progress.is_unsaved().then(|| html! { <Keeping progress={progress.clone()} /> }) }</div>
+                <Unsaved />
                 <ContextProvider<FocusLinks> context={focus_links}>
                     <div class="text-scroll" key={step.to_string()} tabindex="0" role="group" aria-label="Step" {onscroll}>
                         <div>{ warns_of_frame.then(|| html! { <Keeping progress={progress.clone()} /> }) }</div>

@@ -9,7 +9,6 @@ use crate::lab::lead::Lead;
 use crate::lab::prediction::on_single_click;
 use crate::reader::progress::{Ask, Done};
 use crate::reader::standing;
-use crate::reader::way::required_steps;
 
 pub fn steps(lead: &Lead, done: &Done, execute: &Callback<PlayerCommand>) -> Html {
     let Lead { known, build_up, visit, .. } = lead;
@@ -62,8 +61,7 @@ fn stop_note(lead: &Lead) -> Option<Html> {
 
 pub fn tick(known: &LoadedLab, done: &Done) -> Html {
     let steps = &known.lab.steps;
-    let required = required_steps(&known.id, steps.len());
-    if done.unfinished(required).next().is_none() {
+    if done.unfinished(steps.len()).next().is_none() {
         return standing::result(&known.id, done);
     }
     let one = |step: usize| {
@@ -78,7 +76,7 @@ pub fn tick(known: &LoadedLab, done: &Done) -> Html {
     html! {
         <section class="tick blocks" aria-label="Still to do">
             <h3>{ "To finish this lab" }</h3>
-            <ul>{ for done.unfinished(required).map(one) }</ul>
+            <ul>{ for done.unfinished(steps.len()).map(one) }</ul>
             <p class="small">{ "You finish even if you answer wrongly or look at a task's solution." }</p>
         </section>
     }

@@ -11,12 +11,11 @@ use lightcone_web::base::parts::button::Button;
 use lightcone_web::base::parts::pick_list::PickList;
 use lightcone_web::routes::lab::place::Place;
 use lightcone_web::sandbox::top::share::mine::{self, MINE};
-use lightcone_web::state::keep;
+use lightcone_web::state::storage::Store;
 use yew::prelude::*;
 
 use super::deck::registry;
 use super::export::{Export, Slides};
-use super::presentation::LAST;
 use super::{Spot, go, href, parse, read};
 
 /// A change to the reader's lecture. Items are numbered from 0.
@@ -84,8 +83,9 @@ pub fn Outline(props: &Props) -> Html {
         move |&is_mine| {
             // Adopt edits from other tabs. Also clear the undo state, because an undo would overwrite those edits.
             let follow = move |event: &Event| {
-                let key = js_sys::Reflect::get(event, &"key".into()).ok().and_then(|key| key.as_string());
-                if let (Some(mine::KEY), Ok(lecture)) = (key.as_deref(), read(MINE)) {
+                if Store::Lecture.is_changed_by(event)
+                    && let Ok(lecture) = read(MINE)
+                {
                     set.set(Rc::new(lecture));
                     before.set(None);
                 }
@@ -117,7 +117,7 @@ pub fn Outline(props: &Props) -> Html {
             }
         },
     );
-    let last = keep::get(LAST).unwrap_or_default();
+    let last = Store::LastPresented.get().unwrap_or_default();
     let last = parse(&last).filter(|last| *address == last.0).and_then(|last| last.1);
     let last = last.filter(|spot| (1..=lecture.items.len()).contains(&spot.0));
     let count = lecture.items.len();

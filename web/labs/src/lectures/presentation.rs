@@ -8,8 +8,8 @@ use lightcone_lectures::{Beat, Lecture};
 use lightcone_web::base::dom;
 use lightcone_web::base::store::Store;
 use lightcone_web::player::Player;
-use lightcone_web::state::keep;
 use lightcone_web::state::lecture::{Lecture as Audience, PlayerCommand};
+use lightcone_web::state::storage;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
@@ -18,11 +18,6 @@ use crate::class::PracticeStep;
 use crate::slide::{self, Slide, place_in_item, use_presenter_window};
 use crate::step::keys::use_keys;
 use crate::step::sandbox::{mounted, use_player};
-
-/// The session storage key of the presenter window's number, which keeps that window connected after a reload.
-const PRESENTER_WINDOW_KEY: &str = "lightcone.lecture.notes";
-/// The session storage key of the last presented route.
-pub const LAST: &str = "lightcone.lecture.last";
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -59,7 +54,7 @@ fn Presentation(PresentationProps { address, beats }: &PresentationProps) -> Htm
         use_callback((player.clone(), address.clone()), |order: PlayerCommand, (player, address)| {
             player.execute(order);
             let audience = player.actions.lecture.get();
-            audience.window.inspect(|number| keep::set(PRESENTER_WINDOW_KEY, &number.to_string()));
+            audience.window.inspect(|number| _ = storage::Store::PresenterWindow.set(&number.to_string()));
             if audience.on {
                 // Replace the URL without adding a history entry, so that the browser's Back button leaves the lecture.
                 let _ = window().location().replace(&href(address, Some(spot_of(player))));
@@ -71,7 +66,7 @@ fn Presentation(PresentationProps { address, beats }: &PresentationProps) -> Htm
     use_presenter_window(&player, "lecture", place_of, execute.clone());
     let spot = spot_of(&player);
     let earlier = spots(&player).filter(|other| other.0 < spot.0 && other.2 == 0).count();
-    use_memo(href(address, Some(spot)), |route| keep::set(LAST, route));
+    use_memo(href(address, Some(spot)), |route| storage::Store::LastPresented.set(route));
     let exercise = player.beat().in_lab().and_then(|beat| {
         Some(PracticeStep {
             step: earlier + beat.step - beat.first_step,
@@ -89,7 +84,7 @@ fn Presentation(PresentationProps { address, beats }: &PresentationProps) -> Htm
 
 /// Starts at the beat that the address names. The returned listener follows later changes of the address.
 fn start((player, address): (Player, AttrValue)) -> EventListener {
-    let presenter = keep::get(PRESENTER_WINDOW_KEY).and_then(|number| number.parse().ok());
+    let presenter = storage::Store::PresenterWindow.get().and_then(|number| number.parse().ok());
     player.actions.lecture.set(Audience { on: true, window: presenter, ..Audience::default() });
     let follow = move || {
         let spot = parse(&dom::fragment()).filter(|route| *route.0 == *address).and_then(|route| route.1);

@@ -21,6 +21,13 @@ pub struct Drill {
     pub changed_ms: u64,
 }
 
+impl Drill {
+    /// Returns the drill to store in place of `stored`. A question that another tab has checked does not count again.
+    pub fn replacing(self, stored: &Drill) -> Drill {
+        Drill { is_counted: self.is_counted || (stored.seed == self.seed && stored.is_counted), ..self }
+    }
+}
+
 pub enum DrillAction {
     Answer(Vec<String>),
     /// Checks the answers. The flag says whether this check counts for mastery.

@@ -32,7 +32,7 @@ pub enum Level {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Mastery(BTreeMap<String, Record>);
 
-/// The reader's standing in one case. When progress is merged, the record that changed later wins.
+/// The reader's standing in one case. Between tabs, the record that changed later wins. From a file, the better one does.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 struct Record {
     changed_ms: u64,
@@ -118,6 +118,22 @@ impl Mastery {
         record.changed_ms = record.changed_ms.saturating_add(1).max(at_ms);
     }
 
+    /// Keeps the better record of each case. Returns the number of cases in which the two differ.
+    pub(super) fn keep_better(&mut self, other: &Mastery) -> usize {
+        let lack = |record: Record| (record.owed, record.unproven);
+        let mut differences = 0;
+        for (key, &theirs) in &other.0 {
+            let ours = self.0.entry(key.clone()).or_insert(theirs);
+            if lack(*ours) != lack(theirs) {
+                // The result must be the latest, or another tab would merge the worse record back in.
+                let changed_ms = ours.changed_ms.max(theirs.changed_ms).saturating_add(1);
+                *ours = Record { changed_ms, ..if lack(theirs) < lack(*ours) { theirs } else { *ours } };
+                differences += 1;
+            }
+        }
+        differences
+    }
+
     pub(super) fn merge(&mut self, other: &Mastery) {
         for (key, &theirs) in &other.0 {
             let ours = self.0.entry(key.clone()).or_default();
@@ -164,6 +180,19 @@ mod tests {
             levels(Mastery::default(), "vector", [true, false, true, true]),
             [Mastered, Missed, Missed, Mastered]
         );
+    }
+
+    #[wasm_bindgen_test(unsupported = test)]
+    fn an_import_keeps_the_better_record_and_another_tab_does_not_undo_that() {
+        let record = |changed_ms, owed| {
+            Mastery([(key(named("cut"), SKETCH), Record { changed_ms, owed, unproven: 0 })].into())
+        };
+        let (mastered, missed) = (record(5, 0), record(9, 2));
+        for (mut ours, theirs) in [(missed.clone(), &mastered), (mastered.clone(), &missed)] {
+            assert_eq!(ours.keep_better(theirs), 1);
+            ours.merge(&missed);
+            assert_eq!(ours.level(named("cut"), SKETCH), Mastered);
+        }
     }
 
     #[wasm_bindgen_test(unsupported = test)]

@@ -1,11 +1,11 @@
 //! The reader's work: answers, their backup, and the way through the course.
 
 pub mod backup;
+pub mod draft;
 pub mod drill;
 pub mod mastery;
 pub mod progress;
 pub mod review;
 pub mod short;
 pub mod standing;
-pub mod storage;
 pub mod way;

@@ -3,23 +3,33 @@
 //! All tabs share one stored copy. A tab applies each change to that copy, never to its own, which may be stale.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 use std::rc::Rc;
 
 use gloo::events::EventListener;
 use gloo::utils::window;
 use js_sys::Reflect;
 use lightcone_web::routes::lab::place::OPENED;
-use lightcone_web::state::{keep, persistence};
+use lightcone_web::state::persistence;
+use lightcone_web::state::storage::{self, Owner, Store};
 use serde::{Deserialize, Serialize};
 use yew::prelude::*;
 
 use crate::reader::drill::{self, Drill};
 use crate::reader::mastery::{Attempt, Mastery};
-use crate::reader::storage::{self, CHOSEN_TOPICS, ROUND};
 
-const STORAGE_KEY: &str = "lightcone.labs";
-/// The session storage key of the reader's edited run.
-pub const RUN_KEY: &str = "lightcone.labs.run";
+/// The version of the stored progress. Progress without one did not need [`ADDED_STEPS`] to finish a lab.
+const VERSION: u32 = 2;
+/// The steps that were added to released labs before version 2.
+const ADDED_STEPS: [(&str, Range<usize>); 7] = [
+    ("raft/election", 8..10),
+    ("raft/replication", 6..7),
+    ("raft/safety", 6..10),
+    ("paxos/single", 6..9),
+    ("txn/2pc", 7..11),
+    ("clocks/wall", 7..9),
+    ("clocks/truetime", 4..5),
+];
 /// The number of days from a wrong answer until its question is due for review.
 const REVIEW_DELAY_DAYS: u32 = 3;
 
@@ -35,9 +45,6 @@ pub struct Progress {
     /// The lab id and step that the reader visited last.
     #[serde(skip_serializing_if = "Option::is_none")]
     last: Option<(String, usize)>,
-    /// Whether the last write to storage failed, so that this tab has the only copy.
-    #[serde(skip)]
-    is_unsaved: bool,
 }
 
 /// The reader's progress in one lab. Steps count from 0.
@@ -102,14 +109,15 @@ pub enum ProgressAction {
     /// Opened or changed the drill with this key.
     Practise(String, Drill),
     Attempt(Attempt),
+    /// Also drops the progress in a lab from a file, which only this tab has.
     Forget,
-    /// Merges in progress from an imported file, or to undo `Forget`.
+    /// Undoes `Forget`.
     Restore(Rc<Progress>),
     /// Another tab changed the stored progress. If both tabs wrote at once, the stored copy lacks this tab's last
     /// change.
     Elsewhere,
-    /// Reloads the progress from storage, because another tab has erased it, or may have done so while this tab was
-    /// suspended.
+    /// Reloads the progress from storage: after an import, or because another tab has erased it, or may have done so
+    /// while this tab was suspended.
     Reread,
 }
 
@@ -328,8 +336,47 @@ impl Done {
 
 impl Progress {
     pub fn recall() -> Progress {
-        let text = keep::browser().and_then(|store| store.get_item(STORAGE_KEY).ok().flatten());
-        text.and_then(|text| serde_json::from_str(&text).ok()).unwrap_or_default()
+        let key = Store::Progress.at("");
+        let (latest, saved) = (key.get(), key.saved());
+        let read = |text: &Option<String>| text.as_ref().and_then(|text| Progress::read(text).ok());
+
+        let mut progress = read(&latest).unwrap_or_default();
+        // The browser has refused this tab's last change, and may have accepted one from another tab.
+        if latest != saved {
+            progress.merge(&read(&saved).unwrap_or_default());
+        }
+        progress
+    }
+
+    /// Reads the progress of any release.
+    pub fn read(json: &str) -> serde_json::Result<Progress> {
+        #[derive(Deserialize)]
+        struct Head {
+            version: Option<u32>,
+        }
+
+        let mut progress: Progress = serde_json::from_str(json)?;
+        if serde_json::from_str::<Head>(json)?.version.is_none() {
+            progress.finish_shorter_labs();
+        }
+        Ok(progress)
+    }
+
+    pub fn write(&self) -> String {
+        let mut json = serde_json::to_value(self).unwrap_or_default();
+        json["version"] = VERSION.into();
+        json.to_string()
+    }
+
+    /// Keeps a lab finished that was finished before it gained steps.
+    fn finish_shorter_labs(&mut self) {
+        for (id, added) in ADDED_STEPS {
+            let Some(done) = self.labs.get_mut(id) else { continue };
+            if done.unfinished(added.start).next().is_none() {
+                done.open.retain(|(step, _)| !added.contains(step));
+                done.seen.extend(added);
+            }
+        }
     }
 
     pub fn of(&self, id: &str) -> Done {
@@ -375,10 +422,6 @@ impl Progress {
         self.labs.iter().map(in_lab).sum()
     }
 
-    pub fn is_unsaved(&self) -> bool {
-        self.is_unsaved
-    }
-
     pub fn labs(&self) -> impl Iterator<Item = &str> {
         let is_begun = |done: &Done| Done { dropped: None, ..done.clone() } != Done::default();
         self.labs.iter().filter(move |(_, done)| is_begun(done)).map(|(id, _)| id.as_str())
@@ -386,16 +429,25 @@ impl Progress {
 
     /// Returns the progress to persist. Omits the lab opened from a file, whose id may mean a different file next time.
     pub fn lasting(&self) -> Progress {
-        let mut lasting = Progress { is_unsaved: false, ..self.clone() };
+        let mut lasting = self.clone();
         lasting.labs.remove(OPENED);
         lasting
     }
 
     /// Writes the progress to browser storage, and returns whether that succeeded.
-    fn keep(&self) -> bool {
-        let (Some(store), Ok(text)) = (keep::browser(), serde_json::to_string(self)) else { return false };
-        if self.is_empty() { store.remove_item(STORAGE_KEY) } else { store.set_item(STORAGE_KEY, &text) }
-            .is_ok()
+    pub fn keep(&self) -> bool {
+        if self.is_empty() {
+            Store::Progress.remove();
+            return true;
+        }
+        Store::Progress.set(&self.write())
+    }
+
+    /// Merges in the progress of a file. Returns the number of cases of practice in which the two differ.
+    pub fn import(&mut self, other: &Progress) -> usize {
+        let differences = self.mastery.keep_better(&other.mastery);
+        self.merge(other);
+        differences
     }
 
     fn merge(&mut self, other: &Progress) {
@@ -414,7 +466,7 @@ impl Progress {
     /// Returns the stored progress plus the changes that exist only in this tab.
     fn rebased(&self, stored: &Progress, did: &ProgressAction) -> Progress {
         let mut progress = stored.clone();
-        if self.is_unsaved || (matches!(did, ProgressAction::Elsewhere) && !stored.is_empty()) {
+        if matches!(did, ProgressAction::Elsewhere) && !stored.is_empty() {
             progress.merge(self);
         } else if let Some(opened) = self.labs.get(OPENED) {
             progress.labs.insert(OPENED.to_owned(), opened.clone());
@@ -457,7 +509,10 @@ impl Progress {
                 }
             }
             ProgressAction::LookUp(id, step) => drop(progress.done(&id).open.remove(&(step, Ask::Task))),
-            ProgressAction::Practise(key, drill) => drop(progress.drills.insert(key, drill)),
+            ProgressAction::Practise(key, drill) => {
+                let stored = progress.drills.entry(key).or_default();
+                *stored = drill.replacing(stored);
+            }
             ProgressAction::Attempt(attempt) => progress.mastery.record(attempt),
             ProgressAction::Forget => progress = Progress::default(),
             ProgressAction::Restore(other) => progress.merge(&other),
@@ -472,15 +527,15 @@ impl Reducible for Progress {
 
     fn reduce(self: Rc<Self>, did: ProgressAction) -> Rc<Self> {
         let stored = Progress::recall();
-        let mut progress = self.rebased(&stored, &did).after(did, today());
+        let progress = self.rebased(&stored, &did).after(did, today());
         if progress.is_empty() && !self.is_empty() {
-            // Erase the saved run too, or restoring it would mark its task as solved for the next reader.
-            keep::set(RUN_KEY, "");
-            storage::store(ROUND, None);
-            storage::store(CHOSEN_TOPICS, None);
+            // Another tab may have forgotten the progress. This tab's run would mark its task as solved again.
+            storage::forget_in_tab(&[Owner::Learner]);
         }
         let lasting = progress.lasting();
-        progress.is_unsaved = lasting != stored && !lasting.keep();
+        if lasting != stored {
+            lasting.keep();
+        }
         if progress == *self { self } else { Rc::new(progress) }
     }
 }
@@ -490,6 +545,8 @@ mod tests {
     use wasm_bindgen_test::wasm_bindgen_test;
 
     use super::*;
+    use crate::base::course::summary_of;
+    use crate::reader::way::is_through;
 
     fn answered(progress: &Progress, answer: &str, is_right: bool, today: u32) -> Progress {
         progress.after(ProgressAction::Answer("raft/election".into(), 0, answer.to_owned(), is_right), today)
@@ -587,8 +644,6 @@ mod tests {
         assert_eq!(ours.rebased(&theirs, &ProgressAction::Elsewhere), merged(&ours, &theirs));
         assert_eq!(ours.rebased(&theirs, &ProgressAction::Reread), theirs);
         assert!(ours.rebased(&Progress::default(), &ProgressAction::Elsewhere).is_empty());
-        let unsaved = Progress { is_unsaved: true, ..ours.clone() };
-        assert_eq!(unsaved.rebased(&Progress::default(), &ProgressAction::Reread), ours);
     }
 
     #[wasm_bindgen_test(unsupported = test)]
@@ -609,6 +664,27 @@ mod tests {
         let earlier: Progress = serde_json::from_str(r#"{"labs":{"raft/election":{"seen":[0]}}}"#).unwrap();
         let kept = [earlier.after(see(), 0), merged(&earlier, &skipped), merged(&skipped, &earlier)];
         assert!(kept.iter().all(is_finished));
+    }
+
+    #[wasm_bindgen_test(unsupported = test)]
+    fn only_progress_that_finished_a_shorter_lab_needs_none_of_its_later_steps() {
+        for (id, added) in ADDED_STEPS {
+            let lab = summary_of(id).unwrap();
+            let reopened = |progress: &Progress| Progress::read(&progress.write()).unwrap();
+            let see =
+                |progress: Progress, step| progress.after(ProgressAction::See(id.into(), step, vec![]), 0);
+            let released = |steps| {
+                let seen = Vec::from_iter(0..steps);
+                Progress::read(&format!(r#"{{"labs":{{"{id}":{{"seen":{seen:?}}}}}}}"#)).unwrap()
+            };
+
+            assert!(is_through(lab, &reopened(&released(added.start)).of(id)), "{id}");
+            let new = (0..added.start).fold(Progress::default(), see);
+            let resumed = see(released(added.start - 1), added.start - 1);
+            for progress in [new, resumed] {
+                assert!(!is_through(lab, &reopened(&progress).of(id)), "{id}");
+            }
+        }
     }
 
     /// Uses the storage format of release 0.1.

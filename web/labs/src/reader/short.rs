@@ -2,15 +2,12 @@
 
 use lightcone_labs::SHORT_COURSE;
 use lightcone_web::routes::lab::place::Place;
-use lightcone_web::state::keep;
+use lightcone_web::state::storage::Store;
 
 use crate::base::course::summary_of;
 use crate::reader::way::{self, Course};
 
 pub const ROUTE: &str = "course";
-/// The storage key that is "1" while the reader follows the short course. Each tab has its own value, so that another tab cannot
-/// change it. A fresh tab starts with the value in local storage.
-const STORAGE_KEY: &str = "lightcone.labs.short";
 
 /// The title of each part, and the indices of its labs.
 pub(crate) const PARTS: [(&str, std::ops::Range<usize>); 5] = [
@@ -40,15 +37,17 @@ fn is_leaving_short_course(from: &Place, to: &Place) -> bool {
 }
 
 pub fn is_followed() -> bool {
-    let kept = keep::get(STORAGE_KEY).or_else(|| keep::browser()?.get_item(STORAGE_KEY).ok()?);
+    let kept = Store::TabShortCourse.get().or_else(|| Store::ShortCourse.get());
     kept.as_deref() == Some("1")
 }
 
 fn set_followed(is_followed: bool) {
-    keep::set(STORAGE_KEY, if is_followed { "1" } else { "0" });
-    if let Some(store) = keep::browser() {
+    Store::TabShortCourse.set(if is_followed { "1" } else { "0" });
+    if is_followed {
         // Without storage, the labs follow each other in the order of their chapters.
-        let _ = if is_followed { store.set_item(STORAGE_KEY, "1") } else { store.remove_item(STORAGE_KEY) };
+        Store::ShortCourse.at("").try_set("1");
+    } else {
+        Store::ShortCourse.remove();
     }
 }
 

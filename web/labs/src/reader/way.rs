@@ -75,25 +75,8 @@ pub enum Onward {
     Through,
 }
 
-/// The labs that have gained steps since a release, each with its number of steps in that release. A reader who had
-/// finished such a lab must still see it as finished.
-const RELEASED_STEP_COUNTS: [(&str, usize); 7] = [
-    ("raft/election", 8),
-    ("raft/replication", 6),
-    ("raft/safety", 6),
-    ("paxos/single", 6),
-    ("txn/2pc", 7),
-    ("clocks/wall", 7),
-    ("clocks/truetime", 4),
-];
-
-/// The number of steps, counted from the first, that a reader must complete to finish a lab.
-pub fn required_steps(id: &str, steps: usize) -> usize {
-    RELEASED_STEP_COUNTS.iter().find(|grown| grown.0 == id).map_or(steps, |grown| grown.1)
-}
-
 pub fn is_through(lab: &Summary, done: &Done) -> bool {
-    done.unfinished(required_steps(&lab.id, lab.steps.len())).next().is_none()
+    done.unfinished(lab.steps.len()).next().is_none()
 }
 
 /// Returns the step to resume at: the first unvisited one, or else the first unfinished one.

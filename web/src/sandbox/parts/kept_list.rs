@@ -1,35 +1,22 @@
 //! A list of the reader's texts in the browser's storage, with buttons to open or remove them.
 
-use gloo::events::EventListener;
-use gloo::utils::window;
 use js_sys::Date;
 use yew::prelude::*;
 
 use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
 use crate::base::style;
+use crate::state::storage::{Store, use_storage};
 use crate::state::texts::{self, Kept};
 
 #[derive(Properties, PartialEq)]
 pub struct KeptListProps {
     pub label: &'static str,
-    /// Only texts whose storage key starts with this prefix are listed.
-    pub prefix: &'static str,
+    pub store: Store,
     /// The text in the editor.
     pub current: AttrValue,
     pub title: Callback<Kept, String>,
     pub onopen: Callback<Kept>,
-}
-
-/// Renders the component again when another tab changes the storage, and on request.
-#[hook]
-pub fn use_storage() -> UseForceUpdateHandle {
-    let render = use_force_update();
-    use_memo((), |()| {
-        let render = render.clone();
-        EventListener::new(&window(), "storage", move |_| render.force_update())
-    });
-    render
 }
 
 #[component]
@@ -37,7 +24,7 @@ pub fn KeptList(props: &KeptListProps) -> Html {
     style::adopt_file("kept_list.css");
     let render = use_storage();
     let group = use_node_ref();
-    let kept = texts::all(props.prefix);
+    let kept = texts::all(props.store);
 
     let row = |kept: &Kept| {
         let title = props.title.emit(kept.clone());

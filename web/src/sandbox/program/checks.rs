@@ -223,7 +223,7 @@ impl Checker {
         if let Some((problem, source)) = self.problem.as_ref().zip(self.results().source.clone())
             && self.actions.config.has_storage
         {
-            LastCheck { source, has_passed: matches!(outcome, Outcome::Passed(_)) }.keep(&problem.name);
+            LastCheck { source, has_passed: matches!(outcome, Outcome::Passed(_)) }.keep(problem);
         }
 
         Some(match outcome {

@@ -8,11 +8,11 @@ use lightcone_sim::program::{self, SOURCE};
 use yew::prelude::*;
 
 use super::stored::{family, keep_problem, problem_of, saved_exercise};
-use crate::sandbox::parts::kept_list::use_storage;
 use crate::state::actions::Actions;
 use crate::state::doc::OpenDocument;
 use crate::state::keep;
 use crate::state::run::{fitted, protocol};
+use crate::state::storage::use_storage;
 use crate::state::texts::{Keeper, Kept};
 
 /// The pause in typing after which the run is computed again.
@@ -65,12 +65,12 @@ impl State {
 
         if self.document.replace(doc.number) != Some(doc.number) {
             let unapplied = || keep::draft(doc.number, source).filter(|_| has_storage);
-            let begun = || saved_exercise(&unbegun.filter(|_| !doc.can_redo())?.name);
+            let begun = || saved_exercise(unbegun.filter(|_| !doc.can_redo())?);
             self.text =
                 self.opening.take().or_else(unapplied).or_else(begun).as_deref().unwrap_or(source).into();
             let is_stored = has_storage && (problem.is_some() || !actions.config.is_hosted);
             self.keeper = is_stored.then(|| Keeper::new(family(problem), &self.text));
-            self.lacks_problem = is_stored && problem.is_some_and(|problem| keep_problem(problem).is_none());
+            self.lacks_problem = is_stored && problem.is_some_and(|problem| !keep_problem(problem));
         } else if applied.as_deref() != Some(source) {
             self.text = source.into();
             // If an undo goes back to the exercise's starter code, do not store that: it would replace the reader's
@@ -189,7 +189,7 @@ pub fn use_draft(actions: &Actions, doc: &OpenDocument, problem: Option<&Problem
     let is_saved = state.borrow().keeper.as_ref().is_some_and(|keeper| keeper.holds(&text));
     let is_unsaved = state.borrow().lacks_problem
         || state.borrow().keeper.as_ref().is_some_and(|keeper| keeper.has_failed);
-    let saved = problem.filter(|_| has_storage).and_then(|problem| saved_exercise(&problem.name));
+    let saved = problem.filter(|_| has_storage).and_then(saved_exercise);
     let onother = saved.filter(|saved| **saved != *text).map(|saved| {
         let family = family(problem);
         Callback::from(move |_| {

@@ -19,6 +19,7 @@ use crate::state::actions::{Actions, use_actions};
 use crate::state::doc::OpenDocument;
 use crate::state::persistence::use_is_at_risk;
 use crate::state::run::protocol;
+use crate::state::storage::Store;
 use crate::state::texts;
 
 /// The tab *Your programs*.
@@ -39,7 +40,7 @@ pub fn panel(actions: &Actions, doc: &OpenDocument, draft: &Draft, problem: Opti
                 { Button::new(Sign::Save, "Save for Maelstrom", onsave).worded().hint("with a wrapper for Node.js").html() }
             </div>
             if !actions.config.is_hosted && actions.config.has_storage {
-                <KeptList label="Your programs" prefix={stored::PROGRAMS} current={AttrValue::from(draft.text.clone())} title={Callback::from(stored::title)} {onopen} />
+                <KeptList label="Your programs" store={Store::Programs} current={AttrValue::from(draft.text.clone())} title={Callback::from(stored::title)} {onopen} />
                 <Risk />
             }
         </>
@@ -48,7 +49,7 @@ pub fn panel(actions: &Actions, doc: &OpenDocument, draft: &Draft, problem: Opti
 
 #[component]
 fn Risk() -> Html {
-    let is_at_risk = use_is_at_risk(!texts::all(stored::PROGRAMS).is_empty());
+    let is_at_risk = use_is_at_risk(!texts::all(Store::Programs).is_empty());
     html! {
         <p class="small" hidden={!is_at_risk}>
             { "This browser may delete your programs if you stay away for long. “Export progress”, below the " }

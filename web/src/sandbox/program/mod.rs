@@ -19,9 +19,7 @@ mod variable;
 use yew::prelude::*;
 
 pub use self::pieces::CHECK_PIECE;
-pub use self::stored::{
-    ASSIGNMENT, LastCheck, PROBLEMS, PROGRAMS, forget_exercises, opening, saved_exercise,
-};
+pub use self::stored::{LastCheck, exercise_id, opening, problem_named, read_problem, saved_exercise};
 pub use self::variable::Variable;
 use crate::base::icons::Sign;
 use crate::base::lazy::{self, Lazy};

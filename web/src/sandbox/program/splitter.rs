@@ -5,9 +5,7 @@ use yew::prelude::*;
 
 use crate::base::dom;
 use crate::state::actions::use_actions;
-use crate::state::{keep, texts};
-
-const STORAGE_KEY: &str = "lightcone.split";
+use crate::state::storage::Store;
 
 // The program's width, in percent of the sandbox.
 const DEFAULT_WIDTH_PERCENT: i32 = 45;
@@ -28,7 +26,7 @@ pub fn Splitter() -> Html {
 
     // `None` until the reader chooses a width. Until then the stylesheet sets the width, and leaves space for panels.
     let width = use_state_eq(|| {
-        let stored: i32 = texts::get(STORAGE_KEY).filter(|_| has_storage)?.parse().ok()?;
+        let stored: i32 = Store::Split.get().filter(|_| has_storage)?.parse().ok()?;
         Some(stored.clamp(MIN_WIDTH_PERCENT, MAX_WIDTH_PERCENT))
     });
     use_effect_with((actions.root.clone(), *width), |(root, width)| {
@@ -41,8 +39,8 @@ pub fn Splitter() -> Html {
     let setter = width.setter();
     let resize = Callback::from(move |width: Option<i32>| {
         let width = width.map(|width| width.clamp(MIN_WIDTH_PERCENT, MAX_WIDTH_PERCENT));
-        if let Some(storage) = keep::browser().filter(|_| has_storage) {
-            let _ = storage.set_item(STORAGE_KEY, &width.map(|width| width.to_string()).unwrap_or_default());
+        if has_storage {
+            Store::Split.set(&width.map(|width| width.to_string()).unwrap_or_default());
         }
         setter.set(width);
     });

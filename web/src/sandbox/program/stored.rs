@@ -6,51 +6,70 @@ use lightcone_formats::link::Document;
 use lightcone_sim::program;
 use serde::{Deserialize, Serialize};
 
-use crate::state::keep;
 use crate::state::opening::Opening;
 use crate::state::run::protocol;
-use crate::state::texts::{self, Kept};
+use crate::state::storage::{Key, Store};
+use crate::state::texts::Kept;
 
-/// The storage key of the programs outside any exercise. The key of an exercise's programs appends the exercise's name.
-pub const PROGRAMS: &str = "lightcone.program.";
-
-/// The prefix of the storage key of a lecturer's own exercise. The value is the list of the exercise's files, in JSON.
-pub const PROBLEMS: &str = "lightcone.problem.";
-
-/// The prefix of the storage key of an exercise's [`LastCheck`].
-const LAST_CHECK_KEY_PREFIX: &str = "lightcone.checked.";
-
-/// The key of the assignment that is open under *Homework*.
-pub const ASSIGNMENT: &str = "lightcone.homework.assignment";
+/// The exercises of the open homework.
+fn assigned() -> Vec<Problem> {
+    let homework = Store::Assignment.get().and_then(|text| Homework::read(&text).ok());
+    homework.map(|homework| homework.problems()).unwrap_or_default()
+}
 
 pub fn is_assigned(problem: &Problem) -> bool {
-    let homework = texts::get(ASSIGNMENT).and_then(|text| Homework::read(&text).ok());
-    homework.is_some_and(|homework| homework.problems().iter().any(|it| it.name == problem.name))
+    assigned().iter().any(|it| it.name == problem.name && it.title == problem.title)
 }
 
-pub fn family(problem: Option<&Problem>) -> String {
-    format!("{PROGRAMS}{}", problem.map_or("", |problem| &problem.name))
+/// The name under which this browser keeps an exercise and its programs. The first exercise with a name gets that name,
+/// and any other gets its title appended. One with the same name and title is a corrected version.
+pub fn exercise_id(problem: &Problem) -> String {
+    let title: String = problem.title.chars().filter(|letter| letter.is_alphanumeric()).collect();
+    let titled = format!("{}#{title}", problem.name);
+
+    let is_taken = || problem_with_id(&problem.name).is_some_and(|first| first.title != problem.title);
+    if Store::Problems.at(&titled).get().is_some() || is_taken() { titled } else { problem.name.clone() }
 }
 
-/// Stores an exercise, so that the programs stored under its name open in it. For one of the course's own exercises,
-/// removes any stored one of that name instead. Returns `None` if the storage refuses.
-pub fn keep_problem(problem: &Problem) -> Option<()> {
-    let storage = keep::browser()?;
-    let key = format!("{PROBLEMS}{}", problem.name);
+pub fn family(problem: Option<&Problem>) -> Key {
+    Store::Programs.at(problem.map(exercise_id).unwrap_or_default())
+}
+
+/// Stores an exercise, so that the programs stored under its id open in it. For one of the course's own exercises,
+/// removes any stored one with that id instead. Returns `false` if the storage refuses.
+pub fn keep_problem(problem: &Problem) -> bool {
+    let key = Store::Problems.at(exercise_id(problem));
     if problem.is_of_course() {
-        return storage.remove_item(&key).ok();
+        key.remove();
+        return true;
     }
-    storage.set_item(&key, &serde_json::to_string(&problem.files_for_students()).ok()?).ok()
+    serde_json::to_string(&problem.files_for_students()).is_ok_and(|files| key.try_set(&files))
 }
 
-fn problem_named(name: &str) -> Option<Problem> {
-    let Some(json) = texts::get(&format!("{PROBLEMS}{name}")) else { return Problem::named(name) };
-    let files: [String; 4] = serde_json::from_str(&json).ok()?;
-    Problem::read(name, files.each_ref().map(String::as_str)).ok()
+fn name_in(id: &str) -> &str {
+    id.split('#').next().unwrap_or_default()
+}
+
+/// Reads an entry of [`Store::Problems`].
+pub fn read_problem(id: &str, json: &str) -> Option<Problem> {
+    let files: [String; 4] = serde_json::from_str(json).ok()?;
+    Problem::read(name_in(id), files.each_ref().map(String::as_str)).ok()
+}
+
+fn problem_with_id(id: &str) -> Option<Problem> {
+    match Store::Problems.at(id).get() {
+        Some(json) => read_problem(id, &json),
+        None => Problem::named(name_in(id)),
+    }
+}
+
+/// The exercise that a file means by a name: that of the open homework, or else the first with this name.
+pub fn problem_named(name: &str) -> Option<Problem> {
+    assigned().into_iter().find(|problem| problem.name == name).or_else(|| problem_with_id(name))
 }
 
 pub fn problem_of(kept: &Kept) -> Option<Problem> {
-    problem_named(kept.family().strip_prefix(PROGRAMS)?)
+    problem_with_id(&kept.family().name)
 }
 
 /// The exercise that a file names, and the program without that line.
@@ -61,13 +80,8 @@ fn problem_of_file(text: &str) -> Option<(Problem, &str)> {
 }
 
 /// The program that this browser has stored for an exercise. A homework hand-in submits it.
-pub fn saved_exercise(name: &str) -> Option<String> {
-    texts::get(&format!("{PROGRAMS}{name}"))
-}
-
-pub fn forget_exercises() {
-    texts::all(PROGRAMS).iter().filter(|kept| kept.family() != PROGRAMS).for_each(Kept::remove);
-    texts::all(PROBLEMS).iter().chain(&texts::all(LAST_CHECK_KEY_PREFIX)).for_each(Kept::remove);
+pub fn saved_exercise(problem: &Problem) -> Option<String> {
+    family(Some(problem)).get()
 }
 
 /// The result of the last *Check* that came to its end, for the page of the assignment.
@@ -78,13 +92,13 @@ pub struct LastCheck {
 }
 
 impl LastCheck {
-    pub fn recall(exercise: &str) -> Option<LastCheck> {
-        serde_json::from_str(&texts::get(&format!("{LAST_CHECK_KEY_PREFIX}{exercise}"))?).ok()
+    pub fn recall(problem: &Problem) -> Option<LastCheck> {
+        serde_json::from_str(&Store::Checks.at(exercise_id(problem)).get()?).ok()
     }
 
-    pub(super) fn keep(&self, exercise: &str) {
-        if let (Some(storage), Ok(json)) = (keep::browser(), serde_json::to_string(self)) {
-            let _ = storage.set_item(&format!("{LAST_CHECK_KEY_PREFIX}{exercise}"), &json);
+    pub(super) fn keep(&self, problem: &Problem) {
+        if let Ok(json) = serde_json::to_string(self) {
+            Store::Checks.at(exercise_id(problem)).try_set(&json);
         }
     }
 }
@@ -121,8 +135,7 @@ pub fn opening(file_name: &str, text: &str) -> Opening {
         // If the file is the unchanged starter code, the editor would replace it with the reader's stored text. Keep
         // the line that names the exercise, so that the text differs and the file is shown.
         Some((problem, source))
-            if source == problem.start
-                && saved_exercise(&problem.name).is_some_and(|saved| saved != source) =>
+            if source == problem.start && saved_exercise(&problem).is_some_and(|saved| saved != source) =>
         {
             problem.scenario(entry, &problem.file(source))
         }

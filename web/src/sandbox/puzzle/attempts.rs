@@ -7,9 +7,8 @@ use std::collections::BTreeMap;
 use lightcone_class::puzzle::{Puzzle, Verdict, former_key, key};
 use serde::{Deserialize, Serialize};
 
-use crate::state::keep;
-
-const STORAGE_KEY: &str = "lightcone.puzzles";
+use crate::state::persistence;
+use crate::state::storage::Store;
 
 /// By [`lightcone_class::puzzle::key`].
 pub type Attempts = BTreeMap<String, Attempt>;
@@ -40,15 +39,19 @@ impl Attempt {
 }
 
 pub fn recall() -> Attempts {
-    let text = keep::browser().and_then(|store| store.get_item(STORAGE_KEY).ok().flatten());
-    text.and_then(|text| serde_json::from_str(&text).ok()).unwrap_or_default()
+    Store::Puzzles.get().and_then(|text| serde_json::from_str(&text).ok()).unwrap_or_default()
 }
 
 /// Returns whether the browser has stored the change.
 fn store(mut all: Attempts) -> bool {
     all.retain(|_, attempt| *attempt != Attempt::default());
-    let Some((store, text)) = keep::browser().zip(serde_json::to_string(&all).ok()) else { return false };
-    if all.is_empty() { store.remove_item(STORAGE_KEY) } else { store.set_item(STORAGE_KEY, &text) }.is_ok()
+    if all.is_empty() {
+        Store::Puzzles.remove();
+        return true;
+    }
+
+    persistence::ask();
+    serde_json::to_string(&all).is_ok_and(|text| Store::Puzzles.set(&text))
 }
 
 /// Replaces a puzzle's last attempt. Returns whether the browser has stored it.
@@ -80,8 +83,4 @@ pub fn migrate(puzzle: &Puzzle) {
     {
         merge(&Attempts::from([(present, attempt)]));
     }
-}
-
-pub fn forget() {
-    store(Attempts::new());
 }

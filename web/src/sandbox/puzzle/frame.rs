@@ -14,14 +14,13 @@ use crate::base::hooks::store::use_store;
 use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
 use crate::base::style;
-use crate::sandbox::program::ASSIGNMENT;
 use crate::sandbox::top::banner::with_code;
 use crate::sandbox::transport::verbs::PresentedVerbs;
 use crate::state::actions::{Actions, use_actions};
 use crate::state::doc::OpenDocument;
 use crate::state::lecture::PlayerCommand;
 use crate::state::run::protocols;
-use crate::state::texts;
+use crate::state::storage::Store;
 use crate::state::view_state::ViewAction;
 
 /// A puzzle that is free of errors.
@@ -142,7 +141,7 @@ fn game(text: &str, has_storage: bool) -> Result<Rc<Game>, String> {
         attempts::migrate(&puzzle);
     }
     let homework =
-        has_storage.then(|| texts::get(ASSIGNMENT)).flatten().and_then(|text| Homework::read(&text).ok());
+        has_storage.then(|| Store::Assignment.get()).flatten().and_then(|text| Homework::read(&text).ok());
     let is_assigned = homework.is_some_and(|it| it.puzzles().iter().any(|assigned| key(assigned) == own_key));
     let referee = Referee::new(puzzle, &protocols()).map_err(|bad| bad.to_string())?;
     Ok(Rc::new(Game { referee, rung, is_assigned, key: own_key }))

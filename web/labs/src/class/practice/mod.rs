@@ -16,7 +16,8 @@ use lightcone_web::routes::bar::site_bar;
 use yew::prelude::*;
 
 use self::drilling::{Drilling, WithCode};
-use self::round::{Asking, Round, Start};
+pub use self::round::Round;
+use self::round::{Asking, Start};
 pub use self::sheet::QuestionSheet;
 use self::topics::Topics;
 use super::PracticeStep;
@@ -39,8 +40,8 @@ pub fn drill(step: PracticeStep) -> Html {
 pub fn page(route: &str, number: usize, progress: &UseReducerHandle<Progress>) -> Html {
     let (area, name) = route.split_once('/').unwrap_or((route, ""));
     let practice = Practice::named(name, None);
-    if let Some(topic) = practice.as_ref().ok().and_then(|it| it.topic()).filter(|_| area == QUESTION) {
-        return html! { <WithCode {topic}><single::Single key={number} {topic} seed={number as u32} /></WithCode> };
+    if let (QUESTION, Ok(practice)) = (area, &practice) {
+        return single::page(*practice, number as u32);
     }
 
     let content = match practice {
@@ -62,10 +63,7 @@ pub fn page(route: &str, number: usize, progress: &UseReducerHandle<Progress>) -
 fn across_topics(area: &str, name: &str, progress: UseReducerHandle<Progress>) -> Html {
     match (area, name) {
         (REVIEW, "") | (PRACTICE, round::TEN) => html! { <Start {progress} is_review={area == REVIEW} /> },
-        (PRACTICE, round::CURRENT) => match Round::recall() {
-            Some(saved) => html! { <Asking {progress} {saved} /> },
-            None => html! { <Topics {progress} is_unknown=false /> },
-        },
+        (PRACTICE, round::CURRENT) => html! { <Asking {progress} /> },
         _ => html! { <Topics {progress} is_unknown={!name.is_empty()} /> },
     }
 }

@@ -3,6 +3,7 @@
 use lightcone_class::Practice;
 use lightcone_labs::CHAPTERS;
 use lightcone_web::base::icons::{Sign, icon};
+use lightcone_web::state::storage::{Store, use_storage};
 use yew::prelude::*;
 
 use super::round::{CURRENT, Round, TEN};
@@ -11,19 +12,24 @@ use crate::base::course::summary_of;
 use crate::class::repeat_button;
 use crate::reader::mastery::{Level, Mastery};
 use crate::reader::progress::Progress;
-use crate::reader::storage::{CHOSEN_TOPICS, store, stored};
 use crate::route::PRACTICE;
 
 /// The topics that the reader has ticked. The default is every chapter in which the reader has opened a lab,
 /// or else all chapters.
 pub fn chosen(progress: &Progress) -> Vec<Practice> {
-    if let Some(names) = stored(CHOSEN_TOPICS) {
+    if let Some(names) = Store::ChosenTopics.get() {
         return Practice::all().filter(|it| names.split(' ').any(|name| name == it.name())).collect();
     }
 
     let chapters: Vec<_> = progress.labs().filter_map(summary_of).map(|lab| lab.chapter.as_str()).collect();
     let begun: Vec<_> = Practice::all().filter(|it| chapters.contains(&it.chapter())).collect();
     if begun.is_empty() { Practice::all().collect() } else { begun }
+}
+
+#[derive(Clone)]
+struct Choice {
+    ticked: Vec<Practice>,
+    render: UseForceUpdateHandle,
 }
 
 #[derive(Properties, PartialEq)]
@@ -35,7 +41,8 @@ pub struct Props {
 
 #[component]
 pub fn Topics(Props { progress, is_unknown }: &Props) -> Html {
-    let choice = use_state_eq(|| chosen(progress));
+    let render = use_storage();
+    let choice = Choice { ticked: chosen(progress), render };
     let all: Vec<_> = Practice::all().collect();
     let unfinished = Round::recall().and_then(|round| round.position());
     let class = classes!("button", unfinished.is_none().then_some("strong"));
@@ -49,14 +56,14 @@ pub fn Topics(Props { progress, is_unknown }: &Props) -> Html {
                 if let Some(position) = unfinished {
                     <a class="button strong" href={format!("#{PRACTICE}/{CURRENT}")}>{ format!("Continue at {position}") }</a>
                 }
-                if choice.is_empty() {
+                if choice.ticked.is_empty() {
                     <button type="button" {class} disabled=true>{ "Ten questions" }</button>
                 } else {
                     <a {class} href={format!("#{PRACTICE}/{TEN}")}>{ "Ten questions" }</a>
                 }
                 { repeat_button(progress, false) }
                 <label>{ checkbox(&all, "All topics", &choice) }{ "All topics" }</label>
-                <span class="small" role="status">{ format!("{} of {} ticked", choice.len(), all.len()) }</span>
+                <span class="small" role="status">{ format!("{} of {} ticked", choice.ticked.len(), all.len()) }</span>
             </div>
             <div class="practice-chapters">{ for CHAPTERS.iter().filter_map(|name| chapter(name, &choice, progress.mastery())) }</div>
         </>
@@ -64,22 +71,22 @@ pub fn Topics(Props { progress, is_unknown }: &Props) -> Html {
 }
 
 /// Ticks all of `topics`, or clears them if all are ticked.
-fn checkbox(topics: &[Practice], label: &'static str, choice: &UseStateHandle<Vec<Practice>>) -> Html {
-    let ticked = topics.iter().filter(|it| choice.contains(it)).count();
+fn checkbox(topics: &[Practice], label: &'static str, choice: &Choice) -> Html {
+    let ticked = topics.iter().filter(|it| choice.ticked.contains(it)).count();
     let checked = ticked == topics.len();
 
     let (topics, choice) = (topics.to_vec(), choice.clone());
     let onchange = move |_| {
-        let is_ticked = |it: &Practice| if topics.contains(it) { !checked } else { choice.contains(it) };
-        let next: Vec<_> = Practice::all().filter(is_ticked).collect();
-        let names: Vec<_> = next.iter().map(|it| it.name()).collect();
-        store(CHOSEN_TOPICS, Some(&names.join(" ")));
-        choice.set(next);
+        let is_ticked =
+            |it: &Practice| if topics.contains(it) { !checked } else { choice.ticked.contains(it) };
+        let names: Vec<_> = Practice::all().filter(is_ticked).map(Practice::name).collect();
+        Store::ChosenTopics.set(&names.join(" "));
+        choice.render.force_update();
     };
     html! { <input type="checkbox" aria-label={label} {checked} ~indeterminate={ticked > 0 && !checked} {onchange} /> }
 }
 
-fn chapter(name: &'static str, choice: &UseStateHandle<Vec<Practice>>, mastery: &Mastery) -> Option<Html> {
+fn chapter(name: &'static str, choice: &Choice, mastery: &Mastery) -> Option<Html> {
     let mut topics: Vec<_> = Practice::all().filter(|it| it.chapter() == name).collect();
     // The exercises on a sketch are a chapter's basics, so they come first.
     topics.sort_by_key(|it| it.topic().is_some());
@@ -94,7 +101,7 @@ fn chapter(name: &'static str, choice: &UseStateHandle<Vec<Practice>>, mastery: 
     })
 }
 
-fn topic(practice: Practice, choice: &UseStateHandle<Vec<Practice>>, mastery: &Mastery) -> Html {
+fn topic(practice: Practice, choice: &Choice, mastery: &Mastery) -> Html {
     let levels = levels(practice, mastery);
     let count = |level| levels.iter().filter(|it| it.1 == level).count();
     let (mastered, missed) = (count(Level::Mastered), count(Level::Missed));

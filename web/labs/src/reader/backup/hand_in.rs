@@ -5,47 +5,52 @@ use std::collections::BTreeSet;
 use lightcone_class::puzzle::key;
 use lightcone_class::{Assignment, HandIn, Homework, Mark, Subject, tidy};
 use lightcone_web::base::lazy::{self, Fetching, NotFetched};
-use lightcone_web::sandbox::program::ASSIGNMENT;
-use lightcone_web::sandbox::puzzle::attempts::Attempt;
+use lightcone_web::sandbox::program::{exercise_id, problem_named};
+use lightcone_web::sandbox::puzzle::attempts::{Attempt, Attempts};
+use lightcone_web::state::storage::{Snapshot, Store};
 
 use crate::base::course::summary_of;
 use crate::base::grader::load;
-use crate::reader::backup::Backup;
+use crate::reader::draft::Draft;
 use crate::reader::progress::{Progress, today};
-use crate::reader::storage::stored;
 
 lazy::chunk! {
     /// Takes the hand-in's file, and the reader's present progress.
-    pub(super) static READ_HAND_IN: hand_in((Vec<u8>, Progress)) -> Result<Fetching<Backup>, String> =
+    pub(super) static READ_HAND_IN: hand_in((Vec<u8>, Progress)) -> Result<Fetching<Snapshot>, String> =
         |(bytes, present)| Ok(Box::pin(backup_from_hand_in(HandIn::read(bytes)?, present.clone())));
 }
 
-async fn backup_from_hand_in(work: HandIn, present: Progress) -> Result<Backup, NotFetched> {
-    let mut backup = Backup::default();
-    backup.homework.name.clone_from(&work.name);
+async fn backup_from_hand_in(work: HandIn, present: Progress) -> Result<Snapshot, NotFetched> {
+    let mut backup = Snapshot::new();
+    let mut draft = Draft { name: work.name.clone(), ..Draft::default() };
 
     let assignment = Assignment { title: work.assignment.clone(), notes: Vec::new(), parts: Vec::new() };
     for (item, answers) in &work.answers {
         match item.split_once(' ') {
-            Some(("program", exercise)) => backup.programs.insert(exercise.to_owned(), answers.clone()),
-            Some(("exercise", _)) => {
-                backup.homework.answers.insert(backup.homework.key(&assignment, item), answers.clone())
+            Some(("program", name)) => {
+                let id = problem_named(name).map_or_else(|| name.to_owned(), |problem| exercise_id(&problem));
+                backup.extend(answers.first().map(|source| (Store::Programs.at(id), source.clone())));
             }
-            _ => None,
-        };
+            Some(("exercise", _)) => {
+                drop(draft.answers.insert(draft.key(&assignment, item), answers.clone()))
+            }
+            _ => {}
+        }
     }
 
+    let mut puzzles = Attempts::new();
     for (item, answers) in work.answers.iter().filter(|(item, _)| item.starts_with("puzzle ")) {
-        backup.puzzles.extend(attempt(item, answers.first().map_or("", String::as_str)).await?);
+        puzzles.extend(attempt(item, answers.first().map_or("", String::as_str)).await?);
     }
 
+    let mut progress = Progress::default();
     let items = work.answers.keys().chain(work.edits.keys());
     let labs: BTreeSet<&str> = items.filter_map(|item| Some(item.rsplit_once('/')?.0)).collect();
     for lab in labs.into_iter().filter(|lab| summary_of(lab).is_some()) {
         // A hand-in does not record which answers were right, so grade it to find out.
         let grader =
             load(&format!("assignment 1\ntitle {lab}\nlab {lab}"), 1).await.map_err(|_| NotFetched)?;
-        let done = backup.progress.done(lab);
+        let done = progress.done(lab);
         *done = present.of(lab);
 
         for item in &grader.items {
@@ -61,13 +66,18 @@ async fn backup_from_hand_in(work: HandIn, present: Progress) -> Result<Backup, 
             }
         }
     }
+
+    backup.insert(Store::Progress.at(""), progress.write());
+    backup.extend(serde_json::to_string(&draft).map(|json| (Store::Answers.at(""), json)));
+    backup.extend(serde_json::to_string(&puzzles).map(|json| (Store::Puzzles.at(""), json)));
     Ok(backup)
 }
 
 /// Judges the moves for a puzzle of the course, or of the open assignment. `None` for any other puzzle.
 async fn attempt(id: &str, moves: &str) -> Result<Option<(String, Attempt)>, NotFetched> {
     let of_course = format!("assignment 1\ntitle Puzzle\n{}", tidy(id));
-    let Some(text) = Homework::read(&of_course).is_ok().then_some(of_course).or_else(|| stored(ASSIGNMENT))
+    let Some(text) =
+        Homework::read(&of_course).is_ok().then_some(of_course).or_else(|| Store::Assignment.get())
     else {
         return Ok(None);
     };

@@ -1,64 +1,129 @@
-//! Merges the work in a file into the work in the browser. Where the two conflict, the reader is told which one counts.
+//! Merges a second copy of the reader's work into the browser's, by each store's rule. Where the two conflict, the
+//! reader is told which one counts.
 
 use lightcone_class::tidy;
 use lightcone_lectures::Lecture;
-use lightcone_web::sandbox::program::{ASSIGNMENT, PROBLEMS, PROGRAMS};
-use lightcone_web::sandbox::puzzle::attempts;
+use lightcone_web::sandbox::program::{exercise_id, read_problem};
+use lightcone_web::sandbox::puzzle::attempts::{self, Attempts};
 use lightcone_web::sandbox::top::share::mine;
-use lightcone_web::state::texts;
+use lightcone_web::state::storage::{Key, Merge, Snapshot, Store};
+use lightcone_web::state::texts::{self, Kept};
 
-use super::Backup;
+use super::file::for_students;
+use crate::class::Round;
+use crate::reader::draft::Draft;
 use crate::reader::progress::Progress;
 use crate::reader::standing::counted;
-use crate::reader::storage::{Draft, WRITTEN, store, stored};
 
 #[derive(Default)]
-struct Merge {
+struct Report {
     added: Vec<String>,
     remarks: Vec<String>,
     is_incomplete: bool,
 }
 
-/// Merges the backup into the browser's storage, except for its `progress`. Returns a report for the reader on what was
-/// added and what conflicted.
-pub fn into_storage(backup: &Backup, before: &Progress) -> String {
-    let mut merge = Merge::default();
-    if backup.progress.labs().next().is_some() {
-        merge.added.push(format!("your progress in {}", counted(backup.progress.labs().count(), "lab")));
-    }
-    if !backup.progress.mastery().is_empty() {
-        merge.added.push("your practice".to_owned());
-    }
-    if !backup.puzzles.is_empty() {
-        merge.is_incomplete |= !attempts::merge(&backup.puzzles);
-        merge.added.push(format!("your moves in {}", counted(backup.puzzles.len(), "puzzle")));
-    }
-    let differences = before.differing_first_answers(&backup.progress);
-    if differences > 0 {
-        let questions = counted(differences, "question");
-        merge.remarks.push(format!(
-            "The file has another first answer to {questions}. Homework counts the earlier one."
-        ));
+/// The merge of one entry, which has been read but not yet applied.
+type Step<'a> = Box<dyn FnOnce(&mut Report) + 'a>;
+
+/// Returns a report for the reader on what was added and what conflicted. If an entry is damaged, nothing changes.
+pub fn into_storage(theirs: Snapshot) -> Result<String, String> {
+    let theirs = with_our_exercise_ids(theirs);
+    let read = |(key, text)| step(key, text).map_err(|error| format!("is damaged: {}: {error}", key.short()));
+    let steps =
+        theirs.iter().map(|(key, text)| (key, text.as_str())).map(read).collect::<Result<Vec<_>, _>>()?;
+
+    let mut report = Report::default();
+    steps.into_iter().for_each(|step| step(&mut report));
+    for (store, noun) in [(Store::Programs, "program"), (Store::Written, "assignment")] {
+        let count = theirs.keys().filter(|key| key.store == store).count();
+        report.added.extend((count > 0).then(|| counted(count, noun)));
     }
 
-    merge.homework(&backup.homework);
-    merge.programs(backup);
-    merge.assignments(backup);
-    if let Some(lecture) = &backup.lecture {
-        merge.lecture(lecture);
-    }
-
-    let summary = match &merge.added[..] {
-        _ if merge.is_incomplete => "This browser could not store all of the file, so keep it.".to_owned(),
+    let summary = match &report.added[..] {
+        _ if report.is_incomplete => "This browser could not store all of the file, so keep it.".to_owned(),
         [] => "The file holds no work.".to_owned(),
         [one] => format!("Added {one}."),
         [others @ .., last] => format!("Added {} and {last}.", others.join(", ")),
     };
-    merge.remarks.insert(0, summary);
-    merge.remarks.join(" ")
+    report.remarks.insert(0, summary);
+    Ok(report.remarks.join(" "))
 }
 
-impl Merge {
+fn step<'a>(key: &'a Key, text: &'a str) -> serde_json::Result<Step<'a>> {
+    Ok(match key.store.merge() {
+        Merge::KeepOurs => {
+            Box::new(move |report| report.is_incomplete |= key.get().is_none() && !key.set(text))
+        }
+        Merge::KeepBoth => Box::new(move |report| report.text(key, text)),
+        Merge::ByStep => {
+            let theirs = Progress::read(text)?.lasting();
+            Box::new(move |report| report.progress(&theirs))
+        }
+        Merge::ByPuzzle => {
+            let theirs: Attempts = serde_json::from_str(text)?;
+            Box::new(move |report| report.puzzles(&theirs))
+        }
+        Merge::ByBlank => {
+            let theirs: Draft = serde_json::from_str(text)?;
+            Box::new(move |report| report.homework(&theirs))
+        }
+        Merge::FurtherRound => Box::new(move |report| report.round(text)),
+        Merge::OpenAssignment => Box::new(move |report| report.assignment(text)),
+        Merge::AppendItems => Box::new(move |report| report.lecture(text)),
+    })
+}
+
+/// Renames the entries of each exercise whose id means another exercise in this browser.
+fn with_our_exercise_ids(theirs: Snapshot) -> Snapshot {
+    let renamed = |key: &Key| {
+        let id = key.name.split('~').next()?;
+        let problem = read_problem(id, theirs.get(&Store::Problems.at(id))?)?;
+        let ours = exercise_id(&problem);
+        // An id with a title means the same everywhere, so it changes only if this browser has that exercise.
+        let is_renamed = id == problem.name || Store::Problems.at(&ours).get().is_some();
+        is_renamed.then(|| key.store.at(key.name.replacen(id, &ours, 1)))
+    };
+    theirs.iter().map(|(key, text)| (renamed(key).unwrap_or_else(|| key.clone()), text.clone())).collect()
+}
+
+impl Report {
+    fn progress(&mut self, theirs: &Progress) {
+        let labs = theirs.labs().count();
+        self.added.extend((labs > 0).then(|| format!("your progress in {}", counted(labs, "lab"))));
+        self.added.extend((!theirs.mastery().is_empty()).then(|| "your practice".to_owned()));
+
+        let mut ours = Progress::recall();
+        let differences = ours.differing_first_answers(theirs);
+        if differences > 0 {
+            let questions = counted(differences, "question");
+            self.remarks.push(format!(
+                "The file has another first answer to {questions}. Homework counts the earlier one."
+            ));
+        }
+
+        let differences = ours.import(theirs);
+        if differences > 0 {
+            let cases = counted(differences, "case");
+            self.remarks.push(format!("The file differs in {cases} of practice. The better record counts."));
+        }
+        self.is_incomplete |= !ours.keep();
+    }
+
+    fn puzzles(&mut self, theirs: &Attempts) {
+        if !theirs.is_empty() {
+            self.is_incomplete |= !attempts::merge(theirs);
+            self.added.push(format!("your moves in {}", counted(theirs.len(), "puzzle")));
+        }
+    }
+
+    fn round(&mut self, theirs: &str) {
+        let is_ahead = |theirs: &Round| Round::recall().is_none_or(|ours| theirs.is_ahead_of(&ours));
+        if let Some(theirs) = Round::read(theirs).filter(is_ahead) {
+            self.is_incomplete |= !theirs.keep();
+            self.added.push("your last round".to_owned());
+        }
+    }
+
     fn homework(&mut self, theirs: &Draft) {
         if *theirs == Draft::default() {
             return;
@@ -96,48 +161,34 @@ impl Merge {
         self.added.push("your homework".to_owned());
     }
 
-    fn programs(&mut self, backup: &Backup) {
-        for (name, files) in &backup.problems {
-            let key = format!("{PROBLEMS}{name}");
-            self.is_incomplete |= stored(&key).is_none() && !store(&key, Some(files));
-        }
+    fn text(&mut self, key: &Key, text: &str) {
+        let Some(theirs) = Kept::of(key.clone(), text.to_owned()) else { return };
+        let family = theirs.family();
+        self.is_incomplete |= texts::add(&family, text).is_none();
 
-        for (exercise, programs) in &backup.programs {
-            let family = format!("{PROGRAMS}{exercise}");
-            for program in programs {
-                self.is_incomplete |= texts::add(&family, program).is_none();
-            }
-            if !exercise.is_empty() && texts::get(&family).is_none() {
-                self.remarks.push(format!("A hand-in from here would lack your program for “{exercise}”."));
-            } else if !exercise.is_empty()
-                && texts::get(&family).is_some_and(|main| Some(&main) != programs.first())
-            {
-                self.remarks.push(format!(
-                    "For “{exercise}”, this browser's program still counts. The file's is in the editor, under “Your programs”."
-                ));
-            }
+        // Only an exercise's main program goes into a hand-in.
+        let Some(exercise) =
+            family.name.split('#').next().filter(|name| !name.is_empty() && theirs.is_main())
+        else {
+            return;
+        };
+        match family.get() {
+            None => self.remarks.push(format!("A hand-in from here would lack your program for “{exercise}”.")),
+            Some(ours) if ours != text => self.remarks.push(format!(
+                "For “{exercise}”, this browser's program still counts. The file's is in the editor, under “Your programs”."
+            )),
+            Some(_) => {}
         }
-
-        let count = backup.programs.values().flatten().count();
-        self.added.extend((count > 0).then(|| counted(count, "program")));
     }
 
-    fn assignments(&mut self, backup: &Backup) {
-        let mut others: Vec<&String> = backup.written.iter().collect();
-        match (&backup.assignment, stored(ASSIGNMENT)) {
-            (Some(theirs), None) => self.is_incomplete |= !store(ASSIGNMENT, Some(theirs)),
-            (Some(theirs), Some(ours)) if *theirs != ours => {
-                others.push(theirs);
+    fn assignment(&mut self, theirs: &str) {
+        match Store::Assignment.get() {
+            None => self.is_incomplete |= !Store::Assignment.set(theirs),
+            Some(ours) if ours == theirs || for_students(&ours).is_some_and(|ours| ours == theirs) => {}
+            Some(_) => {
+                self.is_incomplete |= texts::add(&Store::Written.at(""), theirs).is_none();
                 self.remarks.push("The open homework stays. The file's is under “For lecturers”.".to_owned());
             }
-            _ => {}
-        }
-
-        for text in others {
-            self.is_incomplete |= texts::add(WRITTEN, text).is_none();
-        }
-        if !backup.written.is_empty() {
-            self.added.push(counted(backup.written.len(), "assignment"));
         }
     }
 

@@ -1,10 +1,8 @@
-//! Saves all of the reader's work in one [`file`], and [`merge`]s such a file or a hand-in back in.
+//! Saves the reader's work in a [`file`], [`merge`]s such a file or a hand-in back in, and forgets the work.
 
 mod file;
 mod hand_in;
 mod merge;
-
-use std::rc::Rc;
 
 use gloo::file::Blob;
 use gloo::file::futures::read_as_bytes;
@@ -13,29 +11,70 @@ use lightcone_web::base::icons::{Sign, icon};
 use lightcone_web::base::{dom, lazy};
 use lightcone_web::routes::lab::place::{OPENED, Place};
 use lightcone_web::state::persistence::{frame_warning, is_in_foreign_frame, use_is_at_risk};
+use lightcone_web::state::storage::{self, Owner, Snapshot, Store, has_unsaved, use_storage};
 use wasm_bindgen_futures::spawn_local;
 use web_sys::{File, HtmlInputElement};
 use yew::prelude::*;
 
-pub use self::file::{Backup, version};
+pub use self::file::version;
 use self::hand_in::READ_HAND_IN;
+use crate::reader::draft::Draft;
 use crate::reader::progress::{Progress, ProgressAction};
-use crate::reader::storage::{self, Draft};
 
 const NAME: &str = "lightcone-progress.json";
+const AUTHORS_NAME: &str = "lightcone-teaching.lecturer-only.json";
 /// The size limit of an imported file. It is more than a browser's storage can hold.
 const MAX_BYTES: u64 = 16 << 20;
+
+const FORGET_STUDENT: &str = "Forget your name, your programs, your answers and solutions in all labs and puzzles, and the runs in all \
+    open tabs? The next student at this browser starts afresh. To keep your work, cancel, and choose “Export progress” first.";
+const FORGET_AUTHOR: &str = "This browser also holds a lecturer's own homework or lecture, with any solutions. Delete that too? \
+    If you cancel, it stays here for whoever uses this browser next. “Export your teaching”, below the list of labs, saves a copy.";
 
 /// Sentences about what was restored, or about why nothing was.
 pub type Restored = Result<String, String>;
 
-fn exporting(progress: &UseReducerHandle<Progress>) -> Callback<MouseEvent> {
-    let progress = progress.clone();
-    Callback::from(move |_| dom::download(NAME, &Backup::of_browser(&progress).write()))
+/// Forgets the student, and a lecturer's texts, each only if the reader confirms it. Returns whether the student is
+/// forgotten.
+pub fn close_and_forget() -> bool {
+    if !gloo::dialogs::confirm(FORGET_STUDENT) {
+        return false;
+    }
+
+    if has_teaching() && gloo::dialogs::confirm(FORGET_AUTHOR) {
+        storage::forget(&[Owner::Author]);
+    }
+    storage::start_afresh();
+    true
+}
+
+/// Brings back the work that [`storage::forget`] returned.
+pub fn undo_forgetting(work: &Snapshot) {
+    // One by one, so that a damaged entry costs no other.
+    for entry in work.clone() {
+        let _ = merge::into_storage([entry].into());
+    }
+}
+
+fn has_teaching() -> bool {
+    !storage::snapshot(&[Owner::Author]).is_empty()
+}
+
+fn export(_: MouseEvent) {
+    dom::download(NAME, &file::write(Owner::STUDENT));
+}
+
+/// The button that exports a lecturer's texts, if there are any.
+pub fn teaching_button() -> Option<Html> {
+    let onclick = |_| dom::download(AUTHORS_NAME, &file::write(&[Owner::Author]));
+    has_teaching().then(|| html! {
+        <button type="button" class="button" title="Saves the homework and the lecture that you wrote, with their solutions" {onclick}>
+            { icon(Sign::Save) }<span>{ "Export your teaching" }</span>
+        </button>
+    })
 }
 
 pub fn buttons(progress: &UseReducerHandle<Progress>, onrestored: Callback<Restored>) -> Html {
-    let onclick = exporting(progress);
     let progress = progress.clone();
     let onchange = move |event: Event| {
         let Some(field) = event.target_dyn_into::<HtmlInputElement>() else { return };
@@ -48,7 +87,7 @@ pub fn buttons(progress: &UseReducerHandle<Progress>, onrestored: Callback<Resto
     };
     html! {
         <>
-            <button type="button" class="button" title="Saves all your work in one file" {onclick}>{ icon(Sign::Save) }<span>{ "Export progress" }</span></button>
+            <button type="button" class="button" title="Saves all your work as a student in one file" onclick={export}>{ icon(Sign::Save) }<span>{ "Export progress" }</span></button>
             <label class="button import-progress" title="Adds the work in an exported file or a hand-in">
                 { icon(Sign::Folder) }<span>{ "Import progress…" }</span>
                 <input type="file" class="unseen" accept=".json,application/json" {onchange} />
@@ -79,21 +118,19 @@ async fn upload(file: File) -> Upload {
 }
 
 pub async fn restore(file: Upload, progress: UseReducerHandle<Progress>, onrestored: Callback<Restored>) {
-    onrestored.emit(match read(&file, &progress).await.and_then(confirm_owner) {
-        Ok(backup) => {
-            progress.dispatch(ProgressAction::Restore(Rc::new(backup.progress.lasting())));
-            Ok(merge::into_storage(&backup, &progress))
-        }
-        Err(why) => Err(format!("{} {why}. Your progress is unchanged.", file.path)),
-    });
+    let report = read(&file, &progress).await.and_then(confirm_owner).and_then(merge::into_storage);
+    progress.dispatch(ProgressAction::Reread);
+    onrestored.emit(report.map_err(|why| format!("{} {why}. Your progress is unchanged.", file.path)));
 }
 
 /// Asks before importing a file with another student's name, since its first answers could replace the reader's own.
-fn confirm_owner(backup: Backup) -> Result<Backup, String> {
-    let name = &backup.homework.name;
+fn confirm_owner(backup: Snapshot) -> Result<Snapshot, String> {
+    let theirs = backup.get(&Store::Answers.at("")).and_then(|json| serde_json::from_str(json).ok());
+    let theirs: Draft = theirs.unwrap_or_default();
+    let name = &theirs.name;
     let question =
         format!("This file has another name than yours: “{name}”. Its answers may replace yours. Add it?");
-    if Draft::recall().has_other_name(&backup.homework) && !gloo::dialogs::confirm(&question) {
+    if Draft::recall().has_other_name(&theirs) && !gloo::dialogs::confirm(&question) {
         return Err("was not added".to_owned());
     }
     Ok(backup)
@@ -107,20 +144,16 @@ lazy::chunk! {
     };
 }
 
-async fn read(file: &Upload, present: &Progress) -> Result<Backup, String> {
+async fn read(file: &Upload, present: &Progress) -> Result<Snapshot, String> {
     const MISSING: &str = "needs a part of the page that could not be loaded";
     let bytes = file.content.as_ref()?;
     let text = DECODE.fetch().await.map_err(|_| MISSING)?(bytes)?;
     if version(&text).is_some() || !HandIn::is_one(&text) {
-        return Backup::read(&text);
+        return file::read(&text);
     }
 
     let read_hand_in = READ_HAND_IN.fetch().await.map_err(|_| MISSING)?;
     read_hand_in(&(bytes.clone(), present.clone()))?.await.map_err(|_| MISSING.to_owned())
-}
-
-pub fn is_unsaved(progress: &Progress) -> bool {
-    progress.is_unsaved() || storage::has_unsaved()
 }
 
 /// The URL for continuing in a new tab that does not share this page's storage. A lab from a file is left out of the
@@ -132,32 +165,45 @@ pub fn tab_address() -> String {
     }
 }
 
-/// Renders a warning if the browser does not store the reader's work or may delete it, with a button that saves a copy.
-/// In another site's frame, the warning also links to `address` in a new tab.
+/// Whether the student has done more than open pages.
+fn has_work(progress: &Progress) -> bool {
+    let by_opening = [Store::Progress, Store::ShortCourse, Store::Assignment, Store::Problems];
+    let is_work = |store: Store| store.is_lasting_work() && !by_opening.contains(&store);
+    progress.has_work() || storage::snapshot(Owner::STUDENT).keys().any(|key| is_work(key.store))
+}
+
+fn save_button() -> Html {
+    html! { <button type="button" class="spot" onclick={export}>{ "Save a copy" }</button> }
+}
+
+/// Warns while the browser refuses to store any of the reader's work.
+#[component]
+pub fn Unsaved() -> Html {
+    use_storage();
+    let words = "This browser does not save your answers: its storage is full or switched off. They last until you leave this page. ";
+    let warning = has_unsaved().then(|| html! { <p class="keeping unsaved">{ words }{ save_button() }</p> });
+    html! { <div aria-live="polite">{ warning }</div> }
+}
+
+/// Renders a warning if the browser may delete the reader's work, with a button that saves a copy. In another site's
+/// frame, the warning also links to `address` in a new tab.
 #[hook]
 pub fn use_keeping(progress: &UseReducerHandle<Progress>, address: fn() -> String) -> Option<Html> {
-    let is_at_risk = use_is_at_risk(progress.has_work() || Backup::of_browser(progress).has_work());
-    let save =
-        html! { <button type="button" class="spot" onclick={exporting(progress)}>{ "Save a copy" }</button> };
-    if is_in_foreign_frame() && !is_unsaved(progress) {
+    use_storage();
+    let is_at_risk = use_is_at_risk(has_work(progress));
+    if has_unsaved() {
+        return None;
+    }
+    if is_in_foreign_frame() {
         return Some(html! {
             <p class="keeping in-frame">
-                { frame_warning(address()) }{ save }{ " of any work here, and use “Import progress” there, below the list of labs." }
+                { frame_warning(address()) }{ save_button() }{ " of any work here, and use “Import progress” there, below the list of labs." }
             </p>
         });
     }
 
-    let (class, words) = if is_unsaved(progress) {
-        (
-            "unsaved",
-            "This browser does not save your answers: its storage is full or switched off. They last until you leave this page. ",
-        )
-    } else if is_at_risk {
-        ("small", "Only this browser has your work, and may delete it if you stay away for a week or more. ")
-    } else {
-        return None;
-    };
-    Some(html! { <p class={classes!("keeping", class)}>{ words }{ save }</p> })
+    let words = "Only this browser has your work, and may delete it if you stay away for a week or more. ";
+    is_at_risk.then(|| html! { <p class="keeping small">{ words }{ save_button() }</p> })
 }
 
 #[derive(Properties, PartialEq)]

@@ -8,8 +8,8 @@ use yew::prelude::*;
 use crate::sandbox::panels::start::draft::Draft;
 use crate::sandbox::panels::start::table::SERVERS_MAX;
 use crate::state::actions::Actions;
-use crate::state::keep;
 use crate::state::run::is_same_run;
+use crate::state::storage::{Key, Store};
 
 #[derive(Serialize, Deserialize)]
 struct StoredDraft {
@@ -35,23 +35,23 @@ pub fn use_draft(actions: &Actions, original: &Draft) -> UseStateHandle<Draft> {
     use_memo(draft.scenario(), |edited| {
         let Some(key) = key.filter(|_| !is_opening.replace(false)) else { return };
         let stored = StoredDraft { document, original: original.scenario(), edited: edited.clone() };
-        keep::set(&key, &serde_json::to_string(&stored).unwrap_or_default());
+        key.set(&serde_json::to_string(&stored).unwrap_or_default());
     });
     draft
 }
 
 pub fn forget(actions: &Actions, draft: &Draft) {
     if let Some(key) = key(actions, draft) {
-        keep::set(&key, "");
+        key.remove();
     }
 }
 
-fn key(actions: &Actions, draft: &Draft) -> Option<String> {
-    actions.config.has_storage.then(|| format!("lightcone.start.{}", draft.base.protocol))
+fn key(actions: &Actions, draft: &Draft) -> Option<Key> {
+    actions.config.has_storage.then(|| Store::Starts.at(&draft.base.protocol))
 }
 
-fn load_draft(key: &str, document: Option<u32>, original: &Scenario) -> Option<Draft> {
-    let stored: StoredDraft = serde_json::from_str(&keep::get(key)?).ok()?;
+fn load_draft(key: &Key, document: Option<u32>, original: &Scenario) -> Option<Draft> {
+    let stored: StoredDraft = serde_json::from_str(&key.get()?).ok()?;
     let is_for_this_run = stored.document == document && is_same_run(&stored.original, original);
 
     let sizes = 1..=SERVERS_MAX.max(original.nodes);

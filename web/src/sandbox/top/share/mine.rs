@@ -6,16 +6,15 @@ use yew::prelude::*;
 use crate::base::dom;
 use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
-use crate::state::{keep, persistence};
+use crate::state::persistence;
+use crate::state::storage::Store;
 
 /// The address of the reader's lecture, after the `ROUTE` prefix.
 pub const MINE: &str = "mine";
-pub const KEY: &str = "lightcone.lecture";
 
 /// Returns the stored lecture's text, which all tabs share.
 pub fn text() -> String {
-    let kept = keep::browser().and_then(|store| store.get_item(KEY).ok().flatten());
-    kept.unwrap_or_else(|| Lecture::default().to_string())
+    Store::Lecture.get().unwrap_or_else(|| Lecture::default().to_string())
 }
 
 pub fn store(text: &str) -> Result<(), &'static str> {
@@ -23,7 +22,7 @@ pub fn store(text: &str) -> Result<(), &'static str> {
         return Err("The lecture is full: it can have at most 1 MiB.");
     }
     persistence::ask();
-    let stored = keep::browser().and_then(|store| store.set_item(KEY, text).ok());
+    let stored = Store::Lecture.at("").try_set(text).then_some(());
     stored.ok_or("The browser did not keep the lecture: its storage is full or switched off.")
 }
 

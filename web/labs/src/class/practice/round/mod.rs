@@ -7,11 +7,13 @@ use lightcone_class::Practice;
 use lightcone_labs::{Summary, labs_practising, main_lab};
 use lightcone_web::base::dom;
 use lightcone_web::base::icons::{Sign, icon};
+use lightcone_web::state::storage::use_storage;
 use yew::prelude::*;
 
 pub use self::state::Round;
 use self::state::{Item, RoundAction};
-use super::{drill, topics};
+use super::drill;
+use super::topics::{self, Topics};
 use crate::base::course::summary_of;
 use crate::class::{PracticeStep, repeat_button};
 use crate::reader::mastery::Attempt;
@@ -52,15 +54,24 @@ pub fn Start(props: &StartProps) -> Html {
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub progress: UseReducerHandle<Progress>,
-    pub saved: Round,
 }
 
+/// Shows the stored round, which all tabs share.
 #[component]
-pub fn Asking(Props { progress, saved }: &Props) -> Html {
-    let round = use_reducer(|| saved.clone());
-    use_effect_with((*round).clone(), Round::keep);
-    use_effect_with(round.place, |_| dom::focus(".round h1"));
+pub fn Asking(Props { progress }: &Props) -> Html {
+    let render = use_storage();
+    let round = Round::recall();
+    use_effect_with(round.as_ref().map(|round| round.place), |_| dom::focus(".round h1"));
+    let Some(round) = round else {
+        return html! { <Topics progress={progress.clone()} is_unknown=false /> };
+    };
 
+    let shown = round.clone();
+    let change = Callback::from(move |action| {
+        shown.change(action);
+        render.force_update();
+    });
+    let seed = round.items.get(round.place).map(|item| item.drill.seed);
     let open = round.items.get(round.place).and_then(Item::practice);
     let title = match round.position().zip(open) {
         Some((position, practice)) => {
@@ -72,8 +83,8 @@ pub fn Asking(Props { progress, saved }: &Props) -> Html {
         <div class="round">
             <div class="topic-top"><h1 tabindex="-1">{ title }</h1><a href={format!("#{PRACTICE}")}>{ "All topics" }</a></div>
             { marks(&round) }
-            <div key={round.place}>
-                { open.map_or_else(|| score(&round, progress), |practice| question(practice, &round, progress)) }
+            <div key={format!("{} {seed:?}", round.place)}>
+                { open.map_or_else(|| score(&round, progress), |practice| question(practice, &round, change, progress)) }
             </div>
         </div>
     }
@@ -95,13 +106,12 @@ fn marks(round: &Round) -> Html {
 
 fn question(
     practice: Practice,
-    round: &UseReducerHandle<Round>,
+    round: &Round,
+    change: Callback<RoundAction>,
     progress: &UseReducerHandle<Progress>,
 ) -> Html {
     let place = round.place;
     let item = &round.items[place];
-    let dispatcher = round.dispatcher();
-    let change = Callback::from(move |action| dispatcher.dispatch(action));
 
     let is_answered = item.is_right.is_some();
     let label = match is_answered {

@@ -1,16 +1,13 @@
 //! Draws the questions of a round, and records the reader's answers.
 
-use std::rc::Rc;
-
 use lightcone_class::Practice;
+use lightcone_web::state::storage::Store;
 use serde::{Deserialize, Serialize};
-use yew::Reducible;
 
 use crate::class::practice::drilling::seed_among;
 use crate::class::practice::levels;
 use crate::reader::drill::Drill;
 use crate::reader::mastery::{Level, Mastery};
-use crate::reader::storage::{ROUND, store, stored};
 
 const MIXED_QUESTIONS: usize = 10;
 
@@ -87,17 +84,56 @@ impl Round {
 
     /// The reader's last round.
     pub fn recall() -> Option<Round> {
-        Round::read(&stored(ROUND)?)
+        Round::read(&Store::Round.get()?)
     }
 
     /// Rejects a round with a topic that this release lacks.
-    fn read(json: &str) -> Option<Round> {
+    pub fn read(json: &str) -> Option<Round> {
         let round: Round = serde_json::from_str(json).ok()?;
         round.items.iter().all(|item| item.practice().is_some()).then_some(round)
     }
 
-    pub fn keep(&self) {
-        store(ROUND, serde_json::to_string(self).ok().as_deref());
+    /// Returns whether the browser has stored the round.
+    pub fn keep(&self) -> bool {
+        serde_json::to_string(self).is_ok_and(|json| Store::Round.set(&json))
+    }
+
+    /// Applies an action to the stored round, unless another tab has replaced `self` with a new one.
+    pub(super) fn change(&self, action: RoundAction) {
+        let Some(stored) = Round::recall().filter(|stored| stored.has_questions_of(self)) else { return };
+        let changed = stored.clone().after(action);
+        if changed != stored {
+            changed.keep();
+        }
+    }
+
+    fn after(mut self, action: RoundAction) -> Round {
+        match action {
+            RoundAction::Save(place, drill) => {
+                let stored = &mut self.items[place].drill;
+                if drill.changed_ms >= stored.changed_ms {
+                    *stored = drill.replacing(stored);
+                }
+            }
+            RoundAction::Mark(place, is_right) => {
+                self.items[place].is_right.get_or_insert(is_right);
+            }
+            RoundAction::Leave(place) => self.place = self.place.max(place + 1),
+        }
+        self
+    }
+
+    fn has_questions_of(&self, other: &Round) -> bool {
+        let question = |item: &Item| (item.name.clone(), item.drill.seed);
+        self.items.iter().map(question).eq(other.items.iter().map(question))
+    }
+
+    /// Whether `self` takes the place of `ours`: it is further in the same questions, or it is open and `ours` is over.
+    pub fn is_ahead_of(&self, ours: &Round) -> bool {
+        if self.has_questions_of(ours) {
+            return self.place > ours.place;
+        }
+        self.position().is_some() && ours.position().is_none()
     }
 
     /// `3 of 10`, or `None` once the round is over.
@@ -117,22 +153,6 @@ impl Round {
             (practice, right, items.count())
         };
         Practice::all().map(score).filter(|&(_, right, asked)| right < asked).collect()
-    }
-}
-
-impl Reducible for Round {
-    type Action = RoundAction;
-
-    fn reduce(self: Rc<Self>, action: RoundAction) -> Rc<Self> {
-        let mut round = (*self).clone();
-        match action {
-            RoundAction::Save(place, drill) => round.items[place].drill = drill,
-            RoundAction::Mark(place, is_right) => {
-                round.items[place].is_right.get_or_insert(is_right);
-            }
-            RoundAction::Leave(place) => round.place = place + 1,
-        }
-        Rc::new(round)
     }
 }
 
@@ -217,13 +237,13 @@ mod tests {
         use RoundAction::{Leave, Mark};
 
         let start = Round::mixed(&[named("cut")], &Mastery::default(), &mut dice(1));
-        let actions = [Mark(0, false), Mark(0, true), Leave(0), Leave(0), Mark(1, true), Leave(1)];
-        let round = actions.into_iter().fold(Rc::new(start), Round::reduce);
+        let actions = [Mark(0, false), Mark(0, true), Leave(0), Leave(0), Mark(1, true), Leave(1), Leave(0)];
+        let round = actions.into_iter().fold(start, Round::after);
         assert_eq!(round.position().unwrap(), "3 of 10");
         assert_eq!(round.weak_topics(), [(named("cut"), 1, 10)]);
 
-        let json = serde_json::to_string(&*round).unwrap();
-        assert_eq!(Round::read(&json).as_ref(), Some(&*round));
+        let json = serde_json::to_string(&round).unwrap();
+        assert_eq!(Round::read(&json).as_ref(), Some(&round));
         assert_eq!(Round::read(&json.replace("cut", "a-later-topic")), None);
     }
 }
