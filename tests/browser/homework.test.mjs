@@ -82,7 +82,7 @@ test("a lab ends with exercises that explain a mistake, and last until they are 
 test("each step keeps its own exercise, and a damaged one costs no other progress", async (t) => {
   const { page } = await open(t, { url: "labs/", viewport: DESK });
   const damaged = { labs: { "paxos/single": { solved: [1] } }, drills: { "clocks/vector 4 vector 4": { seed: -1 } } };
-  await page.evaluate((text) => localStorage.setItem("lightcone.labs", text), JSON.stringify(damaged));
+  await page.evaluate((text) => localStorage.setItem("/some/where/lightcone.labs", text), JSON.stringify(damaged));
 
   const blank = page.getByRole("textbox", { name: "c", exact: true });
   await go(page, "clocks/vector/5");
@@ -93,7 +93,7 @@ test("each step keeps its own exercise, and a damaged one costs no other progres
   assert.equal(await blank.inputValue(), "1 0 2");
   await page.goForward();
   await page.getByRole("button", { name: "yes", pressed: true }).waitFor();
-  assert.deepEqual(await page.evaluate(() => JSON.parse(localStorage["lightcone.labs"]).labs["paxos/single"].solved), [1]);
+  assert.deepEqual(await page.evaluate(() => JSON.parse(localStorage["/some/where/lightcone.labs"]).labs["paxos/single"].solved), [1]);
 });
 
 test("a malformed vector gets a hint that gives nothing away", async (t) => {
@@ -312,7 +312,7 @@ test("assignments that are written in two tabs are both kept", async (t) => {
   await text(other).fill("assignment 1\ntitle Week 1\nexercise cut");
 
   await page.bringToFront();
-  await page.waitForFunction(() => localStorage.getItem("lightcone.homework.written"));
+  await page.waitForFunction(() => localStorage.getItem("/some/where/lightcone.homework.written"));
   await text(page).fill("assignment 1\ntitle Week 2\nexercise vector");
   await page.getByRole("button", { name: /^Week 1/ }).click();
   await page.locator(".kept-open[aria-current]", { hasText: "Week 1" }).waitFor();

@@ -26,9 +26,6 @@ use crate::base::grader;
 use crate::reader::backup::{self, Restored};
 use crate::reader::progress::{Done, Progress, ProgressAction};
 
-const FORGET_CONFIRMATION: &str = "Forget your name, your exercises and programs, and your answers and solutions in all labs? The next student at this \
-    browser starts afresh. To keep your work, cancel, and choose “Export progress” first.";
-
 pub struct Shared<T>(Rc<T>);
 
 impl<T> Shared<T> {
@@ -74,7 +71,7 @@ pub fn Page(props: &Props) -> Html {
         desk.dispatch(Change::Set);
     });
     let close = use_callback((desk.dispatcher(), props.progress.dispatcher()), |_, (desk, progress)| {
-        if gloo::dialogs::confirm(FORGET_CONFIRMATION) {
+        if backup::close_and_forget() {
             progress.dispatch(ProgressAction::Forget);
             desk.dispatch(Change::Close);
         }
@@ -103,7 +100,7 @@ pub fn Page(props: &Props) -> Html {
             html! { <p key="loading" role="status" hidden={failure.is_some()}>{ "Loading the labs…" }</p> }
         }
         (None, None) => {
-            html! { <Writing key="writing" opened={desk.text.clone()} added={desk.added.clone()} desk={desk.dispatcher()} has_files={!desk.files.is_empty()} /> }
+            html! { <Writing key="writing" opened={desk.text.clone()} added={desk.added.clone()} desk={desk.dispatcher()} has_files={!desk.files.is_empty()} is_afresh={desk.is_afresh} /> }
         }
     };
     let (closing, onclose) = match is_student {
@@ -124,7 +121,7 @@ pub fn Page(props: &Props) -> Html {
                 <div>{ body }</div>
                 <div hidden={!desk.files.is_empty()} class="work-file">
                     <div class="row" hidden={!is_student}>{ is_student.then(|| backup::buttons(&props.progress, onrestored.clone())) }</div>
-                    { backup::report(restored.as_ref()) }
+                    { backup::report(restored.as_ref().filter(|_| !desk.is_afresh)) }
                 </div>
                 <div>{ (!is_student).then(|| open_and_grade_section(ready.map_or(CAVEAT, |grader| grader.caveat()))) }</div>
                 <div class="row closing" hidden={!is_student && desk.files.is_empty()}>

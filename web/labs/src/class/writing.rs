@@ -10,6 +10,7 @@ use lightcone_web::base::icons::{Sign, icon};
 use lightcone_web::base::parts::button::Button;
 use lightcone_web::sandbox::parts::kept_list::KeptList;
 use lightcone_web::sandbox::top::share::link::copy;
+use lightcone_web::state::storage::Store;
 use lightcone_web::state::texts::{self, Keeper, Kept};
 use wasm_bindgen_futures::spawn_local;
 use web_sys::File;
@@ -19,7 +20,6 @@ use super::desk::{Change, Desk, FOR_STUDENTS, Folder};
 use super::files::read_file;
 use super::homework::{chooser, use_latest};
 use crate::base::grader;
-use crate::reader::storage::WRITTEN;
 
 const EXAMPLE: &str = "assignment 2\ntitle Week 3: clocks\nnote Due on Friday.\nlab clocks/vector\nexercise lamport\nexercise vector 5";
 
@@ -28,6 +28,7 @@ pub struct Props {
     pub opened: Option<String>,
     pub added: Option<Folder>,
     pub has_files: bool,
+    pub is_afresh: bool,
     pub desk: UseReducerDispatcher<Desk>,
 }
 
@@ -35,10 +36,12 @@ pub struct Props {
 #[component]
 pub fn Writing(props: &Props) -> Html {
     let text = use_state_eq(|| {
-        let latest = || texts::all(WRITTEN).into_iter().next().map(|kept| kept.text);
+        let latest = || {
+            texts::all(Store::Written).into_iter().next().filter(|_| !props.is_afresh).map(|kept| kept.text)
+        };
         props.opened.clone().or_else(latest).unwrap_or_else(|| EXAMPLE.to_owned())
     });
-    let keeper = use_mut_ref(|| Keeper::new(WRITTEN.to_owned(), &text));
+    let keeper = use_mut_ref(|| Keeper::new(Store::Written.at(""), &text));
     let is_unsaved = keeper.borrow().has_failed;
     let write = {
         let text = text.setter();
@@ -63,15 +66,15 @@ pub fn Writing(props: &Props) -> Html {
     let onopen = {
         let text = text.setter();
         Callback::from(move |kept: Kept| {
-            keeper.replace(Keeper::new(WRITTEN.to_owned(), &kept.text));
+            keeper.replace(Keeper::new(Store::Written.at(""), &kept.text));
             text.set(kept.text);
         })
     };
     let title = Callback::from(|kept: Kept| {
         kept.text.lines().find_map(|line| line.strip_prefix("title ")).unwrap_or("Without a title").to_owned()
     });
-    let list = texts::all(WRITTEN).iter().any(|kept| kept.text != *text).then(|| {
-        html! { <><h2>{ "Your texts" }</h2><KeptList label="Your texts" prefix={WRITTEN} current={(*text).clone()} {title} {onopen} /></> }
+    let list = texts::all(Store::Written).iter().any(|kept| kept.text != *text).then(|| {
+        html! { <><h2>{ "Your texts" }</h2><KeptList label="Your texts" store={Store::Written} current={(*text).clone()} {title} {onopen} /></> }
     });
 
     let oninput = write.reform(|event: InputEvent| dom::written(&event));
