@@ -43,6 +43,7 @@ use serde_json::{Map, Value};
 
 pub use self::comments::is_commented_scenario;
 pub use self::moves::{from_moves, moves_fragment, of_moves};
+pub use self::packed::{pack, unpack};
 use crate::checksum;
 #[doc(hidden)]
 pub use crate::compat::link::*;

@@ -1,11 +1,7 @@
 //! A lecture in a link: `labs/#lecture/1~` and its text, deflated, in URL-safe base64.
 
-use base64::Engine;
-use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use lightcone_formats::link::public;
+use lightcone_formats::link::{pack, public, unpack};
 use lightcone_sim::registry::ProtocolEntry;
-use miniz_oxide::deflate::compress_to_vec;
-use miniz_oxide::inflate::decompress_to_vec_with_limit;
 
 use crate::{FORMAT, Item, Lecture, MAX_BYTES, course};
 
@@ -28,7 +24,7 @@ impl Lecture {
     /// Encodes the copy [for students](Lecture::for_students) as the part of a link after [`ROUTE`].
     pub fn address(&self, registry: &[ProtocolEntry]) -> String {
         let text = self.for_students(registry).to_string();
-        format!("{FORMAT}~{}", URL_SAFE_NO_PAD.encode(compress_to_vec(text.as_bytes(), 9)))
+        format!("{FORMAT}~{}", pack(&text))
     }
 
     /// Decodes an [`address`](Lecture::address), or looks up a course lecture such as `course-7`.
@@ -41,10 +37,8 @@ impl Lecture {
                 .ok_or(format!("the course has the lectures course-1 to course-{}", all.len()));
         }
         // Ignore the version prefix: the text has its own version line.
-        let packed = address.split_once('~').and_then(|(_, packed)| URL_SAFE_NO_PAD.decode(packed).ok());
-        let bytes = packed.and_then(|packed| decompress_to_vec_with_limit(&packed, MAX_BYTES).ok());
-        let text = bytes.and_then(|bytes| String::from_utf8(bytes).ok());
-        let text = text.ok_or("this link is damaged: part of it is missing or was changed")?;
+        let packed = address.split_once('~').map_or("", |(_, packed)| packed);
+        let text = unpack(packed, MAX_BYTES).map_err(|bad| bad.to_string())?;
         Lecture::read(&text).map_err(|bad| bad.to_string())
     }
 }
