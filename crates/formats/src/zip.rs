@@ -5,7 +5,7 @@ use std::io::Write;
 
 use flate2::Compression;
 use flate2::write::DeflateEncoder;
-use rawzip::{CompressionMethod, ZipArchiveWriter};
+use rawzip::{CompressionMethod, ZipArchive, ZipArchiveWriter};
 
 pub struct Archive(ZipArchiveWriter<Vec<u8>>);
 
@@ -30,4 +30,19 @@ impl Archive {
     pub fn finish(self) -> Result<Vec<u8>, Box<dyn Error>> {
         Ok(self.0.finish()?)
     }
+}
+
+/// The names in an archive, if [`Archive`] wrote it. Other programs give each file a date, also when they save one of
+/// our archives again.
+pub fn own_names(archive: &[u8]) -> Option<Vec<String>> {
+    // The first file's time and date (APPNOTE, §4.3.7).
+    if archive.get(10..14) != Some(&[0; 4]) {
+        return None;
+    }
+
+    let archive = ZipArchive::from_slice(archive).ok()?;
+    let entries = archive.entries();
+    entries
+        .map(|entry| Some(String::from_utf8_lossy(entry.ok()?.file_path().as_ref()).into_owned()))
+        .collect()
 }

@@ -6,7 +6,9 @@
 use std::borrow::Cow;
 
 use color_quant::NeuQuant;
-use gif::{DisposalMethod, Encoder, Frame, Repeat};
+use gif::{DisposalMethod, Encoder, Extension, Frame, Repeat};
+
+use crate::signature::SOFTWARE;
 
 /// The delay of the last frame before the loop restarts, in hundredths of a second.
 const LAST_FRAME_DELAY_CENTISECONDS: u16 = 200;
@@ -60,6 +62,7 @@ impl Film {
         let colours = palette.colours.color_map_rgb();
         let mut encoder = Encoder::new(Vec::new(), side(width)?, side(height)?, &colours)?;
         encoder.set_repeat(Repeat::Infinite)?;
+        encoder.write_raw_extension(Extension::Comment.into(), &[SOFTWARE.as_bytes()])?;
         let delay = (100 / frames_per_s.max(1)) as u16;
         Ok(Film { encoder, palette, width: side(width)?, delay, before: Vec::new() })
     }

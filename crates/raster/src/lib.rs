@@ -20,9 +20,11 @@ mod glyphs;
 mod pages;
 #[cfg(feature = "svg")]
 mod paint;
+mod signature;
 
 #[cfg(feature = "svg")]
 pub use paint::{PaintError, Painter};
+pub use signature::is_own_file;
 
 #[cfg(feature = "svg")]
 #[doc(hidden)]

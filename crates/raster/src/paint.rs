@@ -12,6 +12,7 @@ use crate::FONTS;
 use crate::film::Film;
 use crate::frame_painter::{FramePainter, without_clip};
 use crate::glyphs::{fallback, load_fonts_for};
+use crate::signature::SOFTWARE;
 
 const FONT_FAMILY: &str = "Lightcone Sans";
 /// The maximum width and height of an image.
@@ -88,7 +89,7 @@ impl Painter {
     /// If the SVG is invalid or too large.
     pub fn png(&self, svg: &str, density: f32) -> Result<Vec<u8>, PaintError> {
         let drawn = self.pixels(svg, density)?;
-        drawn.encode_png().map_err(|error| PaintError::Written(error.to_string()))
+        encode_png(&drawn).map_err(|error| PaintError::Written(error.to_string()))
     }
 
     /// Renders a one-page PDF with vectors and real text.
@@ -148,6 +149,20 @@ impl Painter {
         resvg::render(&tree, Transform::from_scale(density, density), &mut drawn.as_mut());
         Ok(drawn)
     }
+}
+
+fn encode_png(picture: &Pixmap) -> Result<Vec<u8>, png::EncodingError> {
+    let colours = picture.pixels().iter().map(|pixel| pixel.demultiply());
+    let pixels: Vec<[u8; 4]> = colours.map(|it| [it.red(), it.green(), it.blue(), it.alpha()]).collect();
+
+    let mut file = Vec::new();
+    let mut encoder = png::Encoder::new(&mut file, picture.width(), picture.height());
+    encoder.set_color(png::ColorType::Rgba);
+    encoder.add_text_chunk("Software".to_owned(), SOFTWARE.to_owned())?;
+    let mut writer = encoder.write_header()?;
+    writer.write_image_data(pixels.as_flattened())?;
+    writer.finish()?;
+    Ok(file)
 }
 
 /// Whether a character is in the bundled font or is invisible.
