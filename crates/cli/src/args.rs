@@ -28,12 +28,15 @@ use self::values::{SCHEMAS, choice, export};
 ///
 /// For the guide and the reference, run `lightcone serve` and choose Manual.
 ///
-/// Exit codes: 0 fine, 1 an invariant was violated, 2 bad input, 3 not finished.
+/// Exit codes: 0 fine, 1 an invariant or a promised consistency model was violated, 2 bad input, 3 not finished.
 #[derive(Debug, Parser)]
 #[command(name = "lightcone", version, max_term_width = 100, arg_required_else_help = false)]
 pub(crate) struct Cli {
     #[command(subcommand)]
     pub(crate) command: Command,
+    /// Replace a file even if it is no earlier output. An input of the command is never replaced.
+    #[arg(long, global = true, display_order = 900)]
+    pub(crate) force: bool,
 }
 
 #[derive(Debug, Subcommand)]
@@ -132,7 +135,7 @@ pub(crate) enum Command {
     },
     /// Search all schedules of a small system for the shortest one that breaks it.
     ///
-    /// Exit codes: 0 nothing can break, 1 something can break, 2 bad input, 3 not finished.
+    /// Exit codes: 0 nothing can break, 1 something can break, 2 bad input, 3 not finished, or a program's promise was not checked.
     Explore {
         #[command(flatten)]
         args: ExploreArgs,

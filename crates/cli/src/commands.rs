@@ -108,7 +108,7 @@ pub(crate) fn run(
             let simulation = Simulation::new(source::open(registry, &source, streams)?, budget)?;
             save::run(registry, simulation, at, (page.as_deref(), &output), streams)
         }
-        Command::Page { folder, page, decks } => page::run(&folder, page.as_deref(), &decks),
+        Command::Page { folder, page, decks } => page::run(&folder, page.as_deref(), &decks, &streams.files),
         Command::Serve { port, page, no_open } => serve::run(port, page.as_deref(), !no_open, streams),
     }
 }

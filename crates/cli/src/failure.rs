@@ -10,7 +10,7 @@ use lightcone_sim::validate::BadScenario;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Code {
     Fine,
-    /// A monitor was violated.
+    /// An invariant or a promised model was violated.
     Violated,
     /// The run was not computed to its end.
     Unfinished,

@@ -10,13 +10,14 @@
 //! assert_eq!(code, 0);
 //! ```
 //!
-//! Only results go to stdout. The exit code is 0 on success, 1 if a monitor was violated, 2 for bad input (explained in
+//! Only results go to stdout. The exit code is 0 on success, 1 if an invariant or a promised model was violated, 2 for bad input (explained in
 //! one line on stderr), and 3 if the run was not finished.
 
 mod args;
 mod clients;
 mod commands;
 mod failure;
+mod files;
 mod log;
 mod memory;
 mod page;
@@ -31,11 +32,13 @@ use clap::FromArgMatches;
 use lightcone_sim::registry::ProtocolEntry;
 
 use crate::failure::{Code, Failure};
+use crate::files::Files;
 
 struct Streams<'a> {
     input: &'a mut dyn Read,
     out: &'a mut dyn Write,
     err: &'a mut dyn Write,
+    files: Files,
 }
 
 /// Runs the command line over these protocols and returns the exit code. The first argument is the program's name.
@@ -46,10 +49,13 @@ pub fn main_with(
     stdout: &mut dyn Write,
     stderr: &mut dyn Write,
 ) -> i32 {
-    let mut streams = Streams { input: stdin, out: stdout, err: stderr };
+    let mut streams = Streams { input: stdin, out: stdout, err: stderr, files: Files::default() };
     let matches = args::help::command().try_get_matches_from(args);
     let result = match matches.and_then(|matches| args::Cli::from_arg_matches(&matches)) {
-        Ok(cli) => commands::run(registry, cli.command, &mut streams),
+        Ok(cli) => {
+            streams.files = Files::new(cli.force);
+            commands::run(registry, cli.command, &mut streams)
+        }
         Err(error) if error.use_stderr() => Err(Failure::from(error)),
         Err(help) => write!(streams.out, "{help}").map(|()| Code::Fine).map_err(Failure::from),
     };

@@ -31,7 +31,7 @@ pub(crate) fn find(folder: Option<&Path>) -> Result<Files, Failure> {
 
 /// Reads the build of the page that consists of a single script. `place` is that script or its folder. If `place` is
 /// `None`, `find` locates the page.
-pub(crate) fn script(place: Option<&Path>) -> Result<String, Failure> {
+pub(crate) fn script(place: Option<&Path>, files: &crate::files::Files) -> Result<String, Failure> {
     let path = match place {
         Some(file) if file.is_file() => file.to_owned(),
         Some(folder) => script_in(folder).map_or_else(|| missing_page_error(place), Ok)?,
@@ -46,6 +46,7 @@ pub(crate) fn script(place: Option<&Path>) -> Result<String, Failure> {
             }
         },
     };
+    files.protect(&path);
     fs::read_to_string(&path)
         .or_else(|error| Failure::bad(format!("cannot read {}: {error}", path.display())))
 }

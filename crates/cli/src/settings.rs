@@ -128,18 +128,35 @@ fn set_transport(
 }
 
 pub(crate) fn complete(scenario: &mut Scenario, entry: &ProtocolEntry) {
-    for (key, value) in usual_params(entry.carried(&scenario.params)) {
-        scenario.params.entry(key).or_insert(value);
-    }
+    scenario.restate_params(|params| {
+        for (key, value) in usual_params(entry.carried(params)) {
+            params.entry(key).or_insert(value);
+        }
+    });
 }
 
 /// Removes the parameters that equal their defaults, to keep links short.
 pub(crate) fn abbreviate(scenario: &mut Scenario, entry: &ProtocolEntry) {
-    let carried = entry.carried(&scenario.params);
-    let usual = usual_params(carried);
+    scenario.restate_params(|params| remove_defaults(params, entry));
+}
+
+/// Whether two lists of parameters differ only in the defaults that they name.
+pub(crate) fn mean_the_same(
+    one: &Map<String, Value>,
+    other: &Map<String, Value>,
+    entry: &ProtocolEntry,
+) -> bool {
+    let [mut one, mut other] = [one.clone(), other.clone()];
+    remove_defaults(&mut one, entry);
+    remove_defaults(&mut other, entry);
+    one == other
+}
+
+fn remove_defaults(params: &mut Map<String, Value>, entry: &ProtocolEntry) {
+    let usual = usual_params(entry.carried(params));
     // Keep an explicit `transport`: adding a layer changes the run, even if the layer does nothing.
     let is_layered = entry.connected.is_some();
-    scenario.params.retain(|key, value| is_layered && key == TRANSPORT || usual.get(key) != Some(value));
+    params.retain(|key, value| is_layered && key == TRANSPORT || usual.get(key) != Some(value));
 }
 
 fn usual_params(entry: &ProtocolEntry) -> Map<String, Value> {

@@ -168,6 +168,25 @@ impl<'a> Simulation<'a> {
         Ok(if self.is_finished() { Code::Fine } else { Code::Unfinished })
     }
 
+    /// Like [`Simulation::conclude`], and also judges the models that the protocol promises.
+    pub(crate) fn judge(&self, err: &mut dyn Write) -> io::Result<Code> {
+        let code = self.conclude(err)?;
+        if code == Code::Violated {
+            return Ok(code);
+        }
+
+        let end = if self.is_finished() { self.until() } else { self.session.trace().reached() };
+        let judgement = lightcone_hunt::judge_models(self.session.as_ref(), end);
+        if let Some(lightcone_hunt::Failure { guarantee, text, at, .. }) = judgement.failure {
+            writeln!(err, "lightcone: violated at {at}: {guarantee}: {text}")?;
+            return Ok(Code::Violated);
+        }
+        if let Some(reason) = judgement.unjudged {
+            writeln!(err, "lightcone: not judged: {reason}")?;
+        }
+        Ok(code)
+    }
+
     /// Warns about each `stretch.NAME` setting that matches no timer of the run, and about timeouts that keep all calls
     /// from succeeding.
     fn warn_of_timers(&self, err: &mut dyn Write) -> io::Result<()> {

@@ -62,7 +62,7 @@ pub(crate) fn open<'a>(
             streams,
         )?;
     }
-    let before = document.scenario.clone();
+    let mut before = document.scenario.clone();
     settings::apply(&mut document.scenario, &mut described, entry, args)?;
     if document.scenario != before {
         // Drop the saved checksum (`sealed`), because it is that of the run before the flags changed it.
@@ -73,6 +73,10 @@ pub(crate) fn open<'a>(
     let warnings = lightcone_protocols::warnings(&document.scenario, entry);
     // Resolve after applying the flags, because message ids depend on the seed.
     described.resolve(&mut document.scenario, entry).map_err(|bad| Failure::from(bad).about(named(args)))?;
+    if settings::mean_the_same(&before.params, &document.scenario.params, entry) {
+        before.restate_params(|params| params.clone_from(&document.scenario.params));
+        document.scenario.params.clone_from(&before.params);
+    }
     if document.scenario.needs_replay(&before) {
         document.scenario = replayed([&before, &document.scenario], entry, args, streams)?;
     }
@@ -162,6 +166,7 @@ fn find(
         ));
     }
     let args = &with_files_of_folder(args);
+    args.more.iter().for_each(|log| streams.files.protect(log));
     let bytes = bytes(args, streams)?;
     if is_picture(&bytes) && args.more.is_empty() {
         let document = from_picture(&bytes).map_err(|bad| Failure::from(bad).about(named(args)))?;
@@ -295,9 +300,13 @@ pub(crate) fn content(args: &SourceArgs, streams: &mut Streams<'_>) -> Result<Te
 fn bytes(args: &SourceArgs, streams: &mut Streams<'_>) -> Result<Vec<u8>, Failure> {
     let text = args.scenario.as_str();
     let bytes = match text {
-        "-" => log::bytes(&mut *streams.input),
+        "-" => {
+            // On Unix, this path names the file that the shell has redirected.
+            streams.files.protect("/dev/stdin");
+            log::bytes(&mut *streams.input)
+        }
         _ if is_link(text) && !Path::new(text).exists() => Ok(text.into()),
-        _ => File::open(text).and_then(|mut file| log::bytes(&mut file)),
+        _ => streams.files.open(text).and_then(|mut file| log::bytes(&mut file)),
     };
     bytes.map_err(|error| unreadable(&error, args))
 }

@@ -50,7 +50,7 @@ pub use script::count_faults;
 pub use search::HuntResult;
 pub use shrink::Shrinker;
 pub use story::{Line, story, system};
-pub use trial::{Failure, Finding, Judgement, judge, judge_history};
+pub use trial::{Failure, Finding, Judgement, judge, judge_history, judge_models};
 pub use unserved::{Unserved, unserved};
 pub use untimed::{Cue, Cue as Move};
 

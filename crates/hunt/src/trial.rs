@@ -3,7 +3,7 @@
 use lightcone_check::Model;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::program;
-use lightcone_sim::promise::{Guarantee, Hazards, Promises};
+use lightcone_sim::promise::{Guarantee, Hazards, Promise, Promises};
 use lightcone_sim::runaway::Onset;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::{Progress, Session};
@@ -126,13 +126,22 @@ pub fn judge_history(session: &dyn Session, until: Ns, models: &[Model]) -> Judg
     let scenario = &Scenario { until, ..session.scenario().clone() };
     let case = Case { session, scenario, promises: &promises, hazards: promises.hazards(scenario) };
 
-    let mut all = Judgement::default();
-    for promise in promises.list.iter().filter(|one| !matches!(one.guarantee, Guarantee::Invariant(_))) {
-        let one = case.judge(Scope { is_beyond: true, only: Some(promise.guarantee) });
-        all.failure = all.failure.into_iter().chain(one.failure).min_by_key(|failure| failure.at);
-        all.unjudged = all.unjudged.or(one.unjudged);
-    }
-    all
+    case.judge_each(
+        promises.list.iter().filter(|one| !matches!(one.guarantee, Guarantee::Invariant(_))),
+        |_| true,
+    )
+}
+
+/// Judges a run up to `until` on the models that the protocol promises with its parameters. A consistency model counts
+/// whatever the faults. Convergence counts only under the faults that it tolerates, since others may never end.
+pub fn judge_models(session: &dyn Session, until: Ns) -> Judgement {
+    let Some(promises) = session.promises() else { return Judgement::default() };
+    let scenario = &Scenario { until, ..session.scenario().clone() };
+    let case = Case { session, scenario, promises: &promises, hazards: promises.hazards(scenario) };
+
+    let is_promised_model =
+        |one: &&Promise| matches!(one.guarantee, Guarantee::Model(_)) && one.under.is_some();
+    case.judge_each(promises.list.iter().filter(is_promised_model), |guarantee| !is_liveness(guarantee))
 }
 
 struct Case<'a> {
@@ -173,6 +182,21 @@ impl Case<'_> {
         let mut judged =
             self.promises.list.iter().filter(|one| self.is_judged(one.guarantee, one.under, scope));
         judged.find_map(|one| model_name::converging_field(one.guarantee))
+    }
+
+    /// Finds the earliest failure of these promises. `is_beyond` picks those that count under any faults.
+    fn judge_each<'a>(
+        &self,
+        promises: impl Iterator<Item = &'a Promise>,
+        is_beyond: fn(Guarantee) -> bool,
+    ) -> Judgement {
+        let mut all = Judgement::default();
+        for &Promise { guarantee, .. } in promises {
+            let one = self.judge(Scope { is_beyond: is_beyond(guarantee), only: Some(guarantee) });
+            all.failure = all.failure.into_iter().chain(one.failure).min_by_key(|failure| failure.at);
+            all.unjudged = all.unjudged.or(one.unjudged);
+        }
+        all
     }
 
     fn judge(&self, scope: Scope) -> Judgement {

@@ -36,7 +36,7 @@ pub fn capabilities(scenario: &Scenario) -> (&'static [&'static str], bool) {
         .chain(own.watched(Purpose::Invariant).map(lasting));
     let (settings, mut verbs) = (&own.rules().settings, own.script.sample.all(Purpose::Call));
     // Offer linearizability only if clients never end a call as refused: the explorer's check cannot handle refusals.
-    let is_store = verbs.all(|verb| ["get", "put", "cas"].contains(&verb.name.as_str()))
+    let is_store = verbs.all(|verb| ["get", "put", "cas", "propose"].contains(&verb.name.as_str()))
         && (settings.retries || !own.script.program.uses_builtin("refuse"));
     (lasting_list(names.collect()), is_store && settings.promises.contains(&LINEARIZABLE))
 }
@@ -55,6 +55,10 @@ fn apply_to_store(contents: &mut Contents, op: &Op) -> EcoString {
     let (key, value) = match op.0.split(' ').collect::<Vec<_>>()[..] {
         ["put", key, value] => (key, value),
         ["cas", key, old, value] if current(key) == old => (key, value),
+        // The first proposal is decided. No key is empty, so the decision takes the place of none.
+        ["propose", value] => {
+            return contents.entry(String::new()).or_insert_with(|| value.to_owned()).as_str().into();
+        }
         ["cas", ..] => return "failed".into(),
         ["get", key] => return current(key).into(),
         _ => return "nil".into(),

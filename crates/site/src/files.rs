@@ -38,6 +38,17 @@ impl Files {
         self.write_some_to(folder, |_| true)
     }
 
+    /// The `/`-separated paths of all files.
+    ///
+    /// # Errors
+    /// Fails if a folder cannot be read.
+    pub fn names(&self) -> io::Result<Vec<String>> {
+        match self {
+            Files::Folder(source) => list(source),
+            Files::Packed(files) => Ok(files.iter().map(|(name, _)| (*name).to_owned()).collect()),
+        }
+    }
+
     /// Writes the files whose paths are wanted.
     pub fn write_some_to(&self, folder: &Path, is_wanted: impl Fn(&str) -> bool) -> io::Result<()> {
         let write = |name: &str, bytes: &[u8]| {

@@ -1,6 +1,5 @@
 //! `lightcone draw`
 
-use std::fs;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
@@ -19,6 +18,7 @@ use lightcone_sim::story::Story;
 use crate::Streams;
 use crate::args::Picture;
 use crate::failure::{Code, Failure};
+use crate::files::{Files, earlier};
 use crate::simulation::Simulation;
 
 /// Above this length, the command suggests ways to shorten the picture.
@@ -62,7 +62,7 @@ pub(super) fn run(
     streams: &mut Streams<'_>,
 ) -> Result<Code, Failure> {
     if has_ending(&picture.output, "tex") {
-        return write_tikz(simulation, picture, streams.err);
+        return write_tikz(simulation, picture, streams);
     }
     let kind = Kind::of(&picture.output)?;
     let to_stdout = picture.output.as_os_str() == "-";
@@ -89,16 +89,16 @@ pub(super) fn run(
         if kind == Kind::Svg { with_attributes(&svg) } else { svg }
     };
     if kind == Kind::Gif {
-        write_film(&layout, session, picture, streams.err)?;
+        write_film(&layout, session, picture, streams)?;
     } else if picture.frames {
         for (number, now) in (1..).zip(layout.steps(session)) {
-            write_one(&numbered(&picture.output, number), kind, &svg(now), picture.density)?;
+            write_one(&streams.files, &numbered(&picture.output, number), kind, &svg(now), picture.density)?;
         }
     } else {
         let file = encoded(kind, &svg(now), picture.density, run.flatten());
         match file {
             Ok(svg) if to_stdout => streams.out.write_all(&svg)?,
-            file => write(&picture.output, file)?,
+            file => write(&streams.files, &picture.output, file)?,
         }
     }
     let warning = layout.warning(session, now);
@@ -137,7 +137,11 @@ pub(super) fn warn_of_letters(painter: &Painter, err: &mut dyn Write) -> std::io
     }
 }
 
-fn write_tikz(simulation: &Simulation<'_>, picture: &Picture, err: &mut dyn Write) -> Result<Code, Failure> {
+fn write_tikz(
+    simulation: &Simulation<'_>,
+    picture: &Picture,
+    streams: &mut Streams<'_>,
+) -> Result<Code, Failure> {
     if picture.frames {
         return Failure::bad("TikZ shows one moment. For a page per step, use --frames --pages -o steps.pdf");
     }
@@ -145,10 +149,10 @@ fn write_tikz(simulation: &Simulation<'_>, picture: &Picture, err: &mut dyn Writ
     let text = legible_screen(simulation, picture)?
         .tikz(simulation.session.as_ref(), moment_to_draw(simulation, picture));
     if let Some(warning) = Format::Tikz.warning(&text) {
-        writeln!(err, "lightcone: {warning}")?;
+        writeln!(streams.err, "lightcone: {warning}")?;
     }
-    write(&picture.output, Ok(text.into_bytes()))?;
-    Ok(simulation.conclude(err)?)
+    streams.files.write(&picture.output, text, earlier::export)?;
+    Ok(simulation.conclude(streams.err)?)
 }
 
 /// Writes a GIF of the whole run. Checks the size limits before rendering any frame.
@@ -156,7 +160,7 @@ fn write_film(
     layout: &PictureLayout,
     session: &dyn Session,
     picture: &Picture,
-    err: &mut dyn Write,
+    streams: &mut Streams<'_>,
 ) -> Result<(), Failure> {
     let (width, height) = layout.size();
     let density = f64::from(picture.density);
@@ -169,12 +173,16 @@ fn write_film(
     }
     let moments = layout.film();
     if width * height > SLOW_GIF_PX {
-        writeln!(err, "Drawing {} frames of {width} × {height} px. This takes a while…", moments.len())?;
-        err.flush()?;
+        writeln!(
+            streams.err,
+            "Drawing {} frames of {width} × {height} px. This takes a while…",
+            moments.len()
+        )?;
+        streams.err.flush()?;
     }
     let frames: Vec<String> = moments.into_iter().map(|now| layout.svg(session, now)).collect();
     let painter = Painter::new(&frames.concat());
-    write(&picture.output, painter.gif(&frames, picture.density, FRAMES_PER_S))
+    write(&streams.files, &picture.output, painter.gif(&frames, picture.density, FRAMES_PER_S))
 }
 
 fn warn_about_size(
@@ -349,8 +357,14 @@ fn offered(session: &dyn Session, names: &[String]) -> Result<Vec<String>, Failu
     }
 }
 
-pub(super) fn write_one(path: &Path, kind: Kind, svg: &str, density: f32) -> Result<(), Failure> {
-    write(path, encoded(kind, svg, density, None))
+pub(super) fn write_one(
+    files: &Files,
+    path: &Path,
+    kind: Kind,
+    svg: &str,
+    density: f32,
+) -> Result<(), Failure> {
+    write(files, path, encoded(kind, svg, density, None))
 }
 
 fn encoded(kind: Kind, svg: &str, density: f32, run: Option<CarriedRun>) -> Result<Vec<u8>, PaintError> {
@@ -363,9 +377,9 @@ fn encoded(kind: Kind, svg: &str, density: f32, run: Option<CarriedRun>) -> Resu
     }
 }
 
-fn write(path: &Path, file: Result<Vec<u8>, PaintError>) -> Result<(), Failure> {
+fn write(files: &Files, path: &Path, file: Result<Vec<u8>, PaintError>) -> Result<(), Failure> {
     let file = file.map_err(|bad| Failure::BadInput(format!("{}: {bad}", path.display())))?;
-    fs::write(path, file).or_else(|error| Failure::bad(format!("cannot write {}: {error}", path.display())))
+    files.write(path, file, earlier::export)
 }
 
 /// Turns `steps.svg` into, for example, `steps-0007.svg`.

@@ -1,6 +1,5 @@
 //! `lightcone exercise`
 
-use std::fs;
 use std::hash::{BuildHasher, RandomState};
 use std::path::{Path, PathBuf};
 
@@ -12,6 +11,7 @@ use lightcone_sim::registry::ProtocolEntry;
 use super::draw::{Kind, write_one};
 use crate::Streams;
 use crate::failure::{Code, Failure};
+use crate::files::earlier;
 
 /// Which exercises to make, and where they go.
 #[derive(Debug, Args)]
@@ -56,8 +56,7 @@ pub(super) fn run(
             for (path, html) in
                 [(output, sheet::sheets_html(&versions)), (&keys, sheet::keys_html(&versions))]
             {
-                fs::write(path, html)
-                    .or_else(|error| Failure::bad(format!("cannot write {}: {error}", path.display())))?;
+                streams.files.write(path, html, earlier::export)?;
                 writeln!(streams.out, "{}", path.display())?;
             }
         }
@@ -66,6 +65,7 @@ pub(super) fn run(
                 for (side, suffix) in [(Side::Sheet, ""), (Side::Key { seed: *seed }, "-key")] {
                     let path = format!("{}-{version}{suffix}.{ending}", stem.display());
                     write_one(
+                        &streams.files,
                         Path::new(&path),
                         Kind::of(output)?,
                         &sheet::svg(exercise, version, side),

@@ -1,26 +1,26 @@
 //! `lightcone explore`
 
+mod answer;
 pub(super) mod interrupt;
 mod progress;
 
-use std::io::Write;
+use std::io::{self, Write};
 
-use lightcone_explore::{Counterexample, Growth, Limits, Order, Progress as Next, Report, Strategy};
-use lightcone_formats::checksum::Seal;
-use lightcone_formats::link::{self, Document};
+use lightcone_explore::{Limits, Order, Progress as Next, Strategy};
 use lightcone_models::{Query, Question, all, ask_program, find};
-use lightcone_sim::order::Key;
+use lightcone_sim::explored::LINEARIZABLE;
 use lightcone_sim::program;
+use lightcone_sim::promise::Guarantee;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::runaway::Runaway;
-use serde_json::{Value, json};
 
+use self::answer::{Answer, ToldRun};
 use self::interrupt::Interrupt;
 use self::progress::Progress;
 use crate::Streams;
 use crate::args::{ExploreArgs, SearchOrder};
 use crate::failure::{Code, Failure};
-use crate::memory::{MemoryLimits, resident};
+use crate::memory::MemoryLimits;
 use crate::{settings, source};
 
 /// The number of states to expand between checks for Ctrl+C and low memory.
@@ -38,38 +38,101 @@ pub(super) fn run(
 ) -> Result<Code, Failure> {
     let Some(name) = args.model.as_deref().filter(|_| !args.list) else { return list(streams.out) };
     let mut question = question(args)?;
-    let mut query = query(registry, name, &mut question, streams.err)?;
-    let (mut progress, memory_limits) = (Progress::new(args.progress), MemoryLimits::new(90));
-    let interrupt = Interrupt::catch();
-    let mut next = Ok(Next::More);
-    while next == Ok(Next::More) && !memory_limits.is_full() && !interrupt.has_come() {
-        next = query.search.run(SLICE);
-        progress.show(|| query.search.report(), streams.err);
+    let query = query(registry, name, &mut question, streams.err)?;
+    let promised = if question.property.is_none() { promised(registry, &query) } else { Vec::new() };
+    let is_program = program::source(&query.system).is_some();
+
+    let mut searcher = Searcher::new(registry, args.progress);
+    let mut answer = searcher.search(name, query, &question, streams.err)?;
+    // Linearizability needs the calls' history in each state, and rules out partial-order reduction. So it gets a search
+    // of its own.
+    if promised.contains(&LINEARIZABLE) && answer.code() != Code::Violated && searcher.may_go_on() {
+        let mut question = self::question(args)?;
+        (question.property, question.strategy.por) = (Some(LINEARIZABLE.to_owned()), false);
+        if let Ok(query) = self::query(registry, name, &mut question, &mut io::sink()) {
+            answer = answer.and(searcher.search(name, query, &question, streams.err)?);
+        }
     }
-    progress.end();
-    next.map_err(|error| Failure::BadInput(error.to_string()))?;
-    let report = query.search.report();
-    let is_deep = question.limits.depth <= report.depth;
-    let is_too_large = !report.finished && !is_deep;
-    let growing = is_too_large.then(|| query.search.growing());
-    let answer = Answer { name, query: &query, report: &report, growing, seconds: progress.seconds() };
-    let story = report.found.as_ref().map(|found| ToldRun::new(registry, &query, found));
+    // A built-in model names the properties that it stands for. A program's author names promises.
+    if is_program {
+        answer.unchecked = promised.into_iter().filter(|it| !answer.properties.contains(it)).collect();
+    }
+
     if args.json {
-        writeln!(streams.out, "{}", answer.json(story.as_ref()))?;
+        writeln!(streams.out, "{}", answer.json())?;
     } else {
-        answer.print(story.as_ref(), streams.out)?;
+        answer.print(streams.out)?;
     }
-    if interrupt.has_come() {
+    if searcher.interrupt.has_come() {
         // Ignore errors: Ctrl+C may also have killed the process that reads our output.
         let _ = streams.out.flush();
-        interrupt.end_process();
+        searcher.interrupt.end_process();
     }
-    Ok(match (&report.found, report.finished) {
-        (Some(_), _) => Code::Violated,
-        (None, true) if report.never().next().is_some() => Code::Violated,
-        (None, true) => Code::Fine,
-        (None, false) => Code::Unfinished,
-    })
+    Ok(answer.code())
+}
+
+/// The invariants of the searched system, and what it promises its clients with these parameters.
+fn promised(registry: &[ProtocolEntry], query: &Query) -> Vec<&'static str> {
+    let entry = registry.iter().find(|entry| entry.name == query.system.protocol);
+    let Some(run) = entry.and_then(|entry| (entry.start)(query.system.clone()).ok()) else {
+        return Vec::new();
+    };
+
+    let promises = run.promises().unwrap_or_default().list;
+    let to_clients = promises.into_iter().filter(|it| it.under.is_some() && query.has_calls);
+    let to_clients = to_clients.filter_map(|it| match it.guarantee {
+        Guarantee::Model(name) => Some(name),
+        Guarantee::Service => Some("service"),
+        _ => None,
+    });
+    run.monitors().into_iter().chain(to_clients).collect()
+}
+
+struct Searcher<'a> {
+    registry: &'a [ProtocolEntry],
+    progress: Progress,
+    memory_limits: MemoryLimits,
+    interrupt: Interrupt,
+}
+
+impl Searcher<'_> {
+    fn new(registry: &[ProtocolEntry], shows_lines: bool) -> Searcher<'_> {
+        let (progress, memory_limits) = (Progress::new(shows_lines), MemoryLimits::new(90));
+        Searcher { registry, progress, memory_limits, interrupt: Interrupt::catch() }
+    }
+
+    fn may_go_on(&self) -> bool {
+        !self.memory_limits.is_full() && !self.interrupt.has_come()
+    }
+
+    fn search(
+        &mut self,
+        name: &str,
+        mut query: Query,
+        question: &Question,
+        err: &mut dyn Write,
+    ) -> Result<Answer, Failure> {
+        let mut next = Ok(Next::More);
+        while next == Ok(Next::More) && self.may_go_on() {
+            next = query.search.run(SLICE);
+            self.progress.show(|| query.search.report(), err);
+        }
+        self.progress.end();
+        next.map_err(|error| Failure::BadInput(error.to_string()))?;
+
+        let report = query.search.report();
+        let is_too_large = !report.finished && report.depth < question.limits.depth;
+        Ok(Answer {
+            name: name.to_owned(),
+            properties: query.search.properties(),
+            unchecked: Vec::new(),
+            growing: is_too_large.then(|| query.search.growing()),
+            story: report.found.as_ref().map(|found| ToldRun::new(self.registry, &query, found)),
+            assumed: query.assumed,
+            report,
+            seconds: self.progress.seconds(),
+        })
+    }
 }
 
 fn query(
@@ -152,171 +215,4 @@ fn list(out: &mut dyn Write) -> Result<Code, Failure> {
         writeln!(out, "    {:<14}  {meaning}", format!("{name}={usual}"))?;
     }
     Ok(Code::Fine)
-}
-
-struct ToldRun {
-    property: &'static str,
-    text: String,
-    steps: Vec<String>,
-    /// The scenario that replays the counterexample, or the error that prevented building it.
-    scenario: Result<Value, String>,
-    link: Option<String>,
-}
-
-impl ToldRun {
-    fn new(registry: &[ProtocolEntry], query: &Query, found: &Counterexample) -> ToldRun {
-        let scenario = query.search.scenario(found).map_err(|error| error.to_string());
-        let link = scenario.as_ref().ok().and_then(|scenario| {
-            let entry = registry.iter().find(|entry| entry.name == scenario.protocol)?;
-            let mut session = (entry.start)(scenario.clone()).ok()?;
-            session.run_until(scenario.until, u64::MAX);
-            let end = Key::end_of(scenario.until);
-            let mut document = Document {
-                sealed: Some(Seal::of(session.as_ref(), end)),
-                ..Document::from(scenario.clone())
-            };
-            settings::abbreviate(&mut document.scenario, entry);
-            Some(format!("#{}", link::to_fragment(&document, registry)))
-        });
-        ToldRun {
-            property: found.property,
-            text: found.text.clone(),
-            steps: query.search.story(found),
-            scenario: scenario
-                .and_then(|scenario| serde_json::to_value(scenario).map_err(|error| error.to_string())),
-            link,
-        }
-    }
-}
-
-struct Answer<'a> {
-    name: &'a str,
-    query: &'a Query,
-    report: &'a Report,
-    /// The parts of the state that keep growing. `Some` only if the system was too large to finish.
-    growing: Option<Vec<Growth>>,
-    seconds: f64,
-}
-
-impl Answer<'_> {
-    fn peak_bytes(&self) -> u64 {
-        resident("VmHWM:").unwrap_or(self.report.bytes)
-    }
-
-    fn json(&self, story: Option<&ToldRun>) -> Value {
-        let never = self.report.never().map(|name| {
-            json!({ "property": name, "text": never(name), "steps": [], "link": null, "scenario": null, "untold": null })
-        });
-        let violations: Vec<Value> = story
-            .into_iter()
-            .map(|story| {
-                let (scenario, why_no_scenario) = match &story.scenario {
-                    Ok(scenario) => (scenario.clone(), Value::Null),
-                    Err(why) => (Value::Null, json!(why)),
-                };
-                json!({
-                    "property": story.property,
-                    "text": story.text,
-                    "steps": story.steps,
-                    "link": story.link,
-                    "scenario": scenario,
-                    "untold": why_no_scenario,
-                })
-            })
-            .chain(never)
-            .collect();
-        // A condition that was never reached is known to be unreachable only after a complete exploration.
-        let known = |is_so: bool| (is_so || self.report.finished).then_some(is_so);
-        let sometimes: serde_json::Map<String, Value> = self
-            .report
-            .sometimes
-            .iter()
-            .map(|&(name, is_so)| (name.to_owned(), json!(known(is_so))))
-            .collect();
-        json!({
-            "model": self.name,
-            "assumed": self.query.assumed,
-            "properties": self.query.search.properties(),
-            "sometimes": sometimes,
-            "distinct": self.report.distinct,
-            "stand_for": self.report.stand_for,
-            "generated": self.report.generated,
-            "depth": self.report.depth,
-            "seconds": self.seconds,
-            "peak_bytes": self.peak_bytes(),
-            "finished": self.report.finished,
-            "collision_bound": self.report.collision_bound(),
-            "violations": violations,
-        })
-    }
-
-    fn print(&self, story: Option<&ToldRun>, out: &mut dyn Write) -> std::io::Result<()> {
-        let Report { distinct, generated, depth, finished, .. } = self.report;
-        writeln!(out, "{}: {}", self.name, self.query.assumed.join("; "))?;
-        writeln!(
-            out,
-            "{distinct} distinct states, {generated} generated, depth {depth}, {:.1} s, {:.0} MB",
-            self.seconds,
-            self.peak_bytes() as f64 / 1e6
-        )?;
-        let properties = self.query.search.properties().join(", ");
-        let is_so: Vec<&str> =
-            self.report.sometimes.iter().filter(|(_, is_so)| *is_so).map(|(name, _)| *name).collect();
-        if !is_so.is_empty() {
-            writeln!(out, "sometimes: {}", is_so.join(", "))?;
-        }
-        for name in self.report.never() {
-            writeln!(out, "violated: {name}: {}", never(name))?;
-        }
-        match story {
-            Some(ToldRun { property, text, steps, scenario, link }) => {
-                writeln!(out, "violated: {property}: {text}")?;
-                for (step, number) in steps.iter().zip(1..) {
-                    writeln!(out, "  {number:>2}. {step}")?;
-                }
-                match (link, scenario) {
-                    (Some(link), _) => writeln!(out, "{link}"),
-                    (None, Ok(scenario)) => writeln!(out, "{scenario}"),
-                    (None, Err(why)) => writeln!(out, "cannot be shown as a run: {why}"),
-                }
-            }
-            None if *finished && properties.is_empty() && self.report.sometimes.is_empty() => {
-                writeln!(out, "no invariants to check")
-            }
-            None if *finished && properties.is_empty() => Ok(()),
-            None if *finished => writeln!(
-                out,
-                "never violated: {properties} (states are compared by 64-bit fingerprints; the probability that two states \
-                 shared one is below {:.0e})",
-                self.report.collision_bound().max(1e-18)
-            ),
-            None => {
-                writeln!(out, "not finished: explored to depth {depth}; not violated so far: {properties}")?;
-                self.print_growing(out)
-            }
-        }
-    }
-
-    fn print_growing(&self, out: &mut dyn Write) -> std::io::Result<()> {
-        let Some(growing) = &self.growing else { return Ok(()) };
-        for part in growing {
-            writeln!(out, "keeps growing: {part}")?;
-        }
-        let advice = match growing.first() {
-            None => "use fewer nodes or faults, or let fewer timers fire (`--set timeouts=N`)",
-            Some(Growth::Messages { .. }) => {
-                "let fewer timers fire (`--set timeouts=N`), count equal messages once (`--network inbox-set`), or leave \
-                 out those that change nothing (`--set idle=0`)"
-            }
-            Some(Growth::Field { .. }) => {
-                "let fewer timers fire (`--set timeouts=N`) or use fewer nodes or clients. In a protocol of your own, \
-                 bound the field in `Explored::is_within`"
-            }
-        };
-        writeln!(out, "to finish: {advice}")
-    }
-}
-
-fn never(name: &str) -> String {
-    format!("There is no schedule in which {name}.")
 }

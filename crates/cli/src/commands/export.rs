@@ -1,6 +1,5 @@
 //! `lightcone export`
 
-use std::fs;
 use std::path::Path;
 
 use lightcone_formats::export::{Format, export};
@@ -8,6 +7,7 @@ use lightcone_formats::picture::Screen;
 
 use crate::Streams;
 use crate::failure::{Code, Failure, unless_closed};
+use crate::files::earlier;
 use crate::simulation::Simulation;
 
 pub(super) fn run(
@@ -32,11 +32,7 @@ pub(super) fn run(
         writeln!(streams.err, "lightcone: {warning}{flag}")?;
     }
     match output.filter(|output| output.as_os_str() != "-") {
-        Some(output) => {
-            if let Err(error) = fs::write(output, text) {
-                return Failure::bad(format!("cannot write {}: {error}", output.display()));
-            }
-        }
+        Some(output) => streams.files.write(output, text, earlier::export)?,
         None => {
             let written = streams.out.write_all(text.as_bytes()).and_then(|()| streams.out.flush());
             unless_closed(written)?;

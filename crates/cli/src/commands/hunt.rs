@@ -20,6 +20,7 @@ use serde_json::{Value, json};
 use super::explore::interrupt::Interrupt;
 use crate::args::{Budget, HuntArgs};
 use crate::failure::{Code, Failure, count, unless_closed};
+use crate::files::{Files, earlier};
 use crate::simulation::Simulation;
 use crate::source::{self, Source};
 use crate::{Streams, settings};
@@ -62,6 +63,8 @@ pub(super) fn run(
         return Failure::bad(format!("--time is {time}. Give it a unit, as in 30s"));
     }
     let source = source::open(registry, &args.source, streams)?;
+    // A hunt can take long, so refuse its file first.
+    args.output.iter().try_for_each(|path| streams.files.check(path, earlier::scenario))?;
     let paths = set_paths(&source, &args);
     let is_drawn =
         |path: &&String| ["network", "faults", "clocks", "until"].iter().any(|part| path.starts_with(part));
@@ -87,9 +90,9 @@ pub(super) fn run(
     };
     if let Some((path, (scenario, _))) = args.output.as_ref().zip(report.found.as_ref()) {
         // Print the report even if the file cannot be written.
-        if let Err(error) = save(scenario, path) {
+        if let Err(failure) = save(scenario, path, &streams.files) {
             unless_closed(print(registry, &report, args.json, streams.out))?;
-            return Failure::bad(format!("cannot write {}: {error}", path.display()));
+            return Err(failure);
         }
     }
     unless_closed(print(registry, &report, args.json, streams.out))?;
@@ -100,21 +103,22 @@ pub(super) fn run(
     })
 }
 
-fn save(scenario: &Scenario, path: &Path) -> io::Result<()> {
-    std::fs::write(path, serde_json::to_string_pretty(scenario)? + "\n")
+fn save(scenario: &Scenario, path: &Path, files: &Files) -> Result<(), Failure> {
+    let json = serde_json::to_string_pretty(scenario).map_err(io::Error::from)?;
+    files.write(path, json + "\n", earlier::scenario)
 }
 
 /// Reports a failure before it is shrunk, so that a hunt that is killed meanwhile has not lost it.
-fn report_early(finding: &Finding, args: &HuntArgs, err: &mut dyn Write) -> io::Result<()> {
+fn report_early(finding: &Finding, args: &HuntArgs, streams: &mut Streams<'_>) -> io::Result<()> {
     // Save early only to a regular file, which the shrunk scenario overwrites. A pipe's reader would get both.
     if let Some(path) = args.output.as_deref().filter(|path| path.is_file() || !path.exists()) {
         // Ignore an error here: it is reported when the shrunk scenario is saved to the same path.
-        let _ = save(&finding.scenario, path);
+        let _ = save(&finding.scenario, path, &streams.files);
     }
 
     if args.time.is_some() {
         let lightcone_hunt::Failure { guarantee, text, .. } = &finding.failure;
-        writeln!(err, "lightcone: found a failure, shrinking it: {guarantee}: {text}")?;
+        writeln!(streams.err, "lightcone: found a failure, shrinking it: {guarantee}: {text}")?;
     }
     Ok(())
 }
@@ -187,7 +191,7 @@ fn search<'a>(
         if is_terminal {
             let _ = write!(io::stderr(), "\r\x1b[K");
         }
-        report_early(finding, args, streams.err)?;
+        report_early(finding, args, streams)?;
     }
 
     let deadline = limit.saturating_add(EXTRA_SHRINKING_TIME);

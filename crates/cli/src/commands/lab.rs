@@ -8,9 +8,7 @@ mod grade;
 mod sheet;
 mod texts;
 
-use std::fs;
 use std::io::Write;
-use std::path::Path;
 use std::rc::Rc;
 
 use lightcone_diagram::Theme;
@@ -83,9 +81,9 @@ pub(super) fn run(
         LabCommand::Grade(args) => grade::run(registry, args, streams),
         LabCommand::Figures(args) => figures::write(registry, args, streams),
         LabCommand::Sheet(args) => sheet::write(registry, args, streams),
-        LabCommand::Covers { folder } => figures::write_covers(registry, folder),
-        LabCommand::Texts { folder } => texts::write(registry, folder),
-        LabCommand::Cards { folder, address } => cards::write(folder, address.as_deref()),
+        LabCommand::Covers { folder } => figures::write_covers(registry, folder, &streams.files),
+        LabCommand::Texts { folder } => texts::write(registry, folder, &streams.files),
+        LabCommand::Cards { folder, address } => cards::write(folder, address.as_deref(), &streams.files),
     }
 }
 
@@ -111,7 +109,7 @@ pub(super) fn open(
         Some(text) => text.into(),
         None if source == "-" => log::text(streams.input).map_err(|error| unreadable("stdin", &error))?.text,
         None => {
-            let text = fs::File::open(source).and_then(|mut file| log::text(&mut file));
+            let text = streams.files.open(source).and_then(|mut file| log::text(&mut file));
             text.map_err(|error| unreadable(source, &error))?.text
         }
     };
@@ -158,11 +156,6 @@ fn list_solving_faults(
         }
     }
     Ok(())
-}
-
-fn put(path: &Path, content: impl AsRef<[u8]>) -> Result<(), Failure> {
-    let written = path.parent().map_or(Ok(()), fs::create_dir_all).and_then(|()| fs::write(path, content));
-    written.or_else(|error| Failure::bad(format!("cannot write {}: {error}", path.display())))
 }
 
 fn unreadable(source: &str, error: &std::io::Error) -> Failure {

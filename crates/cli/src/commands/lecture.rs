@@ -1,6 +1,5 @@
 //! `lightcone lecture`
 
-use std::fs;
 use std::path::{Path, PathBuf};
 
 use clap::Subcommand;
@@ -16,6 +15,7 @@ use super::draw::warn_of_letters;
 use super::slides;
 use crate::args::values::{THEMES, choice};
 use crate::failure::{Code, Failure};
+use crate::files::earlier;
 use crate::{Streams, log};
 
 /// The commands for lectures.
@@ -111,7 +111,7 @@ fn open(registry: &[ProtocolEntry], source: &str, streams: &mut Streams<'_>) -> 
         let text = if source == "-" {
             log::text(streams.input)
         } else {
-            fs::File::open(source).and_then(|mut file| log::text(&mut file))
+            streams.files.open(source).and_then(|mut file| log::text(&mut file))
         };
         let text = text.or_else(|error| Failure::bad(format!("cannot read {source}: {error}")))?.text;
         let (lecture, lines) = Lecture::read_with_lines(&text)
@@ -141,7 +141,11 @@ fn export(
 ) -> Result<(), Failure> {
     let lecture = &opened.0;
     let bytes = match output.extension().unwrap_or_default().to_string_lossy().to_lowercase().as_str() {
-        "lecture" => lecture.to_string().into_bytes(),
+        "lecture" => {
+            // People go on to edit this text, so only an unedited lecture of the course counts as an earlier output.
+            let is_unedited = |old: &[u8]| course().iter().any(|it| it.to_string().as_bytes() == old);
+            return streams.files.write(output, lecture.to_string(), is_unedited);
+        }
         "html" | "htm" => handout::html(&lecture.title, &pages(registry, opened)?).into_bytes(),
         "pdf" => {
             let pages: Vec<_> = pages(registry, opened)?.iter().map(Page::pictures).collect();
@@ -158,8 +162,7 @@ fn export(
             ));
         }
     };
-    fs::write(output, bytes)
-        .or_else(|error| Failure::bad(format!("cannot write {}: {error}", output.display())))
+    streams.files.write(output, bytes, earlier::export)
 }
 
 fn pages(registry: &[ProtocolEntry], (lecture, places): &Opened) -> Result<Vec<Page>, Failure> {

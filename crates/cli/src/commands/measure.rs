@@ -71,6 +71,7 @@ pub(super) fn run(
 ) -> Result<Code, Failure> {
     let file = args.output.as_deref().map(|path| Ok::<_, Failure>((path, kind(path)?))).transpose()?;
     let mut source = source::open(registry, &args.source, streams)?;
+    args.chart.iter().for_each(|file| streams.files.protect(file));
     let workload = &mut source.document.scenario.workload;
     workload.mode = args.load.map_or(workload.mode, WorkloadMode::Poisson);
     let scenario = &source.document.scenario;
@@ -88,7 +89,13 @@ pub(super) fn run(
     let (printed, plan) = plot(&chart(args, &source, is_summary)?, is_summary)?;
     if let Some((path, kind)) = file {
         let drawn = if is_summary { &plot(&chart(args, &source, false)?, false)?.0 } else { &printed };
-        write_one(path, kind, &svg(drawn, args.size.unwrap_or_default(), args.theme, None), 2.0)?;
+        write_one(
+            &streams.files,
+            path,
+            kind,
+            &svg(drawn, args.size.unwrap_or_default(), args.theme, None),
+            2.0,
+        )?;
     }
     unless_closed(match (args.json, args.csv) {
         (true, _) => print::json(&printed, &plan, is_summary, streams.out),
@@ -111,6 +118,7 @@ pub(super) fn draw(
     streams: &mut Streams<'_>,
 ) -> Result<Code, Failure> {
     let kind = kind(&picture.output)?;
+    picture.chart.iter().for_each(|file| streams.files.protect(file));
     let mut chart = match &picture.chart[..] {
         [whole] if whole.trim_start().starts_with('{') || whole.ends_with(".json") => read(whole)?,
         names => Chart { plot: quantities(names)?, ..Chart::default() },
@@ -128,7 +136,7 @@ pub(super) fn draw(
     if picture.output.as_os_str() == "-" {
         streams.out.write_all(svg.as_bytes())?;
     } else {
-        write_one(&picture.output, kind, &svg, picture.density)?;
+        write_one(&streams.files, &picture.output, kind, &svg, picture.density)?;
     }
     Ok(Code::Fine)
 }

@@ -13,6 +13,7 @@ use lightcone_sim::registry::ProtocolEntry;
 
 use super::lab::assign::read_homework;
 use crate::failure::{Code, Failure};
+use crate::files::Files;
 use crate::{Streams, log, source};
 
 #[derive(Debug, Subcommand)]
@@ -84,7 +85,7 @@ fn problem(name: &str, entry: &ProtocolEntry) -> Result<Problem, Failure> {
 }
 
 fn assigned_problem(file: &str, wanted: Option<&str>, entry: &ProtocolEntry) -> Result<Problem, Failure> {
-    let mut problems = read_homework(&[*entry], Path::new(file))?.problems();
+    let mut problems = read_homework(&[*entry], Path::new(file), &Files::default())?.problems();
     let choices: Vec<String> = problems.iter().map(|problem| format!("{file}:{}", problem.name)).collect();
     problems.retain(|problem| wanted.is_none_or(|name| name.eq_ignore_ascii_case(&problem.name)));
 
@@ -146,7 +147,7 @@ pub(super) fn run(
             }
             return Ok(if has_passed { Code::Fine } else { Code::Violated });
         }
-        ProgramCommand::New { folder } => author::new(folder, out)?,
+        ProgramCommand::New { folder } => author::new(folder, &streams.files, out)?,
         ProgramCommand::Verify { exercise } => {
             return author::verify(&problem(exercise, entry)?, entry, streams);
         }

@@ -9,6 +9,7 @@ use lightcone_sim::registry::ProtocolEntry;
 use super::lab::assign::read_text;
 use crate::Streams;
 use crate::failure::{Code, Failure};
+use crate::files::Files;
 
 /// The most solutions that a search prints.
 const MAX_PRINTED: usize = 8;
@@ -90,5 +91,5 @@ pub(super) fn run(
 }
 
 fn read(file: &str) -> Result<String, Failure> {
-    read_text(Path::new(file)).map_err(Failure::BadInput)
+    read_text(Path::new(file), &Files::default()).map_err(Failure::BadInput)
 }

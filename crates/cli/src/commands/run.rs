@@ -19,5 +19,5 @@ pub(super) fn run(
     let written = write(simulation.session.as_ref(), simulation.until(), streams.out)
         .and_then(|()| streams.out.flush());
     unless_closed(written)?;
-    Ok(simulation.conclude(streams.err)?)
+    Ok(simulation.judge(streams.err)?)
 }

@@ -1,6 +1,5 @@
 //! `lightcone save`
 
-use std::fs;
 use std::path::Path;
 
 use lightcone_formats::page;
@@ -10,6 +9,7 @@ use lightcone_sim::time::Ns;
 use super::link;
 use crate::Streams;
 use crate::failure::{Code, Failure, unless_closed};
+use crate::files::earlier;
 use crate::simulation::Simulation;
 
 pub(super) fn run(
@@ -22,15 +22,15 @@ pub(super) fn run(
     if !simulation.is_finished() {
         return Ok(simulation.conclude(streams.err)?);
     }
-    let script = crate::page::script(page)?;
+    let script = crate::page::script(page, &streams.files)?;
     let fragment = link::fragment(registry, &mut simulation, at);
     let html = page::html(&script, simulation.entry.title, &fragment).or_else(|bad| {
         Failure::bad(page.map_or(bad.to_string(), |page| format!("{}: {bad}", page.display())))
     })?;
     if output.as_os_str() == "-" {
         unless_closed(streams.out.write_all(html.as_bytes()).and_then(|()| streams.out.flush()))?;
-    } else if let Err(error) = fs::write(output, html) {
-        return Failure::bad(format!("cannot write {}: {error}", output.display()));
+    } else {
+        streams.files.write(output, html, earlier::export)?;
     }
     Ok(simulation.conclude(streams.err)?)
 }

@@ -15,6 +15,7 @@ use super::draw::{has_ending, screen, warn_of_letters};
 use crate::Streams;
 use crate::args::{Budget, Picture, SourceArgs};
 use crate::failure::{Code, Failure};
+use crate::files::earlier;
 use crate::simulation::Simulation;
 
 /// Whether the command writes a deck.
@@ -154,8 +155,7 @@ fn is_lab(name: &str) -> bool {
 pub(super) fn write(deck: &Deck, output: &Path, streams: &mut Streams<'_>) -> Result<(), Failure> {
     let is_pdf = has_ending(output, "pdf");
     let bytes = if is_pdf { pdf(deck, streams.err)? } else { deck.pptx().map_err(Failure::BadInput)? };
-    fs::write(output, bytes)
-        .or_else(|error| Failure::bad(format!("cannot write {}: {error}", output.display())))?;
+    streams.files.write(output, bytes, earlier::export)?;
     if let Some(warning) = deck.warning() {
         writeln!(streams.err, "{warning}")?;
     }

@@ -46,7 +46,7 @@ pub(super) fn run(
     }
 
     unless_closed(print(run, &lines(simulation, &story, why), json, streams.out))?;
-    Ok(simulation.conclude(streams.err)?)
+    Ok(simulation.judge(streams.err)?)
 }
 
 fn lines(simulation: &Simulation<'_>, story: &Story, why: bool) -> Vec<Line> {

@@ -87,6 +87,10 @@ pub struct Query {
     pub search: Box<dyn Exploring>,
     /// The search's assumptions, as text for the user.
     pub assumed: Vec<String>,
+    /// The protocol, parameters and servers that are searched.
+    pub system: Scenario,
+    /// Whether any client makes a call.
+    pub has_calls: bool,
 }
 
 /// The configuration of a search, independent of the protocol's types.
@@ -135,7 +139,9 @@ impl Setup {
                 .push("messages arrive before any timer fires that was set after they were sent".to_owned());
         }
         let search = AnySearch::new(space, self.limits, self.strategy).map_err(|error| error.to_string())?;
-        Ok(Query { search: Box::new(ActiveSearch { search, base: self.base, properties }), assumed })
+        let has_calls = self.calls.iter().any(|calls| !calls.is_empty());
+        let search = Box::new(ActiveSearch { search, base: self.base.clone(), properties });
+        Ok(Query { search, assumed, system: self.base, has_calls })
     }
 }
 

@@ -4,6 +4,7 @@
 //! remark has a fingerprint of the run up to its moment, and is shown only while that matches.
 
 use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value};
 
 use crate::order::Key;
 use crate::scenario::Scenario;
@@ -114,6 +115,21 @@ impl Scenario {
         self.set_remarks(&remarks);
     }
 
+    /// Writes the parameters in another way that means the same, such as with or without their defaults. The remarks
+    /// that were shown stay shown.
+    pub fn restate_params(&mut self, restate: impl FnOnce(&mut Map<String, Value>)) {
+        let mut remarks = self.remarks().unwrap_or_default();
+        if remarks.is_empty() {
+            return restate(&mut self.params);
+        }
+
+        let before = self.settings_fingerprint();
+        restate(&mut self.params);
+        let difference = before ^ self.settings_fingerprint();
+        remarks.iter_mut().for_each(|remark| remark.fingerprint ^= difference);
+        self.set_remarks(&remarks);
+    }
+
     /// `None` if the run has no remarks, or an edit has outdated all of them.
     pub fn narration(&self) -> Option<Narration> {
         let remarks = self.remarks().ok().filter(|all| !all.is_empty())?;
@@ -147,15 +163,18 @@ impl Scenario {
     /// Gives the fingerprint of the settings and of the script up to a time. Saved runs hold these numbers, so they
     /// must not change.
     fn fingerprints(&self) -> impl Fn(Ns) -> u32 + use<> {
+        let settings = self.settings_fingerprint();
+        let entries: Vec<(Ns, u32)> = self.script.iter().map(|entry| (entry.at, hash(entry))).collect();
+        move |time| entries.iter().filter(|(at, _)| *at <= time).fold(settings, |sum, (_, own)| sum ^ own)
+    }
+
+    fn settings_fingerprint(&self) -> u32 {
         let mut settings =
             Scenario { script: Vec::new(), names: sorted::Map::new(), until: Ns::ZERO, ..self.clone() };
         settings.forget_moves();
         // A later call may add a client.
         settings.workload.clients = 0;
-
-        let settings = hash(&settings);
-        let entries: Vec<(Ns, u32)> = self.script.iter().map(|entry| (entry.at, hash(entry))).collect();
-        move |time| entries.iter().filter(|(at, _)| *at <= time).fold(settings, |sum, (_, own)| sum ^ own)
+        hash(&settings)
     }
 }
 

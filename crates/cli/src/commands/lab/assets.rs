@@ -8,19 +8,20 @@ use std::path::Path;
 use lightcone_labs as labs;
 use lightcone_protocols::all;
 
-use super::{bad, cards, figures, put, texts};
+use super::{bad, cards, figures, texts};
 use crate::failure::Failure;
+use crate::files::{Files, earlier};
 
-pub(crate) fn write(folder: &Path, has_figures: impl Fn(&str) -> bool) -> Result<(), Failure> {
+pub(crate) fn write(folder: &Path, has_figures: impl Fn(&str) -> bool, files: &Files) -> Result<(), Failure> {
     for (id, text) in labs::catalog().into_iter().filter(|(id, _)| has_figures(id)) {
         let lab = labs::read(&id, text, all()).map_err(bad)?;
         let drawn = figures::for_page(&lab, all(), None).or_else(|why| Failure::bad(format!("{id}: {why}")));
         for (name, svg) in drawn? {
-            put(&folder.join(format!("figures/{id}/{name}.svg")), svg)?;
+            files.put(&folder.join(format!("figures/{id}/{name}.svg")), svg, earlier::export)?;
         }
     }
-    texts::write(all(), &folder.join("labs/text"))?;
-    cards::write(folder, None).map(drop)
+    texts::write(all(), &folder.join("labs/text"), files)?;
+    cards::write(folder, None, files).map(drop)
 }
 
 /// Generates the asset at `path`, which is relative to the page's folder.

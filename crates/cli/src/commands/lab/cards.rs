@@ -10,8 +10,9 @@ use lightcone_labs::{Summary, course};
 use serde_json::json;
 
 use crate::failure::{Code, Failure};
+use crate::files::{Files, earlier};
 
-use super::{COVER, put};
+use super::COVER;
 
 /// The relative path from a card to the site's root folder.
 const PATH_TO_ROOT: &str = "../../../";
@@ -20,13 +21,17 @@ const IFRAME_SIZE_PX: (u32, u32) = (960, 540);
 
 const ICON: &str = "data:image/svg+xml,%3Csvg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 32 32'%3E%3Crect width='32' height='32' rx='6' fill='%2310202e'/%3E%3Cpath d='M16 16 27 6v20zM16 16 5 6v20z' fill='%2356b4e9'/%3E%3Ccircle cx='16' cy='16' r='3.5' fill='%23e69f00'/%3E%3C/svg%3E";
 
-pub(super) fn write(folder: &Path, address: Option<&str>) -> Result<Code, Failure> {
+pub(super) fn write(folder: &Path, address: Option<&str>, files: &Files) -> Result<Code, Failure> {
     let address = address.map(checked).transpose()?;
     for lab in course() {
         let card = folder.join("lab").join(&lab.id);
-        put(&card.join("index.html"), page(lab, address.as_deref()))?;
+        files.put(&card.join("index.html"), page(lab, address.as_deref()), earlier::page_file)?;
         if let Some(address) = &address {
-            put(&card.join("oembed.json"), format!("{:#}\n", oembed(lab, address)))?;
+            files.put(
+                &card.join("oembed.json"),
+                format!("{:#}\n", oembed(lab, address)),
+                earlier::page_file,
+            )?;
         }
     }
     Ok(Code::Fine)

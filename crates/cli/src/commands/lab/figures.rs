@@ -12,8 +12,9 @@ use lightcone_sim::registry::ProtocolEntry;
 use crate::Streams;
 use crate::args::{FigureSize, FiguresArgs};
 use crate::failure::{Code, Failure};
+use crate::files::{Files, earlier};
 
-use super::{COVER, bad, open, put};
+use super::{COVER, bad, open};
 
 /// As wide as a typical column or slide, so that the text is readable without scaling.
 const SLIDE: Room = Room { width: 960.0, height: 540.0, flow: Flow::LeftToRight, text_px: 14.0 };
@@ -41,14 +42,22 @@ pub(super) fn write(
         let figures = figures(&lab, registry, args, |_| true)
             .or_else(|why| Failure::bad(format!("{source}: {why}")))?;
         for (figure, svg) in figures {
-            put(&args.folder.join(&name).join(format!("{figure}.svg")), svg)?;
+            streams.files.put(
+                &args.folder.join(&name).join(format!("{figure}.svg")),
+                svg,
+                earlier::export,
+            )?;
         }
     }
     Ok(Code::Fine)
 }
 
 /// Writes a cover for each lab of the course. Covers are PNG because link previews do not support SVG.
-pub(super) fn write_covers(registry: &[ProtocolEntry], folder: &Path) -> Result<Code, Failure> {
+pub(super) fn write_covers(
+    registry: &[ProtocolEntry],
+    folder: &Path,
+    files: &Files,
+) -> Result<Code, Failure> {
     for (id, text) in labs::catalog() {
         let lab = labs::read(&id, text, registry).map_err(bad)?;
         let cover =
@@ -57,7 +66,7 @@ pub(super) fn write_covers(registry: &[ProtocolEntry], folder: &Path) -> Result<
         let svg = svg_on(&shapes, Theme::Light, window, Some((COVER.0.into(), COVER.1.into())));
         let png = Painter::new(&svg).png(&svg, 1.0);
         let png = png.or_else(|error| Failure::bad(format!("{id}: {error}")))?;
-        put(&folder.join(&id).join("cover.png"), png)?;
+        files.put(&folder.join(&id).join("cover.png"), png, earlier::export)?;
     }
     Ok(Code::Fine)
 }

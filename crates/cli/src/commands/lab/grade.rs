@@ -11,6 +11,7 @@ mod feedback;
 mod files;
 mod moodle;
 mod moodle_names;
+mod outputs;
 mod roster;
 mod sheet;
 mod submission;
@@ -26,10 +27,11 @@ use lightcone_sim::registry::ProtocolEntry;
 
 use self::feedback::Feedback;
 use self::files::StudentFile;
+use self::outputs::Outputs;
 use self::roster::Roster;
 use self::submission::Submission;
 use super::assign::read_homework;
-use super::{open, put};
+use super::open;
 use crate::Streams;
 use crate::args::GradeArgs;
 use crate::failure::{Code, Failure};
@@ -52,10 +54,11 @@ pub(super) fn run(
 ) -> Result<Code, Failure> {
     // Grading takes minutes, so find every bad input first.
     let grader = open_grader(registry, args, streams)?;
+    args.canvas.iter().chain(&args.moodle).for_each(|roster| streams.files.protect(roster));
     let roster = Roster::open(args, &grader, streams.err)?;
-    files::check_outputs(args)?;
-
-    let files = files::collect(&grader, args);
+    let outputs = Outputs { args, roster: roster.as_ref(), files: &streams.files };
+    let files = files::collect(&grader, &outputs);
+    outputs.check(&grader)?;
     check_arguments(args, &files, roster.as_ref())?;
 
     let mut class = if let Some(roster) = &roster {
@@ -67,20 +70,20 @@ pub(super) fn run(
     };
 
     if let (Some(roster), Some(path)) = (&roster, &args.marks) {
-        put(path, roster.import_file(&grader, &mut class))?;
+        outputs.put(path, roster.import_file(&grader, &mut class))?;
     }
     let feedback = Feedback { grader: &grader, registry, address: args.address.as_deref() };
     if let Some(path) = &args.gradescope {
-        put(path, feedback.gradescope(&class.submissions[0]))?;
+        outputs.put(path, feedback.gradescope(&class.submissions[0]))?;
     }
     if let Some(path) = &args.feedback {
-        feedback.write_files(path, &mut class)?;
+        feedback.write_files(path, &mut class, &outputs)?;
     }
     match &args.csv {
         Some(path) if path.as_os_str() == "-" => {
             streams.out.write_all(grader.csv(&class.grades).as_bytes())?
         }
-        Some(path) => put(path, grader.csv(&class.grades))?,
+        Some(path) => outputs.put(path, grader.csv(&class.grades))?,
         None => table::print(&grader, &class, streams.out)?,
     }
 
@@ -93,7 +96,7 @@ fn open_grader(
     streams: &mut Streams<'_>,
 ) -> Result<Grader, Failure> {
     let bad = |why: &str| Failure::BadInput(format!("{}: {why}", args.assignment.display()));
-    let homework = read_homework(registry, &args.assignment)?;
+    let homework = read_homework(registry, &args.assignment, &streams.files)?;
     let mut labs = BTreeMap::new();
     for id in homework.assignment.labs() {
         labs.insert(id.to_owned(), Rc::new(open(registry, id, streams)?));

@@ -12,11 +12,12 @@ use lightcone_lectures::step_text;
 use lightcone_raster::Painter;
 use lightcone_sim::registry::ProtocolEntry;
 
-use super::{figures, open, put};
+use super::{figures, open};
 use crate::Streams;
 use crate::args::SheetArgs;
 use crate::commands::draw::{has_ending, warn_of_letters};
 use crate::failure::{Code, Failure};
+use crate::files::earlier;
 
 const GAP: f64 = 20.0;
 const TEXT_WIDTH: f64 = 560.0;
@@ -52,7 +53,8 @@ pub(super) fn write(
     let painter = Painter::new(&svg);
     warn_of_letters(&painter, streams.err)?;
     let png = painter.png(&svg, 1.0);
-    put(&args.output, png.or_else(|why| Failure::bad(format!("{output}: {why}. Choose some --steps")))?)?;
+    let png = png.or_else(|why| Failure::bad(format!("{output}: {why}. Choose some --steps")))?;
+    streams.files.put(&args.output, png, earlier::export)?;
     Ok(Code::Fine)
 }
 

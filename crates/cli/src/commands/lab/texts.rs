@@ -12,18 +12,20 @@ use lightcone_sim::registry::ProtocolEntry;
 use serde_json::{Value, json};
 
 use crate::failure::{Code, Failure};
+use crate::files::{Files, earlier};
 
-use super::{bad, put};
+use super::bad;
 
 /// The number of seeds for shuffling a question's choices. `first.js` gives each reader one of them.
 const SHUFFLE_SEED_COUNT: u32 = 24;
 
-pub(super) fn write(registry: &[ProtocolEntry], folder: &Path) -> Result<Code, Failure> {
-    put(&folder.join("course.html"), list())?;
-    put(&folder.join("typeface.json"), typeface())?;
+pub(super) fn write(registry: &[ProtocolEntry], folder: &Path, files: &Files) -> Result<Code, Failure> {
+    let put = |name: &str, text: String| files.put(&folder.join(name), text, earlier::page_file);
+    put("course.html", list())?;
+    put("typeface.json", typeface())?;
     for (id, text) in labs::catalog() {
         let lab = labs::read(&id, text, registry).map_err(bad)?;
-        put(&folder.join(format!("{id}.html")), steps(&id, &lab))?;
+        put(&format!("{id}.html"), steps(&id, &lab))?;
     }
     Ok(Code::Fine)
 }

@@ -1,6 +1,5 @@
 //! `lightcone program new` and `verify`, for the author of an exercise.
 
-use std::fs;
 use std::io::Write;
 use std::path::Path;
 
@@ -10,6 +9,7 @@ use lightcone_sim::registry::ProtocolEntry;
 use super::cores;
 use crate::Streams;
 use crate::failure::{Code, Failure};
+use crate::files::{Files, earlier};
 
 const TEMPLATE: [&str; 4] = [
     include_str!("../../../../class/programs/template/task.toml"),
@@ -18,7 +18,7 @@ const TEMPLATE: [&str; 4] = [
     include_str!("../../../../class/programs/template/solution.js"),
 ];
 
-pub(super) fn new(folder: &Path, out: &mut dyn Write) -> Result<(), Failure> {
+pub(super) fn new(folder: &Path, files: &Files, out: &mut dyn Write) -> Result<(), Failure> {
     let name = folder.file_name().unwrap_or_default().to_string_lossy();
     if !name.chars().all(|c| matches!(c, 'a'..='z' | '0'..='9' | '-' | '_')) {
         return Failure::bad(format!("an assignment cannot name `{name}`. Use a to z, digits, `-` and `_`"));
@@ -27,16 +27,10 @@ pub(super) fn new(folder: &Path, out: &mut dyn Write) -> Result<(), Failure> {
         return Failure::bad(format!("the course has an exercise `{name}`. Choose another name"));
     }
     let paths = FILES.map(|file| folder.join(file));
-    if let Some(path) = paths.iter().find(|path| path.exists()) {
-        return Failure::bad(format!(
-            "{} exists, so nothing was written. Choose another folder",
-            path.display()
-        ));
-    }
+    paths.iter().try_for_each(|path| files.check(path, earlier::never))?;
 
     for (path, text) in paths.iter().zip(TEMPLATE) {
-        let written = fs::create_dir_all(folder).and_then(|()| fs::write(path, text));
-        written.or_else(|error| Failure::bad(format!("cannot write {}: {error}", path.display())))?;
+        files.put(path, text, earlier::never)?;
         writeln!(out, "wrote {}", path.display())?;
     }
     Ok(writeln!(out, "Change these files, then run: lightcone program verify {}", folder.display())?)

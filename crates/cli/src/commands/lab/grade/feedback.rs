@@ -11,19 +11,25 @@ use std::rc::Rc;
 use lightcone_class::program::{CaseReport, Verdict};
 use lightcone_class::{Grader, HandIn, Item, Mark, Points};
 use lightcone_formats::link::{self, Document};
-use lightcone_formats::zip::Archive;
+use lightcone_formats::zip::{Archive, own_names};
 use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
 use serde_json::{Value, json};
 
+use super::outputs::Outputs;
 use super::submission::Submission;
-use super::{Class, earned, put};
+use super::{Class, earned};
 use crate::failure::Failure;
 
 /// The maximum number of characters of a student's name in a file name. This keeps the file name, including its ids,
 /// below 255 bytes even with multi-byte characters.
 const MAX_NAME_LETTERS: usize = 40;
+
+/// The starts of a summary.
+const POINTS: &str = "Points: ";
+const NO_MARK: &str = "No mark: ";
+const FILE_PREFIX: &str = "for";
 
 pub(super) struct Feedback<'a> {
     pub grader: &'a Grader,
@@ -41,7 +47,7 @@ struct Section {
 
 impl Feedback<'_> {
     /// Writes each student's file into the folder or archive at `path`.
-    pub fn write_files(&self, path: &Path, class: &mut Class) -> Result<(), Failure> {
+    pub fn write_files(&self, path: &Path, class: &mut Class, outputs: &Outputs<'_>) -> Result<(), Failure> {
         let mut files = Vec::new();
         let mut taken = BTreeSet::new();
         let mut routes = BTreeSet::new();
@@ -59,11 +65,11 @@ impl Feedback<'_> {
 
         if is_zip(path) {
             let cannot_write = |error| Failure::BadInput(format!("cannot write {}: {error}", path.display()));
-            return put(path, zip(&files).map_err(cannot_write)?);
+            return outputs.put(path, zip(&files).map_err(cannot_write)?);
         }
 
         for (name, text) in files {
-            put(&path.join(name), text)?;
+            outputs.put(&path.join(name), text)?;
         }
         for entry in fs::read_dir(path)? {
             let entry = entry?;
@@ -112,8 +118,8 @@ impl Feedback<'_> {
 
     fn summary(&self, submission: &Submission) -> Vec<String> {
         let mut lines = vec![match &submission.work {
-            Ok(work) => format!("Points: {} of {}", earned(self.grader, work), self.grader.total()),
-            Err(why) => format!("No mark: {why}"),
+            Ok(work) => format!("{POINTS}{} of {}", earned(self.grader, work), self.grader.total()),
+            Err(why) => format!("{NO_MARK}{why}"),
         }];
         lines.extend(submission.unread.iter().map(|why| format!("Not graded: {why}")));
         lines
@@ -201,6 +207,15 @@ impl Feedback<'_> {
     }
 }
 
+/// Whether a file is a student's feedback, an archive of it, or results for Gradescope.
+pub(super) fn is_feedback(file: &[u8]) -> bool {
+    let is_summary = |line: &str| line.starts_with(POINTS) || line.starts_with(NO_MARK);
+    let is_name = |name: &String| name.starts_with(FILE_PREFIX) && name.ends_with(".txt");
+    String::from_utf8_lossy(file).lines().nth(2).is_some_and(is_summary)
+        || own_names(file).is_some_and(|names| names.iter().all(is_name))
+        || serde_json::from_slice::<Value>(file).is_ok_and(|it| it["output"].as_str().is_some_and(is_summary))
+}
+
 pub(super) fn is_zip(path: &Path) -> bool {
     path.extension().is_some_and(|ending| ending.eq_ignore_ascii_case("zip")) && !path.is_dir()
 }
@@ -223,7 +238,7 @@ fn file_name(submission: &Submission, taken: &mut BTreeSet<String>) -> String {
     let name: String = submission.name.to_lowercase().chars().take(MAX_NAME_LETTERS).collect();
     // The prefix `for` keeps the file name from being empty, a reserved name on Windows such as `con`, or a number that
     // Canvas would take for an id.
-    let mut words = vec!["for"];
+    let mut words = vec![FILE_PREFIX];
     words.extend(name.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty()));
     let stem = words.join("-") + &submission.feedback_suffix;
 

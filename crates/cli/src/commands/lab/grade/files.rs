@@ -1,15 +1,15 @@
-//! Finds the files that students have handed in, and checks the paths that grading writes to.
+//! Finds the files that students have handed in.
 
 use std::collections::BTreeSet;
-use std::fs::{self, File};
+use std::fs;
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
 use lightcone_class::{Grader, HandIn, Upload};
 
 use super::doubt::Doubt;
-use crate::args::GradeArgs;
-use crate::failure::Failure;
+use super::outputs::Outputs;
+use crate::files::{Files, holds};
 
 pub(super) struct StudentFile {
     pub upload: Upload,
@@ -35,19 +35,20 @@ pub(super) fn last_name(path: &str) -> &str {
     path.rsplit(['/', '\\']).next().unwrap_or_default()
 }
 
-pub(super) fn collect(grader: &Grader, args: &GradeArgs) -> Vec<StudentFile> {
+pub(super) fn collect(grader: &Grader, outputs: &Outputs<'_>) -> Vec<StudentFile> {
     // Skip the lecturer's own files, which may be in the same folder as the hand-ins.
-    let others = [&args.csv, &args.canvas, &args.moodle, &args.marks, &args.gradescope, &args.feedback];
+    let args = outputs.args;
+    let others = args.canvas.iter().chain(&args.moodle).chain(outputs.earlier());
     let exercises =
         grader.items.iter().filter_map(|item| Some(args.assignment.with_file_name(item.program()?)));
     let exercises: Vec<PathBuf> = exercises.filter(|folder| folder.join("task.toml").exists()).collect();
-    let own = others.into_iter().flatten().chain([&args.assignment]).chain(&exercises);
+    let own = others.chain([&args.assignment]).chain(&exercises);
     let mut visited = own.filter_map(|path| path.canonicalize().ok()).collect();
 
     let mut files = Vec::new();
     for argument in args.files.iter().filter(|file| **file != args.assignment) {
         let above = argument.parent().map(Path::to_string_lossy).unwrap_or_default();
-        visit(argument, &mut visited, &mut |mut upload| {
+        visit(argument, outputs.files, &mut visited, &mut |mut upload| {
             let work = match &upload.content {
                 Ok(bytes) => grader.read_work(&upload.path, bytes),
                 Err(why) => Err(why.clone()),
@@ -69,57 +70,26 @@ pub(super) fn collect(grader: &Grader, args: &GradeArgs) -> Vec<StudentFile> {
     files
 }
 
-/// Fails if an output cannot be written, or would replace another file of the command. Changes no file.
-pub(super) fn check_outputs(args: &GradeArgs) -> Result<(), Failure> {
-    let resolve = |path: &PathBuf| path.canonicalize().or_else(|_| std::path::absolute(path)).ok();
-    let rosters = args.canvas.iter().chain(&args.moodle);
-    let mut taken: BTreeSet<PathBuf> = rosters.chain([&args.assignment]).filter_map(resolve).collect();
-    // Allow the `--csv` file among the inputs: a shell pattern such as `*` may match the one that an earlier run wrote.
-    let table = args.csv.as_ref().and_then(resolve);
-    taken.extend(args.files.iter().filter_map(resolve).filter(|file| table.as_ref() != Some(file)));
-
-    let csv = args.csv.clone().filter(|path| path.as_os_str() != "-");
-    for output in [&csv, &args.marks, &args.gradescope, &args.feedback].into_iter().flatten() {
-        let cannot_write =
-            |why: String| Failure::BadInput(format!("cannot write {}: {why}", output.display()));
-        if resolve(output).is_some_and(|path| !taken.insert(path)) {
-            return Err(cannot_write("the command uses that path twice. Choose another".to_owned()));
-        }
-
-        let is_folder = args.feedback.as_ref() == Some(output) && !super::feedback::is_zip(output);
-        let file = if is_folder { output.join("feedback.txt") } else { output.clone() };
-        try_writing(&file).map_err(|error| cannot_write(error.to_string()))?;
-    }
-    Ok(())
-}
-
-fn try_writing(path: &Path) -> io::Result<()> {
-    if path.symlink_metadata().is_err() {
-        path.parent().map_or(Ok(()), fs::create_dir_all)?;
-        File::create_new(path)?;
-        return fs::remove_file(path);
-    }
-
-    // Do not test a named pipe: opening and closing it would send EOF to its reader.
-    if path.is_file() || path.is_dir() {
-        File::options().append(true).open(path)?;
-    }
-    Ok(())
+/// Whether a hand-in or a program lies directly in the folder.
+pub(super) fn holds_work(grader: &Grader, folder: &Path) -> bool {
+    let is_work =
+        |path: &PathBuf| holds(path, |bytes| grader.read_work(&path.to_string_lossy(), bytes).is_ok());
+    children(folder).is_ok_and(|children| children.iter().any(is_work))
 }
 
 /// Calls `found` with the file at `path`, or with each file inside it if it is an archive or a folder. `visited` holds
 /// canonical paths, to stop symlink cycles.
-fn visit(path: &Path, visited: &mut BTreeSet<PathBuf>, found: &mut dyn FnMut(Upload)) {
+fn visit(path: &Path, files: &Files, visited: &mut BTreeSet<PathBuf>, found: &mut dyn FnMut(Upload)) {
     if path.canonicalize().is_ok_and(|canonical| !visited.insert(canonical)) {
         return;
     }
     let unreadable = |error: io::Error| format!("cannot be read: {error}");
     let content = match path.is_dir().then(|| children(path)) {
-        None => read(path).map_err(unreadable),
+        None => read(path, files).map_err(unreadable),
         Some(Err(error)) => Err(unreadable(error)),
         Some(Ok(children)) if children.is_empty() => Err("holds no files".to_owned()),
         Some(Ok(children)) => {
-            return children.iter().for_each(|child| visit(child, visited, found));
+            return children.iter().for_each(|child| visit(child, files, visited, found));
         }
     };
     let upload = Upload { path: path.to_string_lossy().into_owned(), content };
@@ -139,8 +109,8 @@ fn children(folder: &Path) -> io::Result<BTreeSet<PathBuf>> {
     Ok(paths)
 }
 
-fn read(path: &Path) -> io::Result<Vec<u8>> {
+fn read(path: &Path, files: &Files) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
-    File::open(path)?.take(Upload::bytes_to_read(&path.to_string_lossy())).read_to_end(&mut bytes)?;
+    files.open(path)?.take(Upload::bytes_to_read(&path.to_string_lossy())).read_to_end(&mut bytes)?;
     Ok(bytes)
 }
