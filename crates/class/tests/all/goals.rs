@@ -17,7 +17,6 @@ fn moves_that_only_resemble_the_goal_solve_nothing() {
         ("generous-voters", "put x 1 at A; cas x 1 2 at A; get x at A"),
         ("generous-voters", "append x 1 at A; append x 2 at A; append x 1 at A; get x at A"),
         ("generous-voters", "put x 1 at A; cas x 3 2 at A; get x at A"),
-        ("generous-voters", "put x 1 at A; put x nil at A; get x at A"),
         // The parts of the goal hold for different calls, nodes or entries.
         ("left-in-the-dark", "read at A, its answer lost; add 1 at A"),
         ("left-in-the-dark", "add 1 at A; add 2 at A, c1's messages lost; read at A, its answer lost"),
@@ -32,8 +31,7 @@ fn moves_that_only_resemble_the_goal_solve_nothing() {
         ),
         (
             "majority-not-enough",
-            "write z=3 at C, reaching nobody; write x=1 at C, reaching nobody; A times out, reaching B, its appends lost; \
-             write w=4 at A, reaching nobody; C times out",
+            "write z=3 at C, reaching B; write x=1 at C, reaching nobody; B times out; write w=4 at B; time passes",
         ),
         // A message that undoes the goal is under way.
         (

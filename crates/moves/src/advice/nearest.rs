@@ -121,7 +121,7 @@ const INTENTS: &[(&str, Intent)] = &[
     ("arrive deliver flush", Intent::Arrival),
     ("reach", Intent::Reach),
     (
-        "wait expire pass later until sync synchronize round run tick time eventually gossip converge repair merge catch \
+        "wait expire pass later sync synchronize round run tick time eventually gossip converge repair merge catch \
          elapse advance settle exchange replicate propagate",
         Intent::Lines(&["{t} pass", "time passes"]),
     ),
@@ -256,10 +256,11 @@ fn lines_of(player: &Player<'_>, sentence: &Sentence, intent: Intent) -> Vec<Str
                 .next()
                 .and_then(status)
                 .is_some_and(|it| it.weight == Weight::Thick);
+            let is_candidate = !leads && sentence.find("lose").is_none();
             lines_of(
                 player,
                 sentence,
-                Intent::Lines(if leads { &[] } else { &["{n} {times} out", "time passes"] }),
+                Intent::Lines(if is_candidate { &["{n} {times} out", "time passes"] } else { &[] }),
             )
         }
         Intent::Fate(fate) => messages::with_fate(player, sentence, fate),

@@ -55,7 +55,7 @@ impl Player<'_> {
             Start::After(which, fate) => {
                 let message = self.go_past(which)?;
                 if std::mem::take(&mut which.is_late) && !self.is_held_by_move(message) {
-                    return Err("no late message arrives during the move before".to_owned());
+                    return Err("the next such message to arrive is not a late one".to_owned());
                 }
                 *fate = fate_for_start(self.session(), message);
                 self.end_wait();

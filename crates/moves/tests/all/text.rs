@@ -230,7 +230,7 @@ fn no_word_of_a_line_is_passed_over() {
         ("put y 2 at A, the late messages are lost", "a move of its own"),
         ("put y 2 at A, A's delayed appends arrive", "a move of its own"),
         ("the late messages are duplicated", "can only arrive, or be lost"),
-        ("put y 2 at A; B crashes after the late messages arrive", "no late message arrives"),
+        ("put y 2 at A; B crashes after the late messages arrive", "is not a late one"),
         ("B times out; its late appends are lost", "no such message is late"),
         ("put y 2 at A; A's append was lost for 2 s", "lasts for a time"),
         ("put y 2 at A; it reaches B, at once", "no start of its own"),
@@ -243,7 +243,7 @@ fn no_word_of_a_line_is_passed_over() {
         assert!(said.contains(error), "{line}: {said}");
     }
     read(
-        "raft; A times out, its vote? late; the late messages arrive; B crashes after the late messages arrive",
+        "raft; A times out, its vote? to B late by 5 ms; 10 ms pass; B crashes after the delayed vote? arrives",
     );
 }
 
