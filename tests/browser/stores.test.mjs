@@ -23,7 +23,7 @@ const STORES = Array.from(LIST.matchAll(/^ {4}\w+:\s*"([^"]+)",\s*(\w+),\s*(\w+)
 /** The only keys that may outlast forgetting. None of them holds anybody's work. */
 const HARMLESS = [
   "lightcone.habits", "lightcone.split", "lightcone.seed",
-  ...["copied", "generation", "count", "count.forgotten", "replaced", "persistence.asked", "lecture.notes", "lecture.last"].map((key) => `${SITE}lightcone.${key}`),
+  ...["copied", "generation", "count", "count.forgotten", "replaced", "persistence.asked", "lecture.notes", "labs.origin"].map((key) => `${SITE}lightcone.${key}`),
 ];
 
 const template = (file) => readFileSync(join(root, "crates/class/programs/template", file), "utf8");
@@ -153,7 +153,7 @@ test("a student fills every store and forgets, and nothing is left in any tab", 
   assert.deepEqual(await leftOver(page), []);
   assert.doesNotMatch(await textField(page).inputValue(), /SECRET/);
   await button(editor, "Forget everything in labs").waitFor();
-  assert.deepEqual(await leftOver(editor), ["/some/where/lightcone.labs.origin"], "the list of labs notes only its own address");
+  assert.deepEqual(await leftOver(editor), []);
 
   // The address of the puzzle holds its solution.
   await page.evaluate(() => history.back());

@@ -99,8 +99,8 @@ stores! {
     ShortCourse: "labs.short", Site, Student, KeepOurs;
     /// The same for one tab, so that another tab cannot change it.
     TabShortCourse: "labs.short", Tab, Student, KeepOurs;
-    /// The fragment of the page from which the reader came to a lab.
-    LabOrigin: "labs.origin", Tab, Student, KeepOurs;
+    /// The address of the item that was presented last.
+    LastPresented: "lecture.last", Tab, Student, KeepOurs;
     /// The name and text of a lab that was opened from a file.
     LabFile: "labs.opened", Tab, Student, KeepOurs;
     /// The sandbox's documents, by number. So are the next three.
@@ -135,6 +135,6 @@ stores! {
     PersistenceAsked: "persistence.asked", Tab, Device, KeepOurs;
     /// The number of the presenter's window.
     PresenterWindow: "lecture.notes", Tab, Device, KeepOurs;
-    /// The address of the item that was presented last.
-    LastPresented: "lecture.last", Tab, Device, KeepOurs;
+    /// The fragment of the page from which the reader came to a lab.
+    LabOrigin: "labs.origin", Tab, Device, KeepOurs;
 }
