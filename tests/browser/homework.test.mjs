@@ -146,7 +146,7 @@ test("a lecturer writes an assignment in the page", async (t) => {
   page.on("dialog", (dialog) => (asked.push(dialog.message()) === 1 ? dialog.dismiss() : dialog.accept()));
   for (let press = 0; press < 2; press++) await page.getByRole("button", { name: "Close, and forget" }).click();
   await page.getByLabel("Text of the homework", { exact: true }).waitFor();
-  assert.equal(asked.length, 2, "answers are forgotten only after a yes");
+  assert.equal(asked.length, 3, "answers are forgotten only after a yes, and the lecturer's text after another");
 });
 
 test("a link that was cut short opens no homework", async (t) => {
