@@ -11,7 +11,7 @@ use crate::{Streams, page};
 
 pub(super) fn run(arguments: &[OsString], streams: &mut Streams<'_>) -> Result<Code, Failure> {
     let page = |folder: Option<&Path>| {
-        page::script(folder).map_err(|failure| match failure {
+        page::script(folder, &streams.files).map_err(|failure| match failure {
             Failure::BadInput(sentence) | Failure::OutOfMemory(_, sentence) => sentence,
             Failure::Io(error) => error.to_string(),
         })
