@@ -21,6 +21,7 @@ pub mod versions;
 mod compat;
 mod phases;
 mod pictures;
+mod snapshots;
 
 lightcone_kit::chapter! {
     run_2pc + connections: two_phase_commit::TwoPhaseCommit => explored,

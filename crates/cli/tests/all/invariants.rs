@@ -163,3 +163,52 @@ fn labs_puzzles_and_commands_may_quote_a_former_name_or_an_unlisted_one() {
     assert!(said.out.contains("violated: no event counts twice or is lost unnoticed: "), "{said:?}");
     assert_eq!(said.code, 1);
 }
+
+/// Asserts what the moves violate without a rule, and that they violate nothing with it.
+#[track_caller]
+fn assert_needs_rule(head: &str, variant: &str, moves: &str, expected: &[&str]) {
+    assert_violates(&format!("{head}, variant = {variant}\n{moves}"), expected);
+    assert_violates(&format!("{head}\n{moves}"), &[]);
+}
+
+#[test]
+fn percolator_remembers_finished_reads_and_the_commits_of_crashed_clients() {
+    let head = "percolator with 3 servers";
+    let half = "write x=10, write y=20 at c1, its commit to C lost\nc1 crashes";
+    for read in ["read x, read y", "read y"] {
+        assert_needs_rule(head, "read-past-locks", &format!("{half}\n{read} at c2"), &["snapshot"]);
+    }
+    assert_needs_rule(head, "read-past-locks", &format!("{half}\nread x at c2"), &[]);
+    assert_needs_rule(head, "ignore-primary", &format!("{half}\nwrite y=1 at c2"), &["all or nothing"]);
+    assert_needs_rule(
+        head,
+        "ignore-primary",
+        &format!("{half}\nread y at c2"),
+        &["all or nothing", "snapshot"],
+    );
+
+    let late = "write x=10 at c1, its prewrite late\nread x at c2\nc2 crashes\nthe late messages arrive";
+    assert_needs_rule(head, "early-commit-timestamp", late, &["snapshot"]);
+}
+
+#[test]
+fn spanner_judges_a_snapshot_by_the_coordinators_decision() {
+    let head = "spanner with 2 servers, replicas = 1";
+    let half = "write x=1, write y=1 at c1\nx1's next message to y1 is late\n20 ms pass";
+    assert_needs_rule(head, "read-past-prepared", &format!("{half}\nread y at c2"), &["snapshot"]);
+    assert_needs_rule(head, "read-past-prepared", &format!("{half}\nread x at c2"), &[]);
+
+    let below = "x1's clock is 3 ms behind\nread y at c1\nc1 crashes\nwrite x=1, write y=1 at c2\n20 ms pass";
+    assert_needs_rule(head, "ignore-prepared", below, &["snapshot"]);
+}
+
+#[test]
+fn cockroach_remembers_more_than_a_clients_latest_transaction() {
+    let head = "cockroach with 1 server, replicas = 1";
+    for then in ["read y at c1", "c1 crashes"] {
+        let moves = format!(
+            "c1's clock is 20 ms ahead\nc2's clock is 20 ms behind\nread x at c1\n{then}\nwrite x=1 at c2"
+        );
+        assert_needs_rule(head, "no-timestamp-cache", &moves, &["as if at one moment"]);
+    }
+}

@@ -16,6 +16,7 @@ use super::{Cockroach, Timer, Variant};
 use crate::groups::asking::{self, GroupMsg};
 use crate::program::Program;
 use crate::runner::{self, Parts, Runner, Runs};
+use crate::snapshots::Reads;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
@@ -25,6 +26,8 @@ pub struct Client {
     pub(super) clock: Hybrid,
     /// The total number of restarts over all transactions.
     pub restarts: u32,
+    /// The reads of the last transaction that committed without a record.
+    pub(super) last_reads: Reads<Hybrid>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -50,7 +53,13 @@ pub struct Txn {
 
 impl Client {
     pub(super) fn new(me: NodeId) -> Client {
-        Client { runner: Runner::new(me), txn: Txn::default(), clock: Hybrid::default(), restarts: 0 }
+        Client {
+            runner: Runner::new(me),
+            txn: Txn::default(),
+            clock: Hybrid::default(),
+            restarts: 0,
+            last_reads: Reads::default(),
+        }
     }
 }
 
@@ -114,6 +123,7 @@ impl<'c> Runs<'c, Cockroach, Question, Reply> for Step<'_, 'c> {
         let (Some(&anchor), Some(age)) = (written.first(), age) else {
             let me = self.ctx.me();
             self.ctx.note(|| format!("{me} has written nothing, so it commits at {at} without a record."));
+            self.client.last_reads = Reads { at, results: self.client.txn.read.clone() };
             return self.committed_at(at);
         };
         self.client.txn.anchor = anchor;

@@ -52,6 +52,7 @@ mod explored;
 mod headlines;
 pub mod lease;
 pub mod messages;
+mod monitors;
 mod scenarios;
 pub mod server;
 pub mod store;
@@ -167,7 +168,7 @@ impl Protocol for Cockroach {
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Cockroach>>> {
-        lightcone_sim::explored::monitors()
+        monitors::all()
     }
 
     fn promises(&self) -> Promises {

@@ -5,6 +5,7 @@
 //! every fault.
 
 pub mod asking;
+pub(crate) mod logs;
 pub mod machine;
 pub mod scaffold;
 pub(crate) mod words;
@@ -25,6 +26,8 @@ use lightcone_sim::layer::InnerEffect;
 use lightcone_sim::protocol::{Ctx, Effect, Event, LogView, MsgView, Protocol, Rank, Status, Weight};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
+
+use logs::Reader;
 
 #[doc(hidden)]
 pub use crate::compat::groups::*;
@@ -177,12 +180,9 @@ pub const OPS: &[&str] =
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Replica {
     paxos: multi::State,
-    /// The last log index consumed by `next`.
-    taken: Index,
+    reader: Reader,
     /// The last ballot with which this server has begun to lead.
     begun: Option<Ballot>,
-    /// The ballot of the last `TakesOffice` entry consumed by `next`.
-    office: Option<Ballot>,
 }
 
 /// Each leader's first log entry. Once the leader has applied it, it has applied all earlier entries too.
@@ -209,7 +209,7 @@ impl Replica {
         let (paxos, done) = ctx.inner(disk, |inner| groups.log(me).boot(inner));
         carry_out(done, ctx);
 
-        let mut replica = Replica { paxos, taken: Index(0), begun: None, office: None };
+        let mut replica = Replica { paxos, reader: Reader::default(), begun: None };
         if is_first {
             // The initial leader campaigns at once, without waiting for an election timeout.
             replica.act(protocol, LogAction::On(Event::Timer(multi::Timer::Leader)), ctx);
@@ -267,15 +267,7 @@ impl Replica {
 
     /// Consumes and returns the next chosen record, with its log index. Skips internal entries.
     pub fn next(&mut self, disk: &multi::Stable) -> Option<(Index, Record)> {
-        loop {
-            let entry = disk.chosen.get(self.taken.next())?;
-            self.taken = self.taken.next();
-            let Command::Record(record) = &entry.command else { continue };
-            match record.get::<TakesOffice>() {
-                Some(TakesOffice(ballot)) => self.office = Some(*ballot),
-                None => return Some((self.taken, record.clone())),
-            }
-        }
+        self.reader.next(disk)
     }
 
     /// Returns this server's ballot if it is the Paxos leader, even if it has not caught up with the log.
@@ -288,7 +280,7 @@ impl Replica {
 
     /// Returns this server's ballot if it is the leader and has caught up with the log.
     pub fn leads(&self) -> Option<Ballot> {
-        self.ballot().filter(|&ballot| self.office == Some(ballot))
+        self.ballot().filter(|&ballot| self.reader.office == Some(ballot))
     }
 
     /// Whether this server is the group's first leader, and still leads under its original ballot.
@@ -308,7 +300,7 @@ impl Replica {
     /// Returns the ballot of the latest leader in the log consumed so far, or `None` if the group's first leader has
     /// not been replaced by that point.
     pub(crate) fn successor(&self, disk: &multi::Stable) -> Option<Ballot> {
-        self.office.filter(|&ballot| first_ballot(disk) != Some(ballot))
+        self.reader.successor(disk)
     }
 
     /// Whether this server has been elected but has not yet caught up with the log.
@@ -324,7 +316,7 @@ impl Replica {
     }
 
     pub fn has_next(&self, disk: &multi::Stable) -> bool {
-        disk.chosen.last_index() > self.taken
+        disk.chosen.last_index() > self.reader.taken
     }
 
     pub fn leader(&self, me: NodeId) -> Option<NodeId> {

@@ -12,6 +12,7 @@ use lightcone_sim::sorted::Map;
 use super::messages::{Answer, Body, Call, Fate, Lock, Msg, Request, Timer, Timestamp};
 use super::{ORACLE, Percolator, Variant, headlines};
 use crate::program::{Next, Program};
+use crate::snapshots::Reads;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
@@ -20,6 +21,7 @@ pub struct Client {
     pub running: Option<Running>,
     /// For the invariants: the start timestamp and written keys of the transaction that just committed.
     pub committed: Option<(Timestamp, Vec<Key>)>,
+    pub(super) last_reads: Reads<Timestamp>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -68,7 +70,7 @@ pub enum Part {
 
 impl Client {
     pub(super) fn new(me: NodeId) -> Client {
-        Client { me, calls: Calls::new(ORACLE), running: None, committed: None }
+        Client { me, calls: Calls::new(ORACLE), running: None, committed: None, last_reads: Reads::default() }
     }
 }
 
@@ -265,6 +267,7 @@ impl Step<'_, '_> {
             Phase::Read(items) => {
                 let seen = std::mem::take(&mut running.seen);
                 running.snapshot.push((items, seen.clone()));
+                self.client.last_reads = Reads { at: running.start, results: running.snapshot.clone() };
                 running.program.answer(seen);
                 self.run();
             }

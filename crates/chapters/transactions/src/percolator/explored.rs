@@ -13,9 +13,9 @@ use super::{Cell, Client, Fate, Params, Percolator, State, Variant};
 
 /// Once a client knows that its transaction committed, each item that it wrote either has a commit record or is still
 /// locked by that transaction.
-const ATOMICITY: &str = "all or nothing";
+pub(super) const ATOMICITY: &str = "all or nothing";
 /// A transaction's reads always match the values committed up to its start timestamp (§2.1).
-const SNAPSHOT: &str = "snapshot";
+pub(super) const SNAPSHOT: &str = "snapshot";
 const COMMITTED: &str = "a transaction commits";
 const CLEANED: &str = "a transaction is rolled back";
 

@@ -42,6 +42,7 @@ mod describe;
 mod explored;
 mod headlines;
 mod messages;
+mod monitors;
 mod scenarios;
 mod tablet;
 
@@ -244,7 +245,7 @@ impl Protocol for Percolator {
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Percolator>>> {
-        lightcone_sim::explored::monitors()
+        monitors::all()
     }
 
     fn promises(&self) -> Promises {

@@ -17,6 +17,7 @@ use super::{Spanner, Timer};
 use crate::groups::Groups;
 use crate::groups::asking::{self, GroupMsg, Leaders};
 use crate::runner::{self, Parts, Phase, Runner, Runs};
+use crate::snapshots::Reads;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
@@ -34,6 +35,7 @@ pub struct Client {
     pub has_only_read: bool,
     /// The highest timestamp of this client's transactions. Lets it read its own writes even if its clock is wrong.
     known: Timestamp,
+    pub(super) last_reads: Reads<Timestamp>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -56,7 +58,16 @@ impl Client {
             others.learn(members[usize::from(me.number()) % members.len()], groups);
         }
         let (runner, txn) = (Runner::new(me), Txn::default());
-        Client { runner, txn, others, is_near: false, told: (0, None), has_only_read: false, known: 0 }
+        Client {
+            runner,
+            txn,
+            others,
+            is_near: false,
+            told: (0, None),
+            has_only_read: false,
+            known: 0,
+            last_reads: Reads::default(),
+        }
     }
 }
 
@@ -209,6 +220,9 @@ impl Step<'_, '_> {
         };
         if let Some((items, seen)) = self.add_values(seen) {
             self.client.txn.snapshot.push((items, seen.clone()));
+            if let Some(at) = self.client.txn.at {
+                self.client.last_reads = Reads { at, results: self.client.txn.snapshot.clone() };
+            }
             self.proceed(seen);
         }
     }

@@ -16,7 +16,7 @@ use crate::groups::{ATOMICITY, ONE_LOG, ended, milestone};
 use crate::versions::has_whole_log;
 
 /// The result of a snapshot read never changes afterwards.
-const SNAPSHOT: &str = "snapshot";
+pub(super) const SNAPSHOT: &str = "snapshot";
 const COMMITTED: &str = "a transaction commits";
 
 fn servers<'a>(world: &'a World<'_, Spanner>) -> impl Iterator<Item = (NodeId, &'a Server)> {

@@ -163,7 +163,9 @@ impl Protocol for Spanner {
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Spanner>>> {
-        let mut all = lightcone_sim::explored::monitors();
+        let mut all = lightcone_sim::explored::monitors::<Spanner>();
+        all.retain(|monitor| monitor.name() != explored::SNAPSHOT);
+        all.push(Box::<monitors::Snapshot>::default());
         all.push(Box::<monitors::ExternalConsistency>::default());
         all
     }

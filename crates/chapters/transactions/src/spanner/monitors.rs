@@ -1,11 +1,16 @@
-//! Timing invariants.
+//! The invariants that need the history of a run.
 
 use lightcone_kit::readings::{RealTime, ms};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::time::Ns;
 
-use super::messages::Timestamp;
+use super::explored::SNAPSHOT;
+use super::messages::{Entry, Fate, Timestamp};
+use super::server::current_entry;
+use super::store::Store;
 use super::{Spanner, State};
+use crate::groups::logs::Logs;
+use crate::snapshots::Snapshots;
 
 pub(super) const EXTERNAL_CONSISTENCY: &str = "external consistency";
 
@@ -43,6 +48,47 @@ impl Monitor<Spanner> for ExternalConsistency {
                 ms(at)
             );
             report.violated(text, [event]);
+        }
+    }
+}
+
+/// All writes of a transaction belong to the snapshots from its coordinator's decision on, even those that are only
+/// prepared.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Snapshot {
+    logs: Logs<Store>,
+    snapshots: Snapshots<Timestamp>,
+}
+
+impl Monitor<Spanner> for Snapshot {
+    fn name(&self) -> &'static str {
+        SNAPSHOT
+    }
+
+    fn observe(&mut self, seen: Seen<'_, Spanner>, report: &mut Report<'_>) {
+        let (node, groups) = (seen.event.node, &seen.protocol.groups);
+        if node.is_client() {
+            if let Some(State::Client(client)) = seen.state {
+                self.snapshots.on_reads(&client.last_reads, &[], seen.event, report);
+            }
+            return;
+        }
+        let group = groups.of(node);
+        for (record, successor) in self.logs.news(groups, node, &seen.stable.log) {
+            let Some(entry) = current_entry(&record, successor) else { continue };
+            // The coordinator is the group that has not prepared.
+            let is_decision = |txn| {
+                let store = self.logs.stores.get(&group);
+                store.is_none_or(|store| !store.ended.contains_key(txn) && !store.prepared.contains_key(txn))
+            };
+            if let Entry::End(txn, Fate::Committed(at), writes) = entry
+                && is_decision(txn)
+            {
+                let prepared = self.logs.stores.values().filter_map(|store| store.prepared.get(txn));
+                let writes = prepared.flat_map(|prepared| prepared.writes.iter()).chain(writes.iter());
+                self.snapshots.on_commit(*at, writes, seen.event, report);
+            }
+            self.logs.stores.entry(group).or_default().take(entry);
         }
     }
 }

@@ -52,6 +52,15 @@ impl fmt::Display for Signed {
     }
 }
 
+/// Returns a record's entry, or `None` if the leader has changed since it was proposed. Paxos can choose such a record
+/// late, when its locks are gone and reads may have been served above its timestamp.
+pub(super) fn current_entry(record: &Record, successor: Option<Ballot>) -> Option<&Entry> {
+    match successor {
+        None => record.get::<Entry>(),
+        Some(ballot) => record.get::<Signed>().filter(|signed| signed.0 == ballot).map(|signed| &signed.1),
+    }
+}
+
 pub(super) struct Step<'a, 'c> {
     pub spanner: &'a Spanner,
     pub server: &'a mut Server,
@@ -143,7 +152,8 @@ impl Step<'_, '_> {
             let next = self.server.held.take();
             let next = next.or_else(|| Some(self.server.replica.next(&self.ctx.stable().log)?.1));
             let Some(record) = next else { return };
-            let Some(entry) = self.current_entry(&record) else { continue };
+            let successor = self.server.replica.successor(&self.ctx.stable().log);
+            let Some(entry) = current_entry(&record, successor) else { continue };
             if let Entry::End(txn, Fate::Committed(at), _) = entry
                 && self.wait_for(*txn, *at)
             {
@@ -154,17 +164,6 @@ impl Step<'_, '_> {
             self.server.store.take(entry);
             self.tell_entry(entry);
             self.on_entry(entry);
-        }
-    }
-
-    /// Returns a record's entry, or `None` if the leader has changed since it was proposed. Paxos can choose such a
-    /// record late, when its locks are gone and reads may have been served above its timestamp.
-    fn current_entry<'r>(&self, record: &'r Record) -> Option<&'r Entry> {
-        match self.server.replica.successor(&self.ctx.stable().log) {
-            None => record.get::<Entry>(),
-            Some(ballot) => {
-                record.get::<Signed>().filter(|signed| signed.0 == ballot).map(|signed| &signed.1)
-            }
         }
     }
 
