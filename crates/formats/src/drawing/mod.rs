@@ -1,6 +1,7 @@
 //! A picture for formats without style sheets or clipping: TikZ, PowerPoint and PDF. Each mark has its final place and
 //! colours, so all these formats show the same thing.
 
+pub(crate) mod crop;
 pub mod file;
 mod outline;
 mod style;
@@ -131,11 +132,10 @@ impl Drawing {
     }
 }
 
-impl Primitive {
-    /// Returns `None` for the playhead, for invisible shapes, and for shapes that only carry a warning for the
-    /// picture's author.
-    fn of(layer: &Layer, shape: &Shape, styles: &StyleSheet) -> Option<Primitive> {
-        let (element, form) = match shape.geometry.clone() {
+impl Form {
+    /// The name of the shape's SVG element, and its form.
+    fn of(shape: &Shape) -> Option<(&'static str, Form)> {
+        Some(match shape.geometry.clone() {
             Geometry::Text { x, y, anchor, rotate, size, content } => {
                 let content = content.replace(char::is_control, " ");
                 ("text", Form::Text(Text { at: (x, y), anchor, rotate, size, content }))
@@ -149,7 +149,15 @@ impl Primitive {
             }
             Geometry::Path(data) => ("path", Form::Path(outline::parse(&data)?)),
             many => ("path", Form::Path(outline::parse(&many.as_path()?)?)),
-        };
+        })
+    }
+}
+
+impl Primitive {
+    /// Returns `None` for the playhead, for invisible shapes, and for shapes that only carry a warning for the
+    /// picture's author.
+    fn of(layer: &Layer, shape: &Shape, styles: &StyleSheet) -> Option<Primitive> {
+        let (element, form) = Form::of(shape)?;
         let style = styles.style(layer.name, element, &shape.classes());
         let group = match (shape.target, layer.kind()) {
             (Some(Target::Message(id) | Target::Head(id)), Some(LayerKind::Arrows | LayerKind::UnderWay)) => {

@@ -31,6 +31,7 @@ pub use self::screen::{Screen, ink_of};
 pub use self::views::table;
 #[doc(hidden)]
 pub use crate::compat::picture::*;
+use crate::drawing::crop::remove_hidden_words;
 use crate::drawing::rounded;
 use crate::slides;
 
@@ -205,13 +206,15 @@ pub struct PictureLayout {
 impl PictureLayout {
     /// Renders a complete SVG document with the playhead at `now`. Later events are faded.
     pub fn svg(&self, session: &dyn Session, now: Key) -> String {
-        let (scene, part) = self.scene(session, now);
+        let (mut scene, part) = self.scene(session, now);
+        remove_hidden_words(&mut scene, part);
         svg_on(&scene, self.theme, part, self.sheet)
     }
 
     /// Renders a captioned SVG for embedding in a web page. It follows the reader's light or dark theme.
     pub fn figure(&self, session: &dyn Session, now: Key, caption: Caption<'_>) -> String {
-        let (scene, part) = self.scene(session, now);
+        let (mut scene, part) = self.scene(session, now);
+        remove_hidden_words(&mut scene, part);
         svg_with_caption(&scene, part, caption)
     }
 
