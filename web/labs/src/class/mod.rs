@@ -27,7 +27,6 @@ use web_sys::File;
 use yew::prelude::*;
 
 pub use self::files::{entries_with_folder, listed};
-pub use self::practice::Round;
 use crate::reader::drill::{Drill, DrillAction};
 use crate::reader::mastery::{Attempt, Mastery, Streak};
 use crate::reader::progress::{Progress, ProgressAction};

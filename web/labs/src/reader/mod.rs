@@ -6,6 +6,7 @@ pub mod drill;
 pub mod mastery;
 pub mod progress;
 pub mod review;
+pub mod round;
 pub mod short;
 pub mod standing;
 pub mod way;

@@ -103,6 +103,8 @@ stores! {
     LastPresented: "lecture.last", Tab, Student, KeepOurs;
     /// The name and text of a lab that was opened from a file.
     LabFile: "labs.opened", Tab, Student, KeepOurs;
+    /// The address and whole text of a lecture that was opened from a file.
+    LectureFile: "lecture.opened", Tab, Student, KeepOurs;
     /// The sandbox's documents, by number. So are the next three.
     Documents: "document.*", Tab, Student, KeepOurs;
     Drafts: "draft.*", Tab, Student, KeepOurs;

@@ -15,8 +15,7 @@ use crate::reader::{A, B, C, D, Reader};
 /// FloodMin without faults. Of the first round's messages, only one to A has arrived.
 fn within_a_round() -> Reader {
     let network = json!({ "timing": { "synchronous": { "round": "100ms" } } });
-    let scenario =
-        json!({ "version": 1, "protocol": "floodmin", "nodes": 4, "network": network, "until": "400ms" });
+    let scenario = json!({ "version": 1, "protocol": "floodmin", "nodes": 4, "network": network, "seed": 1, "until": "400ms" });
     let mut reader = Reader::of_file(&scenario);
     reader.press(DocumentAction::ToStart);
     reader.step_until(|it| it.doc.now.at == Ns::ms(100));

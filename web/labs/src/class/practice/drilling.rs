@@ -4,7 +4,7 @@
 use std::rc::Rc;
 
 use lightcone_class::Topic;
-use lightcone_class::question::{Question, case_of, cases};
+use lightcone_class::question::{Question, cases};
 use lightcone_labs::StepBeat;
 use lightcone_web::base::dom;
 use lightcone_web::base::icons::{Sign, icon};
@@ -20,10 +20,8 @@ use crate::class::exercise::use_drill;
 use crate::class::print::PrintButtons;
 use crate::reader::drill::DrillAction;
 use crate::reader::mastery::{Level, Streak};
+use crate::reader::round::seed_among;
 use crate::route::{PRACTICE, QUESTION};
-
-/// The number of random seeds to choose from for each case. The limit keeps the seed in a question's URL short.
-const SEEDS_PER_CASE: u64 = 10_000;
 
 #[derive(Properties, PartialEq)]
 pub struct WithCodeProps {
@@ -117,13 +115,6 @@ pub fn Drilling(Props { topic, step }: &Props) -> Html {
             { step.streak_note(question.case).filter(|_| drill.is_marked && is_right) }
         </QuestionSheet>
     }
-}
-
-/// A seed of one of the wanted cases. `chance` is a random number.
-pub fn seed_among(topic: Topic, chance: u64, is_wanted: impl Fn(&str) -> bool) -> Option<u32> {
-    let count = cases(topic).len() as u64;
-    let first = (1 + chance % SEEDS_PER_CASE) * count + 1;
-    (first..first + count).find(|&seed| case_of(topic, seed).is_some_and(&is_wanted)).map(|seed| seed as u32)
 }
 
 /// Picks the next question's seed, avoiding the `last` case. A beginner gets the topic's first case, which is the most

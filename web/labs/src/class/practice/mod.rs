@@ -10,21 +10,20 @@ mod topics;
 mod verdict;
 
 use lightcone_class::Practice;
-use lightcone_class::question::cases;
 use lightcone_web::base::site::Area;
 use lightcone_web::routes::bar::site_bar;
 use yew::prelude::*;
 
 use self::drilling::{Drilling, WithCode};
-pub use self::round::Round;
 use self::round::{Asking, Start};
 pub use self::sheet::QuestionSheet;
 use self::topics::Topics;
 use super::PracticeStep;
 use super::exercise::Practising;
 use crate::reader::drill;
-use crate::reader::mastery::{Level, Mastery, SKETCH};
+use crate::reader::mastery::{Level, Mastery};
 use crate::reader::progress::Progress;
+use crate::reader::round::levels;
 use crate::route::{PRACTICE, QUESTION, REVIEW};
 
 /// The endless questions of a practice step.
@@ -66,13 +65,6 @@ fn across_topics(area: &str, name: &str, progress: UseReducerHandle<Progress>) -
         (PRACTICE, round::CURRENT) => html! { <Asking {progress} /> },
         _ => html! { <Topics {progress} is_unknown={!name.is_empty()} /> },
     }
-}
-
-/// The reader's level in each distinct case of the exercise.
-fn levels(practice: Practice, mastery: &Mastery) -> Vec<(&'static str, Level)> {
-    let names = practice.topic().map_or(vec![SKETCH], cases);
-    let distinct = names.iter().enumerate().filter(|(place, name)| !names[..*place].contains(name));
-    distinct.map(|(_, &name)| (name, mastery.level(practice, name))).collect()
 }
 
 fn tally(practice: Practice, mastery: &Mastery) -> String {

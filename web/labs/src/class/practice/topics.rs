@@ -6,12 +6,13 @@ use lightcone_web::base::icons::{Sign, icon};
 use lightcone_web::state::storage::{Store, use_storage};
 use yew::prelude::*;
 
-use super::round::{CURRENT, Round, TEN};
+use super::round::{CURRENT, TEN};
 use super::{levels, tally};
 use crate::base::course::summary_of;
 use crate::class::repeat_button;
 use crate::reader::mastery::{Level, Mastery};
 use crate::reader::progress::Progress;
+use crate::reader::round::Round;
 use crate::route::PRACTICE;
 
 /// The topics that the reader has ticked. The default is every chapter in which the reader has opened a lab,

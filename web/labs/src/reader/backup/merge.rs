@@ -10,9 +10,9 @@ use lightcone_web::state::storage::{Key, Merge, Snapshot, Store};
 use lightcone_web::state::texts::{self, Kept};
 
 use super::file::for_students;
-use crate::class::Round;
 use crate::reader::draft::Draft;
 use crate::reader::progress::Progress;
+use crate::reader::round::Round;
 use crate::reader::standing::counted;
 
 #[derive(Default)]

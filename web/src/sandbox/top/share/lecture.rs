@@ -4,10 +4,8 @@
 use lightcone_lectures::{Item, Lecture};
 use lightcone_protocols::chunk::{self, NotFetched};
 
-use crate::state::{code, keep};
-
-/// The session storage key of a line with an address, followed by the text of that lecture.
-const OPENED: &str = "lightcone.lecture.opened";
+use crate::state::code;
+use crate::state::storage::Store;
 
 /// The students' copy of a lecture. Fetches the code of its runs, which counts the par of a puzzle.
 pub async fn for_students(lecture: &Lecture) -> Result<Lecture, NotFetched> {
@@ -23,13 +21,13 @@ pub async fn for_students(lecture: &Lecture) -> Result<Lecture, NotFetched> {
 /// Keeps a lecture from a file in this tab, and returns its address.
 pub async fn open(lecture: &Lecture) -> Result<String, NotFetched> {
     let address = for_students(lecture).await?.address(&code::loaded());
-    keep::set(OPENED, &format!("{address}\n{lecture}"));
+    Store::LectureFile.set(&format!("{address}\n{lecture}"));
     Ok(address)
 }
 
 /// The lecture at an address: the whole one if its file was opened in this tab, or else the students' copy.
 pub fn at(address: &str) -> Result<Lecture, String> {
-    let opened = keep::get(OPENED).unwrap_or_default();
+    let opened = Store::LectureFile.get().unwrap_or_default();
     match opened.split_once('\n') {
         Some((own, text)) if own == address => Lecture::read(text).map_err(|bad| bad.to_string()),
         _ => Lecture::at_address(address),

@@ -1,15 +1,16 @@
 //! Draws the questions of a round, and records the reader's answers.
 
-use lightcone_class::Practice;
+use lightcone_class::question::{case_of, cases};
+use lightcone_class::{Practice, Topic};
 use lightcone_web::state::storage::Store;
 use serde::{Deserialize, Serialize};
 
-use crate::class::practice::drilling::seed_among;
-use crate::class::practice::levels;
 use crate::reader::drill::Drill;
-use crate::reader::mastery::{Level, Mastery};
+use crate::reader::mastery::{Level, Mastery, SKETCH};
 
 const MIXED_QUESTIONS: usize = 10;
+/// The number of random seeds to choose from for each case. The limit keeps the seed in a question's URL short.
+const SEEDS_PER_CASE: u64 = 10_000;
 
 type Case = (Practice, &'static str);
 
@@ -99,7 +100,7 @@ impl Round {
     }
 
     /// Applies an action to the stored round, unless another tab has replaced `self` with a new one.
-    pub(super) fn change(&self, action: RoundAction) {
+    pub fn change(&self, action: RoundAction) {
         let Some(stored) = Round::recall().filter(|stored| stored.has_questions_of(self)) else { return };
         let changed = stored.clone().after(action);
         if changed != stored {
@@ -156,15 +157,27 @@ impl Round {
     }
 }
 
+/// The reader's level in each distinct case of the exercise.
+pub fn levels(practice: Practice, mastery: &Mastery) -> Vec<(&'static str, Level)> {
+    let names = practice.topic().map_or(vec![SKETCH], cases);
+    let distinct = names.iter().enumerate().filter(|(place, name)| !names[..*place].contains(name));
+    distinct.map(|(_, &name)| (name, mastery.level(practice, name))).collect()
+}
+
+/// A seed of one of the wanted cases. `chance` is a random number.
+pub fn seed_among(topic: Topic, chance: u64, is_wanted: impl Fn(&str) -> bool) -> Option<u32> {
+    let count = cases(topic).len() as u64;
+    let first = (1 + chance % SEEDS_PER_CASE) * count + 1;
+    (first..first + count).find(|&seed| case_of(topic, seed).is_some_and(&is_wanted)).map(|seed| seed as u32)
+}
+
 #[cfg(test)]
 mod tests {
     use std::collections::BTreeSet;
 
-    use lightcone_class::question::case_of;
     use wasm_bindgen_test::wasm_bindgen_test;
 
     use super::*;
-    use crate::reader::mastery::SKETCH;
 
     fn dice(mut state: u64) -> impl FnMut() -> u64 {
         move || {

@@ -1,7 +1,5 @@
 //! A *round* is a fixed series of questions from several topics, which ends with a score.
 
-mod state;
-
 use gloo::utils::window;
 use lightcone_class::Practice;
 use lightcone_labs::{Summary, labs_practising, main_lab};
@@ -10,14 +8,13 @@ use lightcone_web::base::icons::{Sign, icon};
 use lightcone_web::state::storage::use_storage;
 use yew::prelude::*;
 
-pub use self::state::Round;
-use self::state::{Item, RoundAction};
 use super::drill;
 use super::topics::{self, Topics};
 use crate::base::course::summary_of;
 use crate::class::{PracticeStep, repeat_button};
 use crate::reader::mastery::Attempt;
 use crate::reader::progress::{Progress, ProgressAction};
+use crate::reader::round::{Item, Round, RoundAction};
 use crate::route::PRACTICE;
 
 /// The names after `practice/` that draw ten questions, and that show the last round.
