@@ -65,7 +65,7 @@ fn recorded_after(earlier: &[String], session: &dyn Session, now: Key) -> RunHis
             _ => call.invoked.max(*free),
         };
         *free = call.ended.map_or(*free, |ended| ended.max(*free));
-        if matches!(call.typed.request, Request::Members { .. }) {
+        if !touches_data(&call.typed.request) {
             continue;
         }
         // At equal times, sort a call's start before its end, and its end before the next call's start.
@@ -131,6 +131,15 @@ fn calls(session: &dyn Session, now: Key) -> Vec<Call> {
         Some(Call { id: record.id, invoked, ended, typed })
     };
     trace.ops().filter_map(call).collect()
+}
+
+/// A change of members neither reads nor writes. Nor does ZooKeeper's `sync`, which only waits for a server to catch up.
+fn touches_data(request: &Request) -> bool {
+    match request {
+        Request::Members { .. } => false,
+        Request::Other { verb, argument } => verb != "sync" || !argument.is_null(),
+        _ => true,
+    }
 }
 
 fn process(known: &mut Vec<EcoString>, name: &str) -> u32 {
