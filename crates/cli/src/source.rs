@@ -80,6 +80,10 @@ pub(crate) fn open<'a>(
     if document.scenario.needs_replay(&before) {
         document.scenario = replayed([&before, &document.scenario], entry, args, streams)?;
     }
+    if before.narration().is_some() && document.scenario.narration().is_none() {
+        let warning = "the demo's title and notes are left out, because the flags change its run";
+        warn(&[warning.to_owned()], args, streams)?;
+    }
     // Starting the run validates everything, including the protocol's parameters.
     (entry.start)(document.scenario.clone())
         .map_err(Failure::from)

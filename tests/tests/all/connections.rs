@@ -9,7 +9,7 @@ use lightcone_protocols::nodes::stream::Stream;
 use lightcone_sim::Cursor;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::run::Run;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::session::Progress;
 use lightcone_tests::law::{Share, assert_kept, broken};
 use lightcone_tests::random::Random;
@@ -106,7 +106,11 @@ fn with_numbers_on_top_no_fault_makes_the_account_wrong() {
         let (_, scenario) = random("stream", seed, |scenario| {
             scenario.params.insert("transport".to_owned(), transport.into());
         });
-        let violations = run(&scenario).trace().violations().to_vec();
+        // A deposit does not outlast the bank's only disk.
+        let loses_disk =
+            scenario.script.iter().any(|it| it.action == Action::Amnesia { node: NodeId::server(0) });
+        let mut violations = run(&scenario).trace().violations().to_vec();
+        violations.retain(|it| !loses_disk || it.monitor != "durability");
         assert_eq!(violations, [], "{}", serde_json::to_string(&scenario).unwrap_or_default());
     }
 }

@@ -20,7 +20,11 @@ fn students_get_an_own_exercise_without_its_secrets_and_the_lecturer_keeps_the_f
     let assigned = lightcone(&["lab", "assign", &week]);
     assert!(assigned.out.starts_with("labs/#homework?"), "{}", assigned.err);
     let linked = Linked::read(assigned.out.trim_end().split_once('?').unwrap().1);
-    assert_eq!(linked, Linked::Whole(fs::read_to_string(path("week.students.txt")).unwrap()));
+    let file = fs::read_to_string(path("week.students.txt")).unwrap();
+    assert_eq!(
+        linked,
+        Linked::Whole(file.replace("# Written for students by `lightcone lab assign`.\n", ""))
+    );
     for given in [assigned.out, fs::read_to_string(path("week.students.txt")).unwrap()] {
         assert!(given.contains("partition") && !given.contains("recover") && !given.contains("indexOf"));
     }

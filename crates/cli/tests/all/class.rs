@@ -11,7 +11,11 @@ fn a_lecture_names_the_skipped_lines_of_its_sketches() {
     assert_eq!(checked.code, 0);
     assert!(checked.err.contains("line 7: skipped `Q=>P: pong`"), "{}", checked.err);
     let link = lightcone_reading(text, &["lecture", "link", "-"]).out;
+    // The link holds only what is drawn.
     let checked = lightcone(&["lecture", "check", link.trim()]);
+    assert_eq!((checked.code, checked.err.as_str()), (0, ""));
+    let whole = format!("#lecture/1~{}", lightcone_formats::link::pack(text));
+    let checked = lightcone(&["lecture", "check", &whole]);
     assert!(checked.err.contains("item 2: line 3 of the sketch: skipped"), "{}", checked.err);
 }
 

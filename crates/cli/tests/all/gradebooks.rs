@@ -184,7 +184,8 @@ fn a_roster_reads_the_same_however_a_spreadsheet_saved_it() {
 fn bad_rosters_and_outputs_fail_before_any_program_is_checked() {
     let course = Course::new("early", PROGRAMS, CANVAS);
     course.write("in/zola_11_901_abd.js", "(");
-    course.write("marks.csv", "earlier marks");
+    let earlier = "Student,ID,SIS User ID,SIS Login ID,Section,Essay (70)\nZola,11,,,,2\n";
+    course.write("marks.csv", earlier);
 
     for (from, to, options, error) in [
         ("", "", "", "the maximum grade is 2, but the assignment's points add up to 3"),
@@ -197,14 +198,14 @@ fn bad_rosters_and_outputs_fail_before_any_program_is_checked() {
         (CANVAS, MOODLE, "--scale", "a gradebook from Canvas has"),
         ("", "", "--scale --feedback ./week.txt/out", "cannot write"),
         ("", "", "--scale --feedback ./in", "uses that path twice"),
-        ("", "", "--scale --csv ./roster.csv", "uses that path twice"),
+        ("", "", "--scale --csv ./roster.csv", "reads that file"),
     ] {
         course.write("roster.csv", CANVAS.replace(from, to));
         let graded = course.canvas(options);
         assert_eq!(graded.code, 2, "{error}");
         assert_has(&graded.err, &[error]);
         assert!(!graded.err.contains("Programs checked"));
-        assert_eq!(course.read("marks.csv"), "earlier marks");
+        assert_eq!(course.read("marks.csv"), earlier);
     }
 
     assert_has(&course.canvas("--scale --column 70").err, &["Programs checked: 1 of 1", "had 9.00"]);

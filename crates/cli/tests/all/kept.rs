@@ -1,6 +1,7 @@
 //! A run keeps its content on the way through files and links.
 
 use lightcone_formats::link;
+use lightcone_lectures::{Item, Lecture, course};
 use lightcone_protocols::all;
 
 use crate::common::{lightcone, lightcone_reading};
@@ -12,15 +13,19 @@ fn words(input: &str, flags: &[&str]) -> Vec<String> {
 
 #[test]
 fn a_demo_keeps_its_words_through_a_scenario_a_link_and_a_setting_that_changes_nothing() {
-    for head in ["raft", "raft, noop = true", "raft, pre_vote = true"] {
+    // A text of moves turns `noop` off, although it is on by default.
+    for (head, same, other) in
+        [("raft", "noop=false", "noop=true"), ("raft, noop = true", "noop=true", "noop=false")]
+    {
         let demo = format!("{head}\ntitle: T\nA times out\nnote: N\n");
         let through = |input: &str, command| lightcone_reading(input, &[command, "-"]).out;
         let scenario = through(&demo, "scenario");
         for input in [&demo, &scenario, &through(&demo, "link"), &through(&scenario, "link")] {
-            for flags in [&[][..], &["--set", "noop=true"], &["--set", "election_timeout_min=150ms"]] {
+            for flags in [&[][..], &["--set", same], &["--set", "pre_vote=false"], &["--seed", "1"]] {
                 assert_eq!(words(input, flags), ["T", "N"], "{flags:?} on {input}");
             }
-            assert_eq!(words(input, &["--set", "noop=false"]), [""; 0], "the words are about another run");
+            let changed = lightcone_reading(input, &["story", "-", "--set", other]);
+            assert!(!changed.out.contains('#') && changed.err.contains("notes are left out"), "{changed:?}");
         }
     }
 }
@@ -42,14 +47,9 @@ fn a_link_that_lost_its_last_underscore_opens() {
 
 #[test]
 fn a_lecture_that_lost_its_last_underscore_opens() {
-    let link = |number| {
-        lightcone_reading(
-            &format!("lecture 1\ntitle Week {number}\nnote Hello, class {number}"),
-            &["lecture", "link", "-"],
-        )
-        .out
-    };
-    let whole = (0..2_000).map(link).find(|link| link.ends_with("_\n")).expect("such a link");
-    let said = lightcone(&["lecture", "check", whole.trim_end_matches(['_', '\n'])]);
+    let items: Vec<Item> = course().iter().flat_map(|lecture| lecture.items.clone()).take(12).collect();
+    let address = |number| Lecture { title: format!("Week {number}"), items: items.clone() }.address(all());
+    let whole = (0..2_000).map(address).find(|link| link.ends_with('_')).expect("such a link");
+    let said = lightcone(&["lecture", "check", &format!("#lecture/{}", whole.trim_end_matches('_'))]);
     assert!(said.code == 0 && said.out.starts_with("Week "), "{said:?}");
 }

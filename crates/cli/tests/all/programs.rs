@@ -76,7 +76,7 @@ fn a_lecturers_new_exercise_is_checked_in_parts() {
     let _ = std::fs::remove_dir_all(course);
     let folder = format!("{course}/tickets");
     printed(&["program", "new", &folder]);
-    assert!(lightcone(&["program", "new", &folder]).err.contains("nothing was written"));
+    assert!(lightcone(&["program", "new", &folder]).err.contains("that file exists"));
 
     let solution = std::fs::read_to_string(format!("{folder}/solution.js")).unwrap();
     let file = TempFile::new("forgets.js", &solution.replace("durable", ""));

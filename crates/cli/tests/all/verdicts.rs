@@ -24,7 +24,10 @@ fn a_stale_read_fails_a_run_only_if_the_protocol_promises_better() {
         // The second program does not promise to tolerate the lost message.
         for settings in [r#"promises: "linearizable""#, r#"promises: "linearizable", faults: []"#] {
             let said = run(settings);
-            assert!(said.code == 1 && said.err.contains("linearizable: stale-read"), "{settings}: {said:?}");
+            assert!(
+                said.code == 1 && said.err.contains("linearizable: c1 read nothing"),
+                "{settings}: {said:?}"
+            );
         }
         assert_eq!(run("").code, 0);
     }
