@@ -67,15 +67,23 @@ impl OpenDocument {
         }
 
         let session = self.run.session();
-        let is_coming = |item: PendingItem| match item {
-            PendingItem::Message { id, .. } => session
-                .trace()
-                .message(id)
-                .is_some_and(|it| it.fate.kind != FateKind::Dropped && it.waits_from().is_none()),
-            PendingItem::Timer(_) => true,
-        };
-        let due = session.pending(self.now).into_iter().filter_map(|it| Some((it.due?, it.what)));
-        due.filter(|&(at, item)| at.0 == start.0 && at <= start && is_coming(item)).collect()
+        let trace = session.trace();
+        // `Session::pending` leaves out the messages that arrive at the playhead's own instant.
+        let messages = trace.messages().filter(|&(id, it)| {
+            let is_sent =
+                || trace.sender(id).and_then(|id| trace.event(id)).is_some_and(|it| it.key <= self.now);
+            it.fate.at.0 == start.0
+                && Key::fate(it.fate.at, it.to, id) > self.now
+                && it.fate.kind != FateKind::Dropped
+                && it.waits_from().is_none()
+                && is_sent()
+        });
+        let messages = messages.map(|(id, it)| (it.fate.at, PendingItem::Message { id, to: it.to }));
+
+        let timers =
+            session.pending(self.now).into_iter().filter(|it| matches!(it.what, PendingItem::Timer(_)));
+        let timers = timers.filter_map(|it| Some((it.due?, it.what)));
+        messages.chain(timers).filter(|&(at, _)| at.0 == start.0 && at <= start).collect()
     }
 
     /// Removes the postponement of the message that `hold` is for, because a message can be held only once. Returns the

@@ -4,7 +4,6 @@ use lightcone_labs::{Bound, Judge, Predicate, end};
 use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::promise::Hazard;
 use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::session::PendingItem;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::FateKind;
 use lightcone_web_state::doc::{DocumentAction, Intervention};
@@ -53,7 +52,11 @@ fn a_cut_a_loss_a_hold_and_a_delivery_act_within_the_round_too() {
         let mut reader = within_a_round();
         reader.act(action(message(&reader, A, C)));
         assert_eq!(fate(&reader, A, D), FateKind::Delivered);
-        assert!(reader.pending().iter().any(|it| matches!(it.what, PendingItem::Message { to: D, .. })));
+        assert_eq!(
+            reader.doc.run.session().trace().node_count_until(D, reader.doc.now),
+            1,
+            "D has only started"
+        );
         fate(&reader, A, C)
     };
     assert_eq!(after(&|_| Action::Cut { from: A, to: C, until: None }), FateKind::Cut);
