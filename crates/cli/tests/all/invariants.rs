@@ -107,7 +107,7 @@ fn an_invariant_with_nothing_to_check_is_not_listed() {
     for (protocol, invariant, idle, checked) in [
         ("txn_store", "constraint", "constraint=", "constraint=x + y >= 0"),
         ("calm", "minimum balance", "program=garbage", "program=balance"),
-        ("queue", "no message is lost", "ack=never", "ack=before"),
+        ("queue", "some server keeps each message", "ack=never", "ack=before"),
         ("tso", "outcome never occurs", "outcome=", "outcome=Wx1 | x=1"),
         ("tso", "sequential consistency up to 10 accesses", "outcome=Wx1 | x=1", "outcome="),
         ("index", "copies rank alike", "copies=1", "copies=2"),

@@ -65,6 +65,7 @@ const RENAMED: &[(&str, &str)] = &[
     ("each point has one owner", "no point has two owners"),
     ("money is conserved", "the snapshot adds up"),
     ("no dangling pointer", "no client follows a dangling pointer"),
+    ("no message is lost", "some server keeps each message"),
     ("nothing executed is lost", "no leader lacks what was executed"),
     ("once in effect", "at most once in effect"),
     ("one owner", "at most one owner"),

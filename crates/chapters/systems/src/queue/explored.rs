@@ -8,9 +8,9 @@ use lightcone_sim::time::Ns;
 
 use super::{Ack, Database, Dedupe, Id, Params, Queue, Routing, State};
 
-/// Some server keeps each accepted message until the database has it. Not checked with `ack=never`, where the queue
-/// forgets a message on sending it.
-pub(super) const NOTHING_LOST: &str = "no message is lost";
+/// Some server keeps each accepted message until the database has it. A copy in flight does not count, though it may
+/// still arrive. Not checked with `ack=never`, where the queue forgets a message on sending it.
+pub(super) const NOTHING_LOST: &str = "some server keeps each message";
 pub(super) const ONCE: &str = "at most once in effect";
 /// Messages with the same producer and key take effect in the order in which they were sent, ignoring duplicates.
 pub(super) const IN_ORDER: &str = "in order";

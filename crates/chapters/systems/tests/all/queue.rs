@@ -160,7 +160,7 @@ fn a_queue_that_loses_its_disk_loses_a_confirmed_message() {
     let script = [crash(50, B), call(100, 1, "send x 1"), wipe(200, A), recover(210, A), recover(220, B)];
     let story = play::<Queue>(scripted::<Queue>(script));
     assert_eq!(last(&story, D, "effects"), "–");
-    assert_eq!(story.broken(), ["no message is lost"]);
+    assert_eq!(story.broken(), ["some server keeps each message"]);
 }
 
 #[test]
