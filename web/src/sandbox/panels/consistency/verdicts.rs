@@ -12,6 +12,7 @@ use crate::base::parts::pick_list::PickList;
 use crate::sandbox::panels::consistency::judging::{FIRST_STEPS, MORE, use_judging};
 use crate::sandbox::panels::consistency::lattice::Lattice;
 use crate::sandbox::panels::consistency::why::why;
+use crate::sandbox::top::banner::with_code;
 use crate::state::verdict::{Chosen, SharedHistory};
 
 #[derive(Clone, Properties, PartialEq)]
@@ -96,7 +97,7 @@ pub fn Judged(props: &JudgedProps) -> Html {
 }
 
 fn assumption(assumption: &Assumption, verdicts: usize) -> Html {
-    html! { <p class="small" data-assumption={assumption.name}>{ assumption.sentence(verdicts) }</p> }
+    html! { <p class="small" data-assumption={assumption.name}>{ with_code(&assumption.sentence(verdicts)) }</p> }
 }
 
 /// Returns a verdict's icon, label and CSS class, so that colour is never the only cue.
