@@ -176,6 +176,8 @@ test("a missed question is asked again, and a release's progress and hand-in kee
   for (const [key, value] of Object.entries(JSON.parse(readFileSync(join(RELEASED, "ada.hand-in.json"), "utf8")))) {
     assert.deepEqual(handIn[key], value, key);
   }
+  // The homework was under way, so no answer is dropped.
+  expected.labs["clocks/vector"].dropped = {};
 
   await go(page, "");
   const exported = await download("Export progress");

@@ -36,7 +36,7 @@ test("pointing at a phrase fades no label", async (t) => {
 test("the hint about an answer's form scrolls into sight", async (t) => {
   const { page } = await lab(t, "raft/election/4", { viewport: LAPTOP });
   await page.getByRole("button", { name: "Show the whole step" }).click();
-  for (const answer of ["3", "two"]) {
+  for (const answer of ["3", "several"]) {
     await page.getByLabel("Your answer").fill(answer);
     await page.keyboard.press("Enter");
   }
