@@ -39,8 +39,6 @@ pub enum Fate {
     TooLate,
 }
 
-#[doc(hidden)]
-pub use crate::compat::availability::*;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Request {

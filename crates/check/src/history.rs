@@ -3,8 +3,6 @@
 use ecow::EcoString;
 use serde_json::Value;
 
-#[doc(hidden)]
-pub use crate::compat::history::*;
 
 /// The argument that marks a final `read`, which must see all earlier writes even if other reads may be stale
 /// (Maelstrom's `:final? true`).

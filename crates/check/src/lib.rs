@@ -47,7 +47,6 @@ pub mod verdict;
 pub mod workloads;
 pub mod write;
 
-mod compat;
 mod judge;
 mod objects;
 mod value;
@@ -57,5 +56,3 @@ pub use judge::{BadHistory, Budget, Question, Report, judge};
 pub use model::{Data, Model};
 pub use verdict::{Edge, Evidence, Point, Relation, Verdict};
 
-#[doc(hidden)]
-pub use self::compat::Outcome;

@@ -15,8 +15,6 @@ use crate::judge::Report;
 use crate::model::Model;
 use crate::verdict::Verdict;
 
-#[doc(hidden)]
-pub use crate::compat::map::*;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Family {

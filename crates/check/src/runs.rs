@@ -19,8 +19,6 @@ use crate::model::Data;
 
 mod transactions;
 
-#[doc(hidden)]
-pub use crate::compat::runs::*;
 
 /// A run's history, with each operation mapped back to the run.
 #[derive(Clone, Debug, Default, PartialEq)]

@@ -12,8 +12,6 @@ use serde_json::Value;
 
 use crate::history::{History, OpStatus, Operation};
 
-#[doc(hidden)]
-pub use crate::compat::staleness::*;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ReadAge {

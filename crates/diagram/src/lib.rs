@@ -31,7 +31,6 @@
 pub mod audit;
 mod base;
 pub mod chart;
-mod compat;
 mod content;
 mod layout;
 mod shapes;
@@ -48,9 +47,6 @@ pub use base::view::{
     TimeScale, View,
 };
 pub use base::{palette, text, typeface};
-#[doc(hidden)]
-pub use compat::*;
-pub use compat::{ClockFormatter, can_format, load_scenes, with_ghosts};
 pub use content::logs::{LogEntry, LogRow, entered, has_logs, logs, longest_log};
 pub use content::sides::{lane_order, shared_lane_order};
 pub use content::stamps::format_logical_clock;

@@ -22,7 +22,6 @@
 
 mod assumptions;
 mod choice;
-mod compat;
 mod intern;
 pub mod linear;
 pub mod minimal;
@@ -41,8 +40,6 @@ pub use self::assumptions::{
     ASKED_FOR, AnyAssumptions, Assumptions, Budgets, Narrowed, Network, ROLE, Shown, Ticks, Watched,
 };
 pub use self::choice::{Choice, Intervention};
-#[doc(hidden)]
-pub use self::compat::{Deed, Found, Growing};
 pub use self::played::Runs;
 pub use self::search::{
     AnySearch, Counterexample, Growth, Limits, Order, Progress, Report, Search, Strategy, WALK,

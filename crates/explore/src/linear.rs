@@ -137,5 +137,3 @@ pub fn first_unexplained<P: Protocol>(object: Object<P>, history: &[ClientEvent<
     })
 }
 
-#[doc(hidden)]
-pub use crate::compat::linear::*;

@@ -32,8 +32,6 @@ impl fmt::Display for ReplayError {
 
 impl std::error::Error for ReplayError {}
 
-#[doc(hidden)]
-pub use crate::compat::story::*;
 
 /// The time between two steps of the replay.
 const STEP_INTERVAL: Ns = Ns::ms(20);

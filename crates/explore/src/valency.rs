@@ -17,8 +17,6 @@ use crate::choice::{Choice, Intervention};
 use crate::search::Counterexample;
 use crate::space::{Batch, Space, StateSpace};
 
-#[doc(hidden)]
-pub use crate::compat::valency::*;
 
 /// The decisions that are reachable from a state.
 #[derive(Clone, Debug, PartialEq, Eq)]

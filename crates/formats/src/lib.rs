@@ -2,7 +2,6 @@
 //! tools' formats. Start with `export/mod.rs` for output, or `import/mod.rs` for logs and traces of real systems.
 
 pub mod checksum;
-mod compat;
 pub mod csv;
 pub mod drawing;
 pub mod evidence;
@@ -21,5 +20,3 @@ mod spans;
 pub mod text;
 pub mod zip;
 
-#[doc(hidden)]
-pub use self::compat::seal;

@@ -45,8 +45,6 @@ pub use self::comments::is_commented_scenario;
 pub use self::moves::{from_moves, moves_fragment, of_moves};
 pub use self::packed::{pack, unpack};
 use crate::checksum;
-#[doc(hidden)]
-pub use crate::compat::link::*;
 use crate::text::excerpt;
 
 /// The version of links and saved files without moves.

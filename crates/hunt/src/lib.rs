@@ -22,7 +22,6 @@
 //! Each run has its own mix of faults (Groce et al., *Swarm Testing*, ISSTA 2012).
 
 mod block;
-mod compat;
 mod convergence;
 mod coverage;
 mod deadline;
@@ -52,7 +51,5 @@ pub use shrink::Shrinker;
 pub use story::{Line, story, system};
 pub use trial::{Failure, Finding, Judgement, judge, judge_history, judge_models};
 pub use unserved::{Unserved, unserved};
-pub use untimed::{Cue, Cue as Move};
+pub use untimed::Cue;
 
-#[doc(hidden)]
-pub use self::compat::{Fixed, Outcome};

@@ -7,17 +7,10 @@ use std::fmt;
 use std::future::Future;
 use std::pin::Pin;
 
-use lightcone_sim::protocol::Protocol;
 use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::run::Run;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::session::Session;
-use lightcone_sim::validate::BadScenario;
 
 use crate::model::{Model, Searched};
 
-#[doc(hidden)]
-pub use crate::compat::chapter::*;
 
 /// Lists a chapter's protocols, one a line:
 ///
@@ -39,39 +32,12 @@ macro_rules! chapter {
             const { &[$($crate::listed!($chunk, $protocol $(, $connections)?)),*] }.to_vec()
         }
 
-        /// Each protocol's summary. Kept for programs that were written against earlier releases.
-        #[doc(hidden)]
-        pub fn summaries() -> Vec<&'static str> {
-            protocols().iter().map(|line| line.entry.summary).collect()
-        }
-
         /// The explorer's models of this chapter's protocols.
         pub fn models() -> Vec<$crate::model::Model> {
             vec![$($($crate::chapter::$explored::<$protocol>(),)?)*]
         }
     };
 }
-
-/// Functions to start and configure a protocol whose Rust type is known. Every protocol implements this trait.
-pub trait Registered: Protocol {
-    fn start_run(scenario: Scenario) -> Result<Run<Self>, BadScenario> {
-        Run::start(scenario)
-    }
-
-    fn configured(scenario: &Scenario) -> Result<Self, BadScenario> {
-        lightcone_sim::validate::protocol(scenario)
-    }
-
-    fn start_session(scenario: Scenario) -> Result<Box<dyn Session>, BadScenario> {
-        lightcone_sim::registry::start::<Self>(scenario)
-    }
-
-    fn params_json(params: &Self::Params) -> serde_json::Result<serde_json::Value> {
-        serde_json::to_value(params)
-    }
-}
-
-impl<P: Protocol> Registered for P {}
 
 #[derive(Clone, Copy, Debug)]
 pub struct ChapterEntry {

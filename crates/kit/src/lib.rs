@@ -5,7 +5,6 @@
 pub mod chapter;
 pub mod client;
 pub mod commit;
-mod compat;
 pub mod connection;
 pub mod declare;
 pub mod digest;

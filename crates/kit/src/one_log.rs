@@ -16,8 +16,6 @@ use crate::replicated::{Index, Log, Machine, command_text};
 use crate::stack::Stack;
 use crate::words::JoinOr;
 
-#[doc(hidden)]
-pub use crate::compat::one_log::*;
 
 /// All servers execute the same operations in the same order.
 pub const ONE_ORDER: &str = "one order";

@@ -47,7 +47,7 @@ impl Scene {
         let (view, space) = self.sized(room);
         let story = Story::of(self.run.trace());
         let whole =
-            Layout::board_with(&*self.run, &story, &view, space, self.has_headings, self.ink_in_page())?;
+            Layout::board(&*self.run, &story, &view, space, self.has_headings, self.ink_in_page())?;
         Ok(whole.board_at(&*self.run, &story, self.playhead))
     }
 }

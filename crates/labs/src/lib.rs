@@ -29,7 +29,6 @@ mod chart;
 mod check;
 mod checkers;
 mod choosing;
-mod compat;
 mod control;
 mod deletion;
 mod error;
@@ -77,7 +76,7 @@ mod world;
 
 pub use answers::{AnswerKind, GAVE_UP};
 pub use attempt::Attempt;
-pub use beats::{StepBeat, StepBeat as Beat};
+pub use beats::StepBeat;
 pub use by_protocol::{LabRuns, labs_of, labs_practising, main_lab};
 pub use caption::sentences;
 pub use catalog::{CHAPTERS, SHORT_COURSE, course};
@@ -111,8 +110,6 @@ pub use table::{Case, Cell, CellQuery, Row, Table};
 pub use tools::Tool;
 pub use world::moment_of;
 
-#[doc(hidden)]
-pub use self::compat::{Asks, Checked, Explained, Outcome};
 
 /// The latest format. [`read`](fn@read) takes the earlier one too.
 pub const FORMAT: u32 = 2;

@@ -151,7 +151,7 @@ impl Scene {
             .board(room)
             .ok()
             .flatten()
-            .unwrap_or_else(|| Layout::framed_with(&*self.run, &view, space, self.ink_in_page()));
+            .unwrap_or_else(|| Layout::framed(&*self.run, &view, space, self.ink_in_page()));
         let selected = self.select.map(|select| match select {
             Selection::Event(id) => Selected::Event(id),
             Selection::Message(id) => Selected::Message(id),

@@ -4,7 +4,6 @@
 //! [`Question`] holds the command-line settings: the model's own (`rms=3`) and the fault budgets (`crashes=1`). Read
 //! `written.rs` first, which turns such settings into a search; `from_run.rs` builds a search from a scenario.
 
-mod compat;
 mod election;
 mod from_run;
 mod prepared;
@@ -14,7 +13,6 @@ use std::sync::LazyLock;
 
 pub use lightcone_kit::model::{Exploring, FAULTS, Model, Query, Question, Setting, Settings};
 
-pub use self::compat::*;
 pub use self::election::{ask_election, election_question, refusers};
 pub use self::from_run::{
     Capabilities, RunQuestion, ask, ask_program, ask_synchronous, askable, askable_in, assumes_synchrony, few,

@@ -10,36 +10,21 @@ use lightcone_kit::model::Model;
 use lightcone_sim::registry::ProtocolEntry;
 
 pub mod chunk;
-mod compat;
 mod warnings;
 
-pub use compat::*;
 pub use lightcone_avoiding as avoiding_consensus;
 pub use lightcone_clocks as clocks;
+pub use lightcone_consensus as consensus;
 pub use lightcone_consistency as consistency;
 pub use lightcone_kit as kit;
-pub use lightcone_kit::chapter::Registered;
 pub use lightcone_nodes as nodes;
 pub use lightcone_own as own;
 pub use lightcone_patterns as patterns;
 pub use lightcone_production as production;
 pub use lightcone_reference as reference;
 pub use lightcone_systems as systems;
+pub use lightcone_transactions as transactions;
 pub use warnings::warnings;
-
-/// Chapter 4: agreement among nodes, and elections.
-pub mod consensus {
-    pub use lightcone_consensus::*;
-
-    pub use crate::compat::of_consensus::*;
-}
-
-/// Chapter 5: transactions over several nodes.
-pub mod transactions {
-    pub use lightcone_transactions::*;
-
-    pub use crate::compat::of_transactions::*;
-}
 
 /// Concatenates `$list()` of all chapters, in display order.
 macro_rules! of_all_chapters {
@@ -74,11 +59,6 @@ pub fn all() -> &'static [ProtocolEntry] {
     static ALL: LazyLock<Vec<ProtocolEntry>> =
         LazyLock::new(|| listed().into_iter().map(chunk::first_view).collect());
     &ALL
-}
-
-/// The same as [`all`].
-pub fn with_summaries() -> &'static [ProtocolEntry] {
-    all()
 }
 
 /// Looks up a protocol by name, including the entries for recordings and sketches. Until a protocol's chunk is fetched,

@@ -10,7 +10,6 @@
 //! ```
 
 #[cfg(feature = "svg")]
-mod compat;
 pub mod film;
 #[cfg(feature = "svg")]
 mod frame_painter;
@@ -27,8 +26,6 @@ pub use paint::{PaintError, Painter};
 pub use signature::is_own_file;
 
 #[cfg(feature = "svg")]
-#[doc(hidden)]
-pub use self::compat::Bad;
 
 /// The bundled TrueType files: the typeface of the pictures, then a fallback with more mathematical signs.
 pub static FONTS: &[&[u8]] = &[

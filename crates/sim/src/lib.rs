@@ -105,7 +105,6 @@ pub mod ask;
 pub mod base;
 pub mod causality;
 pub mod clock;
-mod compat;
 mod engine;
 pub mod exploration;
 pub mod measured;
@@ -153,8 +152,6 @@ pub use run::Cursor;
 pub use scenario::{faults, validate};
 pub use trace::{compare, landmarks, order};
 
-#[doc(hidden)]
-pub use compat::{alone, here};
 
 use network::rewrite;
 use scenario::{entry, plan, workload};

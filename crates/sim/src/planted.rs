@@ -5,8 +5,6 @@
 use crate::order::Key;
 use crate::scenario::Scenario;
 
-#[doc(hidden)]
-pub use self::ReuseBug as Slip;
 
 /// A way to break the light-cone law.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

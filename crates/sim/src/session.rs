@@ -18,8 +18,6 @@ use crate::scenario::Scenario;
 use crate::time::{LocalNs, Ns};
 use crate::trace::{Instant, Trace};
 
-#[doc(hidden)]
-pub use crate::compat::session::*;
 
 /// One run of one scenario, whatever its protocol.
 pub trait Session {

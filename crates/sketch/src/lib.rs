@@ -11,7 +11,6 @@
 //! ordinary run, so clocks, cones, pictures and exports need no code here. [`draw`] applies a pen stroke to the text.
 
 mod calls;
-mod compat;
 mod edit;
 mod foreign;
 mod model;
@@ -33,8 +32,6 @@ pub use self::foreign::{choose_diagram, diagrams};
 pub use self::model::{Diagram, Item, Point, Remark, Sketch, Time};
 pub use self::public::public_text;
 
-#[doc(hidden)]
-pub use self::compat::Drawn;
 
 /// The version of the text format. A text with a later one is refused.
 pub const VERSION: u32 = 1;

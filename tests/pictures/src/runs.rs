@@ -40,7 +40,7 @@ pub fn pictures(nth: usize, take: &mut dyn FnMut(Picture)) {
             ));
 
             let focus = Some(Focus { to: Some(now.at), ..Focus::default() });
-            let framed = Layout::framed(session, &View { focus, ..view }, space);
+            let framed = Layout::framed(session, &View { focus, ..view }, space, Ink::NONE);
             let frame = Frame { window: framed.window(), ..Frame::at(now) };
             take(Picture::of(&format!("{name}/focus"), size, &framed, session, &frame));
         }

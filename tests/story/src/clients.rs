@@ -1,7 +1,6 @@
 //! Helpers that script client calls and check the resulting histories.
 
 use lightcone_check::{Budget, Data, Model, Question, judge, runs};
-use lightcone_kit::chapter::Registered;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp};
@@ -42,7 +41,7 @@ pub fn holds(story: &Played, data: Data, model: Model) -> Option<bool> {
 }
 
 /// Whether any of 50 fault-free runs violates `model`, with four clients running the list transactions `ops`.
-pub fn can_violate<P: Registered>(mut usual: Scenario, ops: &[&str], model: Model) -> bool {
+pub fn can_violate<P: Protocol>(mut usual: Scenario, ops: &[&str], model: Model) -> bool {
     usual.script.clear();
     usual.network.latency = Latency::Uniform { min: Ns::ms(1), max: Ns::ms(40) };
     (usual.workload.clients, usual.workload.every, usual.until) = (4, Ns::ms(120), Ns::s(3));

@@ -10,7 +10,6 @@ pub mod script;
 pub mod shared_log;
 pub mod texts;
 
-use lightcone_kit::chapter::Registered;
 use lightcone_sim::chance::Chance;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
@@ -38,9 +37,9 @@ pub fn example<P: Protocol>(title: &str) -> Scenario {
 
 pub struct Played(Box<dyn Session>);
 
-pub fn play<P: Registered>(scenario: Scenario) -> Played {
+pub fn play<P: Protocol>(scenario: Scenario) -> Played {
     let until = scenario.until;
-    let mut run = P::start_run(scenario).expect("the scenario makes sense");
+    let mut run = Run::<P>::start(scenario).expect("the scenario makes sense");
     assert_eq!(run.run_until(until, 100_000), Progress::Done, "a run of so few seconds is over by now");
     Played(Box::new(run))
 }

@@ -2,7 +2,6 @@
 
 use std::marker::PhantomData;
 
-use lightcone_kit::chapter::Registered;
 use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
@@ -19,7 +18,7 @@ pub fn served(story: &Played) -> usize {
 
 /// Like `served`, but retries with a run three times as long if the count is below three. Under message loss, a group
 /// with no spare server can take long to recover.
-pub fn served_at_last<P: Registered>(story: &Played) -> usize {
+pub fn served_at_last<P: Protocol>(story: &Played) -> usize {
     let scenario = story.session().scenario();
     match served(story) {
         0..3 => served(&play::<P>(longer(scenario))),
@@ -44,7 +43,7 @@ pub struct Stage<P> {
     protocol: PhantomData<P>,
 }
 
-impl<P: Registered> Stage<P> {
+impl<P: Protocol> Stage<P> {
     pub fn new(variant: &str, clients: u16) -> Stage<P> {
         let mut scenario = with(quiet::<P>(), "variant", variant);
         scenario.workload.clients = clients;

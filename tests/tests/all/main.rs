@@ -21,7 +21,6 @@ mod measured;
 mod network;
 mod order;
 mod planted_engines;
-mod promises;
 mod protocol_page;
 mod random_faults;
 mod reuse;

@@ -1,6 +1,5 @@
 //! Checks that a node's reconstructed past state equals the state that it had during the run.
 
-use lightcone_protocols::Registered;
 use lightcone_protocols::consensus::paxos::Paxos;
 use lightcone_protocols::consensus::raft::Raft;
 use lightcone_sim::Cursor;
@@ -17,7 +16,7 @@ use lightcone_tests::run::{begin, whole};
 
 type Moment<P> = (Key, Vec<Local<P>>);
 
-fn scenario<P: Registered>(seed: u64) -> Scenario {
+fn scenario<P: Protocol>(seed: u64) -> Scenario {
     let (entry, mut random) = (lightcone_protocols::find(P::NAME).unwrap(), Random::new(seed));
     let mut scenario = random.scenario(entry, 3..=5);
     chance::add_settings(seed, &mut scenario);
@@ -27,8 +26,8 @@ fn scenario<P: Registered>(seed: u64) -> Scenario {
     scenario
 }
 
-fn watched<P: Registered>(scenario: Scenario) -> (Run<P>, Vec<Moment<P>>) {
-    let (until, mut run, mut moments) = (scenario.until, P::start_run(scenario).unwrap(), Vec::new());
+fn watched<P: Protocol>(scenario: Scenario) -> (Run<P>, Vec<Moment<P>>) {
+    let (until, mut run, mut moments) = (scenario.until, Run::<P>::start(scenario).unwrap(), Vec::new());
     while moments.len() < 400 && run.run_until(until, 1) == Progress::More {
         let trace = run.trace();
         let now = trace.event(*trace.order().last().unwrap()).unwrap().key;
@@ -38,7 +37,7 @@ fn watched<P: Registered>(scenario: Scenario) -> (Run<P>, Vec<Moment<P>>) {
     (run, moments)
 }
 
-fn check<P: Registered>(seed: u64) -> usize {
+fn check<P: Protocol>(seed: u64) -> usize {
     let (run, moments) = watched::<P>(scenario::<P>(seed));
     let (count, mut cursor) = (moments.len(), Cursor::new(&run));
     let jumps = (0..count).map(|turn| turn * 7_919 % count).flat_map(|place| [place, place, place / 2 * 2]);

@@ -3,7 +3,6 @@
 
 pub mod broadcast;
 pub mod calm;
-mod compat;
 pub mod crdt;
 pub mod epidemic;
 pub mod gossip;

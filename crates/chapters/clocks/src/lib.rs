@@ -4,7 +4,6 @@
 pub mod bank;
 pub mod berkeley;
 pub mod chat;
-mod compat;
 pub mod cristian;
 pub mod itc;
 pub mod last_write_wins;

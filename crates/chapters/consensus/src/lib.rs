@@ -21,7 +21,6 @@ pub mod vote;
 pub mod vr;
 pub mod zab;
 
-mod compat;
 
 lightcone_kit::chapter! {
     link_raft + connections: raft::Raft => explored, // Raft is in the main module; its chunk holds the rest.

@@ -11,7 +11,6 @@ pub mod search;
 pub mod session;
 pub mod single;
 
-mod compat;
 
 lightcone_kit::chapter! {
     run_single: single::Single,

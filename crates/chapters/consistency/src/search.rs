@@ -27,8 +27,6 @@ use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use crate::compat::search::*;
 
 pub const AGGREGATOR: NodeId = NodeId::server(0);
 /// The extra time, beyond the deadline, that a client waits for a reply.

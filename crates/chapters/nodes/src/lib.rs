@@ -1,7 +1,6 @@
 //! Chapter 1: nodes, networks and their faults. Each module is a small protocol that shows one idea, such as message
 //! loss, synchronous rounds or Byzantine nodes. Read `counter.rs` first: it is the simplest stateful server.
 
-mod compat;
 pub mod counter;
 pub mod floodmin;
 pub mod metrics;

@@ -31,8 +31,6 @@ use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use crate::compat::transfer::*;
 
 #[derive(Debug)]
 pub struct Transfer {

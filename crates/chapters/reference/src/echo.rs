@@ -16,8 +16,6 @@ use lightcone_sim::single_step::Local;
 use crate::invariant::Invariant;
 use crate::{AT_ONCE, NoParams, Rules, SOON, bits, enable, names, quiet, set};
 
-#[doc(hidden)]
-pub use crate::compat::echo::*;
 
 /// The specification. A is the initiator.
 #[derive(Debug)]

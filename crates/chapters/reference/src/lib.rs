@@ -6,7 +6,6 @@
 //! after a delay (see `Pace`), which is not part of the specification.
 
 pub mod chang_roberts;
-mod compat;
 pub mod echo;
 mod invariant;
 pub mod lamport_mutex;

@@ -4,7 +4,6 @@
 
 pub mod cache;
 mod captions;
-mod compat;
 pub mod failover;
 pub mod index;
 pub mod kafka;

@@ -18,7 +18,6 @@ pub mod three_phase_commit;
 pub mod two_phase_commit;
 pub mod versions;
 
-mod compat;
 mod phases;
 mod pictures;
 mod snapshots;

@@ -42,8 +42,6 @@ use parts::Parts;
 use search::{Call, Search, SearchResult};
 use table::Steps;
 
-#[doc(hidden)]
-pub use crate::compat::linear::*;
 
 pub fn judges(model: Model) -> bool {
     matches!(model, Model::Linearizable | Model::Sequential)

@@ -16,8 +16,6 @@ pub use self::drawn::{PlacedPoint, PlotLayout, Size};
 pub use self::plot::{Cause, Line, Panel, Plot, Point, Style, number, with_unit};
 use crate::base::palette::Theme;
 
-#[doc(hidden)]
-pub use self::{PlacedPoint as Spot, PlotLayout as Drawn};
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Chart {

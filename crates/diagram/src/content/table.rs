@@ -7,16 +7,6 @@ use lightcone_sim::session::Session;
 use lightcone_sim::trace::{EventKind, Trace};
 use lightcone_sim::words;
 
-/// The same as [`words::title`].
-pub fn title(session: &dyn Session, id: EventId) -> String {
-    words::title(session, id)
-}
-
-/// The same as [`words::sentence`].
-pub fn sentence(session: &dyn Session, id: EventId, known_until: Key) -> String {
-    words::sentence(session, id, known_until)
-}
-
 /// The event categories to filter by, as (name, event kinds).
 pub const SORTS: [(&str, &[EventKind]); 7] = [
     ("message", &[EventKind::Message]),

@@ -52,12 +52,8 @@ pub(crate) fn most_screens(view: &View) -> f64 {
 impl Layout {
     /// Builds a layout in which the view's focus fills `space.along_px`, minus the heads and state pictures. Ignores
     /// the given zoom, and uses the default focus if the view has none. `Layout::window` returns the range to show.
-    pub fn framed(session: &dyn Session, view: &View, space: Space) -> Layout {
-        Layout::framed_with(session, view, space, Ink::NONE)
-    }
-
-    /// Like [`Layout::framed`], with the kinds of marks that an author asks for.
-    pub fn framed_with(session: &dyn Session, view: &View, space: Space, ink: Ink) -> Layout {
+    /// `ink` has the kinds of marks that an author asks for.
+    pub fn framed(session: &dyn Session, view: &View, space: Space, ink: Ink) -> Layout {
         let focus = Some(view.focus.clone().unwrap_or_default());
         let view = View { focus, stretch: 1.0, overview: false, ..view.clone() };
         let plain = Layout::whole(

@@ -39,7 +39,6 @@ pub(crate) mod ticks;
 pub(crate) mod walk;
 
 use std::cell::RefCell;
-use std::panic::UnwindSafe;
 use std::rc::Rc;
 
 use lightcone_sim::cone::Cone;
@@ -109,9 +108,6 @@ pub struct Layout {
     pub(crate) index: Option<Rc<Index>>,
     pub(crate) cache: RefCell<Cache>,
 }
-
-// A story's layouts share only caches, which a panic leaves valid.
-impl UnwindSafe for Layout {}
 
 impl Layout {
     pub fn new(session: &dyn Session, view: &View, space: Space) -> Layout {

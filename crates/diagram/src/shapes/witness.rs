@@ -18,8 +18,6 @@ use crate::shapes::pen::{PathBuilder, Pen};
 
 pub use crate::layout::bars::Extent;
 
-#[doc(hidden)]
-pub use self::{Precedence as Before, Surface as Ground};
 
 /// Extra CSS rules for witnesses, for both themes.
 pub const CSS: &str = include_str!("witness.css");

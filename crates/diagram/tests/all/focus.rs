@@ -102,7 +102,7 @@ fn a_short_election_in_a_long_run_fills_the_room_in_every_scale_and_flow() {
     let marks = find(&*session, &election()).expect("an election");
     for scale in [TimeScale::True, TimeScale::Warped, TimeScale::Logical] {
         for (flow, space) in [(Flow::LeftToRight, DESK), (Flow::TopToBottom, PHONE)] {
-            let layout = Layout::framed(&*session, &View { scale, flow, ..view(election()) }, space);
+            let layout = Layout::framed(&*session, &View { scale, flow, ..view(election()) }, space, Ink::NONE);
             let (from, to) = layout.window().expect("a frame");
             assert!(
                 (to - from + layout.gutter() + layout.tail() - space.along_px).abs() < 1.0,
@@ -149,7 +149,7 @@ fn heartbeats_in_focus_are_unfolded() {
     let marks = find(&*session, &beats).expect("heartbeats");
     assert!(marks.messages.iter().all(|&id| session.message(id).expect("it exists").routine));
     let scene =
-        Layout::framed(&*session, &view(beats), DESK).scene(&*session, &Frame::at(Key::end_of(Ns::s(1))));
+        Layout::framed(&*session, &view(beats), DESK, Ink::NONE).scene(&*session, &Frame::at(Key::end_of(Ns::s(1))));
     assert_eq!(count(&scene, "arrow in-focus"), marks.messages.len());
 }
 
@@ -158,7 +158,7 @@ fn a_subject_that_an_edit_removed_is_skipped_and_the_default_stands_in_for_the_l
     let session = run(raft(1));
     let scene = |on: &[&str]| {
         let focus = focus(on, (0, 500));
-        Layout::framed(&*session, &view(focus.clone()), DESK).scene(&*session, &at_end(&focus))
+        Layout::framed(&*session, &view(focus.clone()), DESK, Ink::NONE).scene(&*session, &at_end(&focus))
     };
     assert_eq!(scene(&["crash C", "RequestVote"]), scene(&["RequestVote"]));
     assert_eq!(scene(&["crash C"]), scene(&[]));
@@ -187,7 +187,7 @@ fn the_default_shows_a_violation_in_one_sentence_with_its_evidence() {
     let marks = find(&*session, &Focus::default()).expect("marks");
     assert!(broken.evidence.iter().chain([&broken.event]).all(|event| marks.events.contains(event)));
     let layout =
-        Layout::framed(&*session, &view(Focus { on: vec!["violation".into()], ..Focus::default() }), DESK);
+        Layout::framed(&*session, &view(Focus { on: vec!["violation".into()], ..Focus::default() }), DESK, Ink::NONE);
     let scene = layout.scene(&*session, &Frame::at(Key::end_of(session.trace().reached())));
     let lines = shapes(&scene).filter_map(|shape| match &shape.geometry {
         Geometry::Text { content, .. } if is(shape, "violation-text") => Some(content.as_str()),
@@ -205,7 +205,7 @@ fn a_hidden_future_does_not_shape_the_words() {
             scenario.push(Ns::ms(196), Action::Crash { node: "A".parse().expect("a node") });
         }
         let session = run(scenario);
-        let layout = Layout::framed(&*session, &View { hide_future: true, ..view(asked.clone()) }, DESK);
+        let layout = Layout::framed(&*session, &View { hide_future: true, ..view(asked.clone()) }, DESK, Ink::NONE);
         assert_eq!(flaws(&layout, &*session, &at_end(&asked)), []);
         let scene = layout.scene(&*session, &at_end(&asked));
         let is_word =
@@ -220,14 +220,14 @@ fn a_hidden_future_does_not_shape_the_words() {
 fn too_much_in_focus_is_a_flaw_and_so_is_a_window_beside_it() {
     let session = usual("pbft", 2_000);
     let all = focus(&["all"], (0, 2_000));
-    let layout = Layout::framed(&*session, &view(all.clone()), Space { along_px: 400.0, ..DESK });
+    let layout = Layout::framed(&*session, &view(all.clone()), Space { along_px: 400.0, ..DESK }, Ink::NONE);
     assert!(
         flaws(&layout, &*session, &at_end(&all)).iter().any(|flaw| matches!(flaw, Flaw::OutOfFrame { .. }))
     );
 
     let session = run(raft(1));
     let asked = focus(&["RequestVote"], (0, 205));
-    let layout = Layout::framed(&*session, &view(asked.clone()), DESK);
+    let layout = Layout::framed(&*session, &view(asked.clone()), DESK, Ink::NONE);
     let scene = layout.scene(&*session, &at_end(&asked));
     let Some(Geometry::Text { x, .. }) = labels(&scene).next().map(|(_, shape)| &shape.geometry) else {
         panic!("no label")
@@ -315,7 +315,7 @@ fn a_scene_labels_a_slowdown_and_only_the_timers_that_it_names() {
     let session = run(scenario);
     let words = |on: &[&str]| {
         let asked = focus(on, (0, 212));
-        let layout = Layout::framed(&*session, &view(asked.clone()), DESK);
+        let layout = Layout::framed(&*session, &view(asked.clone()), DESK, Ink::NONE);
         texts(&layout.scene(&*session, &at_end(&asked)), "back-word")
     };
     assert_eq!(words(&["slow", "RequestVote"]), ["slows down"]);
@@ -327,7 +327,7 @@ fn a_scene_labels_a_slowdown_and_only_the_timers_that_it_names() {
 fn a_scene_fades_its_future_less_than_a_whole_run_does() {
     let (session, early) = (run(raft(1)), Frame::at(Key::end_of(Ns::ms(100))));
     let sheer = |layout: Layout| count(&layout.scene(&*session, &early), "sheer");
-    assert_eq!(sheer(Layout::framed(&*session, &view(election()), DESK)), 1);
+    assert_eq!(sheer(Layout::framed(&*session, &view(election()), DESK, Ink::NONE)), 1);
     assert_eq!(sheer(Layout::new(&*session, &View::default(), DESK)), 0);
 }
 
@@ -353,7 +353,7 @@ fn a_dim_event_stays_before_the_simultaneous_events_that_follow_it() {
     let (node, (first, three)) = tied.next().expect("votes arrive together");
     let ids = [0, 1, 2].map(|later| EventId { node, index: first + later });
     let asked = focus(&[&ids[1].to_string(), &ids[2].to_string()], (0, 400));
-    let layout = Layout::framed(&*session, &view(asked), DESK);
+    let layout = Layout::framed(&*session, &view(asked), DESK, Ink::NONE);
     let xs = ids.map(|id| layout.event_at(id).expect("a place").0);
     assert!(xs[0] <= xs[1] && xs[1] < xs[2], "{xs:?}");
     assert_eq!(layout.time_at(xs[1]), three[1].at(), "the axis tells the time of each");
@@ -365,13 +365,13 @@ fn a_remark_stands_at_the_first_event_of_its_subject_once_that_has_happened() {
     let asked = focus(&["RequestVote // needs 3 of 5"], (0, 212));
     let (trace, marks) = (session.trace(), find(&*session, &asked).expect("an election"));
     let first = trace.order().iter().find(|id| marks.events.contains(id)).map(|&id| Target::Event(id));
-    let layout = Layout::framed(&*session, &View { hide_future: true, ..view(asked.clone()) }, DESK);
+    let layout = Layout::framed(&*session, &View { hide_future: true, ..view(asked.clone()) }, DESK, Ink::NONE);
     let scene = layout.scene(&*session, &at_end(&asked));
     assert_eq!(texts(&scene, "remark").join(" "), "needs 3 of 5");
     assert!(shapes(&scene).filter(|shape| is(shape, "remark")).all(|shape| shape.target == first));
     assert!(scene.desc.contains("needs 3 of 5"), "{}", scene.desc);
     assert_eq!(count(&layout.scene(&*session, &Frame::at(Key::START)), "remark"), 0);
-    let phone = Layout::framed(&*session, &View { flow: Flow::TopToBottom, ..view(asked.clone()) }, PHONE);
+    let phone = Layout::framed(&*session, &View { flow: Flow::TopToBottom, ..view(asked.clone()) }, PHONE, Ink::NONE);
     assert_eq!(texts(&phone.scene(&*session, &at_end(&asked)), "remark").join(" "), "needs 3 of 5");
 
     let refused = find(&*session, &focus(&["at 5ms // early"], (0, 212))).expect_err("a time is no event");
@@ -422,7 +422,7 @@ fn a_headline_stands_at_its_event_in_the_words_of_the_run() {
     let written = |seed, subject: &str| {
         let session = run(raft(seed));
         let asked = focus(&[subject], (0, 400));
-        let layout = Layout::framed(&*session, &view(asked.clone()), DESK);
+        let layout = Layout::framed(&*session, &view(asked.clone()), DESK, Ink::NONE);
         find(&*session, &asked).map(|_| texts(&layout.scene(&*session, &at_end(&asked)), "remark").join(" "))
     };
 

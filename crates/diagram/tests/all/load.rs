@@ -24,7 +24,7 @@ fn focus(subject: &str, to: Option<Ns>) -> Focus {
 }
 
 fn framed(session: &dyn Session, view: &View, space: Space, now: Ns) -> Scene {
-    let (layout, frame) = (Layout::framed(session, view, space), Frame::at(Key::end_of(now)));
+    let (layout, frame) = (Layout::framed(session, view, space, Ink::NONE), Frame::at(Key::end_of(now)));
     assert_eq!(flaws(&layout, session, &frame), []);
     layout.scene(session, &frame)
 }
@@ -78,7 +78,7 @@ fn a_call_that_is_tried_again_and_again_still_says_how_long_it_waits() {
     scenario.params.insert("clients".to_owned(), json!({ "timeout": 10_000_000, "attempts": 6 }));
     let view = View { focus: Some(focus("call c1/w3", Some(Ns::ms(90)))), ..View::default() };
     let (session, low) = (run(scenario), Space { across_px: 180.0, ..SPACE });
-    let scene = Layout::framed(&*session, &view, low).scene(&*session, &Frame::at(Key::end_of(Ns::ms(90))));
+    let scene = Layout::framed(&*session, &view, low, Ink::NONE).scene(&*session, &Frame::at(Key::end_of(Ns::ms(90))));
     assert_eq!(count(&scene, "stay-waits"), 6);
     assert!(texts(&scene).iter().any(|words| words.starts_with("waits ")), "{:?}", texts(&scene));
 }

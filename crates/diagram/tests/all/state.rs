@@ -43,7 +43,7 @@ fn about(on: &[&str], from: u64, to: u64) -> View {
 }
 
 fn framed(session: &dyn Session, view: &View, space: Space, ms: u64) -> Scene {
-    Layout::framed(session, view, space).scene(session, &Frame::at(Key::end_of(Ns::ms(ms))))
+    Layout::framed(session, view, space, Ink::NONE).scene(session, &Frame::at(Key::end_of(Ns::ms(ms))))
 }
 
 fn tail(scene: &Scene) -> &[Shape] {
@@ -93,7 +93,7 @@ fn counts(scene: &Scene) -> Vec<&str> {
 fn the_minority_leaders_write_stays_dashed_and_its_client_waits() {
     let session = minority();
     let view = about(&["call c1", "call c2"], 1_200, 1_290);
-    let layout = Layout::framed_with(&*session, &view, SPACE, Ink::ALL);
+    let layout = Layout::framed(&*session, &view, SPACE, Ink::ALL);
     let scene = layout.scene(&*session, &Frame::at(Key::end_of(Ns::ms(1_290))));
     assert!(title(&scene, "B, log").ends_with("x=2 (changed)"));
     assert_eq!(title(&scene, "E, log"), "E, log: no-op, x=1 (not committed) (changed)");
@@ -319,7 +319,7 @@ fn a_client_in_no_group_joins_its_side_in_a_scene_and_passes_a_gate_elsewhere() 
     // The focus ends before c1 gives up on E and tries the other side of the partition.
     let view = about(&["call c1", "call c2"], 1_200, 1_290);
     assert_eq!(order(&*session, &view), "c2 A B C D E c1");
-    let below_first = Layout::framed(&*session, &view, SPACE).lane_y(NodeId::server(0)).unwrap();
+    let below_first = Layout::framed(&*session, &view, SPACE, Ink::NONE).lane_y(NodeId::server(0)).unwrap();
     assert!(matches!(walls(&framed(&*session, &view, SPACE, 1_290))[..], [(near, _)] if near > below_first));
 }
 

@@ -41,8 +41,6 @@ pub use self::open::{MAX_LOG, Reading, open};
 pub use self::run::{ImportedRun, opened, scenario, scenario_with_pauses};
 pub use self::shiviz::{Parser, Recorded, unread};
 
-#[doc(hidden)]
-pub use crate::compat::import::*;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BadTrace {

@@ -29,8 +29,6 @@ use serde_json::{Map, Value};
 use self::screen::Extras;
 pub use self::screen::{Screen, ink_of};
 pub use self::views::table;
-#[doc(hidden)]
-pub use crate::compat::picture::*;
 use crate::drawing::crop::remove_hidden_words;
 use crate::drawing::rounded;
 use crate::slides;
@@ -162,9 +160,9 @@ impl Picture {
                 let space = fit::frame(session, &view, room, self.size.width());
                 let story = screen.shows_board.then(|| Story::of(session.trace()));
                 let board = story.and_then(|it| {
-                    Layout::board_with(session, &it, &view, space, screen.shows_headings, screen.ink).ok()
+                    Layout::board(session, &it, &view, space, screen.shows_headings, screen.ink).ok()
                 });
-                let layout = board.unwrap_or_else(|| Layout::framed_with(session, &view, space, screen.ink));
+                let layout = board.unwrap_or_else(|| Layout::framed(session, &view, space, screen.ink));
                 let sheet = room.map(|(room, fills)| fit::sheet(&layout, span, room, fills));
                 (layout, sheet)
             }

@@ -235,7 +235,7 @@ fn event_scene(session: &dyn Session, now: Key, size: f64, room: (f64, f64)) -> 
     let trace = session.trace();
     let end = trace.count_until(now);
     let row = |&id: &EventId| {
-        Some(vec![id.to_string(), trace.when(trace.event(id)?.at()), table::sentence(session, id, now)])
+        Some(vec![id.to_string(), trace.when(trace.event(id)?.at()), lightcone_sim::words::sentence(session, id, now)])
     };
     let mut rows = vec![["Event", "Time", "What happened"].map(str::to_owned).to_vec()];
     rows.extend(

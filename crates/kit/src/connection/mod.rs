@@ -35,8 +35,6 @@ pub use segment::{Number, Pair, Segment};
 use usual::MEANINGS;
 pub use usual::{Alone, ConnectionDefaults, OnRequest, Options, OrDatagrams, Settings, Transport};
 
-#[doc(hidden)]
-pub use crate::compat::connection::*;
 
 /// Runs `P` over connections or datagrams. `U` supplies the default options.
 #[derive(Debug)]
@@ -268,5 +266,3 @@ impl<P: Protocol, U: ConnectionDefaults> Protocol for Connected<P, U> {
     }
 }
 
-#[doc(hidden)]
-pub use self::OnRequest as Asked;

@@ -16,8 +16,6 @@ use serde_json::Value;
 pub use query::{Exploring, Query, Setup};
 pub use settings::{FAULTS, Question, Setting, Settings, UNIT};
 
-#[doc(hidden)]
-pub use crate::compat::model::*;
 
 /// A protocol whose schedules can be searched. Most protocols get this by implementing [`Modelled`]. Implement it
 /// directly if the default network should not be `Network::Multiset`, or if the search should skip some schedules.

@@ -248,8 +248,6 @@ pub fn usual_scenario(protocol: &str, nodes: Option<u16>, clients: u16) -> Scena
     scenario
 }
 
-#[doc(hidden)]
-pub use self::LastAnswer as Told;
 
 #[cfg(test)]
 mod tests {

@@ -15,5 +15,3 @@ pub use log::Log;
 pub use machine::{ApplyResult, Machine, NIL, Op, Ret, store};
 pub use record::Record;
 
-#[doc(hidden)]
-pub use crate::compat::replicated::*;

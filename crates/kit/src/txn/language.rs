@@ -25,8 +25,6 @@ use lightcone_sim::time::Ns;
 use super::items::{Constraint, Items, Key};
 use super::spoken;
 
-#[doc(hidden)]
-pub use crate::compat::txn_language::*;
 
 /// The maximum length of a transaction's text, in bytes.
 const MAX_TRANSACTION_BYTES: usize = 400;

@@ -11,8 +11,6 @@ use super::language::ReadMode;
 use crate::tree::TreeMap;
 use crate::words::TextOr;
 
-#[doc(hidden)]
-pub use crate::compat::txn_outcome::*;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Request {

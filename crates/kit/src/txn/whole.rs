@@ -13,8 +13,6 @@ use crate::txn::items::{Items, Key};
 use crate::txn::language::{self, Amount, ReadMode};
 use crate::words::TextOr;
 
-#[doc(hidden)]
-pub use crate::compat::txn_whole::*;
 
 /// The maximum length of a value, in bytes.
 const VALUE_LENGTH: usize = 16;

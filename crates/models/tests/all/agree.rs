@@ -3,7 +3,6 @@
 use lightcone_explore::{Counterexample, Network, Progress, Report};
 use lightcone_labs::Lab;
 use lightcone_models::{Query, Question, find};
-use lightcone_protocols::Registered;
 use lightcone_protocols::consensus::bully::Bully;
 use lightcone_protocols::consensus::vote::Vote;
 use lightcone_protocols::consistency::isolation::TxnStore;
@@ -26,17 +25,17 @@ fn report(model: &str, set: &[(&str, u64)], property: Option<&str>) -> Report {
     ask(model, set, property).search.report()
 }
 
-fn run<P: Registered>(scenario: &Scenario) -> Run<P> {
-    let mut run = P::start_run(scenario.clone()).unwrap();
+fn run<P: Protocol>(scenario: &Scenario) -> Run<P> {
+    let mut run = Run::<P>::start(scenario.clone()).unwrap();
     run.run_until(scenario.until, u64::MAX);
     run
 }
 
-fn breaks<P: Registered>(scenario: &Scenario, property: &str) -> bool {
+fn breaks<P: Protocol>(scenario: &Scenario, property: &str) -> bool {
     run::<P>(scenario).trace().violations().iter().any(|violation| violation.monitor == property)
 }
 
-fn breaks_again<P: Registered>(query: &Query, found: &Counterexample) -> bool {
+fn breaks_again<P: Protocol>(query: &Query, found: &Counterexample) -> bool {
     breaks::<P>(&query.search.scenario(found).unwrap(), found.property)
 }
 
@@ -50,7 +49,7 @@ fn scene<'a>(lab: &'a Lab, title: &str) -> &'a Scenario {
 
 /// Asserts that a lab's scenario violates the same property as the explorer's counterexample, in as few steps. The
 /// script has a `HoldAll`, then one entry per step.
-fn is_as_short<P: Registered>(lab: &Lab, title: &str, query: &Query) {
+fn is_as_short<P: Protocol>(lab: &Lab, title: &str, query: &Query) {
     let found = query.search.report().found.unwrap();
     let scenario = scene(lab, title);
     assert!(matches!(scenario.script[0].action, Action::HoldAll { on: true }), "{title}");

@@ -2,7 +2,6 @@
 
 use lightcone_explore::{Counterexample, Limits, Network, Progress};
 use lightcone_models::{Query, Question, find};
-use lightcone_protocols::Registered;
 use lightcone_protocols::consensus::raft::Raft;
 
 fn ask(set: &[(&str, u64)]) -> Query {
@@ -20,7 +19,7 @@ fn ask_to_depth(depth: u32, set: &[(&str, u64)]) -> Query {
 
 fn played(query: &Query, found: &Counterexample) -> Vec<&'static str> {
     let scenario = query.search.scenario(found).unwrap();
-    let mut run = Raft::start_run(scenario.clone()).unwrap();
+    let mut run = Run::<Raft>::start(scenario.clone()).unwrap();
     run.run_until(scenario.until, u64::MAX);
     run.trace().violations().iter().map(|violation| violation.monitor).collect()
 }

@@ -2,7 +2,6 @@
 
 use lightcone_explore::valency::{Adversary, Schedule, Stop, Valency};
 use lightcone_explore::{Assumptions, Budgets, Network, Space, Watched, story};
-use lightcone_protocols::Registered;
 use lightcone_protocols::consensus::ben_or::{BenOr, Coin, Params};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::order::Key;
@@ -94,7 +93,7 @@ fn the_lab_shows(adversary: &Adversary<BenOr>, schedule: &Schedule) {
         scenario.script.iter().map(|entry| (entry.at, entry.action.clone())).collect()
     };
     assert_eq!(script(lab.scenario_of(place)), script(&told));
-    let mut run = BenOr::start_run(told.clone()).unwrap();
+    let mut run = Run::<BenOr>::start(told.clone()).unwrap();
     run.run_until(told.until, u64::MAX);
     assert_eq!(
         run.trace()

@@ -1,9 +1,9 @@
 use lightcone_explore::{
-    ASKED_FOR, Budgets, Limits, Network, Progress, ROLE, Report, Shown, Strategy, Watched,
+    ASKED_FOR, Budgets, Limits, Network, Progress, ROLE, Report, Shown, Start, Strategy, Watched,
 };
 use lightcone_models::{Query, RunQuestion, ask, ask_synchronous, askable, assumes_synchrony, few};
 use lightcone_protocols::consensus::raft::Raft;
-use lightcone_protocols::{Registered, find};
+use lightcone_protocols::{find};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::run::Run;
@@ -21,6 +21,17 @@ fn shown(value: &str, servers: u8) -> Watched {
     Watched::Shown(Shown { field: ROLE.to_owned(), value: value.to_owned(), servers })
 }
 
+#[test]
+fn a_start_with_the_33rd_server_cut_off_is_refused() {
+    let mut scenario = Raft::scenario(Some(33));
+    let clients = (0..scenario.workload.clients).map(NodeId::client);
+    let groups = vec![(0..32).map(NodeId::server).chain(clients).collect(), vec![NodeId::server(32)]];
+    scenario.push(Ns::ms(1), Action::Partition { groups, until: None, one_way: false });
+
+    let error = Start::<Raft>::of(&scenario, Ns::ms(2)).err().unwrap();
+    assert!(error.contains("only the first 32 servers"), "{error}");
+}
+
 fn answer(scenario: &Scenario, question: &RunQuestion) -> (Query, Report) {
     let mut query = ask(scenario, question).unwrap();
     while query.search.run(100_000).unwrap() == Progress::More {}
@@ -32,8 +43,8 @@ fn raft(nodes: u16) -> Scenario {
     (find("raft").unwrap().scenario)(Some(nodes))
 }
 
-fn run<P: Registered>(scenario: &Scenario, until: Ns) -> Run<P> {
-    let mut run = P::start_run(scenario.clone()).unwrap();
+fn run<P: Protocol>(scenario: &Scenario, until: Ns) -> Run<P> {
+    let mut run = Run::<P>::start(scenario.clone()).unwrap();
     run.run_until(until, u64::MAX);
     run
 }

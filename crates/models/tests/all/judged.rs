@@ -3,7 +3,6 @@
 use lightcone_explore::linear::{ClientEvent, first_unexplained, history};
 use lightcone_explore::{Limits, Progress, Report};
 use lightcone_models::{Query, Question, find};
-use lightcone_protocols::Registered;
 use lightcone_protocols::consensus::paxos::Paxos;
 use lightcone_protocols::consensus::raft::Raft;
 use lightcone_sim::explored::Explored;
@@ -24,10 +23,10 @@ fn report(model: &str, set: &[(&str, u64)], property: Option<&str>, depth: u32) 
 }
 
 /// Replays the counterexample, and returns the client history up to the first non-linearizable response.
-fn story<P: Explored + Registered>(query: &Query) -> Vec<String> {
+fn story<P: Explored>(query: &Query) -> Vec<String> {
     let found = query.search.report().found.unwrap();
     let scenario = query.search.scenario(&found).unwrap();
-    let mut run = P::start_run(scenario.clone()).unwrap();
+    let mut run = Run::<P>::start(scenario.clone()).unwrap();
     run.run_until(scenario.until, u64::MAX);
     let history = history(&run);
     let wrong = first_unexplained(P::OBJECT.unwrap(), &history).expect("an answer that cannot be");

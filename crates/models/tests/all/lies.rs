@@ -2,7 +2,6 @@
 
 use lightcone_explore::{Intervention, Limits, Network, Progress};
 use lightcone_models::{Query, Question, find};
-use lightcone_protocols::Registered;
 use lightcone_protocols::consensus::raft::Raft;
 use lightcone_protocols::transactions::two_phase_commit::TwoPhaseCommit;
 use lightcone_sim::scenario::Action;
@@ -17,9 +16,9 @@ fn ask(model: &str, set: &[(&str, u64)], network: Option<Network>, depth: u32) -
 }
 
 /// Replays the counterexample. Returns the violated properties and the number of rewritten messages.
-fn played<P: Registered>(query: &Query) -> (Vec<&'static str>, usize) {
+fn played<P: Protocol>(query: &Query) -> (Vec<&'static str>, usize) {
     let scenario = query.search.scenario(&query.search.report().found.unwrap()).unwrap();
-    let mut run = P::start_run(scenario.clone()).unwrap();
+    let mut run = Run::<P>::start(scenario.clone()).unwrap();
     run.run_until(scenario.until, u64::MAX);
     let lies = scenario.script.iter().filter(|entry| matches!(entry.action, Action::Rewrite { .. }));
     (run.trace().violations().iter().map(|violation| violation.monitor).collect(), lies.count())

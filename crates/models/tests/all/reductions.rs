@@ -4,7 +4,6 @@
 
 use lightcone_explore::{Limits, Network, Order, Progress, Report, Strategy};
 use lightcone_models::{Query, Question, find};
-use lightcone_protocols::Registered;
 use lightcone_protocols::consensus::paxos::Paxos;
 use lightcone_protocols::consensus::raft::Raft;
 use lightcone_protocols::reference::paxos_tla::PaxosTla;
@@ -117,10 +116,10 @@ fn heavy_verdicts_are_the_same_with_every_reduction() {
 
 type Play = fn(&Query) -> Vec<&'static str>;
 
-fn played<P: Registered>(query: &Query) -> Vec<&'static str> {
+fn played<P: Protocol>(query: &Query) -> Vec<&'static str> {
     let found = query.search.report().found.unwrap();
     let scenario = query.search.scenario(&found).unwrap();
-    let mut run = P::start_run(scenario.clone()).unwrap();
+    let mut run = Run::<P>::start(scenario.clone()).unwrap();
     run.run_until(scenario.until, u64::MAX);
     run.trace().violations().iter().map(|violation| violation.monitor).collect()
 }

@@ -2,7 +2,6 @@
 
 use lightcone_explore::{Counterexample, Network, Progress};
 use lightcone_models::{Query, Question, find};
-use lightcone_protocols::Registered;
 use lightcone_protocols::avoiding_consensus::epidemic::Epidemic;
 use lightcone_protocols::consensus::paxos::Paxos;
 use lightcone_protocols::consensus::raft::Raft;
@@ -19,9 +18,9 @@ fn ask(model: &str, set: &[(&str, u64)], network: Option<Network>) -> Query {
     query
 }
 
-fn played<P: Registered>(query: &Query, found: &Counterexample) -> (Vec<&'static str>, Scenario) {
+fn played<P: Protocol>(query: &Query, found: &Counterexample) -> (Vec<&'static str>, Scenario) {
     let scenario = query.search.scenario(found).unwrap();
-    let mut run = P::start_run(scenario.clone()).unwrap();
+    let mut run = Run::<P>::start(scenario.clone()).unwrap();
     run.run_until(scenario.until, u64::MAX);
     (run.trace().violations().iter().map(|violation| violation.monitor).collect(), scenario)
 }
@@ -186,7 +185,7 @@ fn slow_a_lease_is_trusted_while_another_clock_runs_ahead_and_the_read_is_stale(
     // Control: the same schedule has no violation if reads go through the log.
     let mut scenario = scenario;
     scenario.params.insert("lease".to_owned(), 0.into());
-    let mut run = Raft::start_run(scenario.clone()).unwrap();
+    let mut run = Run::<Raft>::start(scenario.clone()).unwrap();
     run.run_until(scenario.until, u64::MAX);
     assert!(run.trace().violations().is_empty());
 }

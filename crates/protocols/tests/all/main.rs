@@ -13,7 +13,6 @@ mod menu;
 mod minorities;
 mod monitors;
 mod names;
-mod paths;
 mod reference;
 mod rules;
 mod slow_disk;

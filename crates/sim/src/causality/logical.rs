@@ -14,8 +14,6 @@ use crate::stamp::itc::Stamp;
 use crate::stamp::version::{Dot, VersionVector};
 use crate::trace::{Cause, Trace};
 
-#[doc(hidden)]
-pub use crate::compat::logical::*;
 
 /// Interval tree clocks are computed only for this many events, because each depends on all earlier events.
 pub const MAX_EVENTS: usize = 200_000;

@@ -150,5 +150,3 @@ fn first(count: u32, is_so: impl Fn(u32) -> bool) -> u32 {
     low
 }
 
-#[doc(hidden)]
-pub use crate::compat::causality::*;

@@ -11,8 +11,6 @@ use crate::run::Run;
 use crate::session::{PendingItem, Session};
 use crate::single_step::Local;
 
-#[doc(hidden)]
-pub use crate::compat::current::*;
 
 /// The global state at the moment that a run has reached.
 pub struct GlobalState<P: Protocol> {

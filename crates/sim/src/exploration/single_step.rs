@@ -309,5 +309,3 @@ pub fn step<P: Protocol>(
     StepResult { effects, answers: any.take_answers(), effects_in_all: any.effect_count }
 }
 
-#[doc(hidden)]
-pub use crate::compat::single_step::*;

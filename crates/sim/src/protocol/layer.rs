@@ -21,8 +21,6 @@ use crate::protocol::any_ctx::AnyCtx;
 use crate::protocol::{Ctx, Effect, EffectOf, Event, Protocol};
 use crate::scenario::params;
 
-#[doc(hidden)]
-pub use crate::compat::layer::*;
 
 /// An effect of the inner protocol and, for [`Effect::Persist`], the disk after the write.
 pub type InnerEffect<Q> = (EffectOf<Q>, Option<<Q as Protocol>::Stable>);

@@ -4,8 +4,6 @@ use crate::call::CallStatus;
 use crate::ids::OpId;
 use crate::time::Ns;
 
-#[doc(hidden)]
-pub use crate::compat::numbers::*;
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Gauge {

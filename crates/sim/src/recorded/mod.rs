@@ -92,5 +92,3 @@ fn check(scenario: &Scenario, recording: &Recording) -> Result<(), BadScenario> 
     }
 }
 
-#[doc(hidden)]
-pub use crate::compat::recorded::*;

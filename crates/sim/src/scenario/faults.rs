@@ -12,8 +12,6 @@ use crate::scenario::{Action, Entry, How, Scenario};
 use crate::sorted::Set;
 use crate::time::Ns;
 
-#[doc(hidden)]
-pub use crate::compat::faults::*;
 
 /// The number of slots per mean time between faults.
 const SLOTS_PER_MEAN_INTERVAL: u64 = 8;

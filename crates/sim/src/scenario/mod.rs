@@ -36,8 +36,6 @@ pub use self::kinds::{Action, KINDS, Offer, Target, Words, kind_schemas, offers}
 pub use self::network::{CutRule, Latency, LinkSpec, Network, Reorder, Timing};
 pub use self::place::Place;
 pub use self::workload::fill as fill_op;
-#[doc(hidden)]
-pub use crate::compat::scenario::*;
 
 /// The parameter that names calls for pictures and captions, as in `{"put x 1": "Ann's order"}`. Every protocol accepts
 /// it.

@@ -7,8 +7,6 @@ use crate::sorted::Map;
 use crate::time::Ns;
 use crate::trace::{Cause, EventRecord, Trace};
 
-#[doc(hidden)]
-pub use crate::compat::compare::*;
 
 /// The events that two runs have in common.
 ///

@@ -12,7 +12,7 @@ use lightcone_sim::trace::EventKind;
 pub fn of_view(session: &dyn Session, kind: &str, view: &View, now: Key) -> Vec<String> {
     let trace = session.trace();
     let mut texts = match kind {
-        "table" => return Vec::from_iter(trace.last_event(now).map(|id| table::sentence(session, id, now))),
+        "table" => return Vec::from_iter(trace.last_event(now).map(|id| lightcone_sim::words::sentence(session, id, now))),
         "cluster" => {
             let faults = trace.nodes().iter().filter_map(|node| fault(session, node, now));
             faults.map(str::to_owned).chain(names(session)).collect()

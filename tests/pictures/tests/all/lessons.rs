@@ -33,9 +33,9 @@ fn every_stop_fits_a_projector() {
                 ..View::default()
             };
             let layout = if lesson.is_board {
-                Layout::board(&*run, &story, &view, PROJECTOR, true)
+                Layout::board(&*run, &story, &view, PROJECTOR, true, Ink::NONE)
             } else {
-                Ok(Layout::framed(&*run, &view, PROJECTOR))
+                Ok(Layout::framed(&*run, &view, PROJECTOR, Ink::NONE))
             };
             match layout.map(|layout| flaws(&layout, &*run, &Frame::at(Key::end_of(stop.at)))) {
                 Ok(flaws) => flaws.iter().for_each(|flaw| say(flaw.to_string())),

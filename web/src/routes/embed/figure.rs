@@ -84,7 +84,7 @@ pub fn figure(
         Layout::story(None, &*session, &doc.run.story(), &telling, &view, space)
     } else if view_state.board
         && let Ok(board) =
-            Layout::board_with(&*session, &doc.run.story(), &view, space, view_state.headings, view_state.ink)
+            Layout::board(&*session, &doc.run.story(), &view, space, view_state.headings, view_state.ink)
     {
         board.board_at(&*session, &doc.run.story(), doc.now)?
     } else {
@@ -92,7 +92,7 @@ pub fn figure(
             view.stretch = Layout::stretch(&*session, &view, space);
         }
         match view.focus {
-            Some(_) => Layout::framed_with(&*session, &view, space, view_state.ink),
+            Some(_) => Layout::framed(&*session, &view, space, view_state.ink),
             None => Layout::new(&*session, &view, space),
         }
     };

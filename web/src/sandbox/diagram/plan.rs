@@ -44,7 +44,7 @@ pub fn use_plan(run: &Run, view: View, ink: Ink, space: Option<Space>) -> Option
         let mut before = before.borrow_mut();
         let session = run.session();
         let layout = match (before.take(), (*space)?) {
-            (_, space) if view.focus.is_some() => Layout::framed_with(&*session, view, space, *ink),
+            (_, space) if view.focus.is_some() => Layout::framed(&*session, view, space, *ink),
             // Zooming lays out the same run repeatedly, so reuse the previous layout.
             (Some((known, Plan(layout))), space) if known == *run => layout.again(&*session, view, space),
             (Some((known, Plan(layout))), space) if !run.has_fog() => {
@@ -72,7 +72,7 @@ pub fn use_board_plan(
     let space = space.filter(|_| view.focus.is_some());
     let whole = use_memo(space.map(|space| (doc.run.clone(), view, space, has_headings, ink)), |wanted| {
         let (run, view, space, has_headings, ink) = wanted.as_ref()?;
-        Layout::board_with(&*run.session(), &run.story(), view, *space, *has_headings, *ink)
+        Layout::board(&*run.session(), &run.story(), view, *space, *has_headings, *ink)
             .ok()
             .map(Rc::new)
             .map(Plan)

@@ -49,8 +49,6 @@ use serde::{Deserialize, Serialize};
 use self::client::Client;
 use self::server::Disk;
 
-#[doc(hidden)]
-pub use crate::compat::ramp::*;
 
 #[derive(Clone, Debug)]
 pub struct Ramp {

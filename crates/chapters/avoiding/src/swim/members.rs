@@ -6,8 +6,6 @@ use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::{Map, sort};
 
-#[doc(hidden)]
-pub use crate::compat::swim_members::*;
 
 /// The maximum number of queued updates piggybacked on one message.
 const NEWS_A_MESSAGE: usize = 6;
@@ -113,11 +111,6 @@ impl Members {
             news.push(about_it);
         }
         news
-    }
-
-    #[doc(hidden)]
-    pub fn tell(&mut self, to: NodeId, times: u32) -> Vec<MemberUpdate> {
-        self.take_news(to, times)
     }
 }
 

@@ -1,5 +1,4 @@
 use lightcone_avoiding::gossip::Gossip;
-use lightcone_kit::chapter::Registered;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::Action;
@@ -33,7 +32,7 @@ fn a_single_server_gossips_with_itself() {
 
 #[test]
 fn a_run_that_has_begun_goes_on_without_a_limit() {
-    let mut run = Gossip::start_run(Gossip::scenario(None)).unwrap();
+    let mut run = Run::<Gossip>::start(Gossip::scenario(None)).unwrap();
     assert_eq!(run.run_until(Ns::s(10), 10), Progress::More);
     assert_eq!(run.run_until(Ns::s(10), u64::MAX), Progress::Done);
     assert_eq!(run.trace().reached(), Ns::s(10));

@@ -11,8 +11,6 @@ use super::facts::AccountFact as Fact;
 use super::messages::{Body, Ledger, Part, Snapshot, Timer, Total};
 use super::{Bank, Method};
 
-#[doc(hidden)]
-pub use crate::compat::bank_account::*;
 
 const PAYMENT_MAX: u64 = 30;
 

@@ -7,8 +7,6 @@ use lightcone_kit::operations;
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::sorted::Map;
 
-#[doc(hidden)]
-pub use crate::compat::bank_messages::*;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Snapshot {

@@ -33,8 +33,6 @@ use lightcone_sim::time::Ns;
 
 use messages::{Gift, Knowledge, Msg, Op, Process, Ret};
 
-#[doc(hidden)]
-pub use crate::compat::itc::*;
 
 mod intervals;
 pub mod messages;

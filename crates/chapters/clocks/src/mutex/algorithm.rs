@@ -1,7 +1,6 @@
 //! The parts in which the two algorithms differ. They share clients, channels, restarts and invariants.
 
 use std::fmt::Debug;
-use std::panic::RefUnwindSafe;
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::pictures::Picture;
@@ -11,8 +10,7 @@ use super::messages::Body;
 use super::process::Process;
 use super::{Mutex, Variant, describe};
 
-/// `Sync` and `RefUnwindSafe` keep the auto traits of the released [`Mutex`].
-pub(super) trait Algorithm: Debug + Sync + RefUnwindSafe {
+pub(super) trait Algorithm: Debug + Sync {
     fn needs_fifo(&self, mutex: &Mutex) -> bool;
 
     fn handle(

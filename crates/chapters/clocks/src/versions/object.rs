@@ -13,8 +13,6 @@ use serde::{Deserialize, Serialize};
 use super::clock::Clock;
 use super::messages::{Read, Written};
 
-#[doc(hidden)]
-pub use crate::compat::versions_object::*;
 
 /// The kind of logical clock used to detect concurrent writes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]

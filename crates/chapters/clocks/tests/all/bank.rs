@@ -1,7 +1,6 @@
 use std::collections::BTreeMap;
 
 use lightcone_clocks::bank::Bank;
-use lightcone_kit::chapter::Registered;
 use lightcone_sim::chance::Chance;
 use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::protocol::Protocol;
@@ -106,7 +105,7 @@ fn parameters_that_make_no_sense_are_refused() {
         ("initial", json!(1_000_000_001_u64)),
         ("initial", json!(-1)),
     ] {
-        let refused = Bank::start_run(with(Bank::scenario(None), name, value)).map(|_| ()).unwrap_err();
+        let refused = Run::<Bank>::start(with(Bank::scenario(None), name, value)).map(|_| ()).unwrap_err();
         assert!(refused.to_string().contains(name), "{refused}");
     }
     assert!("count".parse::<lightcone_clocks::bank::messages::Take>().is_err());

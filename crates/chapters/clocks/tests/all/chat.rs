@@ -6,7 +6,6 @@ use lightcone_sim::time::Ns;
 use lightcone_story::{A, B, C, Played, example, play};
 
 #[allow(dead_code, reason = "each file tells its own stories with what they share")]
-use lightcone_kit::chapter::Registered;
 
 fn quiet() -> Scenario {
     let mut scenario = Scenario { until: Ns::s(1), ..Chat::scenario(None) };
@@ -74,7 +73,7 @@ fn times_that_make_no_sense_are_refused() {
     for (least, most, says) in [(2, 1, "at most the second"), (0, u64::MAX, "an hour")] {
         let scenario =
             lightcone_story::with(lightcone_story::with(quiet(), "think_min", least), "think_max", most);
-        let refused = Chat::start_run(scenario).err().expect("it is refused").to_string();
+        let refused = Run::<Chat>::start(scenario).err().expect("it is refused").to_string();
         assert!(refused.contains(says), "{refused}");
     }
     let own = Chat::scenario(Some(1));

@@ -1,6 +1,5 @@
 use lightcone_clocks::berkeley::{Berkeley, fault_tolerant_average};
 use lightcone_clocks::cristian::{Cristian, Params, TIME_SERVER};
-use lightcone_kit::chapter::Registered;
 use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, ClockSpec, Latency, LinkSpec, Scenario};
@@ -42,7 +41,7 @@ fn cristian(seed: u64, drift_ppm: u64) -> Scenario {
 /// Returns, for each synchronisation of B, its clock error and half the true round trip, both in ns.
 fn errors(scenario: Scenario) -> Vec<(u64, u64)> {
     let until = scenario.until;
-    let mut run = Cristian::start_run(scenario).expect("a valid scenario");
+    let mut run = Run::<Cristian>::start(scenario).expect("a valid scenario");
     assert_eq!(run.run_until(until, 100_000), Progress::Done);
     assert_eq!(run.trace().violations(), [], "the error is more than the node believes");
     let trace = run.trace();

@@ -1,5 +1,4 @@
 use lightcone_clocks::mutex::Mutex;
-use lightcone_kit::chapter::Registered;
 use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::registry::ProtocolEntry;
@@ -145,7 +144,7 @@ fn parameters_that_make_no_sense_are_refused() {
         ("resend", json!(10), "or 0 for never"),
         ("variant", json!("wrong"), "variant"),
     ] {
-        let refused = Mutex::start_run(with(Mutex::scenario(None), name, value)).map(|_| ()).unwrap_err();
+        let refused = Run::<Mutex>::start(with(Mutex::scenario(None), name, value)).map(|_| ()).unwrap_err();
         assert!(refused.to_string().contains(why), "{refused}");
     }
     assert!("leave".parse::<lightcone_clocks::mutex::messages::Enter>().is_err());

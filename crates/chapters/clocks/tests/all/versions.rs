@@ -1,5 +1,4 @@
 use lightcone_clocks::versions::Versions;
-use lightcone_kit::chapter::Registered;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Latency, Scenario};
@@ -174,7 +173,7 @@ fn a_put_that_comes_twice_is_one_write_and_no_answer_is_none() {
 #[test]
 fn what_makes_no_sense_is_refused_in_a_sentence() {
     let refused = |name, value: serde_json::Value| {
-        Versions::start_run(with(Versions::scenario(None), name, value)).err().map(|error| error.to_string())
+        Run::<Versions>::start(with(Versions::scenario(None), name, value)).err().map(|error| error.to_string())
     };
     for (name, value, about) in [
         ("prune", 5.into(), "not pruned"),

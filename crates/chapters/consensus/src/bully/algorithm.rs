@@ -1,7 +1,6 @@
 //! The parts in which the two forms of the election differ. They share clients, timers and the state vector.
 
 use std::fmt::Debug;
-use std::panic::RefUnwindSafe;
 
 use lightcone_kit::hunted;
 use lightcone_sim::ids::NodeId;
@@ -13,8 +12,7 @@ use super::election::Waits;
 use super::facts::CallerFact;
 use super::{Bully, Msg, Server, Standing, StateVector, Timer, describe};
 
-/// `Sync` and `RefUnwindSafe` keep the auto traits of the released [`Bully`].
-pub(super) trait Algorithm: Debug + Sync + RefUnwindSafe {
+pub(super) trait Algorithm: Debug + Sync {
     fn boot(&self, bully: &Bully, server: &mut Server, ctx: &mut Ctx<'_, Bully>);
 
     fn on(&self, bully: &Bully, server: &mut Server, event: Event<'_, Bully>, ctx: &mut Ctx<'_, Bully>);

@@ -7,7 +7,6 @@ use std::sync::Arc;
 use itertools::Itertools;
 use lightcone_sim::call;
 
-pub use crate::compat::paxos_messages::*;
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Value(Arc<str>);

@@ -101,7 +101,6 @@ pub use messages::{
 pub use params::{Params, Variant};
 pub use state::{Client, Lease, Progress, Reads, Role, Server, Stable, State, WaitingRead};
 
-pub use crate::compat::raft::*;
 
 #[derive(Clone, Debug)]
 pub struct Raft {

@@ -70,8 +70,6 @@ pub use messages::{Answer, ClientRequest, Held, Msg, Syncing, Timer};
 pub use op::Op;
 pub use server::{Role, Server, Stable};
 
-#[doc(hidden)]
-pub use crate::compat::zab::*;
 
 params! {
     /// All times are measured on the node's own clock.

@@ -1,7 +1,6 @@
 use std::collections::BTreeSet;
 
 use lightcone_consensus::paxos::Paxos;
-use lightcone_kit::chapter::Registered;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Protocol;
@@ -96,7 +95,7 @@ fn a_person_can_keep_a_duel_going_by_hand_and_end_it() {
 
 #[test]
 fn what_cannot_be_is_refused_with_a_reason() {
-    let refused = |scenario| match Paxos::start_run(scenario) {
+    let refused = |scenario| match Run::<Paxos>::start(scenario) {
         Ok(_) => panic!("this was accepted"),
         Err(error) => error.to_string(),
     };

@@ -10,7 +10,6 @@ use lightcone_sim::stamp::version::Dot;
 use super::describe::listed;
 use super::{Causal, Conflict, Context, Disk, Msg, Params, Timer, Write, WriteId};
 
-pub use crate::compat::causal_replica::*;
 
 /// A client's request, delayed until the replica has its dependencies.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -40,7 +40,6 @@ use serde::{Deserialize, Serialize};
 use client::Client;
 use replica::Replica;
 
-pub use crate::compat::hat::*;
 
 pub mod client;
 pub mod replica;

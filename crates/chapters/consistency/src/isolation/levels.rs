@@ -5,8 +5,6 @@ use lightcone_kit::txn::language::ReadMode;
 use lightcone_kit::txn::outcome::Request;
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use crate::compat::isolation_levels::*;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]

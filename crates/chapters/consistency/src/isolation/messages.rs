@@ -4,7 +4,6 @@ use lightcone_kit::txn::items::Seen;
 use lightcone_kit::txn::outcome::TxnOutcome;
 use lightcone_sim::ids::NodeId;
 
-pub use crate::compat::isolation_messages::*;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Answer {

@@ -56,7 +56,6 @@ pub mod store;
 
 pub use levels::Level;
 
-pub use crate::compat::isolation::*;
 
 pub const STORE: NodeId = NodeId::server(0);
 

@@ -12,8 +12,6 @@ use super::levels::{Duration, Level, LockRequest, Mode};
 use super::messages::{Answer, Body, Msg, Timer};
 use super::{Params, TxnStore, headlines};
 
-#[doc(hidden)]
-pub use crate::compat::isolation_store::*;
 
 /// The store's volatile state. A crash aborts all open transactions.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]

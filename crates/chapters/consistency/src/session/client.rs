@@ -11,8 +11,6 @@ use lightcone_sim::time::Ns;
 use super::database::{Vector, Wid, in_words, join, last_writes};
 use super::{Msg, Params, RequestId, Session, Timer};
 
-#[doc(hidden)]
-pub use crate::compat::session_client::*;
 
 /// The delay before retrying when all servers were behind.
 const PAUSE: Ns = Ns::ms(50);

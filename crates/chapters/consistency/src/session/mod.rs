@@ -31,8 +31,6 @@ use lightcone_sim::time::Ns;
 use client::Client;
 use database::{Database, Vector, Wid, in_words};
 
-#[doc(hidden)]
-pub use crate::compat::session::*;
 
 pub mod client;
 pub mod database;

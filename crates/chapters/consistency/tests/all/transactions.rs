@@ -6,7 +6,6 @@ use std::collections::BTreeMap;
 
 use lightcone_check::{Data, Model, runs};
 use lightcone_consistency::isolation::{Level, TxnStore};
-use lightcone_kit::chapter::Registered;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::promise::Guarantee;
@@ -292,7 +291,7 @@ fn the_little_language_says_what_is_wrong_with_a_transaction() {
             Ok((*offered).to_owned())
         );
     }
-    let refused = TxnStore::start_run(with(quiet::<TxnStore>(), "constraint", "x"));
+    let refused = Run::<TxnStore>::start(with(quiet::<TxnStore>(), "constraint", "x"));
     assert!(refused.err().expect("it is refused").to_string().contains("`x` is no constraint"));
 }
 

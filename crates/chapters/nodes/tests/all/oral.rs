@@ -1,4 +1,3 @@
-use lightcone_kit::chapter::Registered;
 use lightcone_nodes::oral::Oral;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
@@ -153,7 +152,7 @@ fn who_is_honest_again_says_what_it_means_and_has_been_a_traitor_all_the_same() 
 fn what_comes_from_nobody_who_should_say_it_is_ignored_and_bad_settings_are_refused() {
     for (n, m) in [(1, 1), (11, 1), (4, 3)] {
         let scenario = generals(n, m, "attack");
-        assert!(Oral::start_run(scenario).is_err(), "{n} generals, m = {m}");
+        assert!(Run::<Oral>::start(scenario).is_err(), "{n} generals, m = {m}");
     }
     let mut scenario = generals(4, 1, "attack");
     scenario.network.duplicate_ppm = 1_000_000;

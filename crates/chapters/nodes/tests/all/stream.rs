@@ -1,4 +1,3 @@
-use lightcone_kit::chapter::Registered;
 use lightcone_nodes::stream::Stream;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
@@ -172,7 +171,7 @@ fn two_who_ask_at_once_share_one_connection() {
 #[test]
 fn bad_parameters_are_refused_with_a_sentence() {
     let refused = |name: &str, value: serde_json::Value| {
-        let started = Stream::start_run(with(calm(), name, value));
+        let started = Run::<Stream>::start(with(calm(), name, value));
         started.err().expect("it is refused").0
     };
     assert!(refused("window", 0.into()).contains("`window` must be from 1 to 1000"));

@@ -1,4 +1,3 @@
-use lightcone_kit::chapter::Registered;
 use lightcone_nodes::transfer::Transfer;
 use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::protocol::Protocol;
@@ -135,7 +134,7 @@ fn a_message_without_numbers_is_spoilt_by_corruption() {
 #[test]
 fn bad_settings_and_orders_are_refused() {
     for scenario in [Transfer::scenario(Some(2)), with(Transfer::scenario(None), "patience", 0)] {
-        assert!(Transfer::start_run(scenario).is_err());
+        assert!(Run::<Transfer>::start(scenario).is_err());
     }
     let entry = lightcone_sim::registry::ProtocolEntry::of::<Transfer>();
     for text in ["", "pay", "pay 1 to", "pay x to 7", "pay 1 to 9999999", "pay 1 into 7", "pay -1 to 7"] {

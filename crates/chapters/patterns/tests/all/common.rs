@@ -1,7 +1,6 @@
 use std::collections::BTreeMap;
 
 use itertools::{Itertools, iproduct};
-use lightcone_kit::chapter::Registered;
 use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Latency, Scenario};
@@ -43,7 +42,7 @@ pub enum MessageFault {
 
 impl MessageFault {
     /// Applies this fault to the first message of `kind`. A delayed message or a duplicate arrives at `ms`.
-    pub fn to_first<P: Registered>(self, scenario: Scenario, kind: &str, ms: u64) -> Scenario {
+    pub fn to_first<P: Protocol>(self, scenario: Scenario, kind: &str, ms: u64) -> Scenario {
         let first = messages(&play::<P>(scenario.clone())).into_iter().find(|(_, other)| *other == kind);
         self.befall(scenario, first.unwrap().0, Ns::ms(ms))
     }
@@ -70,7 +69,7 @@ fn messages(story: &Played) -> Vec<((MsgId, Ns), &'static str)> {
 ///
 /// Each message is lost, 600 ms late, or repeated 600 ms later. Each server crashes inside each of its steps, after 0
 /// to 3 effects, and restarts.
-pub fn outcomes<P: Registered>(calm: &Scenario, outcome: impl Fn(&Played) -> String) -> Vec<String> {
+pub fn outcomes<P: Protocol>(calm: &Scenario, outcome: impl Fn(&Played) -> String) -> Vec<String> {
     let (story, mut runs) = (play::<P>(calm.clone()), Vec::new());
     let mishaps = [MessageFault::Lost, MessageFault::Late, MessageFault::Repeated];
     for (((id, sent), kind), mishap) in iproduct!(messages(&story), mishaps) {

@@ -48,8 +48,6 @@ pub use self::messages::{DeliveryResult, Id, Message, Msg, Op, Timer};
 pub use self::producer::{Outbox, Producer};
 use crate::captions::role;
 
-#[doc(hidden)]
-pub use crate::compat::queue::*;
 
 /// The capacity of a queue or a consumer's inbox. Further messages are dropped, and left to the sender to retry.
 const CAPACITY: usize = 64;

@@ -1,7 +1,6 @@
 //! Scenarios in which one message arrives late.
 
 use itertools::Itertools;
-use lightcone_kit::chapter::Registered;
 use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
@@ -13,7 +12,7 @@ fn delay(scenario: Scenario, message: MsgId, sent: Ns, arrival: Ns) -> Scenario 
 
 /// Delays the first `kind` message on this link that is sent at or after `ms`, until `arrival_ms`. Matching messages
 /// sent at the same instant are delayed too.
-pub fn late<P: Registered>(
+pub fn late<P: Protocol>(
     scenario: Scenario,
     ms: u64,
     (from, kind, to): (NodeId, &str, NodeId),
@@ -35,7 +34,7 @@ pub fn late<P: Registered>(
 
 /// Returns one run per non-routine message, in which that message takes `ms` to arrive, plus one run in which every
 /// message is duplicated.
-pub fn each_late<P: Registered>(scenario: Scenario, ms: u64) -> Vec<(String, Played)> {
+pub fn each_late<P: Protocol>(scenario: Scenario, ms: u64) -> Vec<(String, Played)> {
     let story = play::<P>(scenario.clone());
     let session = story.session();
     let delayed = session.trace().messages().filter_map(|(id, record)| {

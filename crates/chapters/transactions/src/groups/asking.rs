@@ -12,8 +12,6 @@ use lightcone_sim::sorted::Map;
 
 use super::{Groups, words};
 
-#[doc(hidden)]
-pub use crate::compat::groups_asking::*;
 
 /// Identifies a request, so that its answer can be matched to it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -29,8 +29,6 @@ use lightcone_sim::time::Ns;
 
 use logs::Reader;
 
-#[doc(hidden)]
-pub use crate::compat::groups::*;
 
 /// Equal-sized groups of consecutive servers, starting with A.
 #[derive(Clone, Debug)]

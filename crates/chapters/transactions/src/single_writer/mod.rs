@@ -39,8 +39,6 @@ use lightcone_sim::time::Ns;
 use client::Client;
 use writer::Writer;
 
-#[doc(hidden)]
-pub use crate::compat::single_writer::*;
 
 pub mod client;
 mod describe;

@@ -16,8 +16,6 @@ use super::server::Step;
 use super::{Params, Timer, Variant};
 use crate::groups::asking::{Call, GroupMsg};
 
-#[doc(hidden)]
-pub use crate::compat::spanner_leader::*;
 
 pub(super) const NEW_LEADER: &str = "a group has another leader, which does not know its locks";
 pub(super) const LOCKS_LOST: &str = "an older transaction has taken its locks, or it was silent for too long";

@@ -8,8 +8,6 @@ use lightcone_sim::sorted::Map;
 
 use super::messages::Age;
 
-#[doc(hidden)]
-pub use crate::compat::spanner_locks::*;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct HeldLocks {

@@ -44,8 +44,6 @@ use lightcone_sim::time::Ns;
 use facts::{ClientIgnoresAnswer, CoordinatorFact, Ground, ParticipantFact};
 pub use messages::{CommitResult, Disk, Msg, OpenTxn, Phase, Run, State, Timer, Txn, Waits};
 
-#[doc(hidden)]
-pub use crate::compat::three_phase_commit::*;
 
 const PATIENCE: Ns = Ns::s(1);
 

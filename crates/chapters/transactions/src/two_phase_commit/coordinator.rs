@@ -11,8 +11,6 @@ use super::facts::{CoordinatorFact as Fact, Grounds};
 use super::messages::{Msg, Record, Timer, Txn};
 use super::{TwoPhaseCommit, Variant, log};
 
-#[doc(hidden)]
-pub use crate::compat::two_phase_commit_coordinator::*;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Coordinator {

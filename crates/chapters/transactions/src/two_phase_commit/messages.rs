@@ -4,7 +4,6 @@ use std::fmt;
 
 use lightcone_sim::ids::{NodeId, OpId};
 
-pub use crate::compat::two_phase_commit_messages::*;
 
 /// A transaction's number, given by the coordinator, counted from 1.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]

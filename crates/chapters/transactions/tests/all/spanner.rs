@@ -1,5 +1,4 @@
 use lightcone_check::Model;
-use lightcone_kit::chapter::Registered;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::registry::ProtocolEntry;
@@ -147,7 +146,7 @@ pub fn cut_off(ms: u64, nodes: Vec<NodeId>, clients: u16, until: Option<Ns>) -> 
 /// The leader A is cut off together with seven writing clients, so its proposals for seven log slots reach no follower.
 /// The second leader fills the first of these slots, serves a read of z, and crashes. The third leader finds A's
 /// proposals for the other slots, and has Paxos choose them.
-pub fn chosen_late<P: Registered>() -> Scenario {
+pub fn chosen_late<P: Protocol>() -> Scenario {
     let mut scenario = Scenario { until: Ns::s(7), ..quiet::<P>() };
     scenario.workload.clients = 8;
     let side = (0..7).map(NodeId::client).chain([A]).collect();

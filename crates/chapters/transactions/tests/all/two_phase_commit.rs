@@ -1,4 +1,3 @@
-use lightcone_kit::chapter::Registered;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Protocol;
@@ -53,7 +52,7 @@ fn votes_may_be_no_by_chance() {
 
 #[test]
 fn what_cannot_be_is_refused_with_a_reason() {
-    let refused = |scenario| match TwoPhaseCommit::start_run(scenario) {
+    let refused = |scenario| match Run::<TwoPhaseCommit>::start(scenario) {
         Ok(_) => panic!("this was accepted"),
         Err(error) => error.to_string(),
     };

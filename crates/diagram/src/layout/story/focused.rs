@@ -75,20 +75,6 @@ impl Layout {
         view: &View,
         space: Space,
         has_headings: bool,
-    ) -> Result<Layout, NoBoard> {
-        Layout::board_with(session, story, view, space, has_headings, Ink::NONE)
-    }
-
-    /// Like [`Layout::board`], with the kinds of marks that an author asks for.
-    ///
-    /// # Errors
-    /// As for [`Layout::board`].
-    pub fn board_with(
-        session: &dyn Session,
-        story: &Story,
-        view: &View,
-        space: Space,
-        has_headings: bool,
         ink: Ink,
     ) -> Result<Layout, NoBoard> {
         let trace = session.trace();

@@ -6,7 +6,7 @@ use crate::base::scene::{Anchor, Target};
 use crate::base::text::{shorten, width};
 use crate::base::view::{Flow, Labels};
 use crate::content::flights::{Flight, State};
-use crate::content::table::title;
+use lightcone_sim::words::title;
 use crate::layout::cluster::cuts::{Cut, pieces};
 use crate::layout::geometry::{Area, Line};
 use crate::layout::placer::nearby::{Label, Near};

@@ -8,8 +8,6 @@ mod lanes;
 pub use crate::content::two::{RunPair, Side};
 pub use crate::layout::overlay::Overlay;
 
-#[doc(hidden)]
-pub use self::RunPair as Two;
 
 /// Extra CSS rules for overlays, for both themes.
 pub const CSS: &str = include_str!("overlay.css");

@@ -1,5 +1,4 @@
 use lightcone_consensus::raft::Raft;
-use lightcone_kit::chapter::Registered;
 use lightcone_sim::time::Ns;
 
 use super::stage::*;
@@ -7,7 +6,7 @@ use super::stage::*;
 #[test]
 fn bad_parameters_are_refused_in_one_sentence() {
     let refused = |change: fn(&mut lightcone_consensus::raft::Params)| {
-        Raft::start_run(with(quiet(3), change)).err().map(|bad| bad.0).unwrap_or_default()
+        Run::<Raft>::start(with(quiet(3), change)).err().map(|bad| bad.0).unwrap_or_default()
     };
     let text = refused(|params| params.election_timeout_max = Ns::ms(10));
     assert_eq!(text, "election_timeout_max (10 ms) must not be below election_timeout_min (150 ms)");
@@ -21,6 +20,6 @@ fn bad_parameters_are_refused_in_one_sentence() {
     );
     let mut scenario = quiet(3);
     scenario.params.insert("variant".to_owned(), "no-such".into());
-    let text = Raft::start_run(scenario).err().map(|bad| bad.0).unwrap_or_default();
+    let text = Run::<Raft>::start(scenario).err().map(|bad| bad.0).unwrap_or_default();
     assert!(text.contains("no-such") && text.contains("vote-not-persisted"), "{text}");
 }

@@ -7,7 +7,6 @@
 //! latency. `WAY` is fitted to the published median for timeouts of 150 to 155 ms, and the other figures follow.
 
 use lightcone_consensus::raft::Raft;
-use lightcone_kit::chapter::Registered;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::time::Ns;
@@ -29,7 +28,7 @@ fn downtime(seed: u64, (min, max): (u64, u64)) -> Option<f64> {
         params.logs = vec![vec![1, 1], vec![1, 1], vec![1], vec![1], vec![1, 1]];
     });
     scenario.push(Ns(1), Action::Crash { node: E });
-    let mut run = Raft::start_run(scenario).unwrap();
+    let mut run = Run::<Raft>::start(scenario).unwrap();
     for moment in (1..=200).map(|step| Ns::ms(50 * step)) {
         run.run_until(moment, u64::MAX);
         let trace = run.trace();

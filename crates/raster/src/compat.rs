@@ -1,3 +1,0 @@
-//! Names of earlier releases, kept for programs that use them. Lightcone's own code does not.
-
-pub use crate::PaintError as Bad;
